@@ -45,7 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ASSERT(delay.count() >= 0 && delay <= retry_after_max);
 
   http::Response response;
-  response.headers = {{"Link", "</?cursor=a>"}, {"X-Ipam-More", "false"}};
+  response.headers = {{"Link", "</?cursor=a>"}, {"X-Ipam-More", "false"}, {"X-Ipam-Start", "a"}};
   response.body = text;
   if (const auto page = read_page(response, {}))
     for (const Event& event : page->events) check_formats(event);

@@ -184,8 +184,10 @@ class HistoryFeed {
         break;
       }
       const FeedPosition passed = FeedPosition::of(entry.audit);
-      if (entry.audit.action == ipam::gap_end_action || (may_match && filter.matches(entry)))
+      if (entry.audit.action == ipam::gap_end_action || (may_match && filter.matches(entry))) {
+        if (!start_) start_ = position_;
         items_.push_back({std::move(entry), passed.text()});
+      }
       position_ = passed;
     }
   }
@@ -207,6 +209,7 @@ class HistoryFeed {
     response.body = std::move(body);
     response.headers.push_back(next_page_link(wanted_.request, position_.text()));
     response.headers.push_back({"X-Ipam-More", has_more ? "true" : "false"});
+    if (start_) response.headers.push_back({"X-Ipam-Start", start_->text()});
     return response;
   }
 
@@ -215,6 +218,7 @@ class HistoryFeed {
   const bool starts_now_;
   const Consistency consistency_;
   FeedPosition position_;
+  std::optional<FeedPosition> start_;  // This is the position just before the first item.
   ipam::AuditId end_;  // This entry and later ones are left to the next request.
   std::vector<HistoryItem> items_;
   // It is sent only if there are no items. Otherwise the next request meets the same obstacle.

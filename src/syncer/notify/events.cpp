@@ -88,6 +88,12 @@ std::optional<Page> read_page(const http::Response& response, const Position& po
   // The time must not remain a filter, because the cluster's clock can move backwards.
   if (page.has_more && page.events.empty() && position.since != "now")
     page.next.since = position.since;
+  page.start = page.next;
+  if (!page.events.empty()) {
+    const std::string* const start = response.header("X-Ipam-Start");
+    if (start == nullptr || !is_cursor(*start)) return std::nullopt;
+    page.start = {.cursor = *start};
+  }
   return page;
 }
 

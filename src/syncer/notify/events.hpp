@@ -45,6 +45,9 @@ struct Page {
   std::vector<Event> events;
   Position next;          // It also lies after the entries that the filters have excluded.
   bool has_more = false;  // The log has entries after `next`.
+  // This is the position just before the first event, or `next` if there is none. Unlike "start" or
+  // a time, it lets the server notice that the event has been deleted.
+  Position start = {};
 };
 
 http::Request page_request(const Position& position, client::Query filters);

@@ -151,7 +151,7 @@ class Notifier {
 
   // The start is saved once the server has accepted it, so a wrong --reset changes nothing.
   bool save_start(const Page& page) {
-    recorder_.advance(page.events.empty() ? page.next : read_position_);
+    recorder_.advance(page.start);
     return save();
   }
 

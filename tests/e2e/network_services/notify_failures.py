@@ -240,6 +240,10 @@ def notify_reports_events_that_a_retention_has_deleted(env):
         once(env, *options, state=f'{retention}.state')
         for words in ('allocate net-1', 'release 10.1.0.1') * 2:
             env.ipam(*words.split(), '--db', retention)
+        # These runs fail at their first delivery, so their state files hold only the start.
+        starts = ('start', '2000-01-01') if retention == 'audit' else ()
+        for start in starts:
+            once(env, *options, '--since', start, '--', 'false', state=start, expect=1)
         set_clock(node, 72 * HOUR)
         client = Client(free_port())
         env.start(retention, ['./ipam', 'server', '--host', '127.0.0.1', '--port', str(client.port),
@@ -252,6 +256,8 @@ def notify_reports_events_that_a_retention_has_deleted(env):
         done = env.ipam('notify', '--state', f'{retention}.state', *options, expect=None)
         complains(done, 2, message)
         env.ipam(*shlex.split(done.stderr.partition('run: ipam ')[2]))
+        for start in starts:
+            complains(once(env, *options, '--since', start, state=start, expect=None), 2, message)
 
 
 @test()

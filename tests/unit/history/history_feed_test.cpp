@@ -109,6 +109,20 @@ TEST_CASE("the links of order=oldest lead to every later change once") {
     CHECK(column_of(world.perform(next_page_of(page)), "action") == Texts{"vrf_created"});
 }
 
+TEST_CASE("a page names the cursor just before its first item") {
+  World world;
+  fill_two_sites(world);
+  const Texts cursors = column_of(world.perform(get("history?order=oldest")), "cursor");
+  const auto start_of = [&world](const std::string& query) {
+    return header_of(world.perform(get("history?order=oldest&" + query)), "X-Ipam-Start");
+  };
+  CHECK(start_of("action=ip_allocated") == cursors.at(0));
+  CHECK(start_of("since=2024-01-15T10:31:00Z") == cursors.at(1));
+  CHECK(start_of("actor=nobody").empty());
+  CHECK(column_of(world.perform(get("history?order=oldest&cursor=" + start_of(""))), "cursor") ==
+        cursors);
+}
+
 TEST_CASE("a cursor of another database is refused") {
   World world, other;
   fill_two_sites(world);

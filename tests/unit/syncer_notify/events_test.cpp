@@ -17,7 +17,8 @@ http::Response history_response(std::string body, const char* more) {
   http::Response response;
   response.body = std::move(body);
   response.headers = {{"Link", R"(</api/v1/history?cursor=rev-9-audit-5-00>; rel="next")"},
-                      {"X-Ipam-More", more}};
+                      {"X-Ipam-More", more},
+                      {"X-Ipam-Start", "rev-6-audit-2-00"}};
   return response;
 }
 
@@ -55,6 +56,7 @@ TEST_CASE("a page has a position after each event and one after the excluded ent
   CHECK(page.events[0].time == 1500);
   CHECK(page.next == Position{"rev-9-audit-5-00", ""});
   CHECK(page.has_more);
+  CHECK(page.start == Position{"rev-6-audit-2-00", ""});
 }
 
 TEST_CASE("the start time is a filter only until the start has been found") {
@@ -72,7 +74,7 @@ TEST_CASE("a response is no page if one item or one header is unusable") {
   for (const char* body : {"", "{}", "[1]", R"([{"event_id":"a\r\nb","cursor":"a","action":"x",
                                                  "timestamp":"2026-01-15T10:30:00Z"}])"})
     CHECK_FALSE(read_page(history_response(body, "false"), {}).has_value());
-  for (const int missing : {0, 1}) {
+  for (const int missing : {0, 1, 2}) {
     http::Response response = history_response(one_item, "false");
     response.headers.erase(response.headers.begin() + missing);
     CHECK_FALSE(read_page(response, {}).has_value());
