@@ -174,7 +174,8 @@ std::string Channel::advice() {
         return fmt::format("the server does not trust the certificate of {} ({})",
                            names_.certificate, failure);
       if (has("wrong version number") || has("packet length too long"))
-        return "the server does not use TLS on this port; use http:// in the URL";
+        return fmt::format("the server does not use TLS on this port; {}",
+                           names_.plain_port_advice);
       return "TLS failed: " + failure;
     }
   }

@@ -13,6 +13,8 @@ struct TlsSettingNames {
   std::string_view certificate_and_key = "the settings for a certificate and its key";
   // This completes "the server does not trust the certificate of".
   std::string_view certificate = "this client";
+  // This follows "the server does not use TLS on this port".
+  std::string_view plain_port_advice = "use http:// in the URL";
 };
 
 }  // namespace client

@@ -18,6 +18,9 @@ constexpr std::size_t response_bytes_max = 1 << 20;
 constexpr std::chrono::seconds trust_lifetime{10};
 // This leaves time for the next address of a host whose first address is unreachable.
 constexpr std::chrono::seconds provider_connect_seconds{4};
+constexpr client::TlsSettingNames provider_tls_names{
+    .authority = "--oidc-ca-file",
+    .plain_port_advice = "sign-in requires HTTPS, so check the port or enable TLS at the provider"};
 
 std::string proxy_variable(const char* name, const char* alternative) {
   for (const char* candidate : {name, alternative})
@@ -58,7 +61,7 @@ Outcome<http::Response> Transport::send(const Url& url, http::Request request, D
   if (!tls) return base::fail(tls.error());
 
   client::HttpConnection connection(url.server, **tls, {.connect = provider_connect_seconds},
-                                    {.authority = "--oidc-ca-file"});
+                                    provider_tls_names);
   connection.limit_waits({deadline, stopped_.get()});
   connection.limit_response(response_bytes_max);
   connection.set_dialing({std::move(*proxy), true});

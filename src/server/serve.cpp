@@ -2,16 +2,19 @@
 
 #include <fmt/format.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <asio/io_context.hpp>
 #include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <ctime>
 #include <filesystem>
 #include <memory>
+#include <system_error>
 #include <utility>
 
 #include "api/core/action.hpp"
@@ -194,6 +197,7 @@ class Process {
                         client::to_string(client::Endpoint{options_.host, http_->port()}));
     }
     warn_of_strangers();
+    warn_of_unreadable_sign_in_files();
     instance_->log_problems();
     runtime_directory_ = hold_runtime_directory(logger_);
     publish();
@@ -280,6 +284,19 @@ class Process {
                     "prevent that, {}start all nodes with --peer-auth required (docs/security.md)",
                     address,
                     has_secret ? "" : "give each node the same cluster.secret file, and then ");
+  }
+
+  // These files are read at each sign-in, so the server can start without them.
+  void warn_of_unreadable_sign_in_files() {
+    for (const auto& [option, file] : {std::pair("--oidc-secret-file", options_.oidc.secret_file),
+                                       std::pair("--oidc-ca-file", options_.oidc.ca_file)}) {
+      if (file.empty() || ::access(file.c_str(), R_OK) == 0) continue;
+      const std::error_code error(errno, std::generic_category());
+      logger_.warning("server",
+                      "cannot read {} ({}): {}. Nobody can sign in until the server's account can "
+                      "read this file (docs/sign-in.md)",
+                      file, option, error.message());
+    }
   }
 
   bool has_peer_tls() const { return options_.cluster && !options_.peer_tls_cert.empty(); }
