@@ -10,6 +10,7 @@
 #include "transfer/tables/cell_values.hpp"
 #include "transfer/tables/infoblox_table.hpp"
 #include "transfer/tables/site_table.hpp"
+#include "transfer/tables/table_dialects.hpp"
 #include "transfer/tables/table_stack.hpp"
 
 namespace transfer {
@@ -66,8 +67,10 @@ class SheetReader::Grid {
     if (!std::exchange(is_checked_, true)) {
       check_column_corrections(findings);
       sites_ = SiteTable::with_header(record, findings.options());
+      // A section's name, such as "IPv6" or "VLAN", would be taken for the header of a table.
+      is_skipped_ = lists_phpipam_names(setting_.sheet_name, record.cells);
     }
-    if (findings.is_over()) return;
+    if (findings.is_over() || is_skipped_) return;
     if (!sites_) return add_address_row(std::move(record), findings);
     if (has_table) return sites_->take(record, setting_.is_embedded, findings);
     site_sample_.push_back(std::move(record));
@@ -79,7 +82,7 @@ class SheetReader::Grid {
     while (!waiting_.empty()) pass_on(findings);
     finish_stacks(findings);
     if (infoblox_) infoblox_->finish(findings);
-    if (has_table || !has_content_) return;
+    if (has_table || (!has_content_ && !is_skipped_)) return;
     if (setting_.is_embedded)
       return findings.warn(0, fmt::format("the sheet {:?} was not imported, because it has no "
                                           "table of networks or addresses", setting_.sheet_name));
@@ -173,6 +176,7 @@ class SheetReader::Grid {
   std::vector<CsvRecord> site_sample_;  // It begins with the header.
   std::uint64_t line_ = 0;
   bool is_checked_ = false;
+  bool is_skipped_ = false;
   bool has_content_ = false;
   bool has_header_ = false;
 };

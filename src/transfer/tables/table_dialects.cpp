@@ -199,6 +199,12 @@ bool is_phpipam_dump(const std::vector<std::string>& header) {
   return header.size() > 1 && header[0] == "ip address" && header[1] == "ip state";
 }
 
+bool lists_phpipam_names(std::string_view sheet, const std::vector<std::string>& header) {
+  using Names = std::vector<std::string>;
+  return (sheet == "Sections" && header == Names{"Name", "Description", "Parent"}) ||
+         (sheet == "Domains" && header == Names{"Name", "Description"});
+}
+
 bool lists_phpipam_addresses(const std::vector<std::string>& header) {
   return is_phpipam_dump(header) ||
          (header.size() > 1 && header[0] == "Section" && header[1] == "IP Address" &&

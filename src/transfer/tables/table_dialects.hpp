@@ -16,6 +16,8 @@ TableDialect dialect_of_header(const std::vector<std::string>& header);
 bool is_phpipam_dump(const std::vector<std::string>& header);
 // Returns whether phpIPAM wrote this header above its addresses, all of which are in use.
 bool lists_phpipam_addresses(const std::vector<std::string>& header);
+// Returns whether this sheet is the list of sections or L2 domains in an export of phpIPAM.
+bool lists_phpipam_names(std::string_view sheet, const std::vector<std::string>& header);
 // Returns a cell without the apostrophe that keeps a spreadsheet program from calculating it.
 std::string_view unmarked_cell(TableDialect dialect, std::string_view cell);
 // Sets the fields of the columns that have a special meaning in the dialect.

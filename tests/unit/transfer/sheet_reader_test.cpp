@@ -236,6 +236,16 @@ TEST_CASE("the same subnet in two sections of phpIPAM needs two VRFs") {
         "10.0.0.0/24 vrf=A\n10.0.0.0/24 vrf=B\n");
 }
 
+TEST_CASE("phpIPAM's sheets of sections and domains create nothing, whatever their names are") {
+  for (const std::string rows : {"IPv6,For IPv6\n", "VLAN,Name\n2024,Old\n", "10.9.0.0/16,Lab\n"}) {
+    CAPTURE(rows);
+    Imported sections;
+    CHECK(sections.sheet("Sections", "Name,Description,Parent\nHQ,Main,/\n" + rows) == "no table");
+    CHECK(sections.warns_of("\"Sections\" was not imported"));
+    CHECK(Imported().sheet("Domains", "Name,Description\ndefault,Main\n" + rows) == "no table");
+  }
+}
+
 TEST_CASE("a Markdown document may have several tables, and its headings name their networks") {
   constexpr std::string_view document = R"md(# Plan
 | VLAN | Subnet | Purpose |
