@@ -113,6 +113,7 @@ int main(int argc, char** argv) {
     return !server::is_hidden(directory) && server::has_database(directory);
   };
   hooks.machine_servers = [] { return server::machine_servers(); };
+  hooks.enabled_unit = [] { return server::enabled_server_unit(); };
   hooks.local_token_of = [](const std::string& data_dir) {
     return server::read_local_token(data_dir);
   };

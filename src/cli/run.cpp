@@ -294,6 +294,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   auto target =
       choose_target(*arguments, environment, hooks, command.cluster_command, needs_server, use);
   if (!target) return fail_with(io, target.error());
+  if (!target->note.empty()) io.err << "Note: " << printable(target->note) << '\n';
   if (token->empty()) *token = std::move(target->token);
   Client client(*target->connection, target->name, std::move(*token));
   client.name_options_of(*arguments);

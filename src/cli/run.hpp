@@ -89,6 +89,8 @@ struct Hooks {
   std::function<std::vector<RunningServer>()> machine_servers = [] {
     return std::vector<RunningServer>();
   };
+  // Returns the name of a server's systemd unit that is enabled on this machine, if there is one.
+  std::function<std::optional<std::string>()> enabled_unit = [] { return std::nullopt; };
   // The commands that server/ owns; `args` is what followed the command's words. The result is the
   // exit code. They also answer --help.
   std::function<int(const std::vector<std::string>& args)> run_server;

@@ -121,6 +121,16 @@ std::optional<TargetResult> service_of_machine(const Hooks& hooks, const net::Cl
   return client_of(hooks, tls, first);
 }
 
+// Returns an empty string unless a database in the default directory hides a running service.
+std::string note_of_hidden_service(const Hooks& hooks, const std::string& data_dir) {
+  const std::vector<RunningServer> servers = hooks.machine_servers();
+  if (servers.empty() || hooks.server_of(data_dir)) return "";
+  return fmt::format(
+      "using the database in ./{0}, and not the service at {1}. To use the service, run the "
+      "command in another directory. To hide this note, pass --db {0}",
+      data_dir, servers.front().url);
+}
+
 // Whom to trust and what to show, from options and variables.
 base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments,
                                                       const Environment& environment) {
@@ -172,8 +182,19 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   }
   if (const auto data_dir = environment.get("IPAM_DB_PATH")) return directory(*data_dir);
   const std::string data_dir = cluster ? cluster_data_dir_default : data_dir_default;
-  if (!hooks.has_database(data_dir)) {
-    if (auto service = service_of_machine(hooks, tls, cluster)) return std::move(*service);
+  if (hooks.has_database(data_dir)) {
+    auto target = directory(data_dir);
+    if (target) target->note = note_of_hidden_service(hooks, data_dir);
+    return target;
+  }
+  if (auto service = service_of_machine(hooks, tls, cluster)) return std::move(*service);
+  // A database that was created here during a restart would hide the service from then on.
+  if (const auto unit = cluster ? std::nullopt : hooks.enabled_unit()) {
+    return base::fail(CommandError{
+        ExitCode::not_reachable,
+        fmt::format("the service {0} is enabled on this machine, but it is not running. Start it "
+                    "with `systemctl start {0}`, or use --server URL or --db DIR",
+                    *unit)});
   }
   return directory(data_dir);
 }

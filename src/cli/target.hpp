@@ -14,6 +14,7 @@ struct Target {
   std::unique_ptr<client::Connection> connection;
   std::string name;  // for messages: the URL, or the data directory
   std::string token = {};  // for who gives none: of the server that holds a directory of ours
+  std::string note = {};   // This is shown to the user if the choice may be unexpected.
 };
 
 // The command line goes before the environment, and within each a server before a file before a

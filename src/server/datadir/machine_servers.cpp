@@ -37,4 +37,17 @@ std::vector<cli::RunningServer> machine_servers(const std::filesystem::path& dir
   return servers;
 }
 
+std::optional<std::string> enabled_server_unit(const std::filesystem::path& directory) {
+  std::error_code ec;
+  for (std::filesystem::directory_iterator entry(directory, ec), end; !ec && entry != end;
+       entry.increment(ec)) {
+    std::string name = entry->path().filename();
+    std::error_code ignored;
+    if ((name == "ipam.service" || name.starts_with("ipam-cluster@")) &&
+        std::filesystem::exists(entry->path(), ignored))
+      return name;
+  }
+  return std::nullopt;
+}
+
 }  // namespace server

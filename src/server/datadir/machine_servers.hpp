@@ -5,6 +5,8 @@
 
 #include <filesystem>
 #include <memory>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "base/log.hpp"
@@ -22,5 +24,10 @@ std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger);
 // Returns the running servers, sorted by the names of their directories.
 std::vector<cli::RunningServer> machine_servers(
     const std::filesystem::path& directory = machine_servers_directory);
+
+// Returns the name of an enabled unit that runs a server, whether or not it is running. The links
+// of a package that was removed do not count.
+std::optional<std::string> enabled_server_unit(
+    const std::filesystem::path& directory = "/etc/systemd/system/multi-user.target.wants");
 
 }  // namespace server

@@ -125,6 +125,31 @@ TEST_CASE("of several services of the machine one is taken only where all have o
   refuses();
 }
 
+TEST_CASE("no default database is created while the service of the machine is stopped") {
+  World world;
+  world.nothing_here = true;
+  world.enabled_unit = "ipam.service";
+  CHECK(world.run({"network", "add", "10.0.0.0/24"}) == 3);
+  CHECK(world.err.find("`systemctl start ipam.service`") != std::string::npos);
+  CHECK(world.raw_requests.empty());
+  CHECK(target_of(world, {"--db", "ipam-data"}) == "embedded ipam-data");
+  world.nothing_here = false;
+  CHECK(target_of(world, {}) == "embedded ipam-data");
+}
+
+TEST_CASE("a command notes that the default database hides the service of the machine") {
+  World world;
+  const auto has_note = [&world](const std::vector<std::string>& options) {
+    target_of(world, options);
+    return world.err.find("not the service at http://127.0.0.1:8080") != std::string::npos;
+  };
+  world.machine_servers = {{"http://127.0.0.1:8080", "", "/var/lib/ipam"}};
+  CHECK(has_note({}));
+  CHECK_FALSE(has_note({"--db", "ipam-data"}));
+  world.servers["ipam-data"] = "http://127.0.0.1:9";
+  CHECK_FALSE(has_note({}));
+}
+
 TEST_CASE("a server that takes the directory in between is found") {
   World world;
   world.open_error = "ipam-data is in use";

@@ -20,6 +20,7 @@ struct World {
   std::map<std::string, cli::ClusterEndpoint> configs;       // file → what it says
   bool nothing_here = false;                                 // no directory has a database
   std::vector<cli::RunningServer> machine_servers;           // that systemd has started
+  std::optional<std::string> enabled_unit;
   std::string open_error;                                    // not empty: nothing can be opened
   base::Result<cli::BackupFacts, std::string> backup = cli::BackupFacts{
       7, "0000000000000abc", 6, 1, 2, 3, 4, "ff", 10};  // what every file is
@@ -125,6 +126,7 @@ struct World {
     };
     hooks.has_database = [this](const std::string&) { return !nothing_here; };
     hooks.machine_servers = [this] { return machine_servers; };
+    hooks.enabled_unit = [this] { return enabled_unit; };
     hooks.local_token_of = [this](const std::string& data_dir) -> std::optional<std::string> {
       const auto found = local_tokens.find(data_dir);
       if (found == local_tokens.end()) return std::nullopt;

@@ -47,3 +47,20 @@ TEST_CASE("what a server that crashed has left in its directory counts for nothi
   std::ofstream(run / "server" / "server.json") << R"({"url":"http://127.0.0.1:1"})";
   CHECK(server::machine_servers(run).empty());
 }
+
+TEST_CASE("a server's unit is enabled if its link leads to a file") {
+  const TemporaryDirectory directory;
+  const std::filesystem::path wants = directory / "wants", unit = directory / "unit";
+  CHECK_FALSE(server::enabled_server_unit(wants).has_value());
+  std::filesystem::create_directory(wants);
+  std::ofstream(unit).close();
+  std::filesystem::create_symlink(unit, wants / "ipam-dns-sync.service");
+  CHECK_FALSE(server::enabled_server_unit(wants).has_value());
+  for (const char* name : {"ipam.service", "ipam-cluster@2.service"}) {
+    std::filesystem::create_symlink(unit, wants / name);
+    CHECK(server::enabled_server_unit(wants).value_or("") == name);
+    std::filesystem::remove(wants / name);
+  }
+  std::filesystem::create_symlink(directory / "removed", wants / "ipam.service");
+  CHECK_FALSE(server::enabled_server_unit(wants).has_value());
+}
