@@ -144,6 +144,19 @@ def provider_that_is_untrusted_or_down_affects_only_sign_in(env):
 
 
 @test()
+def provider_without_tls_and_an_unreadable_secret_get_advice(env):
+    site = Site(env).start()
+    check('cannot read' not in site.server.log(), site.server.log())
+    site.provider.discovery_changes = {'token_endpoint': f'https://127.0.0.1:{site.port}/token'}
+    response = site.attempt()
+    check_refused(response, *FAILED, 'does not use TLS', 'sign-in requires HTTPS')
+    check('http://' not in response.json()['detail'], repr(response))
+    for option in ('--oidc-secret-file', '--oidc-ca-file'):
+        site.start(option, 'missing')
+        wait_until('the server warns', lambda: f'missing ({option})' in site.server.log())
+
+
+@test()
 def provider_rotates_its_key_without_a_restart(env):
     site = Site(env)
     provider = site.provider
