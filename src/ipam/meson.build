@@ -19,7 +19,7 @@ ipam_sources = files(
   'rules/reservation_decisions.cpp', 'rules/reshape_decisions.cpp', 'rules/scope.cpp',
   'rules/selection.cpp', 'rules/token_decisions.cpp', 'rules/transaction_decisions.cpp',
   'rules/vlan_decisions.cpp', 'rules/vrf_decisions.cpp', 'state_machine.cpp',
-  'rules/vid_ranges.cpp',
+  'rules/vid_ranges.cpp', 'state_machine_queries.cpp', 'index/lookups/address_plan_lookups.cpp',
   'rules/addresses/freeing.cpp', 'rules/addresses/moved_observations.cpp',
   'rules/addresses/taking.cpp',
   'model/plan_object.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',

@@ -194,8 +194,12 @@ NetworkStats PinnedView::stats(NetworkId id) const {
 
 NetworkStats PinnedView::stats_within(NetworkId id) const {
   // A new network changes its parent, so nothing that contributes has changed in this case.
-  if (superseded_->versions<NetworkVersion>().by_id.empty()) return state_.stats_within(id);
   const Network& whole = *network(id);
+  const auto& changed = superseded_->versions<NetworkVersion>().by_place;
+  const auto first = changed.lower_bound({place_of(whole), NetworkId(), 0});
+  if (first == changed.end() || first->second->vrf != whole.vrf ||
+      !whole.prefix.contains(first->second->prefix))
+    return state_.stats_within(id);
   NetworkStats all = stats(id);
   all.total_within = all.allocated_within = 0;
   visit_networks_from(whole.vrf, whole.prefix, [&](const Network& within) {

@@ -8,8 +8,6 @@
 #include "base/assert.hpp"
 #include "base/mutant.hpp"
 #include "ipam/index/address_plan.hpp"
-#include "ipam/index/free_blocks.hpp"
-#include "ipam/index/occupancy.hpp"
 #include "ipam/keys/key_store.hpp"
 #include "ipam/model/audit_chain.hpp"
 #include "ipam/model/digest.hpp"
@@ -20,17 +18,9 @@
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/precondition.hpp"
 #include "ipam/rules/scope.hpp"
-#include "ipam/rules/addresses/taking.hpp"
+#include "ipam/state_machine_implementation.hpp"
 
 namespace ipam {
-
-struct StateMachine::Implementation {
-  AddressPlan plan;
-  KeyStore keys;
-  Counters counters;
-
-  ImpliedRecords provisional_records() { return {plan, counters, Revision(), nullptr}; }
-};
 
 StateMachine::StateMachine() : implementation_(std::make_unique<Implementation>()) {}
 StateMachine::~StateMachine() = default;
@@ -78,16 +68,6 @@ Outcome decided(Decision& decision, const Command& command) {
   if (!std::holds_alternative<Error>(outcome)) decision.finish_operation();
   decision.plan.forget_notes();
   return outcome;
-}
-
-template <class Tree, class Key>
-void visit_from(const Tree& tree, const Key& from,
-                const std::function<bool(const Allocation&)>& visit) {
-  Allocation allocation;
-  for (auto it = tree.lower_bound(from); it != tree.end(); ++it) {
-    (*it).unpack(allocation);
-    if (!visit(allocation)) return;
-  }
 }
 
 }  // namespace
@@ -168,6 +148,10 @@ const std::shared_ptr<Superseded>& StateMachine::superseded() const {
   return implementation_->plan.superseded();
 }
 
+const std::shared_ptr<RecentChanges>& StateMachine::recent_changes() const {
+  return implementation_->plan.recent_changes();
+}
+
 Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command& command,
                               CommandVersion version) {
   if (auto error = check_limits(command, version)) return std::move(*error);
@@ -189,344 +173,6 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   counters = counters_before;
   plan.set_time(counters.now);
   return outcome;
-}
-
-std::optional<PlanObject> StateMachine::find(const ObjectId& id) const {
-  return implementation_->plan.find(id);
-}
-
-const Network* StateMachine::network(NetworkId id) const {
-  const NetworkState* state = implementation_->plan.network(id);
-  return state != nullptr ? &state->network : nullptr;
-}
-
-const Vrf* StateMachine::vrf(const VrfReference& vrf) const {
-  const VrfState* state = implementation_->plan.vrf(vrf);
-  return state != nullptr ? &state->vrf : nullptr;
-}
-
-std::size_t StateMachine::network_count_in(VrfId vrf) const {
-  const VrfState* state = implementation_->plan.vrf(vrf);
-  return state != nullptr ? state->tree.size() : 0;
-}
-
-void StateMachine::for_each_vrf(const std::function<void(const Vrf&)>& visit) const {
-  for (const auto& [id, state] : implementation_->plan.vrfs()) visit(state.vrf);
-}
-
-NetworkContext StateMachine::context(const Network& network) const {
-  return implementation_->plan.context(network);
-}
-
-const Network* StateMachine::network(const Prefix& prefix, VrfId vrf) const {
-  const NetworkState* state = implementation_->plan.network(vrf, prefix);
-  return state != nullptr ? &state->network : nullptr;
-}
-
-bool StateMachine::has_kept_context(const Network& network) const {
-  const AddressPlan& plan = implementation_->plan;
-  return plan.network(network.id)->placed_at <= network.revision &&
-         plan.vrf(network.vrf)->vrf.revision <= network.revision;
-}
-
-std::optional<Allocation> StateMachine::allocation(AllocationId id) const {
-  const PackedAllocation found = implementation_->plan.allocation(id);
-  return found ? std::optional(found.unpacked()) : std::nullopt;
-}
-
-bool StateMachine::allocation_existed(AllocationId id) const {
-  return id.value() != 0 && id.value() < counters().next_allocation;
-}
-
-NetworkStats StateMachine::stats(NetworkId id) const {
-  const NetworkState* state = implementation_->plan.network(id);
-  ASSERT(state != nullptr);
-  return implementation_->plan.stats(*state);
-}
-
-NetworkStats StateMachine::stats_within(NetworkId id) const {
-  const NetworkState* state = implementation_->plan.network(id);
-  ASSERT(state != nullptr);
-  return implementation_->plan.stats_within(*state);
-}
-
-std::size_t StateMachine::network_count() const { return implementation_->plan.networks().size(); }
-
-std::size_t StateMachine::allocation_count() const {
-  return implementation_->plan.allocations().size();
-}
-
-void StateMachine::for_each_network(const std::function<void(const Network&)>& visit) const {
-  for (const auto& [id, state] : implementation_->plan.networks()) visit(state.network);
-}
-
-std::size_t StateMachine::network_count_within(VrfId vrf, const Prefix& prefix) const {
-  const VrfState* in = implementation_->plan.vrf(vrf);
-  return in != nullptr ? in->tree.count_within(prefix) : 0;
-}
-
-void StateMachine::visit_networks_from(VrfId vrf, const Prefix& from,
-                                       const std::function<bool(const Network&)>& visit) const {
-  const VrfState* in = implementation_->plan.vrf(vrf);
-  if (in == nullptr) return;
-  in->tree.visit_from(from, [&](const NetworkState& state) { return visit(state.network); });
-}
-
-void StateMachine::visit_children_of(NetworkId id, const Address& from,
-                                     const std::function<bool(const Network&)>& visit) const {
-  const NetworkState* parent = implementation_->plan.network(id);
-  if (parent == nullptr) return;
-  implementation_->plan.vrf(parent->network.vrf)
-      ->tree.visit_children_of(parent->network.prefix, from,
-                               [&](const NetworkState& state) { return visit(state.network); });
-}
-
-void StateMachine::visit_networks_without_parent(
-    VrfId vrf, const Address& from, const std::function<bool(const Network&)>& visit) const {
-  const VrfState* in = implementation_->plan.vrf(vrf);
-  if (in == nullptr) return;
-  bool goes_on = true;
-  const auto visit_one = [&](const NetworkState& state) {
-    return goes_on = visit(state.network);
-  };
-  in->tree.visit_outermost(from, visit_one);
-  if (goes_on && from.family == Family::ipv4)
-    in->tree.visit_outermost({Family::ipv6, 0}, visit_one);
-}
-
-std::vector<PartUse> StateMachine::uses_of_parts(NetworkId id, U128 first, U128 last,
-                                                 U128 size) const {
-  const AddressPlan& plan = implementation_->plan;
-  return ipam::uses_of_parts(plan, *plan.network(id), first, last, size);
-}
-
-std::string StateMachine::states_of_addresses(NetworkId id, U128 first, U128 last) const {
-  const AddressPlan& plan = implementation_->plan;
-  return ipam::states_of_addresses(plan, *plan.network(id), first, last);
-}
-
-std::vector<Address> StateMachine::free_addresses(NetworkId id, std::size_t limit) const {
-  const NetworkState* state = implementation_->plan.network(id);
-  ASSERT(state != nullptr);
-  const Address& base = state->network.prefix.base;
-  std::vector<Address> found;
-  const AddressSet& free = implementation_->plan.allocatable(*state);
-  while (found.size() < limit && found.size() < free.free_count())
-    found.push_back({base.family, free.kth_free(base.value, found.size())});
-  return found;
-}
-
-std::vector<Address> StateMachine::free_addresses(ReservationId id, U128 from,
-                                                  std::size_t limit) const {
-  std::uint64_t steps = 0;
-  return free_addresses_in(implementation_->plan, *reservation(id), from, limit, steps);
-}
-
-std::vector<Prefix> StateMachine::free_blocks(NetworkId id, std::optional<int> length,
-                                              std::size_t limit) const {
-  const AddressPlan& plan = implementation_->plan;
-  const NetworkState* network = plan.network(id);
-  ASSERT(network != nullptr);
-  return length ? ipam::free_blocks(plan, *network, *length, limit)
-                : largest_free_blocks(plan, *network, limit);
-}
-
-std::optional<Prefix> StateMachine::largest_free_block(NetworkId id, U128 first,
-                                                       U128 last) const {
-  const AddressPlan& plan = implementation_->plan;
-  return ipam::largest_free_block(plan, *plan.network(id), first, last);
-}
-
-void StateMachine::for_each_network_containing(
-    VrfId vrf, const Prefix& prefix, const std::function<void(const Network&)>& visit) const {
-  const VrfState* in = implementation_->plan.vrf(vrf);
-  if (in == nullptr) return;
-  in->tree.for_each_containing(prefix, [&](const NetworkState& state) { visit(state.network); });
-}
-
-void StateMachine::for_each_allocation(const std::function<void(const Allocation&)>& visit) const {
-  Allocation allocation;
-  for (const PackedAllocation one : implementation_->plan.allocations()) {
-    one.unpack(allocation);
-    visit(allocation);
-  }
-}
-
-// Only the most specific network of a VRF hands the address out (address_plan.hpp), so it is asked
-// alone.
-std::vector<Allocation> StateMachine::allocations_holding(const Address& address) const {
-  std::vector<Allocation> holding;
-  for (const auto& [id, vrf] : implementation_->plan.vrfs()) {
-    const NetworkState* state = vrf.tree.longest_match(address);
-    if (state == nullptr) continue;
-    const PackedAllocation held = state->first_allocation_in(address.value, address.value);
-    if (held) holding.push_back(held.unpacked());
-  }
-  return holding;
-}
-
-std::optional<Allocation> StateMachine::allocation_of(const Address& address, VrfId vrf) const {
-  const NetworkState* state = implementation_->plan.network_of(vrf, address);
-  if (state == nullptr) return std::nullopt;
-  const PackedAllocation held = state->first_allocation_in(address.value, address.value);
-  return held ? std::optional(held.unpacked()) : std::nullopt;
-}
-
-const Network* StateMachine::network_of(const Address& address, VrfId vrf) const {
-  const NetworkState* state = implementation_->plan.network_of(vrf, address);
-  return state != nullptr ? &state->network : nullptr;
-}
-
-const Quarantine* StateMachine::quarantine_of(const Address& address, VrfId vrf) const {
-  const NetworkState* state = implementation_->plan.network_of(vrf, address);
-  if (state == nullptr) return nullptr;
-  return implementation_->plan.first_quarantine_in(state->network.id, address.value,
-                                                   address.value);
-}
-
-const Reservation* StateMachine::reservation(ReservationId id) const {
-  return implementation_->plan.reservation(id);
-}
-
-const Reservation* StateMachine::reservation_of(const Address& address, VrfId vrf) const {
-  const NetworkState* state = implementation_->plan.network_of(vrf, address);
-  return state != nullptr ? state->first_reservation_in(address.value, address.value) : nullptr;
-}
-
-void StateMachine::visit_reservations_in(
-    NetworkId id, U128 from, const std::function<bool(const Reservation&)>& visit) const {
-  const NetworkState* state = implementation_->plan.network(id);
-  if (state == nullptr || !state->withheld) return;
-  const auto& reservations = state->withheld->reservations;
-  for (auto it = reservations.lower_bound(from); it != reservations.end(); ++it)
-    if (!visit(*it->second)) return;
-}
-
-void StateMachine::visit_reservations(
-    ReservationId from, const std::function<bool(const Reservation&)>& visit) const {
-  const auto& reservations = implementation_->plan.reservations();
-  for (auto it = reservations.lower_bound(from); it != reservations.end(); ++it)
-    if (!visit(it->second)) return;
-}
-
-std::size_t StateMachine::reservation_count() const {
-  return implementation_->plan.reservations().size();
-}
-
-bool StateMachine::is_free(const Address& address, VrfId vrf) const {
-  const NetworkState* state = implementation_->plan.network_of(vrf, address);
-  ASSERT(state != nullptr);
-  return state->free.is_free(address.value, address.value);
-}
-
-void StateMachine::visit_networks(NetworkId from,
-                                  const std::function<bool(const Network&)>& visit) const {
-  const auto& networks = implementation_->plan.networks();
-  for (auto it = networks.lower_bound(from); it != networks.end(); ++it)
-    if (!visit(it->second.network)) return;
-}
-
-void StateMachine::visit_vrfs(VrfId from, const std::function<bool(const Vrf&)>& visit) const {
-  const auto& vrfs = implementation_->plan.vrfs();
-  for (auto it = vrfs.lower_bound(from); it != vrfs.end(); ++it)
-    if (!visit(it->second.vrf)) return;
-}
-
-void StateMachine::visit_allocations_in(
-    NetworkId id, U128 from, const std::function<bool(const Allocation&)>& visit) const {
-  const NetworkState* state = implementation_->plan.network(id);
-  if (state != nullptr) visit_from(state->allocations, from, visit);
-}
-
-void StateMachine::visit_networks_within(
-    VrfId vrf, const Prefix& prefix, const std::function<bool(const Network&)>& visit) const {
-  const VrfState* in = implementation_->plan.vrf(vrf);
-  if (in == nullptr) return;
-  in->tree.visit_within(prefix, [&](const NetworkState& state) { return visit(state.network); });
-}
-
-void StateMachine::visit_allocations(
-    AllocationId from, const std::function<bool(const Allocation&)>& visit) const {
-  visit_from(implementation_->plan.allocations(), from, visit);
-}
-
-void StateMachine::visit_allocations_in(
-    NetworkId id, const Address& from, const std::function<bool(const Allocation&)>& visit) const {
-  const NetworkState* state = implementation_->plan.network(id);
-  if (state == nullptr || from.family != state->network.prefix.base.family) return;
-  visit_from(state->allocations, from.value, visit);
-}
-
-std::optional<Observation> StateMachine::observation(const Address& address, VrfId vrf) const {
-  const PackedObservation found = implementation_->plan.observations().find(vrf, address);
-  return found ? std::optional(found.unpacked(vrf)) : std::nullopt;
-}
-
-void StateMachine::visit_observations(VrfId vrf, const Address& from,
-                                      const std::function<bool(const Observation&)>& visit) const {
-  implementation_->plan.observations().visit(
-      vrf, from, ~U128{0}, [&](PackedObservation one) { return visit(one.unpacked(vrf)); });
-}
-
-std::size_t StateMachine::observation_count() const {
-  return implementation_->plan.observations().size();
-}
-
-const Catalog& StateMachine::catalog() const { return implementation_->plan.catalog(); }
-
-const Token* StateMachine::token(const TokenReference& reference) const {
-  const TokenTable& tokens = implementation_->plan.tokens();
-  if (const auto* id = std::get_if<TokenId>(&reference)) return tokens.find(*id);
-  return tokens.find(std::string_view(std::get<std::string>(reference)));
-}
-
-const Token* StateMachine::token_of(const base::Sha256& hash) const {
-  return implementation_->plan.tokens().find(hash);
-}
-
-std::vector<const Token*> StateMachine::tokens_of_person(const std::string& identity) const {
-  return implementation_->plan.tokens().of_person(identity);
-}
-
-void StateMachine::for_each_token(const std::function<void(const Token&)>& visit) const {
-  for (const auto& [id, token] : implementation_->plan.tokens().all()) visit(token);
-}
-
-const GrantTable& StateMachine::grants() const { return implementation_->plan.grants(); }
-
-Permissions StateMachine::permissions(const Token* token,
-                                      std::span<const std::string> groups) const {
-  return {implementation_->plan, token, groups};
-}
-
-Position StateMachine::position(const Network& network) const {
-  std::uint64_t steps = 0;
-  return position_of(implementation_->plan, network.vrf, network.prefix, steps);
-}
-
-bool StateMachine::is_anything_due(const ExpiryClock& clock) const {
-  const Due due = find_due(implementation_->plan, clock, 1);
-  return !due.leases.empty() || !due.quarantines.empty();
-}
-
-AllocationId StateMachine::first_lease_since(TimeMs time) const {
-  const AddressPlan& plan = implementation_->plan;
-  AllocationId last_old;
-  for (const Lease& lease : plan.leases()) {
-    const TimeMs created = plan.allocation(lease.id).unpacked().allocated_at;
-    if (created < time || created > counters().now) last_old = std::max(last_old, lease.id);
-  }
-  return AllocationId(last_old.value() + 1);
-}
-
-std::optional<TimeMs> StateMachine::next_expiry() const {
-  const auto& leases = implementation_->plan.leases();
-  const auto& quarantines = implementation_->plan.quarantine_ends();
-  std::optional<TimeMs> next;
-  if (!leases.empty()) next = leases.begin()->expires_at;
-  if (!quarantines.empty() && (!next || quarantines.begin()->ends_at < *next))
-    next = quarantines.begin()->ends_at;
-  return next;
 }
 
 const Counters& StateMachine::counters() const { return implementation_->counters; }

@@ -20,6 +20,7 @@ class Catalog;  // catalog.hpp
 class GrantTable;  // grant_table.hpp
 class Permissions;  // permissions.hpp
 struct PartUse;  // occupancy.hpp
+class RecentChanges;  // recent_changes.hpp
 class Superseded;  // superseded.hpp
 
 class StateMachine {
@@ -59,7 +60,7 @@ class StateMachine {
   bool allocation_existed(AllocationId id) const;
   // REQUIRES: the network exists.
   NetworkStats stats(NetworkId id) const;
-  // Also of the networks in it. O(their number).
+  // Also of the networks in it. O(those that have changed since the last call).
   NetworkStats stats_within(NetworkId id) const;
   std::size_t network_count() const;
   std::size_t allocation_count() const;  // active ones
@@ -167,6 +168,9 @@ class StateMachine {
   KeyUsage key_usage() const;
   // The old versions of objects that a PinnedView reads.
   const std::shared_ptr<Superseded>& superseded() const;
+  const std::shared_ptr<RecentChanges>& recent_changes() const;
+  // Returns the work that all commands so far have counted against change_steps_max.
+  std::uint64_t steps() const;
 
   // ---- loading from state.db, in this order: counters, VRFs, labels, VLANs, networks, … ----
   // Rows that contradict one another (an address held twice, a network that does not exist) are a

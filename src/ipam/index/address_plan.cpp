@@ -168,23 +168,11 @@ NetworkStats AddressPlan::threshold_stats(const NetworkState& state) const {
   return stats;
 }
 
-NetworkStats AddressPlan::stats_within(const NetworkState& state) const {
-  NetworkStats all = stats(state);
-  all.total_within -= all.delegated;
-  const Network& network = state.network;
-  if (state.children_count == 0) return all;
-  vrfs_.at(network.vrf).tree.for_each_within(network.prefix, [&](const NetworkState& within) {
-    if (&within == &state) return;
-    const NetworkStats part = stats(within);
-    all.total_within += part.total - part.delegated;
-    all.allocated_within += part.allocated;
-  });
-  return all;
-}
-
 void AddressPlan::before_change(const NetworkState* state) {
   if (state == nullptr) return;
   const Network& network = state->network;
+  if (std::exchange(state->is_summed, false))
+    vrfs_.at(network.vrf).tree.forget_sums(network.prefix);
   if (superseded_->needs<NetworkVersion>(network.id))
     superseded_->keep(NetworkVersion{network, stats(*state), state->children_count});
   if (network.extras && network.extras->threshold_percent > 0 && !thresholds_.contains(network.id))
@@ -195,6 +183,7 @@ void AddressPlan::take(NetworkState& state, U128 first, U128 last) {
   if (!cut_to_usable(state, first, last)) return;
   if (state.unobserved.set) take_runs(*state.unobserved.set, first, last);
   if (!state.withheld) return state.free.take(first, last);
+  if (state.withheld->unobserved.set) take_runs(*state.withheld->unobserved.set, first, last);
   steps_ += take_runs(state.free, first, last);
   steps_ += take_runs(state.withheld->nobodys, first, last);
 }
@@ -256,6 +245,7 @@ void AddressPlan::put_vrf(Vrf vrf) {
   const bool is_free = vrf_names_.emplace(vrf.name, id).second;
   ASSERT(is_free);
   it->second.vrf = std::move(vrf);
+  recent_changes_->note({ObjectKind::vrf, id.value()});
 }
 
 void AddressPlan::remove_vrf(VrfId id) {
@@ -268,6 +258,7 @@ void AddressPlan::remove_vrf(VrfId id) {
   superseded_->keep(it->second.vrf);
   vrf_names_.erase(it->second.vrf.name);
   vrfs_.erase(it);
+  recent_changes_->note({ObjectKind::vrf, id.value()});
 }
 
 const Network& AddressPlan::add_network(Network network) {
@@ -296,6 +287,7 @@ const Network& AddressPlan::add_network(Network network) {
   ASSERT(is_inserted);
   move_gateway(state, std::nullopt);
   catalog_.add_terms(state.network);
+  add_lookups(state);
   if (state.network.extras && state.network.extras->threshold_percent > 0)
     thresholds_.emplace(id, false);
   journal_.note([id](AddressPlan& plan) { plan.remove_network(id); });
@@ -314,7 +306,11 @@ const Network& AddressPlan::replace_network(Network network) {
   catalog_.replace_terms(there, network);
   // If it had a threshold before, it is already noted.
   if (network.extras && network.extras->threshold_percent > 0) thresholds_.emplace(there.id, false);
+  const bool keeps_terms = there.tags == network.tags && metadata_of(there) == metadata_of(network);
+  if (!keeps_terms) remove_lookups(state);
   there = std::move(network);
+  if (keeps_terms) note_changed(there);
+  else add_lookups(state);
   state.placed_at = revision_;
   move_gateway(state, gateway);
   if (there.is_pool() != was_pool) resize_free_set(state, there.prefix);
@@ -335,6 +331,7 @@ void AddressPlan::remove_network(NetworkId id) {
   before_change(&it->second);
   before_change(tree.parent_of(prefix));
   catalog_.remove_terms(it->second.network);
+  remove_lookups(it->second);
   tree.erase(prefix);
   networks_.erase(it);
   tree.for_each_child_of(prefix, [&](NetworkState& child) { child.placed_at = revision_; });
@@ -386,6 +383,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
     state.hostnames->emplace(hash_of(allocation.hostname), id);
   if (allocation.expires_at) leases_.insert({*allocation.expires_at, id});
   catalog_.add_terms(allocation);
+  note_changed(ObjectKind::allocation, state, allocation.first);
   journal_.note([id](AddressPlan& plan) { plan.remove_allocation(id); });
 }
 
@@ -399,6 +397,7 @@ void AddressPlan::replace_allocation(const Allocation& allocation) {
   superseded_->keep(before);
   catalog_.replace_terms(before, allocation);
   NetworkState& state = networks_.at(before.network_id);
+  note_changed(ObjectKind::allocation, state, allocation.first);
   if (state.hostnames && before.hostname != allocation.hostname) {
     if (!before.hostname.empty()) state.hostnames->erase({hash_of(before.hostname), id});
     if (!allocation.hostname.empty())
@@ -425,6 +424,7 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   before_change(&state);
   superseded_->keep(removed);
   catalog_.remove_terms(removed);
+  note_changed(ObjectKind::allocation, state, removed.first);
   const bool was_there = state.allocations.erase(removed.first.value);
   ASSERT(was_there);  // what stays behind would be read after it is gone
   allocations_.remove(id);
@@ -459,6 +459,7 @@ const Reservation& AddressPlan::add_reservation(Reservation reservation) {
   ASSERT(is_new);
   const Reservation& added = it->second;
   catalog_.add_terms(added);
+  note_changed(ObjectKind::reservation, state, added.first);
   if (!state.withheld) state.withheld = std::make_unique<Withheld>(state.usable);
   ASSERT(state.first_reservation_in(added.first.value, added.last.value) == nullptr);
   state.withheld->reservations.emplace(added.first.value, &added);
@@ -474,6 +475,7 @@ const Reservation& AddressPlan::replace_reservation(Reservation reservation) {
          there.last == reservation.last);
   superseded_->keep(there);
   catalog_.replace_terms(there, reservation);
+  note_changed(ObjectKind::reservation, networks_.at(there.network_id), there.first);
   std::swap(there, reservation);
   if (journal_.is_open())
     journal_.note([before = std::move(reservation)](AddressPlan& plan) {
@@ -490,6 +492,7 @@ void AddressPlan::remove_reservation(ReservationId id) {
   before_change(&state);
   superseded_->keep(removed);
   catalog_.remove_terms(removed);
+  note_changed(ObjectKind::reservation, state, removed.first);
   Withheld& withheld = *state.withheld;
   withheld.reservations.erase(removed.first.value);
   reservations_.erase(it);

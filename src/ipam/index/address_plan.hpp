@@ -20,7 +20,10 @@
 #include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/address_set.hpp"
 #include "ipam/index/catalog.hpp"
+#include "ipam/index/lookups/network_order.hpp"
+#include "ipam/index/lookups/recent_changes.hpp"
 #include "ipam/index/observations/observation_table.hpp"
+#include "ipam/index/observations/unobserved.hpp"
 #include "ipam/index/packed_allocation.hpp"
 #include "ipam/index/prefix_tree.hpp"
 #include "ipam/index/superseded.hpp"
@@ -35,15 +38,6 @@ namespace ipam {
 // Allocations by the hash of their hostname in lower case.
 using HostnameIndex = std::set<std::pair<std::uint64_t, AllocationId>>;
 
-// The cache behind AddressPlan::allocatable(). It is not part of the replicated state.
-struct Unobserved {
-  // The free addresses without an observation that is recent on `day`. If a valid cache has no set,
-  // no free address has an observation of any age.
-  std::unique_ptr<AddressSet> set = {};
-  Day day = 0;
-  bool is_valid = false;
-};
-
 struct NetworkState {
   explicit NetworkState(Network n);
 
@@ -57,6 +51,7 @@ struct NetworkState {
   U128 quarantined = 0;
   std::uint64_t children_count = 0;  // the direct ones
   Revision placed_at;  // after it, its parent and the number of its children have not changed
+  mutable bool is_summed = false;  // The tree of its VRF may have cached its statistics.
   // Only from the first request for a unique hostname on: most networks never need it.
   std::unique_ptr<HostnameIndex> hostnames;
 
@@ -116,7 +111,7 @@ class AddressPlan {
   // The same for the decisions on thresholds. Its total wraps around to 0 if ::/0 holds the address
   // ::, which released command versions have made part of their audit entries.
   NetworkStats threshold_stats(const NetworkState& state) const;
-  // With that of all. O(networks within).
+  // With that of all. O(networks within that have changed since the last call).
   NetworkStats stats_within(const NetworkState& state) const;
   // By an allocation or a quarantine of the network. O(log n).
   bool is_held(const NetworkState& state, U128 address) const;
@@ -127,6 +122,8 @@ class AddressPlan {
   // recent observation. The set stays current while allocations are added. The first call for a
   // network, and the first one on each day, take O(observations in it), and the others O(1).
   const AddressSet& allocatable(const NetworkState& state) const;
+  // Does the same for the withheld addresses that nobody has. REQUIRES: `state.withheld` exists.
+  const AddressSet& allocatable_withheld(const NetworkState& state) const;
   // Sets the replicated clock, which decides whether an observation is recent.
   void set_time(TimeMs now) { today_ = day_of(now); }
   Day today() const { return today_; }
@@ -216,11 +213,17 @@ class AddressPlan {
   void remove_grant(GrantId id);
   const GrantTable& grants() const { return grants_; }
 
+  // Returns the networks that have the term, until the next change. The first call for a term sorts
+  // them, and later changes keep them sorted.
+  using OrderedNetworks = std::set<const NetworkState*, ByNetworkRank>;
+  const OrderedNetworks& networks_in_order(Term term);
+
   const Catalog& catalog() const { return catalog_; }
   // REQUIRES: the id is new, and no other record has its place, or its name or slug.
   template <CatalogRecord Record>
   void add_record(Record record) {
     journal_.note([id = record.id](AddressPlan& plan) { plan.remove_record(id); });
+    recent_changes_->note({object_kind<Record>(), record.id.value()});
     catalog_.add(std::move(record));
   }
   // REQUIRES: it exists.
@@ -228,6 +231,7 @@ class AddressPlan {
   RecordOf<Id> remove_record(Id id) {
     RecordOf<Id> removed = catalog_.remove(id);
     superseded_->keep(removed);
+    recent_changes_->note({object_kind<RecordOf<Id>>(), id.value()});
     if (journal_.is_open())
       journal_.note([removed](AddressPlan& plan) { plan.add_record(removed); });
     return removed;
@@ -249,6 +253,7 @@ class AddressPlan {
 
   // Each change first saves here what open views still need to see.
   const std::shared_ptr<Superseded>& superseded() const { return superseded_; }
+  const std::shared_ptr<RecentChanges>& recent_changes() const { return recent_changes_; }
 
   // Of the changes that follow, for NetworkState::placed_at.
   void set_revision(Revision revision) { revision_ = revision; }
@@ -287,7 +292,13 @@ class AddressPlan {
   // Must be called after addresses of this range became free or withheld, or their observations
   // changed.
   void refresh_unobserved(const NetworkState& state, U128 first, U128 last) const;
-  void age_unobserved(const NetworkState& state) const;
+  // These two enclose every change to the prefix, the VRF, the tags or the metadata of a network.
+  void remove_lookups(const NetworkState& state);
+  void add_lookups(const NetworkState& state);
+  // These three add to recent_changes().
+  void note_changed(const Network& network);
+  void note_changed(ObjectKind kind, const NetworkState& state, const Address& first);
+  void note_changed_contents(const Network& network);
 
   std::map<VrfId, VrfState> vrfs_;
   std::map<std::string, VrfId, std::less<>> vrf_names_;
@@ -307,6 +318,8 @@ class AddressPlan {
   std::map<NetworkId, bool> thresholds_;
   UndoJournal<AddressPlan> journal_;
   std::shared_ptr<Superseded> superseded_ = std::make_shared<Superseded>();
+  std::shared_ptr<RecentChanges> recent_changes_ = std::make_shared<RecentChanges>();
+  std::map<std::uint64_t, OrderedNetworks> ordered_;  // The key is the hash of a term.
   std::uint64_t steps_ = 0;
   Revision revision_{UINT64_MAX};  // while the plan is loaded: later than any
 };

@@ -27,6 +27,7 @@ Ranges outside(const UsableRange& from, const UsableRange& other) {
 
 void AddressPlan::resize_free_set(NetworkState& state, const Prefix& prefix) {
   state.unobserved = {};
+  if (state.withheld) state.withheld->unobserved = {};
   const UsableRange before = state.usable;
   const UsableRange after = usable_range(prefix, state.network.is_pool());
   for (const auto& lost : outside(before, after)) {
@@ -97,7 +98,10 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
   }
   state.children_count = children_count;
   resize_free_set(state, prefix);
+  remove_lookups(state);
   state.network.prefix = prefix;
+  add_lookups(state);
+  note_changed_contents(state.network);
   const bool is_inserted = tree.insert(prefix, &state);
   ASSERT(is_inserted);
   journal_.note([id, before](AddressPlan& plan) { plan.resize_network(id, before); });
@@ -126,12 +130,17 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
     ++parent->children_count;
     parent->placed_at = revision_;
   }
+  note_changed_contents(networks_.at(id).network);
   for (NetworkState* const mover : movers) {
+    remove_lookups(*mover);
     mover->network.vrf = vrf;
+    add_lookups(*mover);
     mover->unobserved = {};
+    if (mover->withheld) mover->withheld->unobserved = {};
     const bool is_inserted = to.insert(mover->network.prefix, mover);
     ASSERT(is_inserted);
   }
+  note_changed_contents(networks_.at(id).network);
   journal_.note([id, before](AddressPlan& plan) { plan.move_network(id, before); });
 }
 

@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -31,6 +32,9 @@ inline constexpr std::array tables = {Table::networks, Table::allocations, Table
 constexpr bool uses_labels(Table table, LabelKind kind) {
   return table != Table::allocations || kind != LabelKind::role;
 }
+
+// A search in more VRFs than this uses the terms of all VRFs together.
+inline constexpr std::size_t searched_vrfs_max = 64;
 
 template <class Record>
 using RecordMap = std::map<IdOfRecord<Record>, Record>;
@@ -59,12 +63,23 @@ class Catalog {
   const Vlan* vlan_of(const Network& network) const;
   const RecordMap<Vlan>& vlans() const { return std::get<RecordMap<Vlan>>(records_); }
   const std::map<VlanPlace, const Vlan*>& vlans_by_place() const { return vlans_by_place_; }
+  // Returns the lowest VID from `from` on that the group does not have. It may exceed vid_max.
+  std::uint32_t next_free_vid(const std::string& group, std::uint32_t from) const;
   const LabelTable& labels() const { return labels_; }
 
   // The tags and documented metadata keys of each table. Networks also have Term::link, and a VLAN
   // in a VLAN group has the term of that label. An implicit VLAN lacks that term. Allocations also
   // have the terms of their owner.
   const TermIndex& terms(Table table) const { return terms_.at(static_cast<std::size_t>(table)); }
+  // Visits the ids of the networks that have the term in these VRFs, or in all if there are none,
+  // in ascending order until the callback returns false. The caller must still check the VRF.
+  void visit_networks(Term term, std::span<const VrfId> vrfs,
+                      const std::function<bool(NetworkId)>& take) const;
+  // Counts the networks that have the term in these VRFs, or in all if there are none.
+  std::uint64_t network_count(Term term, std::span<const VrfId> vrfs) const;
+  // The number of networks, allocations and reservations that have each metadata key.
+  using KeyCounts = std::map<std::string, std::uint64_t>;
+  const KeyCounts& metadata_keys() const { return metadata_keys_; }
   // Counts the objects that use a label. It stops as soon as the result exceeds `limit`.
   std::uint64_t use_count(LabelKind kind, std::string_view name,
                           std::uint64_t limit = UINT64_MAX) const;
@@ -85,6 +100,10 @@ class Catalog {
     remove_terms(before);
     add_terms(after);
   }
+
+  // These two maintain Term::in_vrf(), which also changes when a network moves.
+  void add_in_vrf(Term term, const Network& network);
+  void remove_in_vrf(Term term, const Network& network);
 
   // REQUIRES: its id is free.
   template <CatalogRecord Record>
@@ -135,6 +154,9 @@ class Catalog {
 
   CatalogKinds::Tuple<RecordMap> records_;  // The map of labels stays empty.
   std::map<VlanPlace, const Vlan*> vlans_by_place_;
+  // Each entry has one bit for each of 64 VIDs, beginning with the VID in its key.
+  std::map<VlanPlace, std::uint64_t> used_vids_;
+  KeyCounts metadata_keys_;
   LabelTable labels_;
   std::array<TermIndex, tables.size()> terms_;
   TermIndex label_references_;

@@ -14,6 +14,12 @@
 
 namespace ipam {
 
+// The numbers of addresses that PrefixTree::sum_within() adds up.
+struct PrefixSums {
+  U128 total = 0;
+  U128 allocated = 0;
+};
+
 template <class T>
 class PrefixTree {
  public:
@@ -90,6 +96,15 @@ class PrefixTree {
     const Index top = top_within(prefix);
     return top == none ? 0 : nodes_[top].count;
   }
+  // Adds up `own(const T&)` of all prefixes within `prefix`, itself included. The sums of subtrees
+  // are cached, so forget_sums() must be called for a prefix whose numbers change.
+  template <class Own>
+  PrefixSums sum_within(const Prefix& prefix, const Own& own) const {
+    sums_.resize(nodes_.size());
+    return sum_of(top_within(prefix), own);
+  }
+  // REQUIRES: the prefix is in the tree.
+  void forget_sums(const Prefix& prefix) { add_to_counts(prefix, 0); }
   std::size_t size() const { return size_; }
 
  private:
@@ -103,6 +118,7 @@ class PrefixTree {
     std::array<Index, 2> children = {none, none};
     int length = 0;
     Index count = 0;  // of the values in this subtree
+    mutable bool has_sums = false;  // Its entry in sums_ is valid.
   };
   // Where the index of a node is kept: in its parent or in roots_.
   struct Slot {
@@ -158,9 +174,25 @@ class PrefixTree {
     for (Index index = roots_[root_of(prefix.base.family)];;) {
       Node& node = nodes_[index];
       node.count += static_cast<Index>(difference);
+      node.has_sums = false;
       if (node.length == prefix.length) return;
       index = node.children[bit(key, node.length)];
     }
+  }
+
+  template <class Own>
+  PrefixSums sum_of(Index index, const Own& own) const {
+    if (index == none) return {};
+    const Node& node = nodes_[index];
+    if (node.has_sums) return sums_[index];
+    PrefixSums sums = node.value != nullptr ? own(*node.value) : PrefixSums();
+    for (const Index child : node.children) {
+      const PrefixSums part = sum_of(child, own);
+      sums.total += part.total;
+      sums.allocated += part.allocated;
+    }
+    node.has_sums = true;
+    return sums_[index] = sums;
   }
 
   T* deepest(Family family, U128 key, int length_max) const {
@@ -247,6 +279,7 @@ class PrefixTree {
   }
 
   std::vector<Node> nodes_;
+  mutable std::vector<PrefixSums> sums_;  // It is empty until sum_within() is called.
   std::vector<Index> recycled_;
   std::array<Index, 2> roots_ = {none, none};
   std::size_t size_ = 0;

@@ -1,8 +1,10 @@
 #include "ipam/index/term_index.hpp"
 
+#include <algorithm>
 #include <bit>
 
 #include "ipam/model/digest.hpp"
+#include "ipam/model/history.hpp"
 #include "ipam/model/mac.hpp"
 
 namespace ipam {
@@ -71,6 +73,46 @@ Term Term::link(const VlanPlace& place) {
   return {Space::link, place.group, std::to_string(place.vid)};
 }
 
+Term Term::vlan_vid(std::uint64_t vid) { return {Space::vlan_field, "vid", std::to_string(vid)}; }
+
+Term Term::vlan_group(std::string_view group) { return {Space::vlan_field, "group", group}; }
+
+Term Term::vlan_name(std::string_view name) { return {Space::vlan_field, "name", name}; }
+
+Term Term::in_vrf(VrfId vrf) const {
+  Digest digest;
+  digest.add(hash_);
+  digest.add(vrf);
+  Term term = *this;
+  term.hash_ = digest.value() >> (64 - term_hash_bits);
+  return term;
+}
+
+Term Term::any_network() { return {Space::any, {}, {}}; }
+
+Term Term::any_link() { return {Space::any, vlan_key, {}}; }
+
+Term Term::named_link(const VlanPlace& place) {
+  return {Space::named_link, place.group, std::to_string(place.vid)};
+}
+
+void for_each_term_of(const Network& network, const std::function<void(Term)>& visit) {
+  visit(Term::any_network());
+  for (const std::string& tag : network.tags) visit(Term::tag(tag));
+  const Metadata& metadata = metadata_of(network);
+  for (const auto& [key, value] : metadata) {
+    if (const auto term = Term::metadata(key, value)) visit(*term);
+    if (key == vlan_key && value.starts_with('0'))
+      if (const auto vid = parse_vid(value)) visit(Term::padded_vid(*vid));
+  }
+  const auto place = vlan_place_of(metadata);
+  if (!place) return;
+  visit(Term::any_link());
+  visit(Term::link(*place));
+  const std::string* const name = find_value(metadata, vlan_name_key);
+  if (name != nullptr && !name->empty()) visit(Term::named_link(*place));
+}
+
 U128 TermIndex::KeyOf::operator()(U128 entry) const { return entry >> ids_per_block; }
 
 bool TermIndex::add(Term term, std::uint64_t id) {
@@ -99,6 +141,16 @@ std::uint64_t TermIndex::first(Term term) const {
   const auto it = entries_.lower_bound(posting_key(term, 0));
   if (it == entries_.end() || !is_posting_of(term, *it)) return 0;
   return first_id_of_block(*it) + static_cast<unsigned>(std::countr_zero(posting_bits(*it)));
+}
+
+std::uint64_t TermIndex::next(std::span<const Term> terms, std::uint64_t from) const {
+  std::uint64_t lowest = number_max;
+  for (const Term term : terms)
+    visit(term, from, [&lowest](std::uint64_t id) {
+      lowest = std::min(lowest, id);
+      return false;
+    });
+  return lowest;
 }
 
 std::uint64_t TermIndex::count(Term term, std::uint64_t limit) const {

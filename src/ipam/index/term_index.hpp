@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -33,15 +34,40 @@ class Term {
   static std::vector<Term> owner_prefixes(std::string_view text);
   // The networks of the VLAN have this term.
   static Term link(const VlanPlace& place);
+  // Every VLAN has these three terms.
+  static Term vlan_vid(std::uint64_t vid);
+  static Term vlan_group(std::string_view group);
+  static Term vlan_name(std::string_view name);
+
+  // A network of this VRF that has this term also has the returned one.
+  Term in_vrf(VrfId vrf) const;
+  // The next three are in the index only with in_vrf(). They select all networks, those that have a
+  // VLAN, and those of one VLAN that have a `vlan_name`.
+  static Term any_network();
+  static Term any_link();
+  static Term named_link(const VlanPlace& place);
 
   std::uint64_t hash() const { return hash_; }
 
  private:
-  enum class Space : std::uint8_t { tag, metadata, link, owner, owner_prefix, padded_vid };
+  enum class Space : std::uint8_t {
+    tag,
+    metadata,
+    link,
+    owner,
+    owner_prefix,
+    padded_vid,
+    vlan_field,
+    any,
+    named_link,
+  };
   Term(Space space, std::string_view first, std::string_view second);
 
   std::uint64_t hash_;
 };
+
+// Visits the terms of a network without in_vrf(). A term may be visited twice.
+void for_each_term_of(const Network& network, const std::function<void(Term)>& visit);
 
 class TermIndex {
  public:
@@ -52,6 +78,8 @@ class TermIndex {
 
   // Returns 0 if no id has the term.
   std::uint64_t first(Term term) const;
+  // Returns the lowest id from `from` on that has one of the terms, or number_max.
+  std::uint64_t next(std::span<const Term> terms, std::uint64_t from) const;
   // Stops counting as soon as the result exceeds `limit`.
   std::uint64_t count(Term term, std::uint64_t limit = UINT64_MAX) const;
   // Visits the ids from `from` on in ascending order, until the callback returns false.

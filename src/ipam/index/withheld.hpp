@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "ipam/index/address_set.hpp"
+#include "ipam/index/observations/unobserved.hpp"
 #include "ipam/model/model.hpp"
 
 namespace ipam {
@@ -33,6 +34,7 @@ class Withheld {
   std::optional<U128> gateway;  // where the network could hand it out
   std::map<U128, const Reservation*> reservations;  // by first address; no two overlap
   AddressSet nobodys;  // what nobody has of all this
+  mutable Unobserved unobserved;  // It caches a subset of `nobodys`.
 };
 
 // Takes out of the set what it has of [first, last]. O(runs there), whose number they give.

@@ -305,7 +305,9 @@ std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVer
   return VersionedCommand{std::move(command), version};
 }
 
-bool operator==(const Transaction& a, const Transaction& b) { return a.operations == b.operations; }
+bool operator==(const Transaction& a, const Transaction& b) {
+  return a.operations == b.operations && a.omits_results == b.omits_results;
+}
 
 bool operator==(const Import& a, const Import& b) {
   return a.on_conflict == b.on_conflict && a.rows == b.rows && a.terms == b.terms;

@@ -590,8 +590,12 @@ struct RecordRefusal {
 struct Operation;
 struct Transaction {
   std::vector<Operation> operations;  // 1 to operations_max
+  // Each operation has an empty outcome, so an idempotency key stores no copies of the objects.
+  bool omits_results = false;
 
-  static void fields(auto& it, auto visit) { visit(it.operations); }
+  static void fields(auto& it, auto visit) {
+    visit(it.operations, base::since(4, it.omits_results));
+  }
   friend bool operator==(const Transaction& a, const Transaction& b);
 };
 

@@ -192,9 +192,7 @@ Outcome allocate_in_reservation(Decision& decision, const NetworkState& state,
   const Reservation* const reservation = decision.plan.reservation(id);
   if (reservation == nullptr || reservation->network_id != state.network.id)
     return Error{ErrorCode::reservation_not_found, "reservation not found: " + to_string(id)};
-  std::uint64_t steps = 0;
-  const auto found = free_addresses_in(decision.plan, *reservation, 0, 1, steps);
-  decision.plan.note_steps(steps);
+  const auto found = free_addresses_in(decision.plan, *reservation, 0, 1);
   if (found.empty())
     return Error{ErrorCode::network_full,
                  fmt::format("no available IP addresses in the range {}, so none was allocated",
@@ -288,6 +286,17 @@ bool has_room_for(const Allocate& command, const NetworkState& state, const Addr
          Placement(state, free, *command.options, 0).find(command.count);
 }
 
+WantedRoom room_for(const Allocate& command) {
+  if (!command.options) return {.count = command.count};
+  const AllocateOptions& options = *command.options;
+  return {.count = command.count,
+          .range_start = options.range_start,
+          .range_end = options.range_end,
+          .exclude = options.exclude,
+          .align = options.align,
+          .is_scattered = options.scattered};
+}
+
 }  // namespace
 
 std::string sentence(std::string_view verb, const Allocation& allocation,
@@ -335,7 +344,7 @@ Outcome Decision::decide(const Allocate& command) {
       return false;
     };
     const auto chosen = select_network(
-        *this, *command.where, purpose.empty() ? Role::allocator : Role::editor,
+        *this, *command.where, purpose.empty() ? Role::allocator : Role::editor, room_for(command),
         command.count == 1 ? "another address" : fmt::format("{} addresses", command.count),
         has_room);
     if (!chosen && chosen.error().code == ErrorCode::forbidden && !purpose.empty())

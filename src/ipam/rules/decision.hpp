@@ -12,6 +12,7 @@
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/command.hpp"
+#include "ipam/rules/addresses/earlier_choices.hpp"
 #include "ipam/rules/implied_records.hpp"
 
 namespace ipam {
@@ -40,6 +41,10 @@ struct Decision {
   std::size_t weighed = 0, bytes = 0;  // of the changes so far, and the texts in them
   std::uint64_t steps_before = plan.steps();
   bool is_importing = false;
+  EarlierChoices* earlier_choices = nullptr;  // Only a transaction has them.
+  // The network through which the caller was last allowed into a VLAN or a VLAN group. It is tried
+  // first, so that the operations of a transaction do not all repeat the search.
+  NetworkId vlan_witness = {};
   ImpliedRecords implied{plan, counters,
                          version >= command_version_with_vlans ? revision : Revision(),
                          version >= command_version_with_vlans ? &changes : nullptr, version};

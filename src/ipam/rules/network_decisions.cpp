@@ -332,6 +332,7 @@ base::Result<const NetworkState*, Error> parent_for(Decision& decision,
                command.count;
   };
   return select_network(decision, *command.where, Role::editor,
+                        {.count = command.count, .prefix_length = command.prefix_length},
                         fmt::format("{} x /{}", command.count, command.prefix_length), has_room);
 }
 

@@ -1,6 +1,7 @@
 #include "ipam/rules/scope.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
@@ -13,12 +14,15 @@ namespace {
 // Before, what is not there was left to the decision, which may find another fault first: the
 // answer then told it from what is another's.
 constexpr CommandVersion missing_is_foreign = 2;
+// Earlier versions look only at the oldest networks of a VLAN, and at those of all VRFs.
+constexpr CommandVersion searches_own_vrfs = 4;
 
 // A command that is not named here is refused for a token with a limit.
 struct ScopeCheck {
   const AddressPlan& plan;
   const std::vector<VrfId>& vrfs;
-  const bool passes_missing;
+  const CommandVersion version;
+  const bool passes_missing = version < missing_is_foreign;
 
   using Result = std::optional<Error>;
 
@@ -50,10 +54,23 @@ struct ScopeCheck {
   // The token knows a VLAN only through its own networks.
   Result in(VlanId id) const {
     if (!id) return std::nullopt;
-    if (const Vlan* const vlan = plan.catalog().vlan(id))
-      for (const NetworkId network : networks_of(plan, vlan->place()))
-        if (!in(network)) return std::nullopt;
+    const Vlan* const vlan = plan.catalog().vlan(id);
+    if (vlan != nullptr && has_network_of(vlan->place())) return std::nullopt;
     return record_not_found(id);
+  }
+  bool has_network_of(const VlanPlace& place) const {
+    const bool is_recent = version >= searches_own_vrfs;
+    bool is_found = false;
+    std::size_t foreign = 0;
+    const auto visit = [&](NetworkId id) {
+      const Network& network = plan.network(id)->network;
+      if (vlan_place_of(metadata_of(network)) != place) return true;
+      is_found = has(network.vrf);
+      return !is_found && (is_recent || ++foreign <= moves_max);
+    };
+    const auto searched = is_recent ? std::span(vrfs) : std::span<const VrfId>();
+    plan.catalog().visit_networks(Term::link(place), searched, visit);
+    return is_found;
   }
   // select_network() considers only the token's VRFs.
   Result in(const NetworkSelector& selector) const {
@@ -148,7 +165,7 @@ Error no_permissions(const std::string& actor) {
 std::optional<Error> check_scope(const AddressPlan& plan, const std::vector<VrfId>& vrfs,
                                  const CommandBody& body, CommandVersion version) {
   if (vrfs.empty()) return std::nullopt;
-  return std::visit(ScopeCheck{plan, vrfs, version < missing_is_foreign}, body);
+  return std::visit(ScopeCheck{plan, vrfs, version}, body);
 }
 
 }  // namespace ipam

@@ -3,44 +3,54 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
+#include <vector>
 
 #include "ipam/rules/access/grant_check.hpp"
 
 namespace ipam {
 namespace {
 
-// If more networks than this have the rarest term, a walk in address order is usually shorter.
+// Earlier versions count a step for every network with the rarest term. They also compare `vlan` as
+// a string, so "20" does not select "020".
+constexpr CommandVersion selects_in_order = 4;
+// If more networks than this have the rarest term, those versions walk all in address order.
 constexpr std::uint64_t indexed_candidates_max = 10'000;
+// A transaction remembers where the search has ended for this many different requests.
+constexpr std::size_t earlier_choices_max = 64;
 
-// Before this version, a selector compares `vlan` as a string, so "20" does not select "020".
-constexpr CommandVersion selects_by_vid = 4;
+constexpr NetworkRank first_rank{{{Family::ipv4, 0}, 0}, VrfId()};
 
 // Returns the VID if this entry of a selector is compared as a number.
 std::optional<std::uint32_t> selected_vid(const Metadata::value_type& entry,
                                           CommandVersion version) {
-  if (version < selects_by_vid || entry.first != vlan_key) return std::nullopt;
+  if (version < selects_in_order || entry.first != vlan_key) return std::nullopt;
   return parse_vid(entry.second);
 }
 
-std::optional<Term> rare_term(const TermIndex& index, const NetworkSelector& selector,
-                              CommandVersion version) {
+// A network that matches a selector has at least one term of each of the selector's lists.
+using TermChoice = std::vector<Term>;
+
+std::vector<TermChoice> terms_of(const NetworkSelector& selector, CommandVersion version) {
+  std::vector<TermChoice> terms;
+  for (const auto& entry : selector.metadata) {
+    if (const auto vid = selected_vid(entry, version))
+      terms.push_back({*Term::metadata(vlan_key, std::to_string(*vid)), Term::padded_vid(*vid)});
+    else if (const auto term = Term::metadata(entry.first, entry.second))
+      terms.push_back({*term});
+  }
+  for (const std::string& tag : selector.tags) terms.push_back({Term::tag(tag)});
+  return terms;
+}
+
+std::optional<Term> rare_term(const TermIndex& index, const std::vector<TermChoice>& terms) {
   std::optional<Term> rarest;
   std::uint64_t lowest = indexed_candidates_max;
-  const auto consider = [&](const std::optional<Term>& term) {
-    const std::uint64_t count = term ? index.count(*term, lowest) : UINT64_MAX;
-    if (count > lowest) return;
-    rarest = term;
+  for (const TermChoice& choice : terms) {
+    const std::uint64_t count = index.count(choice.front(), lowest);
+    if (count > lowest) continue;
+    rarest = choice.front();
     lowest = count;
-  };
-  for (const auto& entry : selector.metadata) {
-    const auto vid = selected_vid(entry, version);
-    if (!vid)
-      consider(Term::metadata(entry.first, entry.second));
-    else if (index.first(Term::padded_vid(*vid)) == 0)
-      consider(Term::metadata(vlan_key, std::to_string(*vid)));
   }
-  for (const std::string& tag : selector.tags) consider(Term::tag(tag));
   return rarest;
 }
 
@@ -67,18 +77,112 @@ class NetworkChoice {
                 const std::function<bool(const NetworkState&)>& has_room)
       : decision_(decision), selector_(selector), vrf_(vrf), role_(role), has_room_(has_room) {}
 
+  // Searches as the command versions before selects_in_order do.
+  void search_by_rarest_term() {
+    const AddressPlan& plan = decision_.plan;
+    const TermIndex& index = plan.catalog().terms(Table::networks);
+    if (const auto term = rare_term(index, terms_)) {
+      index.visit(*term, 0, [&](std::uint64_t id) {
+        consider(*plan.network(NetworkId(id)));
+        return true;
+      });
+      return;
+    }
+    const auto visit = [this](const NetworkState& state) { return consider(state); };
+    for (const auto& [id, vrf] : plan.vrfs()) {
+      if (!admits(id)) continue;
+      vrf.tree.visit_within(selector_.within.value_or(first_rank.first), visit);
+      if (!selector_.within) vrf.tree.visit_within({{Family::ipv6, 0}, 0}, visit);
+    }
+  }
+
+  // Considers the networks from the rank `from` up to, but not including, `end`.
+  void search(NetworkRank from, const std::optional<NetworkRank>& end) {
+    end_ = end;
+    if (selector_.within) from = std::max(from, NetworkRank{*selector_.within, VrfId()});
+    const auto search_in = [&](VrfId vrf) {
+      if (!admits(vrf) || decision_.plan.vrf(vrf) == nullptr) return;
+      if (terms_.empty())
+        walk_tree(vrf, from);
+      else
+        walk_terms(vrf, from);
+    };
+    const std::vector<VrfId>& own = decision_.vrfs;
+    if (vrf_) {
+      search_in(vrf_);
+    } else if (!terms_.empty() && (own.empty() || own.size() > searched_vrfs_max)) {
+      walk_terms(VrfId(), from);
+    } else if (!own.empty()) {
+      for (const VrfId vrf : own) search_in(vrf);
+    } else {
+      for (const auto& entry : decision_.plan.vrfs()) search_in(entry.first);
+    }
+  }
+
+  const NetworkState* best() const { return best_; }
+  // Returns the oldest network that matches but in which the caller lacks the role, or nullptr.
+  const Network* uncovered() const { return uncovered_; }
+  std::uint64_t matches() const { return matches_; }  // all of them, if none was chosen
+
+ private:
   bool admits(VrfId vrf) const {
     return (!vrf_ || vrf == vrf_) &&
            (decision_.vrfs.empty() || std::ranges::binary_search(decision_.vrfs, vrf));
   }
 
+  // Returns true if neither this network nor any later one needs to be considered.
+  bool is_beyond(const Network& network) const {
+    return (end_ && rank_of(network) >= *end_) ||
+           (best_ != nullptr && rank_of(best_->network) < rank_of(network)) ||
+           (selector_.within && selector_.within->last() < network.prefix.base);
+  }
+
+  void walk_tree(VrfId vrf, const NetworkRank& from) {
+    bool goes_on = true;
+    const auto visit = [&](const NetworkState& state) {
+      goes_on = rank_of(state.network) < from || (!is_beyond(state.network) && consider(state));
+      return goes_on;
+    };
+    decision_.plan.note_steps(1);
+    const PrefixTree<NetworkState>& tree = decision_.plan.vrf(vrf)->tree;
+    tree.visit_from(from.first, visit);
+    if (goes_on && from.first.base.family == Family::ipv4)
+      tree.visit_from({{Family::ipv6, 0}, 0}, visit);
+  }
+
+  // Returns the first network from this rank on that has one of the terms, or nullptr.
+  const NetworkState* first_with(const TermChoice& choice, VrfId vrf, const NetworkRank& from) {
+    const NetworkState* first = nullptr;
+    for (const Term term : choice) {
+      const auto& ordered = decision_.plan.networks_in_order(vrf ? term.in_vrf(vrf) : term);
+      const auto it = ordered.lower_bound(from);
+      if (it != ordered.end() && (first == nullptr || ByNetworkRank()(*it, first))) first = *it;
+    }
+    return first;
+  }
+
+  // Each list of terms in turn moves the position on to its next network, until all have the same.
+  // This searches all VRFs if `vrf` is 0.
+  void walk_terms(VrfId vrf, NetworkRank from) {
+    std::size_t agreeing = 0;
+    for (std::size_t i = 0;; i = (i + 1) % terms_.size()) {
+      const NetworkState* const next = first_with(terms_[i], vrf, from);
+      if (next == nullptr || is_beyond(next->network)) return;
+      decision_.plan.note_steps(1);
+      agreeing = rank_of(next->network) == from ? agreeing + 1 : 1;
+      from = rank_of(next->network);
+      if (agreeing < terms_.size()) continue;
+      if (!consider(*next)) return;
+      ++from.second;
+      agreeing = 0;
+    }
+  }
+
   // Returns false if no network that comes after this one can be chosen.
   bool consider(const NetworkState& state) {
     const Network& network = state.network;
-    decision_.plan.note_steps(1);
-    if (best_ != nullptr &&
-        std::tie(best_->network.prefix, best_->network.vrf) < std::tie(network.prefix, network.vrf))
-      return false;
+    if (decision_.version < selects_in_order || terms_.empty()) decision_.plan.note_steps(1);
+    if (best_ != nullptr && rank_of(best_->network) < rank_of(network)) return false;
     if (!admits(network.vrf) || !is_selected(selector_, network, decision_.version)) return true;
     if (!has_role_in(decision_, role_, network)) {
       if (uncovered_ == nullptr || network.id < uncovered_->id) uncovered_ = &network;
@@ -90,21 +194,38 @@ class NetworkChoice {
     return false;
   }
 
-  const NetworkState* best() const { return best_; }
-  // Returns the oldest network that matches but in which the caller lacks the role, or nullptr.
-  const Network* uncovered() const { return uncovered_; }
-  std::uint64_t matches() const { return matches_; }  // all of them, if none was chosen
-
- private:
   Decision& decision_;
   const NetworkSelector& selector_;
   const VrfId vrf_;
   const Role role_;
   const std::function<bool(const NetworkState&)>& has_room_;
+  const std::vector<TermChoice> terms_ = terms_of(selector_, decision_.version);
+  std::optional<NetworkRank> end_;
   const NetworkState* best_ = nullptr;
   const Network* uncovered_ = nullptr;
   std::uint64_t matches_ = 0;
 };
+
+// Continues where an earlier operation has chosen a network, and notes the new choice.
+void search_after_earlier_choice(NetworkChoice& choice, EarlierChoices& earlier,
+                                 EarlierChoice own) {
+  const auto same = std::ranges::find_if(earlier, [&own](const EarlierChoice& one) {
+    return one.role == own.role && one.room == own.room && one.selector == own.selector;
+  });
+  if (same != earlier.end()) {
+    own.from = same->from;
+    earlier.erase(same);
+  }
+  choice.search(own.from, std::nullopt);
+  // The error counts all networks that match.
+  if (choice.best() == nullptr) return choice.search(first_rank, own.from);
+  own.from = rank_of(choice.best()->network);
+  // The new subnets come after their parent, and they may suit the other requests.
+  if (own.room.prefix_length != 0)
+    for (EarlierChoice& other : earlier) other.from = std::min(other.from, own.from);
+  if (earlier.size() == earlier_choices_max) earlier.erase(earlier.begin());
+  earlier.push_back(std::move(own));
+}
 
 // Grants follow the site and the tenant of enclosing networks, so users expect a filter to do so.
 Error no_covered_match(const Decision& decision, const NetworkSelector& selector, Role role,
@@ -134,27 +255,20 @@ Error no_match(const Decision& decision, const NetworkSelector& selector) {
 }  // namespace
 
 base::Result<const NetworkState*, Error> select_network(
-    Decision& decision, const NetworkSelector& selector, Role role, std::string_view wanted,
-    const std::function<bool(const NetworkState&)>& has_room) {
+    Decision& decision, const NetworkSelector& selector, Role role, const WantedRoom& room,
+    std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room) {
   const AddressPlan& plan = decision.plan;
   const VrfState* const named = selector.vrf ? plan.vrf(*selector.vrf) : nullptr;
   if (selector.vrf && named == nullptr) return base::fail(vrf_not_found(*selector.vrf));
   NetworkChoice choice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), role,
                        has_room);
-  const TermIndex& index = plan.catalog().terms(Table::networks);
-  if (const auto term = rare_term(index, selector, decision.version)) {
-    index.visit(*term, 0, [&](std::uint64_t id) {
-      choice.consider(*plan.network(NetworkId(id)));
-      return true;
-    });
-  } else {
-    const auto consider = [&](const NetworkState& state) { return choice.consider(state); };
-    for (const auto& [id, vrf] : plan.vrfs()) {
-      if (!choice.admits(id)) continue;
-      vrf.tree.visit_within(selector.within.value_or(Prefix{{Family::ipv4, 0}, 0}), consider);
-      if (!selector.within) vrf.tree.visit_within({{Family::ipv6, 0}, 0}, consider);
-    }
-  }
+  if (decision.version < selects_in_order)
+    choice.search_by_rarest_term();
+  else if (decision.earlier_choices == nullptr)
+    choice.search(first_rank, std::nullopt);
+  else
+    search_after_earlier_choice(choice, *decision.earlier_choices,
+                                {selector, role, room, first_rank});
   if (choice.best() != nullptr) return choice.best();
   if (choice.matches() == 0 && choice.uncovered() != nullptr)
     return base::fail(no_covered_match(decision, selector, role, *choice.uncovered()));

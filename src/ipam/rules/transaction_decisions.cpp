@@ -161,6 +161,14 @@ Outcome decide_operation(Decision& decision, const Operation& operation,
   return decide(body);
 }
 
+// Returns true if the operation cannot give room to a network that an earlier one has passed over.
+// select_network() itself accounts for the subnets that `where` creates.
+bool keeps_earlier_choices(const CommandBody& body) {
+  const auto* const carve = std::get_if<CarveNetworks>(&body);
+  return std::holds_alternative<Allocate>(body) || std::holds_alternative<UpdateAllocation>(body) ||
+         std::holds_alternative<RenewLease>(body) || (carve != nullptr && carve->where);
+}
+
 // What a change takes in memory and in state.db, more or less; the same on every node.
 struct BytesOf {
   static constexpr std::size_t per_change = 256;
@@ -205,19 +213,26 @@ Outcome Decision::decide(const Transaction& command) {
   Outcomes outcomes;
   outcomes.of_operations.reserve(command.operations.size());
   changes.reserve(changes.size() + changes_per_operation * command.operations.size());
+  EarlierChoices choices;
+  earlier_choices = &choices;
   for (const Operation& operation : command.operations) {
+    if (!keeps_earlier_choices(operation.body)) choices.clear();
     auto too_much = check_cost();
     Outcome outcome = too_much ? Outcome(*std::move(too_much))
                                : decide_operation(*this, operation, outcomes.of_operations);
     if (auto* error = std::get_if<Error>(&outcome)) {
       error->operation = static_cast<std::uint32_t>(outcomes.of_operations.size());
+      earlier_choices = nullptr;
       attempt.undo();
       return outcome;
     }
     finish_operation();
     outcomes.of_operations.push_back(std::move(outcome));
   }
+  earlier_choices = nullptr;
   attempt.keep();
+  if (command.omits_results)
+    for (Outcome& outcome : outcomes.of_operations) outcome = std::monostate();
   return outcomes;
 }
 

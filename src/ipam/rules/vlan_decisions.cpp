@@ -12,17 +12,18 @@
 namespace ipam {
 namespace {
 
-std::optional<std::uint32_t> lowest_free_vid(AddressPlan& plan, const std::string& group,
+// Earlier versions count a step for each used VID below the chosen one.
+constexpr CommandVersion skips_used_vids = 4;
+
+std::optional<std::uint32_t> lowest_free_vid(Decision& decision, const std::string& group,
                                              std::vector<VidRange> ranges) {
   std::ranges::sort(ranges, {}, &VidRange::first);
-  const auto& taken = plan.catalog().vlans_by_place();
   std::uint32_t vid = vid_min;
   for (const VidRange& range : ranges) {
-    vid = std::max(vid, range.first);
-    for (auto it = taken.lower_bound({group, vid});
-         vid <= range.last && it != taken.end() && it->first.vid == vid && it->first.group == group;
-         ++it, ++vid)
-      plan.note_steps(1);
+    const std::uint32_t from = std::max(vid, range.first);
+    vid = std::max(from,
+                   std::min(decision.plan.catalog().next_free_vid(group, from), range.last + 1));
+    decision.plan.note_steps(decision.version < skips_used_vids ? vid - from : 1);
     if (vid <= range.last) return vid;
   }
   return std::nullopt;
@@ -95,7 +96,7 @@ Outcome Decision::decide(const CreateVlan& command) {
                    fmt::format("no VID was chosen, because the label {} has invalid VID ranges; "
                                "set them to a value such as 100-199,300-399",
                                vlan.group)};
-    const auto vid = lowest_free_vid(plan, vlan.group, *ranges);
+    const auto vid = lowest_free_vid(*this, vlan.group, *ranges);
     if (!vid) return no_free_vid(vlan.group, *ranges);
     vlan.vid = *vid;
   }

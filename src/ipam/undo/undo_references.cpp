@@ -80,10 +80,11 @@ bool Undoing::follow_labels(PlanObject& object) const {
 
 // A network that this undo lists leaves the VLAN or has been in it before.
 bool Undoing::has_other_networks(const VlanPlace& place) const {
-  return std::ranges::any_of(networks_of(plan_, place), [this](NetworkId id) {
-    const Revision revision = plan_.network(id)->network.revision;
-    return revision != decision_.revision && !listed_.contains({ObjectKind::network, id.value()});
-  });
+  const auto is_other = [this](const Network& network) {
+    return network.revision != decision_.revision &&
+           !listed_.contains({ObjectKind::network, network.id.value()});
+  };
+  return find_network_of(plan_, place, is_other) != nullptr;
 }
 
 // `network` has its labels' present names, and `place` is where its VLAN was before the write.

@@ -6,62 +6,88 @@
 #include "ipam/index/address_plan.hpp"
 
 namespace ipam {
+namespace {
 
-const AddressSet& AddressPlan::allocatable(const NetworkState& state) const {
-  if (observations_.size() == 0) return state.free;
-  Unobserved& cache = state.unobserved;
-  if (cache.is_valid && cache.set && cache.day != today_) age_unobserved(state);
-  if (!cache.is_valid) {
-    cache = {.day = today_, .is_valid = true};
-    const UsableRange& usable = state.usable;
-    if (observations_.first_in(state.network.vrf, usable.first, usable.last.value)) {
-      cache.set = std::make_unique<AddressSet>(usable.first.value, usable.last.value);
-      refresh_unobserved(state, usable.first.value, usable.last.value);
+// Maintains the cache of one set of a network.
+struct UnobservedUpkeep {
+  const ObservationTable& observations;
+  const NetworkState& state;
+  const AddressSet& source;
+  Unobserved& cache;
+
+  const AddressSet& on(Day today) const {
+    if (observations.size() == 0) return source;
+    if (cache.is_valid && cache.set && cache.day != today) age(today);
+    if (!cache.is_valid) {
+      cache = {.day = today, .is_valid = true};
+      const UsableRange& usable = state.usable;
+      if (observations.first_in(state.network.vrf, usable.first, usable.last.value)) {
+        cache.set = std::make_unique<AddressSet>(usable.first.value, usable.last.value);
+        refresh(usable.first.value, usable.last.value);
+      }
+    }
+    return cache.set ? *cache.set : source;
+  }
+
+  // This reads each record of the network, but changes the set only for those that crossed the
+  // limit.
+  void age(Day today) const {
+    const Day before = std::exchange(cache.day, today);
+    bool has_any = false;
+    const auto age_one = [&](PackedObservation one) {
+      has_any = true;
+      if (is_recent(one.last_seen(), before) != is_recent(one.last_seen(), today))
+        refresh(one.value(), one.value());
+      return true;
+    };
+    observations.visit(state.network.vrf, state.usable.first, state.usable.last.value, age_one);
+    if (!has_any) cache.set.reset();
+  }
+
+  void refresh(U128 first, U128 last) const {
+    if (!cache.is_valid) return;
+    const VrfId vrf = state.network.vrf;
+    const Family family = state.network.prefix.base.family;
+    if (!cache.set) {
+      cache.is_valid = !observations.first_in(vrf, {family, first}, last);
+      return;
+    }
+    take_runs(*cache.set, first, last);
+    for (auto run = source.run_from(first); run && run->first <= last;
+         run = source.run_from(run->last + 1)) {
+      U128 from = std::max(run->first, first);
+      const U128 to = std::min(run->last, last);
+      bool has_rest = true;
+      observations.visit(vrf, {family, from}, to, [&](PackedObservation one) {
+        if (!is_recent(one.last_seen(), cache.day)) return true;
+        const U128 seen = one.value();
+        if (seen > from) cache.set->give_back(from, seen - 1);
+        has_rest = seen < to;
+        from = seen + 1;
+        return true;
+      });
+      if (has_rest) cache.set->give_back(from, to);
+      if (to == last) break;
     }
   }
-  return cache.set ? *cache.set : state.free;
+};
+
+}  // namespace
+
+const AddressSet& AddressPlan::allocatable(const NetworkState& state) const {
+  return UnobservedUpkeep{observations_, state, state.free, state.unobserved}.on(today_);
 }
 
-// This reads each record of the network, but changes the set only for those that crossed the limit.
-void AddressPlan::age_unobserved(const NetworkState& state) const {
-  const Day before = std::exchange(state.unobserved.day, today_);
-  bool has_any = false;
-  const auto age = [&](PackedObservation one) {
-    has_any = true;
-    if (is_recent(one.last_seen(), before) != is_recent(one.last_seen(), today_))
-      refresh_unobserved(state, one.value(), one.value());
-    return true;
-  };
-  observations_.visit(state.network.vrf, state.usable.first, state.usable.last.value, age);
-  if (!has_any) state.unobserved.set.reset();
+const AddressSet& AddressPlan::allocatable_withheld(const NetworkState& state) const {
+  const Withheld& withheld = *state.withheld;
+  return UnobservedUpkeep{observations_, state, withheld.nobodys, withheld.unobserved}.on(today_);
 }
 
 void AddressPlan::refresh_unobserved(const NetworkState& state, U128 first, U128 last) const {
-  Unobserved& cache = state.unobserved;
-  if (!cache.is_valid) return;
-  const VrfId vrf = state.network.vrf;
-  const Family family = state.network.prefix.base.family;
-  if (!cache.set) {
-    cache.is_valid = !observations_.first_in(vrf, {family, first}, last);
-    return;
-  }
-  take_runs(*cache.set, first, last);
-  for (auto run = state.free.run_from(first); run && run->first <= last;
-       run = state.free.run_from(run->last + 1)) {
-    U128 from = std::max(run->first, first);
-    const U128 to = std::min(run->last, last);
-    bool has_rest = true;
-    observations_.visit(vrf, {family, from}, to, [&](PackedObservation one) {
-      if (!is_recent(one.last_seen(), cache.day)) return true;
-      const U128 seen = one.value();
-      if (seen > from) cache.set->give_back(from, seen - 1);
-      has_rest = seen < to;
-      from = seen + 1;
-      return true;
-    });
-    if (has_rest) cache.set->give_back(from, to);
-    if (to == last) break;
-  }
+  UnobservedUpkeep{observations_, state, state.free, state.unobserved}.refresh(first, last);
+  if (const Withheld* const withheld = state.withheld.get())
+    UnobservedUpkeep{observations_, state, withheld->nobodys, withheld->unobserved}.refresh(first,
+                                                                                            last);
 }
 
 void AddressPlan::put_observation(const Observation& observation) {

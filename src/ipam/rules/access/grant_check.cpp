@@ -29,10 +29,10 @@ bool differs_only_in_case(std::string_view one, std::string_view other) {
 bool may_see_label(const Decision& decision, const Label& label) {
   if (decision.vrfs.empty()) return true;
   bool is_seen = false;
-  const TermIndex& index = decision.plan.catalog().terms(Table::networks);
-  index.visit(Term::label(label.kind, label.name), 0, [&](std::uint64_t id) {
+  const Term term = Term::label(label.kind, label.name);
+  decision.plan.catalog().visit_networks(term, decision.vrfs, [&](NetworkId id) {
     decision.plan.note_steps(1);
-    const VrfId vrf = decision.plan.network(NetworkId(id))->network.vrf;
+    const VrfId vrf = decision.plan.network(id)->network.vrf;
     is_seen = std::ranges::binary_search(decision.vrfs, vrf);
     return !is_seen;
   });

@@ -48,17 +48,34 @@ VlanOwnership vlan_ownership(Decision& decision, const VlanPlace& place, const P
   return ownership;
 }
 
-bool edits_network_in_vlan_group(Decision& decision, const std::string& group) {
+// Returns true if the caller can edit a network that has the term and satisfies the predicate.
+bool edits_network_with(Decision& decision, Term term, const auto& predicate) {
   bool is_found = false;
-  const TermIndex& index = decision.plan.catalog().terms(Table::networks);
-  index.visit(Term::label(LabelKind::vlan_group, group), 0, [&](std::uint64_t id) {
+  const auto visit = [&](NetworkId id) {
     decision.plan.note_steps(1);
-    const Network& network = decision.plan.network(NetworkId(id))->network;
-    const std::string* const own = find_value(metadata_of(network), vlan_group_key);
-    is_found = own != nullptr && *own == group && has_role_in(decision, Role::editor, network);
+    const NetworkState* const state = decision.plan.network(id);
+    is_found = state != nullptr && predicate(metadata_of(state->network)) &&
+               has_role_in(decision, Role::editor, state->network);
+    if (is_found) decision.vlan_witness = id;
     return !is_found;
-  });
+  };
+  if (visit(decision.vlan_witness))
+    decision.plan.catalog().visit_networks(term, decision.vrfs, visit);
   return is_found;
+}
+
+bool edits_network_in_vlan(Decision& decision, const VlanPlace& place) {
+  return edits_network_with(decision, Term::link(place), [&place](const Metadata& metadata) {
+    return vlan_place_of(metadata) == place;
+  });
+}
+
+bool edits_network_in_vlan_group(Decision& decision, const std::string& group) {
+  const Term term = Term::label(LabelKind::vlan_group, group);
+  return edits_network_with(decision, term, [&group](const Metadata& metadata) {
+    const std::string* const own = find_value(metadata, vlan_group_key);
+    return own != nullptr && *own == group;
+  });
 }
 
 // A grant inherits the site of an enclosing network, but the group of a VLAN does not.
@@ -79,12 +96,7 @@ std::string why_vlan_is_duplicate(const Catalog& catalog, const VlanMember& memb
 std::string why_not_joinable(Decision& decision, const VlanMember& member) {
   const Catalog& catalog = decision.plan.catalog();
   const VlanPlace place = vlan_place_of(metadata_of(member.network)).value();
-  bool is_used = false;
-  const auto is_own = [&](const Network& network) {
-    is_used = true;
-    return has_role_in(decision, Role::editor, network);
-  };
-  if (find_network_of(decision.plan, place, is_own) != nullptr) return {};
+  if (edits_network_in_vlan(decision, place)) return {};
   if (place.group.empty())
     if (std::string reason = why_vlan_is_duplicate(catalog, member, place.vid); !reason.empty())
       return reason;
@@ -96,7 +108,8 @@ std::string why_not_joinable(Decision& decision, const VlanMember& member) {
   const VlanOwnership ownership = vlan_ownership(decision, place, member.position);
   if (!ownership.foreign.empty()) return refusal("that VLAN belongs to " + ownership.foreign);
   if (ownership.is_managed) return {};
-  if (is_used) return refusal("only networks that you cannot edit use that VLAN");
+  if (find_network_of(decision.plan, place, [](const Network&) { return true; }) != nullptr)
+    return refusal("only networks that you cannot edit use that VLAN");
   if (ownership.matches || !catalog.labels().find_name(LabelKind::vlan_group, place.group) ||
       edits_network_in_vlan_group(decision, place.group))
     return {};
@@ -130,11 +143,9 @@ std::string why_name_is_ignored(Decision& decision, const VlanMember& member) {
         "only an editor of the whole address plan can rename a VLAN that was created "
         "or renamed directly");
   // Such a caller sees an inherited name only if one of its own networks has it.
-  const auto shows_name = [&](const Network& network) {
-    const std::string* const own = find_value(metadata_of(network), vlan_name_key);
-    return is_readable(network) && own != nullptr && *own == vlan->name;
-  };
-  if (!decision.vrfs.empty() && find_network_of(decision.plan, place, shows_name) == nullptr)
+  const auto is_same = [vlan](std::string_view own) { return own == vlan->name; };
+  if (!decision.vrfs.empty() &&
+      find_naming_network(decision.plan, place, decision.vrfs, is_same) == nullptr)
     return {};
   return refusal(
       fmt::format("it is already named {0}. To correct that name, change vlan_name in a "

@@ -77,30 +77,17 @@ std::optional<Obstacle> take_addresses(Decision& decision, const NetworkState& n
 }
 
 std::vector<Address> free_addresses_in(const AddressPlan& plan, const Reservation& reservation,
-                                       U128 from, std::size_t limit, std::uint64_t& steps) {
+                                       U128 from, std::size_t limit) {
   const NetworkState& network = *plan.network(reservation.network_id);
   ASSERT(network.withheld != nullptr);
-  const Family family = reservation.first.family;
+  const AddressSet& unused = plan.allocatable_withheld(network);
   std::vector<Address> found;
   from = std::max(from, reservation.first.value);
   while (found.size() < limit) {
-    const auto run = network.withheld->nobodys.run_from(from);
+    const auto run = unused.run_from(from);
     if (!run || std::max(from, run->first) > reservation.last.value) break;
     from = std::max(from, run->first);
-    const U128 last = std::min(run->last, reservation.last.value);
-    // Hosts are often seen at consecutive addresses, which one walk passes.
-    bool is_exhausted = false;
-    plan.observations().visit(network.network.vrf, {family, from}, last,
-                              [&](PackedObservation one) {
-                                ++steps;
-                                if (one.value() != from) return false;
-                                if (!is_recent(one.last_seen(), plan.today())) return false;
-                                is_exhausted = from == last;
-                                if (!is_exhausted) ++from;
-                                return !is_exhausted;
-                              });
-    ++steps;
-    if (!is_exhausted && network.withheld->gateway != from) found.push_back({family, from});
+    if (network.withheld->gateway != from) found.push_back({reservation.first.family, from});
     if (from == reservation.last.value) break;
     ++from;
   }

@@ -52,8 +52,8 @@ std::optional<Obstacle> find_obstacle(const AddressPlan& plan, const NetworkStat
                                                      const Claim& claim);
 
 // Returns the lowest addresses of the reservation, from `from` on, that only the reservation keeps
-// from automatic allocation. It adds the runs and observations that it examines to `steps`.
+// from automatic allocation.
 std::vector<Address> free_addresses_in(const AddressPlan& plan, const Reservation& reservation,
-                                       U128 from, std::size_t limit, std::uint64_t& steps);
+                                       U128 from, std::size_t limit);
 
 }  // namespace ipam

@@ -88,6 +88,24 @@ const Network* find_network_of(AddressPlan& plan, const VlanPlace& place,
   return found;
 }
 
+const Network* find_naming_network(AddressPlan& plan, const VlanPlace& place,
+                                   std::span<const VrfId> vrfs,
+                                   const std::function<bool(std::string_view)>& predicate) {
+  ASSERT(!vrfs.empty());
+  const Network* found = nullptr;
+  const Term term = vrfs.size() > searched_vrfs_max ? Term::link(place) : Term::named_link(place);
+  plan.catalog().visit_networks(term, vrfs, [&](NetworkId id) {
+    plan.note_steps(1);
+    const Network& network = plan.network(id)->network;
+    const std::string_view name = vlan_name_in(metadata_of(network));
+    if (std::ranges::binary_search(vrfs, network.vrf) && !name.empty() && predicate(name) &&
+        vlan_place_of(metadata_of(network)) == place)
+      found = &network;
+    return found == nullptr;
+  });
+  return found;
+}
+
 void name_vlans(Decision& decision) {
   if (decision.version < command_version_with_address_rules) return;
   // An operation that was rolled back may have noted a network that does not exist.
@@ -135,9 +153,7 @@ void join_vlan(const Decision& decision, VrfId vrf, const Vlan& vlan, Metadata& 
   if (!before || before == vlan.place() || vlan_name_in(metadata).empty()) return;
   // The name of the network's former VLAN gives way to the one that its VRF has for this VLAN.
   const Network* const neighbor =
-      find_network_of(decision.plan, vlan.place(), [vrf](const Network& network) {
-        return network.vrf == vrf && !vlan_name_in(metadata_of(network)).empty();
-      });
+      find_naming_network(decision.plan, vlan.place(), {&vrf, 1}, [](auto) { return true; });
   metadata.erase(std::string(vlan_name_key));
   if (neighbor != nullptr) metadata.emplace(vlan_name_key, vlan_name_in(metadata_of(*neighbor)));
 }

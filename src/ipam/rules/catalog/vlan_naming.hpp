@@ -3,6 +3,8 @@
 #pragma once
 
 #include <functional>
+#include <span>
+#include <string_view>
 #include <vector>
 
 #include "ipam/model/change.hpp"
@@ -16,6 +18,11 @@ struct Decision;
 // Returns the oldest network of the VLAN that satisfies the predicate, or nullptr.
 const Network* find_network_of(AddressPlan& plan, const VlanPlace& place,
                                const std::function<bool(const Network&)>& predicate);
+// Returns the oldest network of the VLAN in these VRFs whose `vlan_name` is not empty and satisfies
+// the predicate, or nullptr. REQUIRES: there is at least one VRF.
+const Network* find_naming_network(AddressPlan& plan, const VlanPlace& place,
+                                   std::span<const VrfId> vrfs,
+                                   const std::function<bool(std::string_view)>& predicate);
 
 // Gives each implicit VLAN without a name the `vlan_name` of a network that the operation wrote,
 // which makes the VLAN permanent. Only an editor of all of its networks can name a VLAN.

@@ -1,0 +1,60 @@
+// Remembers where the most recent changes to the address plan took place, so that a cache can
+// repair the affected parts instead of starting again. A PinnedView was rejected for this job,
+// because a long-lived one makes every write copy its objects. This is not part of the replicated
+// state, and it also lists changes that were rolled back. Pure; lives on the io thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include "ipam/model/plan_object.hpp"
+
+namespace ipam {
+
+// This is enough for the largest transaction, and takes 2 MB.
+inline constexpr std::size_t recent_changes_max = 32'768;
+
+struct ChangedPlace {
+  ObjectKind kind = ObjectKind::vrf;
+  // Networks, allocations and reservations have the id of their VRF here, and others their own.
+  std::uint64_t id = 0;
+  // This is the prefix of a network, or it contains the first address of each changed allocation or
+  // reservation.
+  Prefix block = {};
+};
+
+class RecentChanges {
+ public:
+  using Mark = std::uint64_t;
+
+  // Returns the present position. Nothing is recorded before the first call.
+  Mark mark() {
+    is_recording_ = true;
+    return count_;
+  }
+  bool is_recording() const { return is_recording_; }
+
+  void note(const ChangedPlace& place) {
+    if (!is_recording_) return;
+    if (ring_.size() < recent_changes_max)
+      ring_.push_back(place);
+    else
+      ring_[count_ % recent_changes_max] = place;
+    ++count_;
+  }
+
+  // Returns false, and visits nothing, if some of the changes have been forgotten.
+  bool visit_since(Mark mark, const std::function<void(const ChangedPlace&)>& visit) const {
+    if (count_ - mark > ring_.size()) return false;
+    for (; mark < count_; ++mark) visit(ring_[mark % recent_changes_max]);
+    return true;
+  }
+
+ private:
+  std::vector<ChangedPlace> ring_;
+  Mark count_ = 0;
+  bool is_recording_ = false;
+};
+
+}  // namespace ipam

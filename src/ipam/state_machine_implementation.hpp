@@ -1,0 +1,19 @@
+// The data of a StateMachine. Only the files that define its functions include this. Pure.
+#pragma once
+
+#include "ipam/index/address_plan.hpp"
+#include "ipam/keys/key_store.hpp"
+#include "ipam/rules/implied_records.hpp"
+#include "ipam/state_machine.hpp"
+
+namespace ipam {
+
+struct StateMachine::Implementation {
+  AddressPlan plan;
+  KeyStore keys;
+  Counters counters;
+
+  ImpliedRecords provisional_records() { return {plan, counters, Revision(), nullptr}; }
+};
+
+}  // namespace ipam
