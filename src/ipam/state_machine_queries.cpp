@@ -118,9 +118,7 @@ void StateMachine::visit_networks_without_parent(
   const VrfState* in = implementation_->plan.vrf(vrf);
   if (in == nullptr) return;
   bool goes_on = true;
-  const auto visit_one = [&](const NetworkState& state) {
-    return goes_on = visit(state.network);
-  };
+  const auto visit_one = [&](const NetworkState& state) { return goes_on = visit(state.network); };
   in->tree.visit_outermost(from, visit_one);
   if (goes_on && from.family == Family::ipv4)
     in->tree.visit_outermost({Family::ipv6, 0}, visit_one);
@@ -162,8 +160,7 @@ std::vector<Prefix> StateMachine::free_blocks(NetworkId id, std::optional<int> l
                 : largest_free_blocks(plan, *network, limit);
 }
 
-std::optional<Prefix> StateMachine::largest_free_block(NetworkId id, U128 first,
-                                                       U128 last) const {
+std::optional<Prefix> StateMachine::largest_free_block(NetworkId id, U128 first, U128 last) const {
   const AddressPlan& plan = implementation_->plan;
   return ipam::largest_free_block(plan, *plan.network(id), first, last);
 }
@@ -211,8 +208,7 @@ const Network* StateMachine::network_of(const Address& address, VrfId vrf) const
 const Quarantine* StateMachine::quarantine_of(const Address& address, VrfId vrf) const {
   const NetworkState* state = implementation_->plan.network_of(vrf, address);
   if (state == nullptr) return nullptr;
-  return implementation_->plan.first_quarantine_in(state->network.id, address.value,
-                                                   address.value);
+  return implementation_->plan.first_quarantine_in(state->network.id, address.value, address.value);
 }
 
 const Reservation* StateMachine::reservation(ReservationId id) const {
@@ -233,8 +229,8 @@ void StateMachine::visit_reservations_in(
     if (!visit(*it->second)) return;
 }
 
-void StateMachine::visit_reservations(
-    ReservationId from, const std::function<bool(const Reservation&)>& visit) const {
+void StateMachine::visit_reservations(ReservationId from,
+                                      const std::function<bool(const Reservation&)>& visit) const {
   const auto& reservations = implementation_->plan.reservations();
   for (auto it = reservations.lower_bound(from); it != reservations.end(); ++it)
     if (!visit(it->second)) return;
@@ -263,26 +259,26 @@ void StateMachine::visit_vrfs(VrfId from, const std::function<bool(const Vrf&)>&
     if (!visit(it->second.vrf)) return;
 }
 
-void StateMachine::visit_allocations_in(
-    NetworkId id, U128 from, const std::function<bool(const Allocation&)>& visit) const {
+void StateMachine::visit_allocations_in(NetworkId id, U128 from,
+                                        const std::function<bool(const Allocation&)>& visit) const {
   const NetworkState* state = implementation_->plan.network(id);
   if (state != nullptr) visit_from(state->allocations, from, visit);
 }
 
-void StateMachine::visit_networks_within(
-    VrfId vrf, const Prefix& prefix, const std::function<bool(const Network&)>& visit) const {
+void StateMachine::visit_networks_within(VrfId vrf, const Prefix& prefix,
+                                         const std::function<bool(const Network&)>& visit) const {
   const VrfState* in = implementation_->plan.vrf(vrf);
   if (in == nullptr) return;
   in->tree.visit_within(prefix, [&](const NetworkState& state) { return visit(state.network); });
 }
 
-void StateMachine::visit_allocations(
-    AllocationId from, const std::function<bool(const Allocation&)>& visit) const {
+void StateMachine::visit_allocations(AllocationId from,
+                                     const std::function<bool(const Allocation&)>& visit) const {
   visit_from(implementation_->plan.allocations(), from, visit);
 }
 
-void StateMachine::visit_allocations_in(
-    NetworkId id, const Address& from, const std::function<bool(const Allocation&)>& visit) const {
+void StateMachine::visit_allocations_in(NetworkId id, const Address& from,
+                                        const std::function<bool(const Allocation&)>& visit) const {
   const NetworkState* state = implementation_->plan.network(id);
   if (state == nullptr || from.family != state->network.prefix.base.family) return;
   visit_from(state->allocations, from.value, visit);

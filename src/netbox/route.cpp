@@ -7,6 +7,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "netbox/core/changelog_message.hpp"
+#include "netbox/core/counted_walk.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/objects.hpp"
 #include "netbox/route_table.hpp"
@@ -67,7 +68,9 @@ api::Action route(const http::Request& request, const api::Identity& identity,
     return {0, api::Answer{without_route(request, netbox_routes().allowed_methods(path))}};
   api::Action action = api::action_of(*found.route, request, *caller, found.id, {}, {}, is_strict);
   use_changelog_message(request, action.body);
-  if (bookmarks != nullptr) use_bookmarks(action.body, *bookmarks);
+  const auto* const read = std::get_if<api::ReadList>(&action.body);
+  auto* const list = read != nullptr ? dynamic_cast<CountedWalk*>(read->reader.get()) : nullptr;
+  if (list != nullptr && bookmarks != nullptr) list->use(*bookmarks);
   return action;
 }
 

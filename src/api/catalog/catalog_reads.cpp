@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <set>
 
 #include "api/catalog/catalog_view.hpp"
+#include "api/catalog/few_records.hpp"
 #include "api/core/render.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/pages.hpp"
@@ -180,17 +182,34 @@ class CatalogList : public ReaderAt {
     return from.has_value();
   }
 
+  // The index describes the current networks, so it cannot tell what a caller saw in the past.
+  std::optional<std::set<ipam::IdOfRecord<Record>>> few_ids(const ipam::StateMachine& state) const {
+    if (has_moment_ && caller_.is_limited()) return std::nullopt;
+    if constexpr (std::is_same_v<Record, ipam::Vlan>) return few_vlans(state, caller_, filter_);
+    if constexpr (std::is_same_v<Record, ipam::Label>) return few_labels(state, caller_);
+    return std::nullopt;
+  }
+
   void open_window(const View& view) {
     is_window_open_ = true;
     end_.reset();
     std::size_t visits = 0;
-    Order::visit(view.state.catalog(), filter_, from_, [&](const Record& record) {
+    const auto take = [&](const Record& record) {
       if (visits++ == list_objects_max)
         end_ = Order::key_of(record);
       else if (record.revision <= revision())
         window_.emplace(Order::key_of(record), record);
       return !end_;
-    });
+    };
+    if (const auto few = few_ids(view.state)) {
+      std::map<Key, Record> sorted;
+      for (const auto id : *few)
+        if (const auto record = view.state.catalog().find(id))
+          sorted.emplace(Order::key_of(*record), *record);
+      for (auto it = sorted.lower_bound(from_); it != sorted.end() && take(it->second);) ++it;
+    } else {
+      Order::visit(view.state.catalog(), filter_, from_, take);
+    }
     if (view.applied == revision()) return;
     auto& query = changed_.emplace(Order::query_for(from_, end_));
     query.at = revision();

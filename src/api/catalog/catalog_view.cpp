@@ -17,18 +17,21 @@ ipam::Vlan vlan_as_seen(const ipam::StateMachine& plan, const Caller& caller, ip
                         const ipam::VlanPlace& place) {
   if (!vlan.is_implicit) return vlan;
   if (caller.is_limited()) vlan.name.clear();
-  bool is_oldest = true;
-  const ipam::TermIndex& terms = plan.catalog().terms(ipam::Table::networks);
-  terms.visit(ipam::Term::link(place), 0, [&](std::uint64_t id) {
-    const ipam::Network* const network = caller.network(plan, ipam::NetworkId(id));
-    if (network == nullptr) return true;
-    const ipam::Metadata& metadata = metadata_of(*network);
-    if (std::exchange(is_oldest, false) && !vlan.group.empty() &&
-        ipam::find_value(metadata, ipam::vlan_group_key) == nullptr)
+  const ipam::Term link = ipam::Term::link(place);
+  plan.catalog().visit_networks(link, caller.vrfs, [&](ipam::NetworkId id) {
+    const ipam::Network* const oldest = caller.network(plan, id);
+    if (oldest != nullptr && !vlan.group.empty() &&
+        ipam::find_value(metadata_of(*oldest), ipam::vlan_group_key) == nullptr)
       vlan.metadata.emplace(ipam::site_key, vlan.group);
-    if (!caller.is_limited()) return false;
-    if (const std::string* const name = ipam::find_value(metadata, ipam::vlan_name_key))
-      vlan.name = *name;
+    return oldest == nullptr;
+  });
+  if (!caller.is_limited()) return vlan;
+  const ipam::Term named =
+      caller.vrfs.size() > ipam::searched_vrfs_max ? link : ipam::Term::named_link(place);
+  plan.catalog().visit_networks(named, caller.vrfs, [&](ipam::NetworkId id) {
+    if (const ipam::Network* const network = caller.network(plan, id))
+      if (const std::string* name = ipam::find_value(metadata_of(*network), ipam::vlan_name_key))
+        vlan.name = *name;
     return vlan.name.empty();
   });
   return vlan;
@@ -38,15 +41,14 @@ std::optional<std::string> CatalogView::show(const ipam::Vlan& vlan, const ipam:
   if (!vlan.is_implicit && !filter_.admits(vlan)) return std::nullopt;
   VlanUse use{plan_};
   if (now != nullptr) {
-    const ipam::TermIndex& terms = plan_.catalog().terms(ipam::Table::networks);
     const ipam::Term link = ipam::Term::link(now->place());
-    terms.visit(link, 0, [&](std::uint64_t id) {
+    plan_.catalog().visit_networks(link, caller_.vrfs, [&](ipam::NetworkId id) {
       ++visits_;
-      const ipam::Network* const network = caller_.network(plan_, ipam::NetworkId(id));
-      if (network != nullptr && ++use.count <= vlan_networks_max) use.networks.push_back(network);
-      return caller_.is_limited() || use.count < vlan_networks_max;
+      const ipam::Network* const network = caller_.network(plan_, id);
+      if (network != nullptr) use.networks.push_back(network);
+      return use.networks.size() < vlan_networks_max;
     });
-    if (!caller_.is_limited()) use.count = terms.count(link);
+    if (!use.networks.empty()) use.count = plan_.catalog().network_count(link, caller_.vrfs);
   }
   if (caller_.is_limited() && use.count == 0) return std::nullopt;
 
@@ -63,12 +65,8 @@ std::optional<std::string> CatalogView::show(const ipam::Label& label, const ipa
   const ipam::Catalog& catalog = plan_.catalog();
   std::uint64_t count = 0;
   if (now != nullptr && caller_.is_limited()) {
-    const ipam::Term term = ipam::Term::label(now->kind, now->name);
-    catalog.terms(ipam::Table::networks).visit(term, 0, [&](std::uint64_t id) {
-      ++visits_;
-      if (caller_.network(plan_, ipam::NetworkId(id)) != nullptr) ++count;
-      return true;
-    });
+    count = catalog.network_count(ipam::Term::label(now->kind, now->name), caller_.vrfs);
+    visits_ += caller_.vrfs.size() + count / counted_ids_per_visit;
   } else if (now != nullptr && has_use_counts_) {
     count = catalog.use_count(now->kind, now->name);
     visits_ += count / counted_ids_per_visit;

@@ -29,7 +29,8 @@ class AllocatedAddresses final : public AddressWalk {
   bool prepare(const ipam::PinnedView& plan) override {
     if (!scans_) {
       scans_.emplace(plan.current());
-      candidates_ = Candidates(ipam::Table::allocations, filter());
+      // The walk itself skips the other VRFs.
+      candidates_ = Candidates(ipam::Table::allocations, filter().without(object_fields::vrf_id));
       is_collecting_ = candidates_.is_selective();
       if (is_collecting_) matches_.emplace();
     }

@@ -14,17 +14,6 @@ constexpr std::uint64_t ids_per_gathered_block = 64;
 // Beyond this (about 12 MB), the gathering stops and the walk visits every id.
 constexpr std::size_t gathered_blocks_max = 200'000;
 
-std::uint64_t next_with_term(const ipam::TermIndex& index, const std::vector<ipam::Term>& terms,
-                             std::uint64_t from) {
-  std::uint64_t lowest = ipam::number_max;
-  for (const ipam::Term term : terms)
-    index.visit(term, from, [&lowest](std::uint64_t id) {
-      lowest = std::min(lowest, id);
-      return false;
-    });
-  return lowest;
-}
-
 template <class Stored>
 std::uint64_t next_superseded(const ipam::StateMachine& state, std::uint64_t from) {
   const auto& versions = state.superseded()->versions<Stored>().by_id;
@@ -33,15 +22,12 @@ std::uint64_t next_superseded(const ipam::StateMachine& state, std::uint64_t fro
 }
 
 bool has_one_of(const ipam::Network& network, const std::vector<ipam::Term>& terms) {
-  const auto is_wanted = [&terms](const std::optional<ipam::Term>& term) {
-    return term && std::ranges::find(terms, term->hash(), &ipam::Term::hash) != terms.end();
-  };
-  const ipam::Metadata& metadata = ipam::metadata_of(network);
-  for (const auto& [key, value] : metadata)
-    if (is_wanted(ipam::Term::metadata(key, value))) return true;
-  const auto place = ipam::vlan_place_of(metadata);
-  return place &&
-         (is_wanted(ipam::Term::link(*place)) || is_wanted(ipam::Term::padded_vid(place->vid)));
+  bool is_found = false;
+  ipam::for_each_term_of(network, [&](ipam::Term term) {
+    for (const ipam::Term one : {term, term.in_vrf(network.vrf)})
+      is_found = is_found || std::ranges::find(terms, one.hash(), &ipam::Term::hash) != terms.end();
+  });
+  return is_found;
 }
 
 // Whether the network has one of the terms in a version that an open view sees.
@@ -60,6 +46,14 @@ bool add_terms(const Condition& condition, const FilterValue& value,
     const auto* const place = std::get_if<ipam::VlanPlace>(&value);
     if (place != nullptr) terms.push_back(ipam::Term::link(*place));
     return place != nullptr || std::holds_alternative<Nothing>(value);
+  }
+  if (std::holds_alternative<Nothing>(value)) return true;
+  const auto* const vid = std::get_if<std::uint64_t>(&value);
+  if (condition.field == object_fields::vid && condition.comparison == Comparison::equal &&
+      vid != nullptr && *vid <= ipam::vid_max) {
+    terms.push_back(*ipam::Term::metadata(ipam::vlan_key, std::to_string(*vid)));
+    terms.push_back(ipam::Term::padded_vid(static_cast<std::uint32_t>(*vid)));
+    return true;
   }
   const auto* const text = std::get_if<std::string>(&value);
   if (text == nullptr || text->empty()) return false;
@@ -84,13 +78,36 @@ bool add_terms(const Condition& condition, const FilterValue& value,
   if (!term) return false;
   terms.push_back(*term);
   if (condition.comparison == Comparison::same_vid)
-    if (const auto vid = ipam::parse_vid(*text)) terms.push_back(ipam::Term::padded_vid(*vid));
+    if (const auto own = ipam::parse_vid(*text)) terms.push_back(ipam::Term::padded_vid(*own));
   return true;
+}
+
+// Returns the terms of the networks in the VRFs that the caller and the filter allow, or nothing if
+// these are not few.
+std::vector<ipam::Term> vrf_terms(const Filter& filter, std::span<const ipam::VrfId> allowed) {
+  std::vector<ipam::VrfId> vrfs(allowed.begin(), allowed.end());
+  for (const Condition& one : filter.conditions()) {
+    if (one.field != object_fields::vrf_id || one.comparison != Comparison::equal || one.is_negated)
+      continue;
+    vrfs.clear();
+    // No network has the VRF 0, which stands for one that does not exist.
+    for (const FilterValue& value : one.any_of) {
+      const auto* const number = std::get_if<std::uint64_t>(&value);
+      const ipam::VrfId id(number != nullptr ? *number : 0);
+      const bool is_allowed = allowed.empty() || std::ranges::binary_search(allowed, id);
+      vrfs.push_back(is_allowed ? id : ipam::VrfId());
+    }
+  }
+  std::vector<ipam::Term> terms;
+  if (vrfs.size() <= ipam::searched_vrfs_max)
+    for (const ipam::VrfId vrf : vrfs) terms.push_back(ipam::Term::any_network().in_vrf(vrf));
+  return terms;
 }
 
 }  // namespace
 
-Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) {
+Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const ipam::VrfId> vrfs)
+    : table_(table) {
   const bool is_in_network = table != ipam::Table::networks;
   constexpr Group::Stage gathering = Group::Stage::gathering;
   for (const Condition& condition : filter.conditions()) {
@@ -102,7 +119,7 @@ Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) 
     has_owner_ = has_owner_ || condition.field == object_fields::owner;
     if (is_in_network && condition.field == object_fields::inherited)
       groups_.push_back({terms, terms, {}, gathering});
-    else if (is_in_network && condition.field == object_fields::vlan)
+    else if (is_in_network && object_fields::reads_network(condition.field))
       groups_.push_back({{}, terms, {}, gathering});
     else
       groups_.push_back({terms});
@@ -111,6 +128,13 @@ Candidates::Candidates(ipam::Table table, const Filter& filter) : table_(table) 
   const std::vector<ipam::NetworkId> networks = filter.network_ids();
   if (is_in_network && !networks.empty() && !has_owner_)
     groups_.push_back({{}, {}, networks, gathering});
+  const std::vector<ipam::Term> in_vrfs = vrf_terms(filter, vrfs);
+  if (in_vrfs.empty()) return;
+  // Gathering a whole VRF would only slow down the gathering for a narrower condition.
+  if (!is_in_network)
+    groups_.push_back({in_vrfs});
+  else if (groups_.empty())
+    groups_.push_back({{}, in_vrfs, {}, gathering});
 }
 
 void Candidates::gather(const ipam::StateMachine& state, const ipam::StateMachine& networks) {
@@ -135,7 +159,7 @@ void Candidates::gather_group(Group& group, const ipam::StateMachine& state,
   };
   while (visits > 0) {
     --visits;
-    std::uint64_t wanted = next_with_term(index, group.network_terms, group.network);
+    std::uint64_t wanted = index.next(group.network_terms, group.network);
     for (const ipam::NetworkId id : group.network_ids)
       if (id.value() >= group.network) wanted = std::min(wanted, id.value());
     const ipam::NetworkId id(
@@ -171,7 +195,7 @@ std::uint64_t Candidates::next(const ipam::StateMachine& state, std::uint64_t fr
   std::uint64_t id = from;
   for (const Group& group : groups_)
     if (group.stage == Group::Stage::complete && id < ipam::number_max)
-      id = std::min(next_with_term(state.catalog().terms(table_), group.own_terms, id),
+      id = std::min(state.catalog().terms(table_).next(group.own_terms, id),
                     next_gathered(group, id));
   if (id == from) return id;
   if (table_ == ipam::Table::networks)

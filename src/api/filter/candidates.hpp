@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <type_traits>
 #include <vector>
 
@@ -32,8 +33,9 @@ void visit_by_id(const Plan& plan, std::uint64_t from,
 class Candidates {
  public:
   Candidates() = default;  // Every id is a candidate.
+  // Only the objects in `vrfs` can match, unless that list is empty.
   // REQUIRES: the filter is resolved, and the table is not that of VLANs.
-  Candidates(ipam::Table table, const Filter& filter);
+  Candidates(ipam::Table table, const Filter& filter, std::span<const ipam::VrfId> vrfs = {});
 
   // Whether the filter has a condition that lets the walk skip ids.
   bool is_selective() const { return !groups_.empty(); }

@@ -107,7 +107,7 @@ bool PlanList::show(std::uint64_t id, const std::string& json) {
 // ---- networks ----
 
 std::optional<http::Response> NetworkList::refuse(const ipam::StateMachine& plan) {
-  candidates_ = Candidates(ipam::Table::networks, filter_);
+  candidates_ = Candidates(ipam::Table::networks, filter_, caller_.vrfs);
   is_wide_ = !find_by_prefix(plan, filter_, caller_, tree_visits_max);
   for (const std::string& text : vrfs_) {
     const ipam::VrfReference named = parse_vrf(text);

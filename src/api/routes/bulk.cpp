@@ -29,6 +29,7 @@ constexpr std::string_view bulk_move_op = "allocation.move";
 constexpr std::size_t bulk_body_bytes_max = 512u << 10;  // enough for operations_max ids
 // Every operation holds a copy of the new values. All copies must fit into one log entry.
 constexpr std::size_t bulk_copies_bytes_max = 8u << 20;
+constexpr ipam::CommandVersion transactions_omit_results = 4;
 
 // How a report names an object.
 struct BulkObject {
@@ -94,7 +95,7 @@ class BulkSurvey : public PinnedReader {
   Step step(const ipam::PinnedView& plan) override {
     if (!std::exchange(has_begun_, true)) {
       change_->filter.resolve(plan.current());
-      candidates_ = Candidates(table_, change_->filter);
+      candidates_ = Candidates(table_, change_->filter, change_->caller.vrfs);
     }
     candidates_.gather(plan.current(), plan.current());
     std::size_t visits = 0;
@@ -349,7 +350,7 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
 // Returns the response if there is nothing to propose.
 std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
                                            const ipam::StateMachine& state,
-                                           ipam::Command& command) {
+                                           ipam::CommandVersion version, ipam::Command& command) {
   const std::size_t count_max =
       std::min(ipam::operations_max / change.operations_per_object(),
                bulk_copies_bytes_max / change.operation_bytes);
@@ -372,6 +373,7 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
   if (count == 0) return bulk_report(change, {}, dry_run);
   if (change.move)
     if (auto refusal = add_host_moves(change, *change.move, state, transaction)) return refusal;
+  transaction.omits_results = !change.move && version >= transactions_omit_results;
   command.body = std::move(transaction);
   return std::nullopt;
 }
@@ -397,8 +399,9 @@ Write bulk_write(const std::shared_ptr<BulkChange>& change, const BulkType* type
                 return render_bulk(*change, dry_run, outcome);
               }};
   const auto complete = [change, type, dry_run](const ipam::StateMachine& state,
-                                                ipam::CommandVersion, ipam::Command& command) {
-    return prepare_bulk(*change, *type, dry_run, state, command);
+                                                ipam::CommandVersion version,
+                                                ipam::Command& command) {
+    return prepare_bulk(*change, *type, dry_run, state, version, command);
   };
   write.prepare = change->has_ids ? in_one_step(complete)
                                   : after_survey(type->survey(change, type->table), complete);

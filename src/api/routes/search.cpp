@@ -161,9 +161,9 @@ class Search : public PinnedReader {
   // A limited token knows a VLAN only through its own networks.
   bool may_see(const ipam::Vlan& vlan) const {
     bool is_seen = !wanted_.caller.is_limited();
-    const ipam::TermIndex& index = plan_->current().catalog().terms(ipam::Table::networks);
-    index.visit(ipam::Term::link(vlan.place()), 0, [&](std::uint64_t id) {
-      const ipam::Network* const network = wanted_.caller.network(*plan_, ipam::NetworkId(id));
+    const ipam::Term link = ipam::Term::link(vlan.place());
+    plan_->current().catalog().visit_networks(link, wanted_.caller.vrfs, [&](ipam::NetworkId id) {
+      const ipam::Network* const network = wanted_.caller.network(*plan_, id);
       if (network && ipam::vlan_place_of(ipam::metadata_of(*network)) == vlan.place())
         is_seen = true;
       return !is_seen;
@@ -273,7 +273,7 @@ ListReader::Step Search::step(const ipam::PinnedView& plan) {
     wanted_.filter.resolve(plan.current());
     terms_.resolve(plan.current());
     for (std::size_t i = 0; i < candidates_.size(); ++i)
-      candidates_.at(i) = Candidates(ipam::tables.at(i), wanted_.filter);
+      candidates_.at(i) = Candidates(ipam::tables.at(i), wanted_.filter, wanted_.caller.vrfs);
   }
   step_visits_ = 0;
   search_step(*this, plan, wanted_);

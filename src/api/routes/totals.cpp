@@ -70,7 +70,7 @@ class TotalsList final : public PinnedReader {
   Step step(const ipam::PinnedView& plan) override {
     if (!std::exchange(has_begun_, true)) {
       filter_.resolve(plan.current());
-      candidates_ = Candidates(ipam::Table::networks, filter_);
+      candidates_ = Candidates(ipam::Table::networks, filter_, caller_.vrfs);
       body_.begin(revision());
     }
     if (position_ && !count(plan)) return Yield{};

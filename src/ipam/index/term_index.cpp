@@ -92,6 +92,8 @@ Term Term::any_network() { return {Space::any, {}, {}}; }
 
 Term Term::any_link() { return {Space::any, vlan_key, {}}; }
 
+Term Term::link_with_name(std::string_view name) { return {Space::any, vlan_name_key, name}; }
+
 Term Term::named_link(const VlanPlace& place) {
   return {Space::named_link, place.group, std::to_string(place.vid)};
 }
@@ -110,7 +112,9 @@ void for_each_term_of(const Network& network, const std::function<void(Term)>& v
   visit(Term::any_link());
   visit(Term::link(*place));
   const std::string* const name = find_value(metadata, vlan_name_key);
-  if (name != nullptr && !name->empty()) visit(Term::named_link(*place));
+  if (name == nullptr || name->empty()) return;
+  visit(Term::link_with_name(*name));
+  visit(Term::named_link(*place));
 }
 
 U128 TermIndex::KeyOf::operator()(U128 entry) const { return entry >> ids_per_block; }

@@ -41,10 +41,11 @@ class Term {
 
   // A network of this VRF that has this term also has the returned one.
   Term in_vrf(VrfId vrf) const;
-  // The next three are in the index only with in_vrf(). They select all networks, those that have a
-  // VLAN, and those of one VLAN that have a `vlan_name`.
+  // The next four are in the index only with in_vrf(). They select all networks, those that have a
+  // VLAN, those that also have this `vlan_name`, and those of one VLAN that have any `vlan_name`.
   static Term any_network();
   static Term any_link();
+  static Term link_with_name(std::string_view name);
   static Term named_link(const VlanPlace& place);
 
   std::uint64_t hash() const { return hash_; }

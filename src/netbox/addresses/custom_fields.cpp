@@ -2,7 +2,9 @@
 
 #include <set>
 #include <tuple>
+#include <utility>
 
+#include "ipam/index/catalog.hpp"
 #include "ipam/model/vlan.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/page.hpp"
@@ -21,48 +23,66 @@ class CustomFieldList : public Walk {
       : caller_(call.caller), display_(call), page_(std::move(page)) {
     if (!call.id.empty()) wanted_id_ = id_of(call);
     for (const std::string& name : call.query.all("name")) {
-      table_ = Table::none;
+      is_scanning_ = false;
       if (!name.empty() && name.size() <= ipam::metadata_key_bytes_max) names_.insert(name);
     }
-    if (table_ != Table::none) names_.insert(restoration_field);
+    if (is_scanning_) names_.insert(restoration_field);
   }
 
  private:
-  enum class Table : std::uint8_t { networks, allocations, reservations, none };
-
   std::optional<http::Response> go_on(const ipam::PinnedView& plan) override {
-    const auto visit = [&](const auto& object) {
-      position_ = object.id.value();
-      if (!may_visit()) return false;
-      if (const ipam::Metadata& metadata = ipam::metadata_of(object);
-          !metadata.empty() && is_visible(plan, object))
-        add_names(metadata);
-      return true;
-    };
-    while (table_ != Table::none) {
-      if (table_ == Table::networks) plan.visit_networks(ipam::NetworkId(position_), visit);
-      else if (table_ == Table::reservations)
-        plan.visit_reservations(ipam::ReservationId(position_), visit);
-      else plan.visit_allocations(ipam::AllocationId(position_), visit);
-      if (is_spent()) return std::nullopt;
-      table_ = static_cast<Table>(static_cast<int>(table_) + 1);
-      position_ = 0;
+    if (!is_scanning_) return response();
+    if (!caller_.is_limited()) {
+      for (const auto& entry : plan.current().catalog().metadata_keys())
+        if (!add_name(entry.first)) break;
+      return response();
+    }
+    for (; vrf_ < caller_.vrfs.size(); ++vrf_) {
+      if (!scan_vrf(plan, caller_.vrfs[vrf_])) return std::nullopt;
+      network_ = {};
     }
     return response();
   }
 
-  bool is_visible(const ipam::PinnedView&, const ipam::Network& network) const {
-    return caller_.may_see(network.vrf);
+  // These two return false if the step ends first.
+  bool scan_vrf(const ipam::PinnedView& plan, ipam::VrfId vrf) {
+    const auto visit = [&](const ipam::Network& network) {
+      if (std::exchange(network_, network.prefix) != network.prefix) {
+        reservation_ = 0;
+        allocation_ = 0;
+      }
+      return may_visit() && scan_network(plan, network);
+    };
+    plan.visit_networks_from(vrf, network_, visit);
+    if (!is_spent() && network_.base.family == ipam::Family::ipv4)
+      plan.visit_networks_from(vrf, {{ipam::Family::ipv6, 0}, 0}, visit);
+    if (is_spent()) return false;
+    reservation_ = allocation_ = 0;
+    return true;
   }
-  bool is_visible(const ipam::PinnedView& plan, const auto& held) const {
-    return caller_.network(plan, held.network_id) != nullptr;
+  bool scan_network(const ipam::PinnedView& plan, const ipam::Network& network) {
+    const auto visit = [this](ipam::U128& position, const auto& held) {
+      position = held.first.value;
+      add_names(ipam::metadata_of(held));
+      return may_visit();
+    };
+    add_names(ipam::metadata_of(network));
+    plan.visit_reservations_in(network.id, reservation_,
+                               [&](const auto& range) { return visit(reservation_, range); });
+    if (is_spent()) return false;
+    plan.visit_allocations_in(network.id, allocation_,
+                              [&](const auto& held) { return visit(allocation_, held); });
+    return !is_spent();
   }
 
   void add_names(const ipam::Metadata& metadata) {
-    for (const auto& entry : metadata) {
-      if (display_.is_strict() && !field_stored_under(entry.first).empty()) continue;
-      if (names_.size() < custom_fields_max) names_.insert(entry.first);
-    }
+    for (const auto& entry : metadata) add_name(entry.first);
+  }
+  // Returns false if there is no room for further names.
+  bool add_name(const std::string& name) {
+    if (names_.size() >= custom_fields_max) return false;
+    if (!display_.is_strict() || field_stored_under(name).empty()) names_.insert(name);
+    return true;
   }
 
   http::Response response() {
@@ -81,8 +101,12 @@ class CustomFieldList : public Walk {
   const Display display_;
   Page page_;
   std::optional<std::uint64_t> wanted_id_;
-  Table table_ = Table::networks;  // the table that is being scanned
-  std::uint64_t position_ = 0;
+  bool is_scanning_ = true;  // It is false if the request names the fields.
+  // The scan for a limited caller continues at these positions.
+  std::size_t vrf_ = 0;
+  ipam::Prefix network_;
+  ipam::U128 reservation_ = 0;
+  ipam::U128 allocation_ = 0;
   std::set<std::string> names_;
 };
 

@@ -31,13 +31,7 @@ json::value shown_number(const std::string& text) {
 
 std::optional<ipam::Vlan> vlan_seen_by(const ipam::StateMachine& state, const api::Caller& caller,
                                        ipam::Vlan vlan) {
-  const ipam::Network* oldest = nullptr;
-  const ipam::TermIndex& index = state.catalog().terms(ipam::Table::networks);
-  index.visit(ipam::Term::link(vlan.place()), 0, [&](std::uint64_t id) {
-    oldest = caller.network(state, ipam::NetworkId(id));
-    return oldest == nullptr;
-  });
-  if (oldest == nullptr && caller.is_limited()) return std::nullopt;
+  if (!may_see(state, caller, vlan)) return std::nullopt;
   const ipam::VlanPlace place = vlan.place();
   return api::vlan_as_seen(state, caller, std::move(vlan), place);
 }

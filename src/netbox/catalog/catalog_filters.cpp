@@ -43,11 +43,6 @@ api::FieldValue label_tags_field(const api::Subject& subject, const std::string&
   return std::span<const std::string>(subject.texts);
 }
 
-api::FieldValue vlan_group_field(const api::Subject& subject, const std::string&) {
-  subject.text = vlan_group_name(*subject.as<ipam::Vlan>());
-  return std::string_view(subject.text);
-}
-
 api::FieldValue min_vid_field(const api::Subject& subject, const std::string&) {
   return std::uint64_t{stored_vid_bounds(subject.as<ipam::Label>()->metadata).first};
 }
@@ -186,6 +181,11 @@ constexpr FilterRow vlan_filters[] = {
 };
 
 }  // namespace
+
+api::FieldValue vlan_group_field(const api::Subject& subject, const std::string&) {
+  subject.text = vlan_group_name(*subject.as<ipam::Vlan>());
+  return std::string_view(subject.text);
+}
 
 FilterTable filters_of(const CatalogModel& model) {
   if (!model.kind) return vlan_filters;

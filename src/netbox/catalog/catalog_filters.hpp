@@ -8,4 +8,7 @@ namespace netbox {
 
 FilterTable filters_of(const CatalogModel& model);
 
+// This is the VLAN group of a VLAN as clients see it, which is empty if its site groups it.
+api::Field vlan_group_field;
+
 }  // namespace netbox

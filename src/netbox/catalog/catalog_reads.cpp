@@ -3,12 +3,14 @@
 #include <map>
 #include <set>
 
+#include "api/catalog/few_records.hpp"
 #include "ipam/index/catalog.hpp"
+#include "ipam/index/superseded.hpp"
 #include "netbox/catalog/catalog_display.hpp"
 #include "netbox/catalog/catalog_filters.hpp"
 #include "netbox/catalog/catalog_handlers.hpp"
+#include "netbox/core/counted_walk.hpp"
 #include "netbox/core/handlers.hpp"
-#include "netbox/core/page.hpp"
 #include "netbox/core/references.hpp"
 
 namespace netbox {
@@ -33,57 +35,93 @@ std::optional<json::object> show_record(const ipam::StateMachine& state,
   return display.object(state, *seen);
 }
 
-class CatalogList : public Walk {
+class CatalogList : public CountedWalk {
  public:
-  CatalogList(const api::Call& call, api::Filter filter, Page page)
-      : display_(call, catalog_model_of(call)),
-        filter_(std::move(filter)),
-        names_(filter_.required<std::string>(api::object_fields::name)),
-        slugs_(filter_.required<std::string>(api::object_fields::slug)),
-        page_(std::move(page)),
-        next_(page_.start().value_or(0)),
-        is_strict_(call.is_netbox_strict) {}
+  CatalogList(const api::Call& call, api::Filter wanted, Page asked)
+      : CountedWalk(catalog_model_of(call).path, call, std::move(wanted), std::move(asked)),
+        display_(call, catalog_model_of(call)),
+        names_(filter().required<std::string>(api::object_fields::name)),
+        slugs_(filter().required<std::string>(api::object_fields::slug)),
+        is_strict_(call.is_netbox_strict),
+        reads_tags_(has_filter(call.query, "tag") || has_filter(call.query, "tag_id")) {}
 
  private:
-  std::optional<http::Response> go_on(const ipam::PinnedView& plan) override {
-    filter_.resolve(plan.current());
+  bool is_lookup() const { return !names_.empty() || !slugs_.empty(); }
+
+  void begin() override {
+    last_label_ = plan().current().catalog().labels().last_id();
+    if (!display_.model().kind)
+      few_vlans_ = api::few_vlans(plan().current(), display_.caller(), filter(), vlan_group_field);
+  }
+
+  void find_affected(const ipam::ChangedPlace& change, const Outdate& outdate) const override {
+    using Kind = ipam::ObjectKind;
+    const api::Caller& caller = display_.caller();
+    if (!display_.model().kind) {
+      if (change.kind == Kind::vlan) outdate({change.id}, {change.id});
+    } else if (change.kind == Kind::label) {
+      if (reads_tags_ || is_lookup()) return outdate({}, list_end);
+      outdate({change.id}, {change.id});
+    } else if (change.kind == Kind::network || change.kind == Kind::allocation) {
+      // A limited caller sees the labels that its own objects use.
+      if (caller.is_limited() && caller.may_see(ipam::VrfId(change.id))) outdate({}, list_end);
+    }
+  }
+
+  void walk_from(const ListPosition& from) override {
     const auto kind = display_.model().kind;
-    const auto visit = [&](const auto& record) {
-      next_ = record.id.value();
-      if (!may_visit()) return false;
+    const auto visit = [this](const auto& record) {
+      if (!reaches({record.id.value()})) return false;
       // For a VRF-limited caller, one record can require a search of many objects.
       if (display_.caller().is_limited()) charge(visits_per_catalog_record);
-      offer(plan, record);
-      return !page_.is_whole();
+      offer(record);
+      return true;
     };
-    if (!kind)
-      plan.visit_vlans(ipam::VlanId(next_), visit);
-    else if (names_.empty() && slugs_.empty())
-      plan.visit_labels(ipam::LabelId(next_), visit);
-    else
-      look_up(plan, *kind);
-    if (is_spent()) return std::nullopt;
-    return page_.response();
+    if (few_vlans_) {
+      for (auto it = few_vlans_->lower_bound(ipam::VlanId(from.id)); it != few_vlans_->end(); ++it)
+        if (const ipam::Vlan* const vlan = plan().vlan(*it); vlan != nullptr && !visit(*vlan))
+          return;
+    } else if (!kind) {
+      plan().visit_vlans(ipam::VlanId(from.id), visit);
+    } else if (is_lookup()) {
+      look_up(*kind, ipam::LabelId(from.id));
+    } else {
+      visit_labels(*kind, ipam::LabelId(from.id), visit);
+    }
+  }
+
+  // The index of kinds describes the current labels, so it is used only if none has changed.
+  void visit_labels(ipam::LabelKind kind, ipam::LabelId from,
+                    const ipam::PinnedView::Visit<ipam::Label>& visit) const {
+    const ipam::StateMachine& state = plan().current();
+    if (!state.superseded()->versions<ipam::Label>().by_id.empty())
+      return plan().visit_labels(from, visit);
+    state.catalog().labels().visit(kind, from, [&](const ipam::Label& label) {
+      return label.id <= last_label_ && visit(label);
+    });
   }
 
   // Uses the index, because there may be a tag for every address.
-  void look_up(const ipam::PinnedView& plan, ipam::LabelKind kind) {
-    const ipam::LabelTable& labels = plan.current().catalog().labels();
+  void look_up(ipam::LabelKind kind, ipam::LabelId from) {
+    const ipam::StateMachine& state = plan().current();
+    const ipam::LabelTable& labels = state.catalog().labels();
     const bool is_by_name = !names_.empty();
     const std::vector<std::string>& texts = is_by_name ? names_ : slugs_;
     std::map<ipam::LabelId, ipam::Label> stored;
     std::vector<ipam::Label> unstored;
     for (const std::string& text : std::set(texts.begin(), texts.end())) {
       const auto label = is_by_name ? labels.find_name(kind, text) : labels.find_slug(kind, text);
-      if (label && may_see(plan.current(), display_.caller(), *label))
+      if (label && may_see(state, display_.caller(), *label))
         stored.emplace(label->id, *label);
       else if (auto tag = unstored_tag(text, is_by_name))
         unstored.push_back(*std::move(tag));
     }
-    for (const auto& entry : stored) offer(plan, entry.second);
+    for (auto it = stored.lower_bound(from); it != stored.end() && reaches({it->first.value()});)
+      offer((it++)->second);
+    if (!reaches({ipam::number_max})) return;
     for (const ipam::Label& tag : unstored) {
-      if (!is_on_page(plan, tag)) continue;
-      json::object object = display_.object(plan.current(), tag);
+      if (!is_on_page(tag)) continue;
+      json::object object = display_.object(state, tag);
       if (!is_by_name) object["id"] = tag.slug;
       show(std::move(object));
     }
@@ -103,34 +141,35 @@ class CatalogList : public Walk {
                        .slug = is_name ? ipam::slug_of(text) : text};
   }
 
-  void offer(const ipam::PinnedView& plan, const ipam::Label& label) {
-    if (label.kind != display_.model().kind || !may_see(plan.current(), display_.caller(), label) ||
-        !is_on_page(plan, label))
+  void offer(const ipam::Label& label) {
+    const ipam::StateMachine& state = plan().current();
+    if (label.kind != display_.model().kind || !may_see(state, display_.caller(), label) ||
+        !is_on_page(label))
       return;
     std::size_t visits = 0;
-    show(display_.object(plan.current(), label, &visits));
+    show(display_.object(state, label, &visits));
     charge(visits);
   }
-  void offer(const ipam::PinnedView& plan, const ipam::Vlan& vlan) {
-    const auto seen = vlan_seen_by(plan.current(), display_.caller(), vlan);
-    if (seen && is_on_page(plan, *seen)) show(display_.object(plan.current(), *seen));
+  void offer(const ipam::Vlan& vlan) {
+    const auto seen = vlan_seen_by(plan().current(), display_.caller(), vlan);
+    if (seen && is_on_page(*seen)) show(display_.object(plan().current(), *seen));
   }
   // Counts the record if it matches the filter.
-  bool is_on_page(const ipam::PinnedView& plan, const auto& record) {
-    return filter_.admits(api::Subject{&record, nullptr, &plan}) && page_.counts(record.id.value());
+  bool is_on_page(const auto& record) {
+    return filter().admits(api::Subject{&record, nullptr, &plan()}) && counts(record.id.value());
   }
   void show(json::object object) {
     charge(visits_per_catalog_record);
-    page_.add(display_.selected(std::move(object)));
+    page().add(display_.selected(std::move(object)));
   }
 
   const CatalogDisplay display_;
-  api::Filter filter_;
   const std::vector<std::string> names_;  // If the filter requires names or slugs, these are set.
   const std::vector<std::string> slugs_;
-  Page page_;
-  std::uint64_t next_;  // the id at which the next step begins
   const bool is_strict_;
+  const bool reads_tags_;     // Whether a label matches depends on the labels of its tags.
+  ipam::LabelId last_label_;  // Later labels were created after the list had begun.
+  std::optional<std::set<ipam::VlanId>> few_vlans_;
 };
 
 }  // namespace

@@ -40,15 +40,8 @@ void LabelCounter::add_counts(const ipam::Label& label, json::object& object) {
 }
 
 std::uint64_t LabelCounter::networks_with(ipam::Term term) {
-  const ipam::TermIndex& index = state_.catalog().terms(ipam::Table::networks);
-  if (!caller_.is_limited()) return index.count(term);
-  std::uint64_t count = 0;
-  index.visit(term, 0, [&](std::uint64_t id) {
-    ++visits_;
-    if (caller_.network(state_, ipam::NetworkId(id)) != nullptr) ++count;
-    return true;
-  });
-  return count;
+  visits_ += caller_.vrfs.size();
+  return state_.catalog().network_count(term, caller_.vrfs);
 }
 
 // The index lacks the site or the group of an implicit VLAN, so such a VLAN is found by its place.
@@ -59,14 +52,19 @@ std::uint64_t LabelCounter::vlans_with(const ipam::Label& label) {
   std::uint64_t count = 0;
   const auto count_if_listed = [&](const ipam::Vlan& vlan) {
     ++visits_;
+    if (!has_places) {
+      if (may_see(state_, caller_, vlan)) ++count;
+      return;
+    }
     const auto seen = vlan_seen_by(state_, caller_, vlan);
     if (!seen) return;
     const std::string name = is_group ? vlan_group_name(*seen)
                                       : stored_value(seen->metadata, {ipam::to_string(label.kind)});
     if (name == label.name) ++count;
   };
-  if (has_places) visit_vlans_at(catalog, label.name, count_if_listed);
   const ipam::Term term = ipam::Term::label(label.kind, label.name);
+  if (!has_places && !caller_.is_limited()) return catalog.terms(ipam::Table::vlans).count(term);
+  if (has_places) visit_vlans_at(catalog, label.name, count_if_listed);
   catalog.terms(ipam::Table::vlans).visit(term, 0, [&](std::uint64_t id) {
     const ipam::Vlan& vlan = *catalog.vlan(ipam::VlanId(id));
     if (!has_places || vlan.group != label.name) count_if_listed(vlan);

@@ -1,7 +1,8 @@
-// Remembers the length of recently read lists and where their pages begin, so that only the first
-// page of a list has to scan all of it. A write to the address plan makes the bookmarks obsolete.
-// A position in the `next` link was rejected, because many clients compute the offsets themselves.
-// This is not part of the replicated state. Pure; lives on the io thread.
+// Remembers how many objects of a recently read list lie in each section of it, so that only the
+// first page has to scan the whole list. After a write, only the sections in which something has
+// changed are counted again (counted_walk.hpp). A position in the `next` link was rejected, because
+// many clients compute the offsets themselves. This is not part of the replicated state. Pure;
+// lives on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -10,43 +11,52 @@
 #include <string>
 #include <vector>
 
-#include "ipam/model/model.hpp"
+#include "ipam/index/lookups/recent_changes.hpp"
 
 namespace netbox {
 
-// A page scans at most this many matching objects before its first one.
-inline constexpr std::uint64_t objects_per_bookmark = 128;
-// Each list takes half a byte per object.
+// A section ends after this many matching objects. It takes half a byte for each of them.
+inline constexpr std::uint32_t objects_per_bookmark = 128;
 inline constexpr std::size_t bookmarked_lists_max = 32;
 
-// A position in a scan by VRF and address.
+// A place in the order of a list.
+struct ListPosition {
+  std::uint64_t id = 0;      // It is that of the object, or of its VRF in a list by address.
+  ipam::Prefix prefix = {};  // An address has the length 0.
+
+  friend auto operator<=>(const ListPosition&, const ListPosition&) = default;
+};
+
+// A section reaches from its first position to that of the next one.
 struct Bookmark {
-  ipam::VrfId vrf;
-  std::size_t window = 0;
-  ipam::Prefix position;
+  ListPosition first;
+  std::uint32_t count = 0;
 };
 
 struct BookmarkedList {
-  std::string key;  // identifies the state, the filters and the VRFs that the caller may see
-  std::uint64_t count = 0;
-  std::vector<Bookmark> bookmarks;  // one for every objects_per_bookmark objects
+  std::string key;  // identifies the filters and the VRFs that the caller may see
+  // The counts describe the state in which these changes had reached `mark`.
+  std::weak_ptr<ipam::RecentChanges> changes;
+  ipam::RecentChanges::Mark mark = 0;
+  std::shared_ptr<const std::vector<Bookmark>> bookmarks;  // The first is at the lowest position.
 };
 
 class Bookmarks {
  public:
-  std::shared_ptr<const BookmarkedList> find(const std::string& key) const {
-    for (const auto& list : lists_)
-      if (list->key == key) return list;
+  // The result is valid until the next call of keep().
+  const BookmarkedList* find(const std::string& key) const {
+    for (const BookmarkedList& list : lists_)
+      if (list.key == key) return &list;
     return nullptr;
   }
   void keep(BookmarkedList list) {
-    if (find(list.key) != nullptr) return;
-    lists_.push_front(std::make_shared<const BookmarkedList>(std::move(list)));
+    std::erase_if(lists_, [&list](const BookmarkedList& other) { return other.key == list.key; });
+    lists_.push_front(std::move(list));
     if (lists_.size() > bookmarked_lists_max) lists_.pop_back();
   }
 
  private:
-  std::deque<std::shared_ptr<const BookmarkedList>> lists_;  // the newest first
+  std::deque<BookmarkedList> lists_;  // The most recently read one comes first.
 };
 
 }  // namespace netbox

@@ -5,14 +5,10 @@
 
 namespace netbox {
 
-class Bookmarks;
-
 // reads.cpp
 api::Handler get_prefix, get_address, get_vrf, list_available_ips, list_available_prefixes;
 // lists.cpp
 api::Handler list_prefixes, list_aggregates, list_addresses, list_ranges, list_vrfs;
-// If the body is one of these lists, it gets the bookmarks, which must outlive it.
-void use_bookmarks(api::Body& body, Bookmarks& bookmarks);
 // These are defined in writes.cpp. They accept one object or an array.
 api::Handler create_prefixes, update_prefixes, delete_prefixes, take_available_prefixes;
 api::Handler create_addresses, update_addresses, delete_addresses, take_available_ips;

@@ -21,8 +21,8 @@ std::string_view nested_label_path(ipam::LabelKind kind) {
 bool is_on_visible_network(const ipam::StateMachine& state, const api::Caller& caller,
                            ipam::Term term) {
   bool is_found = false;
-  state.catalog().terms(ipam::Table::networks).visit(term, 0, [&](std::uint64_t id) {
-    is_found = caller.network(state, ipam::NetworkId(id)) != nullptr;
+  state.catalog().visit_networks(term, caller.vrfs, [&](ipam::NetworkId id) {
+    is_found = caller.network(state, id) != nullptr;
     return !is_found;
   });
   return is_found;
