@@ -62,7 +62,9 @@ void add_shared_options(CommandSpec& spec) {
   if (!is_read_command(spec) && std::ranges::count(groups_without_message, group) == 0)
     add(message_option());
   if (!is_list_command(spec)) return;
-  add({"sort", 0, "A,-B", "sort by these columns, fields or metadata keys; - reverses the order"});
+  add({"sort", 0, "A,-B",
+       "sort by these columns, fields or metadata keys; put - before a name to sort in descending "
+       "order"});
   add({"columns", 0, "A,B", "show these columns, fields or metadata keys"});
 }
 

@@ -117,7 +117,7 @@ cli::CommandResult perform_gc(const cli::Arguments& arguments, cli::OutputFormat
 
 cli::CommandSpec gc_spec() {
   return {"cni gc",
-          "Release the addresses of this node's former containers, and keep those in use.",
+          "Release the addresses of containers that no longer run on this machine.",
           {{.name = "CONFIG",
             .help = fmt::format("a CNI network configuration, or a directory of them (default: {} "
                                 "and the configurations in the caches)", usual_configurations),
@@ -130,10 +130,13 @@ cli::CommandSpec gc_spec() {
             .repeats = true},
            {.name = "min-age",
             .value_name = "SECONDS",
-            .help = "keep addresses this long after an ADD, while their containers start",
+            .help = "do not release an address within this time of its allocation, because its "
+                    "container may still be starting",
             .fallback = std::string(min_age_default)},
            {"dry-run", 0, "", "show what would be released or reclaimed, and change nothing"},
-           {"force", 0, "", "release addresses even if no cache has an entry of their network"}},
+           {"force", 0, "",
+            "release a network's addresses even if the runtime's cache lists no container in that "
+            "network"}},
           {"ipam cni gc --dry-run", "ipam cni gc /etc/cni/net.d/10-storage.conflist --force"}};
 }
 

@@ -187,12 +187,12 @@ void StateMachine::load_vrf(Vrf vrf) {
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(vrf.id), reason));
   };
-  if (!vrf.id) refuse("a VRF without an id");
+  if (!vrf.id) refuse("the VRF has no id");
   const bool is_default = vrf.id == vrf_default;
-  if (is_default != (vrf.name == vrf_default_name)) refuse("its name is not its own");
-  if (!is_default && plan.vrf(vrf.id) != nullptr) refuse("the id is there twice");
-  if (!is_default && plan.vrf(VrfReference(vrf.name)) != nullptr) refuse("its name is there twice");
-  if (!plan.networks().empty()) refuse("VRFs are loaded before networks");
+  if (is_default != (vrf.name == vrf_default_name)) refuse("its name does not fit its id");
+  if (!is_default && plan.vrf(vrf.id) != nullptr) refuse("its id occurs twice");
+  if (!is_default && plan.vrf(VrfReference(vrf.name)) != nullptr) refuse("its name occurs twice");
+  if (!plan.networks().empty()) refuse("VRFs must be loaded before networks");
   plan.put_vrf(std::move(vrf));
 }
 
@@ -240,12 +240,12 @@ void StateMachine::load_network(Network network) {
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(network.id), reason));
   };
-  if (!network.id) refuse("a network without an id");
+  if (!network.id) refuse("the network has no id");
   if (!is_valid(network.prefix)) refuse("its prefix is not valid");
-  if (plan.network(network.id) != nullptr) refuse("the id is there twice");
+  if (plan.network(network.id) != nullptr) refuse("its id occurs twice");
   if (plan.vrf(network.vrf) == nullptr) refuse("its VRF does not exist");
-  if (plan.network(network.vrf, network.prefix) != nullptr) refuse("its prefix is there twice");
-  if (!plan.allocations().empty()) refuse("networks are loaded before allocations");
+  if (plan.network(network.vrf, network.prefix) != nullptr) refuse("its prefix occurs twice");
+  if (!plan.allocations().empty()) refuse("networks must be loaded before allocations");
   plan.add_network(std::move(network));
   implementation_->provisional_records().update();
 }
@@ -255,16 +255,16 @@ void StateMachine::load_allocation(Allocation allocation) {
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(allocation.id), reason));
   };
-  if (!allocation.id) refuse("an allocation without an id");
+  if (!allocation.id) refuse("the allocation has no id");
   if (allocation.status != AllocationStatus::allocated || allocation.released_at)
     refuse("it is not active");
-  if (plan.allocation(allocation.id)) refuse("the id is there twice");
+  if (plan.allocation(allocation.id)) refuse("its id occurs twice");
   const NetworkState* state = plan.network(allocation.network_id);
   if (state == nullptr) refuse("its network does not exist");
   const Family family = state->network.prefix.base.family;
   const bool is_range = allocation.first.family == family && allocation.last.family == family &&
                         allocation.first.value <= allocation.last.value;
-  if (!is_range) refuse("its addresses are no range of its network's family");
+  if (!is_range) refuse("its addresses are not a valid range of its network's address family");
   if (!plan.is_available(*state, allocation.first.value, allocation.last.value))
     refuse("its addresses are outside its network, or something else holds them");
   plan.add_allocation(allocation);
@@ -283,7 +283,7 @@ void StateMachine::load_quarantine(Quarantine quarantine) {
   const Family family = state->network.prefix.base.family;
   const bool is_range = quarantine.first.family == family && quarantine.last.family == family &&
                         quarantine.first.value <= quarantine.last.value;
-  if (!is_range) refuse("its addresses are no range of its network's family");
+  if (!is_range) refuse("its addresses are not a valid range of its network's address family");
   if (!plan.is_available(*state, quarantine.first.value, quarantine.last.value))
     refuse("its addresses are outside its network, or something else holds them");
   plan.add_quarantine(std::move(quarantine));
@@ -295,18 +295,18 @@ void StateMachine::load_reservation(Reservation reservation) {
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(reservation.id), reason));
   };
-  if (!reservation.id) refuse("a reservation without an id");
-  if (plan.reservation(reservation.id) != nullptr) refuse("the id is there twice");
+  if (!reservation.id) refuse("the reservation has no id");
+  if (plan.reservation(reservation.id) != nullptr) refuse("its id occurs twice");
   const NetworkState* state = plan.network(reservation.network_id);
   if (state == nullptr) refuse("its network does not exist");
   const Address& first = reservation.first;
   const Address& last = reservation.last;
   const Prefix& prefix = state->network.prefix;
   const bool is_within = prefix.contains(first) && prefix.contains(last) && first <= last;
-  if (!is_within) refuse("its addresses are no range of its network");
-  if (plan.first_child_in(*state, first, last) != nullptr) refuse("a child network has some of it");
+  if (!is_within) refuse("its addresses are not a range inside its network");
+  if (plan.first_child_in(*state, first, last) != nullptr) refuse("it overlaps a child network");
   if (state->first_reservation_in(first.value, last.value) != nullptr)
-    refuse("another one has some of its addresses");
+    refuse("it overlaps another reservation");
   plan.add_reservation(std::move(reservation));
   implementation_->provisional_records().update();
 }
@@ -314,7 +314,7 @@ void StateMachine::load_reservation(Reservation reservation) {
 void StateMachine::load_last_held(LastHeld held) {
   AddressPlan& plan = implementation_->plan;
   const auto refuse = [&](std::string_view reason) {
-    throw std::runtime_error(fmt::format("what {:?} held last in {}: {}", held.owner,
+    throw std::runtime_error(fmt::format("the last address of the owner {:?} in {}: {}", held.owner,
                                          to_string(held.network_id), reason));
   };
   const NetworkState* state = plan.network(held.network_id);
@@ -322,7 +322,7 @@ void StateMachine::load_last_held(LastHeld held) {
   if (held.address.family != state->network.prefix.base.family)
     refuse("it is not of the network's family");
   if (held.owner.empty()) refuse("there is no owner");
-  if (plan.last_held(held.network_id, held.owner) != nullptr) refuse("it is there twice");
+  if (plan.last_held(held.network_id, held.owner) != nullptr) refuse("it occurs twice");
   plan.put_last_held(std::move(held));
 }
 
@@ -331,13 +331,14 @@ void StateMachine::load_token(Token token) {
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(token.id), reason));
   };
-  if (!token.id) refuse("a token without an id");
-  if (token.name.empty() || parse_token_id(token.name)) refuse("its name is none");
-  if (plan.tokens().find(token.id) != nullptr) refuse("the id is there twice");
+  if (!token.id) refuse("the token has no id");
+  if (token.name.empty() || parse_token_id(token.name))
+    refuse("its name is empty or looks like an id");
+  if (plan.tokens().find(token.id) != nullptr) refuse("its id occurs twice");
   if (token.owner && !token.expires_at) refuse("it has an owner but no expiry");
   if (!token.owner && plan.tokens().find(std::string_view(token.name)) != nullptr)
-    refuse("its name is there twice");
-  if (plan.tokens().find(token.hash) != nullptr) refuse("its hash is there twice");
+    refuse("its name occurs twice");
+  if (plan.tokens().find(token.hash) != nullptr) refuse("its hash occurs twice");
   if (std::adjacent_find(token.vrfs.begin(), token.vrfs.end(), std::greater_equal<>()) !=
       token.vrfs.end())
     refuse("its VRFs are not in order");
@@ -377,7 +378,7 @@ void StateMachine::load_outcome(StoredOutcome stored) {
   };
   if (stored.key.empty() || stored.key.size() > stored_key_bytes_max) refuse("its length");
   if (!decode_outcome(stored.outcome)) refuse("its outcome cannot be read");
-  if (implementation_->keys.legacy.find(stored.key) != nullptr) refuse("it is there twice");
+  if (implementation_->keys.legacy.find(stored.key) != nullptr) refuse("it occurs twice");
   implementation_->keys.legacy.load(std::move(stored));
 }
 

@@ -91,7 +91,8 @@ Body merge_labels(const Call& call) {
   const auto into =
       ipam::parse_id<ipam::LabelId>(call.fields().unchecked_text("into").value_or(""));
   if (!into) {
-    call.fields().refuse("into", "into must be the id of the label that remains, such as label-7");
+    call.fields().refuse("into",
+                         "\"into\" must be the id of the label that remains, such as label-7");
     return Answer{call.fields().problem().value()};
   }
   const auto merge =

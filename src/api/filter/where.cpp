@@ -27,7 +27,8 @@ void add_where_value(Fields& fields, const std::string& name, const boost::json:
     pairs.emplace_back(name, std::string(value.get_string()));
   else
     fields.complain(Problem::invalid_field,
-                    fmt::format("the filter {} needs a text or a whole number as its value",
+                    fmt::format("the filter {} needs a value, which must be nonempty text or a "
+                                "whole number",
                                 quoted(name)));
 }
 

@@ -41,7 +41,11 @@ bool differs_only_in_end(const ipam::PlanObject& now, ipam::PlanObject created) 
 std::string_view why_not_undoable(std::string_view action) {
   if (action == "ip_expired") return "it is the expiry of a lease. Allocate the address again";
   if (action.starts_with("token_")) return "it changed a token. Create or revoke the token instead";
-  if (action.starts_with("signed_")) return "it began or ended a person's session";
+  if (action.starts_with("grant_")) return "it changed a grant. Add or delete the grant instead";
+  if (action.starts_with("signed_") || action == "person_updated")
+    return "it began or ended a person's session";
+  if (action.ends_with("_found") || action == "observations_forgotten")
+    return "it changed only observations, which have no history";
   if (action.starts_with("clock_")) return "it is a correction of the clock";
   return "it is an event of the cluster and not a change of the address plan";
 }

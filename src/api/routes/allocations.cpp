@@ -47,8 +47,8 @@ Body list_allocations(const Call& call) {
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
   if (*moment && filter->has(object_fields::discovery))
-    return Answer{invalid_parameter("discovery cannot be combined with at, because observations "
-                                    "have no history")};
+    return Answer{invalid_parameter("the filter discovery cannot be combined with a point-in-time "
+                                    "read (at), because observations have no history")};
   constexpr std::string_view sorts[] = {"id", "ip"};
   const auto page = PageRequest::read(call, sorts);
   if (!page) return Answer{page.error()};

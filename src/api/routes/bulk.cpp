@@ -294,8 +294,8 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
     bytes += ipam::text_bytes(host);
     if (bytes > bulk_copies_bytes_max)
       return problem(Problem::too_much_to_move,
-                     "the hosts have more text than one transaction can copy. Nothing was moved. "
-                     "Move fewer hosts at a time");
+                     "the descriptions and other details of these hosts are too large for one "
+                     "transaction. Nothing was moved. Move fewer hosts at a time");
     transaction.operations.push_back({*std::move(allocate), {}});
     transaction.operations.push_back(bulk_operation(change, host));
     change.matched.push_back(bulk_summary(host));
@@ -422,7 +422,8 @@ Body change_in_bulk(const Call& call) {
   if (fields.has("where") == fields.has("ids"))
     fields.complain(Problem::invalid_field, "give either where or ids to select the objects");
   if (type != nullptr && type->list.empty()) {
-    if (fields.has("where")) fields.complain(Problem::invalid_field, "select VLANs with ids");
+    if (fields.has("where"))
+      fields.complain(Problem::invalid_field, "VLANs must be selected with ids, not with where");
     if (call.caller.is_limited())
       fields.complain(Problem::forbidden, "a token that is limited to VRFs cannot change VLANs");
   }

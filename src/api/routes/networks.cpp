@@ -255,7 +255,8 @@ Body delete_network(const Call& call) {
     if (call.fields().problem()) return Answer{*call.fields().problem()};
   }
   if (allocations && *allocations != "to_parent")
-    return Answer{invalid_parameter("allocations must be to_parent, not " + quoted(*allocations))};
+    return Answer{invalid_parameter("the allocations parameter must be to_parent, not " +
+                                    quoted(*allocations))};
   return Write{{.body = ipam::DeleteNetwork{*id, allocations.has_value()}}, render_deleted_network};
 }
 

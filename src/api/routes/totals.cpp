@@ -113,7 +113,8 @@ Body list_totals(const Call& call) {
   const std::string key = call.query.text("by").value_or(std::string(ipam::site_key));
   if (key != ipam::site_key && key != ipam::tenant_key && key != ipam::role_key)
     return Answer{invalid_parameter(
-        "by", fmt::format("by must be site, tenant or role, not {}", api::quoted(key)))};
+        "by",
+        fmt::format("the by parameter must be site, tenant or role, not {}", api::quoted(key)))};
   auto filter = read_filter(call.query.pairs(), ipam::Table::networks);
   if (!filter) return Answer{filter.error()};
   return ReadList{call.consistency,

@@ -25,6 +25,7 @@ constexpr std::array advice_phrases{
     Translation{"set dry_run: true", "use --dry-run"},
     Translation{"Set dry_run: true", "Use --dry-run"},
     Translation{"dry_run: true", "--dry-run"},
+    Translation{"force requires ip", "--force requires --ip"},
     Translation{"named by ip", "named by --ip"},
     Translation{"send it as Authorization: Bearer TOKEN", "use --token or set IPAM_TOKEN"},
     Translation{"GET /api/v1/cluster/status", "`ipam cluster status`"},

@@ -190,7 +190,8 @@ std::vector<Command> allocation_commands() {
          {"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
          {"vrf", 0, "VRF",
-          "VRF in which to look up the CIDR; for --cidr, the default is the VRF 'default'"},
+          "VRF that contains the network. Without this option, --cidr looks only in the VRF named "
+          "'default'"},
          where_option("allocate from the first network with room among those"),
          {"count", 'k', "N",
           "number of consecutive addresses to allocate as one block (default 1)"},

@@ -229,8 +229,8 @@ std::vector<Command> backup_commands() {
                   "output; with --keep, a directory"}},
         {{"force", 0, "", "overwrite the file if it exists"},
          {"keep", 0, "N",
-          "write a new file into the directory FILE, and then delete all but the newest N backups "
-          "that this option has made there"}},
+          "treat FILE as a directory: write a timestamped backup into it, and keep only the newest "
+          "N of these backups"}},
         {"ipam backup ipam.db --server http://localhost:8081", "ipam backup ipam.db --force",
          "ipam backup - | gzip > ipam.db.gz", "ipam backup . --keep 14"}},
        check_backup,

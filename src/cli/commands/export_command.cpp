@@ -93,8 +93,8 @@ std::vector<Command> export_commands() {
           {"json", "csv", "xlsx", "hosts", "zone", "ansible", "kea", "dnsmasq", "dhcpd"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"tag", 0, "TAG",
-          "export only objects with this tag. For a DHCP server, it selects the networks, and the "
-          "default is dhcp"},
+          "export only objects with this tag. With the formats kea, dnsmasq and dhcpd, the tag "
+          "selects the networks to serve (default dhcp)"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
          at_option(),

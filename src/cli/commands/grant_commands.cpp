@@ -141,8 +141,8 @@ std::vector<Command> grant_commands() {
           "role to give: viewer, allocator, editor or admin",
           {"viewer", "allocator", "editor", "admin"}},
          {"vrf", 0, "A,B",
-          "limit the grant to these VRFs; without it, a grant with --within, --site or --tenant "
-          "applies to the VRF default, and any other grant to all VRFs"},
+          "limit the grant to these VRFs. The default is all VRFs, or only the VRF named 'default' "
+          "if you give --within, --site or --tenant"},
          {"within", 0, "CIDR", "limit the grant to the networks inside this CIDR"},
          {"site", 0, "NAME", "limit the grant to the networks of this site and their subnets"},
          {"tenant", 0, "NAME", "limit the grant to the networks of this tenant and their subnets"}},

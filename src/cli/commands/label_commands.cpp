@@ -151,7 +151,8 @@ CommandResult label_delete(Context& context) {
 std::vector<OptionSpec> with_label_fields(std::vector<OptionSpec> options) {
   options = with_field_options<ipam::Label>(std::move(options), {"slug", "description"});
   options.push_back(
-      {"vid-ranges", 0, "A-B,C-D", "ranges of a VLAN group or site for the next free VID"});
+      {"vid-ranges", 0, "A-B,C-D",
+       "for a VLAN group or site: the VID ranges from which free VLAN IDs are taken"});
   return with_dry_run_option(with_field_options<ipam::Label>(std::move(options), {"metadata"}));
 }
 
@@ -162,7 +163,8 @@ std::vector<Command> label_commands() {
   const std::string kind_help = fmt::format("the kind of label: {}", label_kind_names);
   const PositionalSpec kind{"KIND", kind_help, false, false, kinds};
   const std::vector<PositionalSpec> label = {
-      {"KIND", kind_help + "; or the label's id (label-7) without a NAME", false, false, kinds},
+      {"KIND", kind_help + "; to use the label's id (label-7) instead, omit NAME", false, false,
+       kinds},
       {"NAME", "the label's name or slug", true}};
   return {
       {{"label add",
@@ -200,7 +202,7 @@ std::vector<Command> label_commands() {
       {{"label merge",
         "Move everything that uses a label to another label, and delete the first one.",
         {kind,
-         {"NAME", "name or slug of the label that goes away"},
+         {"NAME", "name or slug of the label to merge and delete"},
          {"INTO", "name or slug of the label that remains"}},
         with_dry_run_option({}),
         {"ipam label merge site london London"}},

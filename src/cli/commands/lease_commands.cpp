@@ -263,7 +263,7 @@ std::vector<OptionSpec> move_options() {
         "keep each host's distance from the start of its network, so that .77 stays .77"},
        {"force", 0, "", "use the new addresses even if they are reserved or quarantined"},
        {"vrf", 0, "VRF", "VRF of the hosts"},
-       {"to-vrf", 0, "VRF", "VRF of --to, if it differs from that of the hosts"},
+       {"to-vrf", 0, "VRF", "VRF of the destination (default: the VRF of the hosts)"},
        where,
        {"yes", 'y', "", "with a network or --where: do not ask for confirmation"}});
 }

@@ -332,7 +332,8 @@ std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
                      "undo --pool, so that the first and last addresses are excluded again"});
   options.push_back({"cidr", 0, "CIDR", "resize the network to this CIDR"});
   options.push_back({"vrf", 0, "VRF", "move the network and everything in it to this VRF"});
-  options.push_back({"from-vrf", 0, "VRF", "current VRF of a network that is given by its CIDR"});
+  options.push_back({"from-vrf", 0, "VRF",
+                     "VRF that the network is in now, if several VRFs have its CIDR"});
   return options;
 }
 

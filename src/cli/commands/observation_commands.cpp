@@ -177,7 +177,8 @@ std::vector<Command> observation_commands() {
   for (OptionSpec& option : report_options()) import_options.push_back(std::move(option));
   return {
       {{"observation import",
-        "Record the hosts in an ARP table, an nmap scan or a DHCP lease file as seen.",
+        "Record which hosts are on the network, from an ARP table, an nmap scan or a DHCP lease "
+        "file.",
         {{"FILE", "file to read, or - for standard input"}},
         import_options,
         {"ip neigh | ipam observation import -", "ipam observation import scan.xml --dry-run",

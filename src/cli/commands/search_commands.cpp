@@ -216,9 +216,10 @@ std::vector<Command> search_commands() {
           "all match", true, true}},
         {where_option("find only objects"),
          {"broad", 0, "",
-          "also find implicit VLANs and objects that mention the address, ignore case in terms, "
-          "and accept KEY!=VALUE. This is the default for table output"},
-         {"exact", 0, "", "do not search as broadly as --broad does"},
+          "search more broadly: ignore letter case in KEY=VALUE terms, accept KEY!=VALUE, and also "
+          "find automatically created VLANs and objects whose text mentions the address. This is "
+          "the default for table output"},
+         {"exact", 0, "", "turn off the broad search (--broad) that table output uses by default"},
          {"limit", 0, "N", "maximum number of results (default 100)"},
          {"cursor", 0, "CURSOR", "continue an earlier search from the cursor that it printed"}},
         {"ipam search web-01", "ipam search 10.0.0.5 --output json",

@@ -131,7 +131,7 @@ std::vector<Command> site_commands() {
                     {"ipam site show London"}},
            .perform = show_site},
           {.spec = {"totals",
-                    "Add up the networks and addresses of each site, tenant or role.",
+                    "Show the number of networks and addresses for each site, tenant or role.",
                     {},
                     {{"by",
                       0,

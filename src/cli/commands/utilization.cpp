@@ -43,7 +43,8 @@ void add_stats_parameter(const Context& context, Query& query) {
 
 OptionSpec subnets_64_option() {
   return {"in-64s", 0, "",
-          "count IPv6 blocks that are larger than a /64 in /64 subnets, as in a terminal"};
+          "show the size of large IPv6 blocks as a number of /64 subnets (the default on a "
+          "terminal)"};
 }
 
 bool counts_subnets_64(const Context& context) {

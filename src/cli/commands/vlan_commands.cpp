@@ -266,8 +266,9 @@ std::vector<Command> vlan_commands() {
       {{"vlan add",
         "Add a VLAN with a given VID or with the next free one, or add a range of VLANs.",
         {{"VID",
-          "the VLAN ID from 1 to 4094, or ranges such as 3100-3110, for which {vid} in --name "
-          "becomes each VID (default: the lowest free VID in the group)",
+          "the VLAN ID from 1 to 4094 (default: the lowest free VID in the group), or ranges such "
+          "as 3100-3110 to add several VLANs. With ranges, {vid} in --name is replaced by each "
+          "VLAN's VID",
           true}},
         with_vlan_fields(
             {{"range", 0, "A-B,C-D", "ranges from which to take the next free VID"},
@@ -303,7 +304,7 @@ std::vector<Command> vlan_commands() {
        check_vlan_name,
        vlan_show},
       {{"vlan edit",
-        "Edit a VLAN. Its networks follow a change of its VID or group.",
+        "Edit a VLAN. If its VID or group changes, its networks are updated too.",
         {vlan},
         with_tag_options(with_vlan_fields(
             {group,

@@ -193,9 +193,10 @@ CommandSpec with_service_options(CommandSpec spec) {
                           "name of this process in `ipam service list` (default: the kind of "
                           "service, the host name and a short hash)"});
   spec.options.push_back({"expect-every", 0, "SECONDS",
-                          "expected time between status reports; the service is listed as silent "
-                          "after three times as long. A single run reports its status only with "
-                          "this option, and a continuous run uses 60 by default"});
+                          "expected time between status reports (default for a continuous run: "
+                          "60). `ipam service list` shows the service as silent after three missed "
+                          "reports. A single run sends a status report only if you give this "
+                          "option"});
   return spec;
 }
 

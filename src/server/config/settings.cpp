@@ -242,13 +242,13 @@ std::vector<Setting> make_settings() {
       {.option = "oidc-name-claim", .value_name = "NAME",
        .variable = "IPAM_OIDC_NAME_CLAIM", .file_key = "oidc_name_claim",
        .kind = oidc_name_claim_kind(),
-       .help = "claim that contains a person's name; by default preferred_username, then email, "
-               "then sub"},
+       .help = "claim that contains a person's name (default: the first of preferred_username, "
+               "email and sub that is present)"},
       {.option = "oidc-groups-claim", .value_name = "NAME,...",
        .variable = "IPAM_OIDC_GROUPS_CLAIM", .file_key = "oidc_groups_claim",
        .kind = oidc_groups_claim_kind(),
-       .help = "claims that contain a person's groups, by default groups; email counts only if "
-               "the provider has verified it"},
+       .help = "claims that contain a person's groups (default: groups); the claim email is used "
+               "only if the provider has verified the address"},
       {.option = "session-lifetime", .value_name = "SECONDS",
        .variable = "IPAM_SESSION_LIFETIME", .file_key = "session_lifetime",
        .kind = number(&ServerOptions::session_seconds, 1, session_lifetime_seconds_max),

@@ -346,7 +346,7 @@ cli::CommandResult perform_sync(cli::Context& context) {
 cli::CommandSpec sync_spec() {
   return {
       "dhcp sync",
-      "Keep the hosts of Kea, dnsmasq or ISC dhcpd equal to the address plan.",
+      "Keep the host reservations of Kea, dnsmasq or ISC dhcpd in sync with the address plan.",
       {{.name = "TYPE",
         .help = "DHCP server: kea, dnsmasq or dhcpd",
         .choices = {"kea", "dnsmasq", "dhcpd"}}},
@@ -365,7 +365,8 @@ cli::CommandSpec sync_spec() {
                     "pair, and otherwise 5)",
                     pair_reload_interval.count())},
        {"base", 0, "FILE",
-        "with kea: JSON list of subnets whose ids, options and other settings are kept"},
+        "with kea: file with your existing subnet4 list; the generated subnets keep its ids, "
+        "options and other settings"},
        {"vrf", 0, "VRF", "VRF of the networks (default: the default VRF)"},
        {.name = "tag",
         .value_name = "TAG",
@@ -373,8 +374,8 @@ cli::CommandSpec sync_spec() {
         .fallback = std::string(transfer::dhcp::dhcp_tag)},
        {"once", 0, "", "synchronize once and exit instead of following changes"},
        {"force", 0, "",
-        "allow a change that the guard refuses, such as removing most hosts. With --once, also "
-        "reload a high-availability pair immediately"},
+        "apply a change that the safety checks would refuse, such as removing most hosts. With "
+        "--once, also reload a high-availability pair immediately"},
        {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"}},
       {"ipam dhcp sync kea --file /etc/kea/ipam.json --dhcp-config /etc/kea/kea-dhcp4.conf",
        "ipam dhcp sync dnsmasq --file /var/lib/ipam-dhcp-sync/dnsmasq.hosts "

@@ -125,7 +125,7 @@ bool keeps_running(const cli::Arguments& arguments) {
 cli::CommandSpec dns_sync_spec() {
   return {
       "dns sync",
-      "Keep the A, AAAA, CNAME and PTR records of DNS zones equal to the address plan.",
+      "Keep the A, AAAA, CNAME and PTR records of DNS zones in sync with the address plan.",
       {{.name = "ZONE",
         .help = "an existing forward or reverse zone, such as example.com or 10.in-addr.arpa",
         .repeats = true}},
@@ -140,11 +140,11 @@ cli::CommandSpec dns_sync_spec() {
         "stop updating a zone if a change deletes more than 20 records and more than this share "
         "of the records that ipam owns; 100 disables the check", {}, "50"},
        {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"},
-       {"once", 0, "", "make one pass and exit, instead of following changes"},
-       {"dry-run", 0, "", "show what one pass would do, and change nothing"},
+       {"once", 0, "", "synchronize once and exit instead of following changes"},
+       {"dry-run", 0, "", "show which records would change, without changing anything"},
        {"reset", 0, "",
-        "ignore the revision stored in the zones: adopt matching records and delete none "
-        "(requires --once or --dry-run)"}},
+        "start over, for example after a restore: take over the existing records that match the "
+        "address plan, add the missing ones, and delete none (requires --once or --dry-run)"}},
       {"ipam dns sync example.com 10.in-addr.arpa --dns-server ns1.example.com --key-file ipam.key",
        "ipam dns sync example.com --dns-server ns1.example.com --key-file ipam.key --dry-run"}};
 }

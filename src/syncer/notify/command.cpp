@@ -34,8 +34,8 @@ cli::CommandSpec notify_spec() {
        {"format", 0, "FORMAT", "format of the events: json, text, slack or teams",
         std::vector<std::string>(format_names.begin(), format_names.end()), "json"},
        {"secret-file", 0, "FILE",
-        "sign requests with the one or two secrets in this file; each is a line with whsec_ and 24 "
-        "to 64 bytes in Base64"},
+        "sign each request with the secret in this file (whsec_ followed by 24 to 64 bytes in "
+        "Base64); during a rotation, put a second secret on another line"},
        {"header-file", 0, "FILE", "add the headers in this file, one 'Name: value' on each line"},
        {"receiver-ca-file", 0, "FILE",
         "verify the receiver's certificate with the CA certificates in this file instead of the "
@@ -48,7 +48,8 @@ cli::CommandSpec notify_spec() {
        {"since",
         0,
         "START",
-        "where a new state file begins: start, now, a time (RFC 3339), or after an event ID",
+        "where delivery begins if the state file does not exist yet: start (the oldest event), "
+        "now, a time (RFC 3339), or the ID of the last event to skip",
         {},
         "now"},
        {.name = "reset",

@@ -284,7 +284,7 @@ std::string vrf_named_by(Record& record) {
 
 Object vrf_of(Record& record) {
   VrfRow row{record.take_text("name"), record.take_text("description")};
-  if (row.name.empty()) record.refuse("name", "a vrf needs a name");
+  if (row.name.empty()) record.refuse("name", "a VRF needs a name");
   if (const std::string rd = record.take("rd"); !rd.empty())
     row.description += fmt::format("{}rd {}", row.description.empty() ? "" : "; ", rd);
   if (const std::string comments = record.take_text("comments"); !comments.empty())

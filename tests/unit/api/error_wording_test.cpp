@@ -110,9 +110,13 @@ void cause_reshaping_errors(Refusals& refusals) {
   refusals.begin(R"("cidr":"10.0.0.0/24")");
   refusals.accept("networks/net-1/reservations", R"("start":"10.0.0.120","end":"10.0.0.135")");
   refusals.refuse("networks/net-1/split", R"("prefix_length":25)");
+  refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/26")");
+  refusals.refuse("networks/net-1/reservations", R"("start":"10.0.0.130","end":"10.0.0.140")");
   refusals.accept("vrfs", R"("name":"blue")");
   refusals.accept("networks", R"("cidr":"10.0.0.0/25","vrf":"blue")");
   refusals.refuse_patch("networks/net-1", R"("vrf":"blue")");
+  refusals.accept("networks", R"("cidr":"10.0.0.0/28")");
+  refusals.refuse("networks/net-1/reservations", R"("start":"10.0.0.10","end":"10.0.0.20")");
 }
 
 void cause_limit_errors(Refusals& refusals) {
@@ -152,6 +156,9 @@ void cause_invalid_commands(Refusals& refusals) {
   refusals.begin(R"("cidr":"10.0.0.0/24")");
   refusals.refuse_allocation(R"("ip":"10.0.0.1","strategy":"last")");
   refusals.refuse_allocation(R"("ip":"10.0.0.1","align":2)");
+  refusals.refuse_allocation(R"("force":true)");
+  refusals.refuse_allocation(R"("override":["status"])");
+  refusals.refuse_allocation(R"("strategy":"sticky")");
   refusals.refuse_allocation(R"("count":2,"contiguous":false,"align":2)");
   refusals.refuse_allocation(R"("count":1001,"contiguous":false)");
   refusals.refuse_patch("networks/net-1", R"("cidr":"10.0.0.0/25","vrf":"default")");

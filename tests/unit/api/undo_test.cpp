@@ -110,6 +110,8 @@ TEST_CASE("undo says what cannot be undone") {
         "NOT_UNDOABLE");
   for (const std::string revision : {"0", "6", "99", "last"})
     CHECK(reason(world, post("revisions/" + revision + "/undo")) == "WRITE_NOT_FOUND");
+  const http::Request grant = undo_of(world, post("grants", R"({"group":"g","role":"viewer"})"));
+  CHECK(text_at(world.perform(grant), "detail").find("it changed a grant") != std::string::npos);
   world.oldest_known = ipam::Revision(4);
   CHECK(reason(world, release) == "REVISION_COMPACTED");
   world.version = 2;

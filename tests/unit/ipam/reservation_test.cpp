@@ -221,17 +221,17 @@ TEST_CASE("reservations that contradict what is loaded are a broken file") {
   };
   CHECK(problem([](Reservation&) {}) == "");
   CHECK(problem([](Reservation& r) { r.id = ReservationId(); }) ==
-        "res-0: a reservation without an id");
+        "res-0: the reservation has no id");
   CHECK(problem([](Reservation& r) { r.id = ReservationId(1); }) ==
-        "res-1: the id is there twice");
+        "res-1: its id occurs twice");
   CHECK(problem([](Reservation& r) { r.network_id = NetworkId(3); }) ==
         "res-2: its network does not exist");
   CHECK(problem([](Reservation& r) { r.last = *parse_address("10.1.0.0"); }) ==
-        "res-2: its addresses are no range of its network");
+        "res-2: its addresses are not a range inside its network");
   CHECK(problem([](Reservation& r) { r.last = *parse_address("10.0.0.19"); }) ==
-        "res-2: its addresses are no range of its network");
+        "res-2: its addresses are not a range inside its network");
   CHECK(problem([](Reservation& r) { r.last = *parse_address("10.0.0.128"); }) ==
-        "res-2: a child network has some of it");
+        "res-2: it overlaps a child network");
   CHECK(problem([](Reservation& r) { r.first = *parse_address("10.0.0.20"); }) ==
-        "res-2: another one has some of its addresses");
+        "res-2: it overlaps another reservation");
 }

@@ -182,7 +182,7 @@ TEST_CASE("content that no node can have written is refused") {
   refused("UPDATE reservations SET ip='1.2.3'",
           "of table reservations: its ip column cannot be read");
   refused("UPDATE reservations SET metadata='[]'", "its metadata column cannot be read");
-  refused("UPDATE reservations SET ip='192.0.2.1', end_ip=NULL", "no range of its network");
+  refused("UPDATE reservations SET ip='192.0.2.1', end_ip=NULL", "not a range inside its");
   refused("UPDATE reservations SET id=100000 WHERE id=(SELECT max(id) FROM reservations)",
           "was never assigned");
   refused("DROP TABLE audit", "no such table");
