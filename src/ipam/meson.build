@@ -2,7 +2,7 @@ ipam_sources = files(
   'index/access/grant_table.cpp', 'index/access/permissions.cpp', 'rules/access/footprint.cpp',
   'rules/access/grant_check.cpp', 'rules/access/grant_decisions.cpp',
   'rules/access/person_decisions.cpp', 'rules/access/allocator_limits.cpp',
-  'rules/access/vlan_access.cpp',
+  'rules/access/vlan_access.cpp', 'rules/access/covered_networks.cpp',
   'index/address_plan.cpp', 'index/address_plan_find.cpp', 'index/address_plan_resize.cpp',
   'index/address_set.cpp', 'index/catalog.cpp', 'index/free_blocks.cpp', 'index/idempotency.cpp',
   'index/label_table.cpp', 'index/occupancy.cpp', 'index/packed_allocation.cpp',

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
+#include "ipam/rules/access/covered_networks.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 
 namespace ipam {
@@ -110,7 +112,7 @@ class NetworkChoice {
     const std::vector<VrfId>& own = decision_.vrfs;
     if (vrf_) {
       search_in(vrf_);
-    } else if (!terms_.empty() && (own.empty() || own.size() > searched_vrfs_max)) {
+    } else if (!terms_.empty() && !searches_each_vrf()) {
       walk_terms(VrfId(), from);
     } else if (!own.empty()) {
       for (const VrfId vrf : own) search_in(vrf);
@@ -120,7 +122,7 @@ class NetworkChoice {
   }
 
   const NetworkState* best() const { return best_; }
-  // Returns the oldest network that matches but in which the caller lacks the role, or nullptr.
+  // Returns a network that matches but in which the caller lacks the role, or nullptr.
   const Network* uncovered() const { return uncovered_; }
   std::uint64_t matches() const { return matches_; }  // all of them, if none was chosen
 
@@ -130,6 +132,13 @@ class NetworkChoice {
            (decision_.vrfs.empty() || std::ranges::binary_search(decision_.vrfs, vrf));
   }
 
+  // One search for all VRFs is cheaper, unless the caller can use only a part of the networks.
+  bool searches_each_vrf() const {
+    if (!decision_.vrfs.empty()) return decision_.vrfs.size() <= searched_vrfs_max;
+    return decision_.permissions != nullptr && !decision_.permissions->edits_everything() &&
+           decision_.plan.vrfs().size() <= searched_vrfs_max;
+  }
+
   // Returns true if neither this network nor any later one needs to be considered.
   bool is_beyond(const Network& network) const {
     return (end_ && rank_of(network) >= *end_) ||
@@ -137,17 +146,26 @@ class NetworkChoice {
            (selector_.within && selector_.within->last() < network.prefix.base);
   }
 
-  void walk_tree(VrfId vrf, const NetworkRank& from) {
-    bool goes_on = true;
-    const auto visit = [&](const NetworkState& state) {
-      goes_on = rank_of(state.network) < from || (!is_beyond(state.network) && consider(state));
-      return goes_on;
-    };
-    decision_.plan.note_steps(1);
+  // Returns where the search in one VRF goes on after this network, or nullopt if it ends.
+  std::optional<NetworkRank> rank_after(const Network& network) {
+    if (&network == last_uncovered_) return next_covered_rank(decision_, role_, network);
+    return NetworkRank{network.prefix, network.vrf + 1};
+  }
+
+  void walk_tree(VrfId vrf, const NetworkRank& first) {
     const PrefixTree<NetworkState>& tree = decision_.plan.vrf(vrf)->tree;
-    tree.visit_from(from.first, visit);
-    if (goes_on && from.first.base.family == Family::ipv4)
-      tree.visit_from({{Family::ipv6, 0}, 0}, visit);
+    for (std::optional<NetworkRank> next = first; next;) {
+      const NetworkRank from = *std::exchange(next, std::nullopt);
+      if (from.first.base.family == Family::ipv4) next = {{{Family::ipv6, 0}, 0}, VrfId()};
+      decision_.plan.note_steps(1);
+      tree.visit_from(from.first, [&](const NetworkState& state) {
+        if (rank_of(state.network) < from) return true;
+        const bool goes_on = !is_beyond(state.network) && consider(state);
+        if (goes_on && &state.network != last_uncovered_) return true;
+        next = goes_on ? rank_after(state.network) : std::nullopt;
+        return false;
+      });
+    }
   }
 
   // Returns the first network from this rank on that has one of the terms, or nullptr.
@@ -173,7 +191,9 @@ class NetworkChoice {
       from = rank_of(next->network);
       if (agreeing < terms_.size()) continue;
       if (!consider(*next)) return;
-      ++from.second;
+      const auto after = vrf ? rank_after(next->network) : NetworkRank{from.first, from.second + 1};
+      if (!after) return;
+      from = *after;
       agreeing = 0;
     }
   }
@@ -186,6 +206,7 @@ class NetworkChoice {
     if (!admits(network.vrf) || !is_selected(selector_, network, decision_.version)) return true;
     if (!has_role_in(decision_, role_, network)) {
       if (uncovered_ == nullptr || network.id < uncovered_->id) uncovered_ = &network;
+      last_uncovered_ = &network;
       return true;
     }
     ++matches_;
@@ -203,6 +224,7 @@ class NetworkChoice {
   std::optional<NetworkRank> end_;
   const NetworkState* best_ = nullptr;
   const Network* uncovered_ = nullptr;
+  const Network* last_uncovered_ = nullptr;
   std::uint64_t matches_ = 0;
 };
 
