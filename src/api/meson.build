@@ -38,6 +38,7 @@ api_sources = files(
   'query/network_name.cpp',
   'query/object_at.cpp',
   'query/pages.cpp',
+  'query/nearby_plan.cpp',
   'query/past_plan.cpp',
   'query/pinned_reader.cpp',
   'query/plan_list.cpp',

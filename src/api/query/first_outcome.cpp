@@ -62,9 +62,10 @@ Preparation prepare_or_record(Steps& steps, const Prepare& prepare, ipam::Comman
 
 // Renders an outcome with the VRFs and networks of the first request.
 Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, PlanReader::Use render,
+                                  std::optional<WantedNetworks> wanted,
                                   http::Response without_history) {
   co_await steps.yield();  // The entry of the retry is still being applied.
-  PlanReader past(Moment(revision), std::move(render));
+  PlanReader past(Moment(revision), std::move(render), std::move(wanted));
   http::Response response = co_await steps.read(past);
   if (response.status == row_of(Problem::revision_compacted).status)
     response = std::move(without_history);
@@ -97,8 +98,9 @@ void keep_refusals(Write& write) {
   };
 }
 
-void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render) {
-  write.on_outcome = [moment, with_plan = std::move(render), without_plan = write.render](
+void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render,
+                      NetworksOfOutcome* wanted) {
+  write.on_outcome = [moment, wanted, with_plan = std::move(render), without_plan = write.render](
                          const ipam::Outcome& outcome, ipam::Revision first,
                          bool is_replay) -> std::shared_ptr<ListReader> {
     if (!is_replay || recorded_refusal(outcome) != nullptr) return nullptr;
@@ -106,8 +108,10 @@ void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render) {
     const auto render_past = [with_plan, outcome](const ipam::StateMachine& plan) {
       return with_plan(plan, outcome);
     };
-    return make_reader([revision, render_past, plain = without_plan(outcome)](Steps& steps) {
-      return replay_at(steps, revision, render_past, plain);
+    const auto networks = wanted != nullptr ? std::optional(wanted(outcome)) : std::nullopt;
+    const http::Response plain = without_plan(outcome);
+    return make_reader([revision, render_past, networks, plain](Steps& steps) {
+      return replay_at(steps, revision, render_past, networks, plain);
     });
   };
 }

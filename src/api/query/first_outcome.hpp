@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "api/core/action.hpp"
+#include "api/query/nearby_plan.hpp"
 
 namespace api {
 
@@ -22,7 +23,9 @@ using RenderWithPlan =
 
 // Renders a replayed outcome with the VRFs and networks of that moment. The plan that `render`
 // receives may have no allocations. If the history no longer reaches that far back, `write.render`
-// is used instead.
-void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render);
+// is used instead. With `wanted`, the plan may have only the networks that it returns.
+using NetworksOfOutcome = WantedNetworks(const ipam::Outcome&);
+void replay_with_plan(Write& write, PlanMoment moment, RenderWithPlan render,
+                      NetworksOfOutcome* wanted = nullptr);
 
 }  // namespace api

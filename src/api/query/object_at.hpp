@@ -5,15 +5,18 @@
 #include <vector>
 
 #include "api/core/action.hpp"
+#include "api/query/nearby_plan.hpp"
 #include "api/query/network_name.hpp"
-#include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
 
 namespace api {
 
 class NetworkAt : public ReaderAt {
  public:
-  NetworkAt(NetworkName name, Moment moment) : ReaderAt(moment), name_(std::move(name)) {}
+  NetworkAt(NetworkName name, ipam::NetworkId id, Moment moment)
+      : ReaderAt(moment),
+        name_(std::move(name)),
+        plan_(WantedNetworks{.ids = {id}, .has_relatives = true}) {}
 
  protected:
   Step go_on(const View& view) override;
@@ -21,7 +24,7 @@ class NetworkAt : public ReaderAt {
 
  private:
   const NetworkName name_;
-  PlanAt plan_;
+  NearbyPlan plan_;
 };
 
 class AllocationAt : public ReaderAt {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "api/query/past_plan.hpp"
+#include "api/query/nearby_plan.hpp"
 #include "api/query/reader_at.hpp"
 
 namespace api {
@@ -15,7 +15,10 @@ class PlanReader final : public ReaderAt {
  public:
   // The plan is valid only during the call, and it may have no allocations.
   using Use = std::function<http::Response(const ipam::StateMachine& plan)>;
-  PlanReader(std::optional<Moment> moment, Use use) : ReaderAt(moment), use_(std::move(use)) {}
+  // With `wanted`, it may also lack all other networks.
+  PlanReader(std::optional<Moment> moment, Use use,
+             std::optional<WantedNetworks> wanted = std::nullopt)
+      : ReaderAt(moment), use_(std::move(use)), plan_(std::move(wanted)) {}
 
  private:
   Step go_on(const View& view) override {
@@ -26,7 +29,7 @@ class PlanReader final : public ReaderAt {
   void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
 
   const Use use_;
-  PlanAt plan_;
+  NearbyPlan plan_;
 };
 
 }  // namespace api

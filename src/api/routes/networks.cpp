@@ -195,7 +195,10 @@ Body get_network(const Call& call) {
   if (!name) return Answer{name.error()};
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};
-  if (*moment) return ReadList{call.consistency, std::make_shared<NetworkAt>(*name, **moment)};
+  if (*moment) {
+    const ipam::NetworkId id = ipam::parse_network_id(call.id).value();
+    return ReadList{call.consistency, std::make_shared<NetworkAt>(*name, id, **moment)};
+  }
   auto render = [name = *name, known = Conditions::read(call.request)->if_none_match](
                     const ipam::StateMachine& state) {
     const auto found = name.find(state);

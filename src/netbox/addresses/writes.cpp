@@ -24,6 +24,26 @@ constexpr std::size_t objects_bytes_max = 1 << 20;
 // addresses of a deleted network.
 constexpr ipam::CommandVersion version_of_netbox = 2;
 
+// Returns the networks that the response to a write reads.
+api::WantedNetworks networks_shown_in(const ipam::Outcome& outcome) {
+  const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
+  api::WantedNetworks wanted;
+  for (const ipam::Outcome& one :
+       several != nullptr ? std::span(several->of_operations) : std::span(&outcome, 1)) {
+    if (const auto* network = std::get_if<ipam::NetworkView>(&one)) {
+      wanted.ids.insert(network->id);
+      wanted.has_relatives = true;
+    } else if (const auto* allocation = std::get_if<ipam::Allocation>(&one)) {
+      wanted.ids.insert(allocation->network_id);
+    } else if (const auto* range = std::get_if<ipam::Reservation>(&one)) {
+      wanted.ids.insert(range->network_id);
+    } else if (const auto* vrf = std::get_if<ipam::VrfView>(&one)) {
+      wanted.whole_vrfs.insert(vrf->id);
+    }
+  }
+  return wanted;
+}
+
 // ---- prefixes ----
 
 std::optional<ipam::Prefix> read_prefix(Item& item) {
@@ -422,7 +442,8 @@ api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody 
   api::replay_with_plan(write, api::PlanMoment::after,
                         [submission](const ipam::StateMachine& plan, const ipam::Outcome& outcome) {
                           return submission->render(plan, outcome);
-                        });
+                        },
+                        networks_shown_in);
   replay_with_catalog(write, [submission](const ipam::StateMachine& records) {
     submission->use_catalog_of(records);
   });
