@@ -153,6 +153,8 @@ class World {
   std::vector<api::ChangeMembers> member_changes;
   // Called after each step of a list: others may write then.
   std::function<void()> between_steps;
+  // This is called with each answer that a list gets from the history.
+  std::function<void(const ipam::HistoryAnswer&)> on_answer;
   // Called once, after the next write was prepared and before it is applied.
   std::function<void()> before_proposal;
   std::function<void(ipam::Revision, const std::vector<ipam::Change>&)> on_stored;
@@ -225,9 +227,12 @@ class World {
         largest_piece = std::max(largest_piece, piece->bytes.size());
         if (piece->is_last) break;
       }
-      if (auto* question = std::get_if<api::ListReader::Ask>(&step))
-        read.reader->take(
-            std::visit([this](const auto& query) { return ask(query); }, question->query));
+      if (auto* question = std::get_if<api::ListReader::Ask>(&step)) {
+        const ipam::HistoryAnswer answer =
+            std::visit([this](const auto& query) { return ask(query); }, question->query);
+        if (on_answer) on_answer(answer);
+        read.reader->take(answer);
+      }
       if (between_steps) between_steps();
     }
     http::Response response = read.reader->head();

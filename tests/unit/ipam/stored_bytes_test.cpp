@@ -259,6 +259,7 @@ TEST_CASE("commands about tokens, events and several operations are these bytes"
   check_body(Transaction{{operation, {DeleteNetwork{NetworkId(2)}, {}}}},
              "01090000020401000205ac0205010001020200");
   check_body(Transaction{}, "0109000000");
+  check_fourth({"", Transaction{.operations = {}, .omits_results = true}}, "040900000001");
   check_body(Import{{operation}, OnConflict::update}, "010a000003010401000205ac0205010001");
   check_body(Import{}, "010a00000100");
 }
