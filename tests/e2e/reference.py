@@ -124,7 +124,7 @@ node then responds with its local data, which may lack recent writes.
 applying it twice. This also holds for a single URL. If a response is lost or the server is
 temporarily unavailable, the command retries for 15 seconds. Creating tokens, reporting observations,
 `service forget` and the `cluster` commands are the exceptions, and use no key. See
-[retries of the CLI](cluster-concepts.md#retries-of-the-cli).
+[retries of the CLI](command-line.md#retries).
 
 **Exit codes.** Exit code 0 means success, and exit code 1 means failure. Exit code 2 means that the
 command line was invalid and no request was sent. Exit code 3 means that the command could not

@@ -59,7 +59,7 @@ def tutorial_prints_what_it_shows(env):
 
 @test()
 def address_plan_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/address-plan.md'), 4, 'outputs that were compared')
+    check_equal(follow(env, 'docs/address-plan.md'), 5, 'outputs that were compared')
 
 
 @test()
