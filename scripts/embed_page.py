@@ -12,7 +12,7 @@ import sys
 
 TYPES = {'.html': 'text/html; charset=utf-8', '.css': 'text/css; charset=utf-8',
          '.js': 'text/javascript; charset=utf-8'}
-LITERAL_BYTES_MAX = 4000  # longer ones are not portable
+LITERAL_BYTES_MAX = 4000  # Longer literals are not portable.
 
 # A string or a regular expression could contain the start of a comment, so only these forms are
 # removed: a comment at the start of a line or after a statement, and a type annotation.
@@ -40,7 +40,7 @@ def stripped(name: str, data: bytes) -> bytes:
 
 
 def literal(data: bytes) -> str:
-    """As a C++ string literal, in pieces."""
+    """Returns the byte as it is written in a C++ string literal."""
     def escaped(byte: int) -> str:
         is_plain = 32 <= byte < 127 and byte not in b'"\\?'
         return chr(byte) if is_plain else f'\\{byte:03o}'

@@ -15,7 +15,7 @@ COMPLETIONS = {
     'zsh': 'share/zsh/site-functions/_ipam',
     'fish': 'share/fish/vendor_completions.d/ipam.fish',
 }
-# Not of the examples, but of who builds them.
+# These files are left behind by building the examples.
 BUILT = shutil.ignore_patterns('build*', 'ipam')
 
 
@@ -41,7 +41,7 @@ def read(path: str) -> str:
 
 
 def without_dead_links(path: str) -> str:
-    """Of a link to a file that is not installed the text is left."""
+    """Replaces each link to a file that is not installed with the text of the link."""
     def keep(match: re.Match[str]) -> str:
         target = match[2].partition('#')[0]
         there = not target or '://' in target or os.path.exists(

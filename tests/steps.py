@@ -43,7 +43,7 @@ class Ended(NamedTuple):
 class Step(NamedTuple):
     name: str
     command: list[str]
-    # What the output of a command says that its exit code does not: an empty text is a success.
+    # Returns the failure that the command's output shows, or an empty string for a success.
     complaint: Callable[[Ended], str] = lambda ended: '' if ended.ok else 'it failed'
 
 
@@ -64,7 +64,7 @@ def execute(name: str, command: list[str], env: dict[str, str] | None = None) ->
         return Ended(code == 0, time.monotonic() - started, written.read())
 
 
-# Takes what tests that wait leave of the machine.
+# These commands use the processor time that waiting tests leave idle.
 IN_BACKGROUND = ['nice', '-n', '19']
 
 
@@ -89,8 +89,8 @@ class Run:
         self.parts.append((name, time.monotonic() - started))
 
     def explain(self, line: str) -> None:
-        """A line about a failure. The first ones are repeated at the end, which is all that is kept
-        of a long output."""
+        """Prints a line about a failure. The first ones are repeated at the end, because only the
+        end of a long output is kept."""
         say(line)
         self._explanations.append(line)
 
@@ -118,13 +118,13 @@ class Run:
 
     def side_by_side(self, steps: list[Step], jobs: int = JOBS,
                      in_background: bool = False) -> None:
-        """Steps that take one core each and do not mind each other."""
+        """Runs independent steps that each use one core."""
         with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
             list(pool.map(lambda step: self.step(step, in_background),
                           [step for step in steps if self.wants(step.name)]))
 
     def build(self, name: str, command: list[str], in_background: bool = False) -> bool:
-        """It takes minutes: on a terminal, ninja shows how far it is."""
+        """The build takes minutes, so ninja shows its progress on a terminal."""
         say(f'== {name} …')
         if in_background:
             ended = execute(name, [*IN_BACKGROUND, *command], HUGE_PAGES)
@@ -138,7 +138,7 @@ class Run:
         return ended.ok
 
     def end(self, started: float) -> int:
-        """The last lines, and the exit code."""
+        """Prints the summary and returns the exit code."""
         say('seconds  part')
         for name, seconds in self.parts:
             say(f'{seconds:7.0f}  {name}')

@@ -24,7 +24,7 @@ export const vrfNames = (all) => ({vrfs}) =>
 
 export const groupOf = (/** @type {Api.Grant} */ {group}) => (group === '*' ? 'Everyone' : group);
 
-/** A block need not be a network, so it is no link. @param {Api.Grant} grant */
+/** The CIDR need not be a network, so it is not a link. @param {Api.Grant} grant */
 export function scopeOf({within, site, tenant}) {
   const parts = [within && [quiet('Within '), make('span', {class: 'mono'}, within)],
     site && [quiet('Site '), siteLink(site)], tenant && [quiet('Tenant '), tenantLink(tenant)],

@@ -12,7 +12,7 @@ import {Table, metadataColumn, tagsColumn} from './table.js';
 import {networkLink} from './widgets.js';
 
 const pageSize = 256; // A /24 is loaded completely, so that it can be printed.
-const allocationsMax = 2048; // beyond this number, the first ones are forgotten
+const allocationsMax = 2048; // Beyond this number, the first ones are dropped.
 const countedMax = 10_000; // allocated addresses of a network whose allocations are counted
 const wideCountedMax = 100_000; // allocations of a server that counts lists of several networks
 const unfoldedMax = 64; // addresses of a range that are listed at a time

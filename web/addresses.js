@@ -50,7 +50,7 @@ export function parseAddress(text) {
 }
 
 /**
- * `10.0.0.0/8`; host bits may be set, and are left out.
+ * Parses a CIDR such as `10.0.0.0/8`. Host bits are allowed and are cleared.
  * @param {string} text
  * @returns {Prefix | null}
  */
@@ -65,7 +65,7 @@ export function parsePrefix(text) {
 }
 
 /**
- * As RFC 5952 says.
+ * Formats an address as RFC 5952 describes.
  * @param {Address} address
  */
 export function formatAddress({family, value}) {
@@ -118,7 +118,7 @@ export function maskOf({family, length}) {
 }
 
 /**
- * The block that has exactly [first, last]; null: they are none.
+ * Returns the block that covers exactly [first, last], or null if there is none.
  * @param {Address} first
  * @param {bigint} last
  * @returns {Prefix | null}
@@ -131,7 +131,7 @@ export function prefixOf(first, last) {
 }
 
 /**
- * The fewest blocks that are exactly [first, last].
+ * Returns the fewest blocks that cover exactly [first, last].
  * @param {Address} first
  * @param {bigint} last
  * @returns {Prefix[]}
@@ -152,7 +152,7 @@ export function blocksOf({family, value}, last) {
 }
 
 /**
- * Whether one has all of the other.
+ * Whether one block contains the other.
  * @param {Prefix} outer
  * @param {Prefix} inner
  */
@@ -160,7 +160,7 @@ export const contains = (outer, inner) => outer.family === inner.family &&
   outer.length <= inner.length && outer.value <= inner.value && inner.value <= lastOf(outer).value;
 
 /**
- * 1,331 or 9.1 M or 2⁹⁶: short enough for a column.
+ * Formats a count to fit a column, as in 1,331 or 9.1 M or 2⁹⁶.
  * @param {bigint | number | string} number
  */
 export function shortNumber(number) {

@@ -12,7 +12,7 @@
  *   what changed
  */
 
-/** What the API refused, in its own words; or that nobody answered. */
+/** An error that the API returned, or the absence of a response. */
 export class Refusal extends Error {
   /**
    * @param {number} status 0 where there was no answer
@@ -34,9 +34,9 @@ const retrySeconds = 60;
 const retryWatchMs = 3000;
 const retryRefusedMs = 10_000;
 
-/** Of the data that is read: a time, or empty for now. */
+/** The time at which data is read. It is empty for the current data. */
 let moment = '';
-// What is known of the past.
+// These paths support point-in-time reads.
 const knownAt = /^(networks(\/net-\d+(\/children)?)?|allocations(\/alloc-\d+)?|addresses\/.+)$/;
 const unknownThen = {stats: undefined, free: undefined};
 
@@ -171,9 +171,9 @@ export function onReadTimeout(listener) {
   checkQuorum = listener;
 }
 
-/** How many requests there have been: what follows others' changes keeps to so many a second. */
+/** The number of requests so far. Live updates use it to limit their request rate. */
 export let requests = 0;
-// All changes up to this revision are known: those behind it are watched for.
+// All changes up to this revision are known. The change stream reports the later ones.
 let revision = '';
 
 /** @type {(refusal: Refusal) => Promise<void>} */
@@ -197,7 +197,7 @@ export function setToken(token, forLonger) {
 export const token = () =>
   sessionStorage.getItem(tokenName) ?? localStorage.getItem(tokenName) ?? '';
 
-/** Of one intention of a user: however often it is sent, it is done once. */
+/** Returns an idempotency key, so that one action of the user is applied only once. */
 export function newKey() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
@@ -221,8 +221,8 @@ const noAnswer = () =>
   new Refusal(0, 'NO_ANSWER', 'The server is not responding. Check your connection.');
 
 /**
- * Why it was refused. The server itself says it as JSON and never leads elsewhere: that is a proxy
- * at which people sign in, and only a page that is loaded gets them there.
+ * Returns the reason for a refusal. The server always responds with JSON and never redirects, so a
+ * redirect comes from an authenticating proxy. Only a page load can reach its sign-in.
  * @param {Response} response
  * @param {string} text its body
  */
@@ -329,7 +329,7 @@ export const readNext = (next) =>
   get(next.replace(/^.*\/api\/v1\//, '').replace(/&consistency=stale|consistency=stale&/, ''));
 
 /**
- * A whole answer as a file of the user's: a link could not send the token.
+ * Downloads a response as a file. A plain link could not send the token.
  * @param {string} method
  * @param {string} path
  * @param {string} name
@@ -356,8 +356,8 @@ export function saveFile(blob, name) {
 }
 
 /**
- * A change. Where it is not known what became of it, it is sent again with the same key for a
- * minute: it is done once, or it is said that nobody knows.
+ * Sends a write. If its outcome is unknown, it is repeated with the same key for a minute. It is
+ * then either applied once or reported as unknown.
  * @param {string} method
  * @param {string} path
  * @param {unknown} body
@@ -390,8 +390,8 @@ export async function write(method, path, body, {key, etag, again, applied, mess
 }
 
 /**
- * Tells which networks changed, at most twice a second, until the signal says no. Where the stream
- * breaks or is refused it is asked for again.
+ * Reports the networks that changed, at most twice a second, until the signal is aborted. A stream
+ * that breaks or is refused is requested again.
  * @param {{changed: (event: Touched) => void, live: (problem: string) => void}} listener
  *   `live`: empty where all is well
  * @param {AbortSignal} signal
@@ -409,7 +409,8 @@ export async function watch({changed, live}, signal) {
       } else {
         const {message} = refusalOf(response, await response.text());
         if (response.status === 410) {
-          // So far back nobody knows: all is read again, and watched from then on.
+          // The server no longer has that revision, so everything is read again before watching
+          // resumes.
           revision = '';
           changed({networks: [], more: true, grants: true});
         } else {
@@ -445,7 +446,7 @@ async function readEvents(body, changed) {
   }
 }
 
-/** How often the code of a screen did not come. @type {Map<string, number>} */
+/** How often each screen's module has failed to load. @type {Map<string, number>} */
 const losses = new Map();
 /** @type {Map<string, any>} */
 const loaded = new Map();
@@ -468,8 +469,8 @@ function loadStyle(/** @type {string} */ name) {
 }
 
 /**
- * The code of a screen, or a part of it. A browser never asks again for a module that it did not
- * get, as when its node died: it is asked for under another URL then.
+ * Loads the module of a screen or of one of its parts. A browser never repeats a failed request for
+ * a module, so each retry uses another URL.
  * @template {keyof Modules} Name
  * @param {Name} name
  * @returns {Promise<Modules[Name]>}

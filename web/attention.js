@@ -9,10 +9,10 @@ import {card, networkLink, stateBadge, timeAgo} from './widgets.js';
 
 const {countTag, numberText, redraw, repeatWhileShown, unlessRefused} = await screenOf('cards');
 
-const rowsMax = 4; // until the user asks for all
-const addressesMax = 10; // that are named for each status; one more row counts the rest
+const rowsMax = 4; // More rows are shown only on request.
+const addressesMax = 10; // addresses named for each status; one more row counts the rest
 const findingsMs = 10_000; // The summary examines every observation, so live updates reuse it.
-const healthMs = 2000; // between looks at the health that the bar has read
+const healthMs = 2000; // the interval at which the bar's health is checked
 const nearlyFullPercent = 90;
 const soonDays = 30;
 

@@ -9,7 +9,7 @@ const [{ask}, {ago, numberText, quiet}] =
   await Promise.all([screenOf('dialogs'), screenOf('cards')]);
 
 const pageSize = 50;
-const entriesPageSize = 100; // of an expanded write
+const entriesPageSize = 100; // entries on one page of an expanded write
 const objectsMax = 10; // The undo dialog counts the rest.
 const phrasesMax = 3; // The summary of a write counts the rest.
 // The sentence about a new object already gives these fields, or they are internal.

@@ -71,7 +71,7 @@ function freeRows(whole, blocks) {
 export const prefixOf = (network) => /** @type {Prefix} */ (parsePrefix(network.cidr));
 
 /**
- * Those that the plan still has room for: others may have been there since.
+ * Returns the drafts that still fit, because other users may have changed the network since.
  * @param {Draft[]} drafts
  * @param {Api.Network[]} networks
  */
@@ -83,7 +83,7 @@ export const possible = (drafts, networks) => drafts.filter(({kind, prefix}) => 
 });
 
 /**
- * What the network is made of by these drafts, by address and without a gap.
+ * Returns the parts of the network after these drafts, in address order and without gaps.
  * @param {Prefix} whole
  * @param {Api.Network[]} networks below it
  * @param {Draft[]} drafts
@@ -122,8 +122,8 @@ export function rowsOf(whole, networks, drafts) {
 }
 
 /**
- * The blocks that several rows can become: of free space, of the parts of one network, or of
- * networks that fill it.
+ * Returns the blocks into which several rows can be merged. A block consists of free space, of the
+ * parts of one network, or of networks that fill it.
  * @param {Prefix} whole
  * @param {Row[]} rows
  */
@@ -154,7 +154,7 @@ export function barsOf(whole, rows) {
 }
 
 /**
- * "3 x /26 printers, 2 × /24, 50 hosts": what is asked for, the largest first.
+ * Parses a request such as "3 x /26 printers, 2 × /24, 50 hosts", with the largest subnets first.
  * @param {string} text
  * @param {Prefix} whole
  */
@@ -181,7 +181,7 @@ export function needsOf(text, whole) {
 }
 
 /**
- * What is left of a block.
+ * Returns the free remainder of a block.
  * @param {Prefix} block
  * @param {Prefix[]} taken
  * @returns {Prefix[]}
@@ -194,7 +194,7 @@ function without(block, taken) {
 }
 
 /**
- * Puts each into the smallest free block that has room.
+ * Puts each subnet into the smallest free block that has room.
  * @param {{count: number, length: number, note: string}[]} needs
  * @param {Prefix[]} free
  * @param {Draft[]} drafts
@@ -244,7 +244,7 @@ export function operationsOf(network, networks, drafts, metadata) {
 }
 
 /**
- * Whether the parts of a row are something, and not too many.
+ * Whether the row can be split into a valid number of parts.
  * @param {Row} row
  */
 export function canDivide({prefix, network}) {

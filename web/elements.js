@@ -26,7 +26,7 @@ export function make(tag, attributes = {}, ...children) {
 }
 
 /**
- * Puts these in the place of what the element has.
+ * Replaces the children of the element.
  * @param {Element} element
  * @param {Child[]} children
  */
@@ -105,7 +105,7 @@ export function tagList(tags) {
 }
 
 /**
- * A text of the API, in which ids, addresses and networks lead to what they name.
+ * Turns the ids, addresses and networks in a text from the API into links.
  * @param {string} text
  */
 export function linked(text) {
@@ -124,14 +124,14 @@ const offerMs = 20_000; // for a message with a button
 const said = make('div', {class: 'toast', role: 'status', onclick: () => fill(said)});
 document.body.append(said);
 
-/** Says what happened, for a while. @param {Child[]} text */
+/** Shows a message for a limited time. @param {Child[]} text */
 export function say(...text) {
   const line = make('p', {}, ...text);
   fill(said, line);
   setTimeout(() => line.remove(), line.querySelector('button') ? offerMs : sayMs);
 }
 
-/** Copies also where the page came over plain HTTP, which has no clipboard of its own. */
+/** Copies text even over plain HTTP, where the clipboard API is missing. */
 export function copy(/** @type {string} */ text) {
   const field = make('textarea', {class: 'hidden'}, text);
   (document.querySelector('dialog') ?? document.body).append(field);
@@ -143,11 +143,11 @@ export function copy(/** @type {string} */ text) {
   say(`Copied ${text}`);
 }
 
-/** What a click is for: a button keeps its meaning where only its number is another one. */
+/** Identifies the purpose of a button. It stays the same if only a number in the button changes. */
 const meaningOf = (/** @type {Element} */ element) => element.tagName + element.className +
   (element.closest('button') ? element.textContent?.replace(/[\d.]+/g, '') : element.textContent);
 
-// What others do may draw a thing anew while it is being clicked on; no click is lost by that.
+// A live update may redraw an element during a click, and that click must not be lost.
 /** @type {Element | null} */
 let pressed = null;
 document.addEventListener('pointerdown', ({target}) => (pressed = /** @type {Element} */ (target)),
@@ -160,11 +160,11 @@ document.addEventListener('pointerup', ({clientX, clientY}) => {
   pressed = null;
 }, true);
 
-/** What DNS calls the host, or else people. @param {any} allocation */
+/** Returns the hostname, or else the display name. @param {any} allocation */
 export const hostName = ({hostname, name}) => hostname || name || '';
 
 /**
- * "2024-01-15 10:30:00", where the browser is. Intl is slow with its first date.
+ * Formats a local time as "2024-01-15 10:30:00". It avoids Intl, whose first call is slow.
  * @param {string} text of RFC 3339
  */
 export function localTime(text) {

@@ -19,7 +19,7 @@ export const outageBanner = make('div', {class: 'banner outage', role: 'status'}
 /** @type {State} */
 let state = {health: null, cluster: null, services: []};
 let hasChecked = false;
-let isSignedOut = false; // at an authenticating proxy
+let isSignedOut = false; // The session at an authenticating proxy has ended.
 let streamProblem = '';
 let servicesReadAt = 0;
 

@@ -3,7 +3,7 @@ import {blocksOf, lastOf, parsePrefix, sizeOf} from './addresses.js';
 
 const groupCells = 16; // between two wider gaps, which make cells easier to count
 const margin = 2; // around the cells, for the outline of the chosen one
-const freeCellsMin = 8; // of a free block that is drawn as one piece with a label
+const freeCellsMin = 8; // A free block with this many cells is drawn as one labeled piece.
 const numberWidthMin = 17;
 
 /**

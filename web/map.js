@@ -10,7 +10,7 @@ import {go} from './place.js';
 
 const singleMax = 1024; // addresses of a range that gets one cell for each address
 const rangeCells = 256; // of a larger range, so that a cell of a /16 is a /24
-const subnetsMax = 256; // that are drawn as blocks; the others shade their cells
+const subnetsMax = 256; // These are drawn as blocks. Further subnets only shade their cells.
 const lowWindow = matchMedia('(max-height: 800px), (max-width: 800px)');
 const flashMs = 700;
 const styleName = 'ipam-map-style'; // "numbered" or "compact"; without it, the window decides

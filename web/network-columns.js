@@ -8,7 +8,7 @@ import {networkLink, vlanLink} from './widgets.js';
 
 const nearlyFullPercent = 90; // for networks without a threshold of their own
 const linkAddressesMax = 4; // of a point-to-point link, as in GET /stats/fullest
-const vlansMax = 2000; // whose names a table knows
+const vlansMax = 2000; // A table knows the names of this many VLANs.
 
 /** @typedef {import('./table-layout.js').Column} Column */
 

@@ -3,10 +3,10 @@
 import {formatAddress, lastOf, parseAddress, parsePrefix} from './addresses.js';
 import {read} from './api.js';
 
-const readMax = 10_000; // allocations, and networks below
+const readMax = 10_000; // the most allocations and subnets that are read
 
 /**
- * In the shape of `GET /networks/{id}/map`. Null: there was too much to read.
+ * Returns the map in the form of `GET /networks/{id}/map`, or null if there is too much to read.
  * @param {any} network
  * @param {string | undefined} first
  * @param {string | undefined} last

@@ -33,7 +33,7 @@ export async function showPlanner(element, network, actions) {
   const [{data: networks, next}, {data: blocks}] = await Promise.all([
     read(`networks/${network.id}/children`, {limit: rowsMax, stats: 'true'}),
     read(`networks/${network.id}/free`, {limit: blocksMax})]);
-  // It was drawn at once, and who types a note already goes on.
+  // It has already been drawn, and a user who is typing a note must not be interrupted.
   const typed = /** @type {HTMLInputElement} */ (document.activeElement);
   if (element.contains(typed) && typed.matches('input') && typed.value !== typed.defaultValue &&
       element.getAttribute('data-draft') === actions.draft())

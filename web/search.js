@@ -124,7 +124,7 @@ export class Search {
     /** @type {Suggestion[]} */
     this.found = [];
     this.active = 0;
-    this.text = ''; // for which the suggestions were found
+    this.text = ''; // the text for which the suggestions were found
     this.asked = 0;
     input.addEventListener('blur', () => this.close());
   }

@@ -9,7 +9,7 @@ import {addressLink, pairs, stateBadge, timeAgo} from './widgets.js';
 const othersMax = 10;
 const changesMax = 5;
 const holdersMax = 10;
-const keptMs = 10_000; // for which live updates reuse what was read about an unchanged address
+const keptMs = 10_000; // Live updates reuse the data of an unchanged address for this long.
 
 /** @typedef {Api.Allocation & {network?: string, vrf: string}} Other */
 

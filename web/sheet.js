@@ -49,7 +49,7 @@ export class Sheet {
     this.ip = ip;
     if (!ip) this.setOpen(false);
     if (isNew) this.isEdited = false;
-    if (!ip || this.isEdited) return; // what somebody types stays
+    if (!ip || this.isEdited) return; // A live update must not replace what the user is typing.
     /** @type {{data: Api.AddressInfo}} */
     const {data} = await read(`addresses/${ip}`, {vrf});
     const discovery = data.observation && !isPast() ? await screenOf('observations') : null;

@@ -14,7 +14,7 @@ const [{cardLink, countTag, figures, filterTerm, numberText, quiet, redraw, tabl
   {showChanges, refreshTimes}, labels] =
   await Promise.all([screenOf('cards'), screenOf('changes'), screenOf('labels')]);
 
-const networksMax = 500; // that are read; the Networks page lists all of them
+const networksMax = 500; // This many are read. The Networks page lists all of them.
 const rowsMax = 100;
 const changesMax = 5;
 const blocksMax = 4; // outermost networks that can be chosen for the map

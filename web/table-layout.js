@@ -7,7 +7,8 @@ import {siteLink, tenantLink, withLinks} from './widgets.js';
 const checkWidth = 40;
 const cellPadding = 16;
 const growingWidthMin = 110;
-const growingWidthWanted = 240; // that a growing column gets before further columns are added
+// A growing column gets this width before further columns are added.
+const growingWidthWanted = 240;
 const automaticKeysMax = 30; // metadata keys that are considered for the default columns
 const measuredMax = 20; // distinct values that are measured for the width of a column
 

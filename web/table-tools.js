@@ -6,7 +6,7 @@ import {fieldsOf, find, objectsMax} from './filter.js';
 import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
 
 const exportedMax = 100_000; // rows of a file that is built in the browser's memory
-const workbookBytesMax = 8 << 20; // of the CSV text that POST /export/xlsx accepts
+const workbookBytesMax = 8 << 20; // the size of the CSV text that POST /export/xlsx accepts
 const columnWidthMin = 40;
 
 /**

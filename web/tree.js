@@ -9,7 +9,7 @@ import {Table} from './table.js';
 export {isNearlyFull, usageBar, usedText} from './network-columns.js';
 
 const pageSize = 200;
-const networksMax = 2000; // of a level; beyond this number, the first ones are forgotten
+const networksMax = 2000; // Beyond this number in one level, the first ones are dropped.
 const touchedMax = 50; // networks whose utilization is read in one request
 const smallMax = 1000; // networks of a VRF that are read in one request instead of level by level
 const openedMax = 8; // top-level networks of a larger VRF that are opened automatically

@@ -6,7 +6,7 @@ const [{ask}, {bodyOf, halves, invalid, labelField, more, patchOf, readOptional,
   textField, withMetadata}] = await Promise.all([screenOf('dialogs'), screenOf('fields')]);
 
 export const vidMax = 4094;
-const rangesMax = 6; // that a text names
+const rangesMax = 6; // A text names at most this many ranges.
 
 /** @typedef {import('./dialogs.js').Values} Values */
 

@@ -31,7 +31,8 @@ std::vector<raft::NodeId> running_among(const Machines<Machine>& machines) {
   return ids;
 }
 
-// has_applied(machine, position): that entry is the last one that it has applied.
+// has_applied(machine, position) returns true if that entry is the last one that the machine has
+// applied.
 template <class Machine>
 bool have_converged(const Machines<Machine>& machines, Machine* leader, auto has_applied) {
   if (leader == nullptr) return false;
@@ -52,9 +53,10 @@ bool have_removed_stopped(const Machines<Machine>& machines, Machine* leader) {
   const raft::Configuration& members = leader->core().configuration();
   return std::none_of(machines.begin(), machines.end(), [&](const auto& one) {
     if (!one->running() || members.contains(one->id())) return false;
-    // One whose own membership is not committed may yet be added, or was and will be cut back.
+    // A node whose own membership is not committed may still be added, or its entry may be
+    // truncated.
     if (one->core().configuration_index() > one->core().commit()) return false;
-    // Where it knows none of today's members, nobody can tell it.
+    // If the node knows none of the current members, nobody can inform it.
     const raft::Configuration& known = one->core().configuration();
     return known.contains(one->id()) && std::ranges::any_of(known.members, [&](const auto& member) {
              return !member.second.learner() && members.contains(member.first);
@@ -62,7 +64,7 @@ bool have_removed_stopped(const Machines<Machine>& machines, Machine* leader) {
   });
 }
 
-// For a person (cluster.cpp).
+// Describes the core for a person. It is defined in cluster.cpp.
 std::string describe_core(const raft::RaftCore& core, raft::Index applied);
 
 }  // namespace simulation

@@ -19,9 +19,9 @@ inline LinkQuality draw_quality(std::uint64_t seed, Time jitter_max) {
   return quality;
 }
 
-// begin(), then dispatch(event) for one after the other, until it says false or an invariant
-// breaks. A paused machine_of(id) gets what came meanwhile when it goes on, in order; messages only
-// if its process still is the one that they waited for.
+// Calls begin(), and then dispatch(event) for each event until it returns false or an invariant
+// breaks. A paused machine gets its delayed events in order when it resumes. It gets delayed
+// messages only if its process has not restarted.
 Outcome run_events(auto& world, auto begin, auto machine_of, auto dispatch) {
   Outcome outcome;
   try {
@@ -49,7 +49,7 @@ Outcome run_events(auto& world, auto begin, auto machine_of, auto dispatch) {
   return outcome;
 }
 
-// Of the `count` faults of a seed, those without which the invariant does not break.
+// Returns those of the seed's `count` faults that are needed to break the invariant.
 inline std::vector<std::size_t> faults_needed(Outcome (*simulate)(const SimulationOptions&),
                                               SimulationOptions attempt, std::size_t count,
                                               const std::string& invariant, std::size_t runs_max) {

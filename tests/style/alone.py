@@ -18,7 +18,7 @@ OUTPUTS = re.compile(r'^\S*ccache | -(?:o|MF|MQ) \S+| -MD')
 
 
 def commands_in(build):
-    """By source; of one that is compiled twice, the first."""
+    """Returns the compile command of each source, or the first one if there are two."""
     subprocess.run(['meson', 'setup', build, '-Dtests=true'], cwd=ROOT, check=True,
                    stdout=subprocess.DEVNULL)
     with open(os.path.join(build, 'compile_commands.json'), encoding='utf-8') as file:

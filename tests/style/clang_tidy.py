@@ -16,12 +16,13 @@ GROUP_MAX = 100
 SOURCE = 'UnifiedSource'
 FINDING = re.compile(r'(.+?):(\d+:\d+: (?:warning|error): .*)')
 INCLUDE = re.compile(r'^#include (.+)', re.MULTILINE)
-# The compiler, what is of one object file, and the compiler's warnings: the build finds those.
+# This matches the compiler, the options for one object file, and the warnings, which the build
+# already checks.
 NOT_FOR_TIDY = re.compile(r'^.*?(?= -)| -(?:o|c|MF|MQ) \S+| -MD| -W\S+| -I\S+\.p(?= )')
 
 
 def compile_flags(root, build):
-    """For each compiled file its flags, from a build directory that is only configured."""
+    """Returns the flags of each compiled file, from a build directory that is only configured."""
     if not os.path.exists(os.path.join(build, 'build.ninja')):
         command = ['meson', 'setup', build, '-Dtests=true', '-Dportable=false',
                    '--buildtype=plain']
@@ -38,15 +39,15 @@ def compile_flags(root, build):
 
 
 def groups_of(files, flags):
-    """(files, the flags of all that is compiled)"""
+    """Returns the files and the combined flags of everything that is compiled."""
     every = tuple(dict.fromkeys(flag for own in flags.values() for flag in own))
     size = math.ceil(len(files) / math.ceil(len(files) / GROUP_MAX))
     return [(files[first:first + size], every) for first in range(0, len(files), size)]
 
 
 def together(root, files):
-    """The lines of a source that includes them. Unit tests have names in common: each gets a
-    namespace, after what it includes."""
+    """Yields the lines of a source that includes the files. Unit tests share names, so each one
+    gets a namespace that begins after its includes."""
     for number, path in enumerate(files):
         path = os.path.join(root, path)
         if '/tests/unit/' not in path or not path.endswith('_test.cpp'):
@@ -60,7 +61,8 @@ def together(root, files):
 
 
 def findings(root, folder, files, flags, reported):
-    """What is found in `reported` while reading `files` together; `folder` is that of the flags."""
+    """Checks `files` together and returns the findings in `reported`. The flags come from
+    `folder`."""
     source = os.path.join(folder, f'{SOURCE}-{files[0].replace("/", "-")}-{len(files)}.cpp')
     with open(source, 'w', encoding='utf-8') as file:
         file.writelines(together(root, files))

@@ -25,7 +25,8 @@ CONFIGURATION = ('.clang-tidy', '.flake8', 'mypy.ini')
 
 # ---- a language joins here: its files by name, and in linters() the programs that read them ----
 def language_of(root, path):
-    """By the name; that of a script without an ending by its first line."""
+    """Finds the language from the file name, or from the first line of a script without a
+    suffix."""
     for ending, language in (('.py', 'python'), ('.sh', 'shell'), ('.cpp', 'c++'), ('.hpp', 'c++')):
         if path.endswith(ending):
             return language
@@ -38,7 +39,7 @@ def language_of(root, path):
 
 
 def plain(root, command, files):
-    """A linter that takes the names of files and prints a line a finding."""
+    """A linter that takes file names and prints one line for each finding."""
     done = subprocess.run([*command, *files], cwd=root, capture_output=True, text=True)
     if done.returncode == 0:
         return []
@@ -47,7 +48,7 @@ def plain(root, command, files):
 
 
 def linters(root, files, flags_of_cpp):
-    """(name of the program, function that returns its findings) for all that these files need."""
+    """Returns (program name, function that returns its findings) for each linter that is needed."""
     by_language = {}
     for path in files:
         by_language.setdefault(language_of(root, path), []).append(path)
@@ -68,7 +69,8 @@ def linters(root, files, flags_of_cpp):
 
 
 def findings(root, files, flags_of_cpp):
-    """{program: its findings}, with no line twice: several sources may include one header."""
+    """Returns {program: findings} without duplicates, because several sources may include a
+    header."""
     found = {}
     with concurrent.futures.ThreadPoolExecutor(JOBS_MAX) as pool:
         running = []
@@ -84,7 +86,7 @@ def findings(root, files, flags_of_cpp):
 
 # ---- the canaries: path, text, and what is found in it, if anything ----
 MOVED_TWICE = '(Text text) { keep(std::move(text)); keep(std::move(text)); }\n'
-# One of the files from before: what is wrong in it is nobody's business.
+# This file predates the linters, so its findings are ignored.
 OLD = 'src/old.hpp'
 CANARIES = [
     ('a.sh', '#!/bin/sh\ncd "$1" || exit\nrm $2\n', 'SC2086'),

@@ -14,16 +14,16 @@ from test_style import ROOT, files_of_tree
 
 LINK = re.compile(r'\]\(([^)\s]+)\)')
 PATH = re.compile(r'`((?:[\w.-]+/)+[\w.-]+\.(?:cpp|hpp|py|sh|js|md|txt|conf|yml|yaml|build))`')
-# In quotes it is what a program opens, or makes.
+# A quoted path is skipped, because a program opens or creates it.
 NAMED = re.compile(r'(?<![\w/.\'"<{$-])((?:[\w.-]+/)*[\w-]+\.md|'
                    r'(?:[\w.-]+/)+[\w-]+\.(?:cpp|hpp|py|sh|js|txt|conf|yml|yaml))\b')
 CODE_BLOCK = re.compile(r'^```.*?^```$', re.M | re.S)
-# Made by commands, or by tests.
+# Commands or tests create these paths.
 MADE = re.compile(r'^(?:build[\w-]*|certs|DIRECTORY|packages)/')
 
 
 def anchors(text):
-    """Those of the headings, as GitHub and GitLab make them."""
+    """Returns the anchors of the headings, as GitHub and GitLab create them."""
     found = set()
     for heading in re.findall(r'^#+ (.+)$', CODE_BLOCK.sub('', text), re.M):
         plain = re.sub(r'\]\([^)]*\)', '', heading).lower()
@@ -42,7 +42,7 @@ def anchors_of(path):
 
 
 def is_there(path, name):
-    """Below the folder of the file that names it, or below one around that, or in src or docs."""
+    """Looks in the folder of the referring file, in its parent folders, in src and in docs."""
     folder = os.path.dirname(path)
     while folder:
         if os.path.exists(os.path.join(ROOT, folder, name)):

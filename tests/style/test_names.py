@@ -22,7 +22,7 @@ FUNCTION = re.compile(r'[\w:<>,&* \[\]]+[ &*](\w+\([^{;]*)')
 
 
 def names(text):
-    """Those at the left margin of an anonymous namespace."""
+    """Finds the names that are declared at the left margin of an anonymous namespace."""
     for inside in re.findall(r'^namespace \{$(.*?)^\}  // namespace$', text, re.M | re.S):
         for part in re.split(r'\n(?=[^\s/}#])', inside):
             first = part.lstrip('\n').split('\n')[0]

@@ -28,7 +28,7 @@ Number rounds(Number all) {
   return is_short ? all / 10 : all;
 }
 
-// Simulated clusters are what a short run is for: only a sanitizer makes them fewer.
+// Simulated clusters are the purpose of a short run, so only a sanitizer reduces their number.
 template <class Number>
 constexpr Number of_clusters(Number all) {
   return is_sanitized ? all / 10 : all;

@@ -48,7 +48,7 @@ GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSe
 
 
 def install(env, packages=PACKAGES):
-    """Empty, or why something is missing."""
+    """Returns an empty string, or the reason why a tool is missing."""
     for program in ('npm', 'chromium'):
         if not shutil.which(program):
             return f'{program} is not installed; run scripts/setup.sh test'
@@ -120,7 +120,7 @@ def write_workbook(env):
 
 
 def start_guarded(env):
-    """Three nodes that want a token or a proxy that knows who it is, with the page below /ipam/."""
+    """Three nodes that require a token or a proxy's user, with the web UI below /ipam/."""
     cluster, follower = sign_in.start_guarded_cluster(env, 'netops=admin')
     tokens = {role: json.loads(env.ipam('token', 'create', role, '--role', role, '--db',
                                         follower.directory, '--output', 'json').stdout)['secret']

@@ -20,7 +20,7 @@ WIDE, WIDE_NETWORKS = '12.0.0.0/8', 100_000  # the /26 of one network, and the /
 
 
 def blocks(first_octet, count, length):
-    """So many blocks of a length, from the start of a /8 on."""
+    """Returns this many blocks of one prefix length, from the start of a /8."""
     for i in range(count):
         value = (first_octet << 24) + (i << (32 - length))
         yield f'{value >> 24}.{value >> 16 & 255}.{value >> 8 & 255}.{value & 255}/{length}\n'
@@ -39,7 +39,7 @@ def main():
             file.writelines(blocks(12, wide, 26))
             file.writelines(blocks(13, NETWORKS // part - wide, 28))
         env.ipam('import', '--format', 'prefixes', 'prefixes', seconds_max=600)
-        client.close()  # idle for so long, the server has ended it
+        client.close()  # The server has closed this idle connection.
         network = client.get('/networks?cidr=10.0.0.0/8').json()[0]['id']
         scale.fill(client.port, network, RECORDS // part)
         for name in ('browser', 'flows', 'sizes'):

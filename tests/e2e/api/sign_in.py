@@ -17,7 +17,7 @@ GROUPS = {'alice': 'staff, netops', 'carol': 'netops', 'bob': 'staff,sales'}
 
 
 class Authenticator(http.server.BaseHTTPRequestHandler):
-    """A browser that has signed in shows a cookie: here it is the name."""
+    """Stands in for oauth2-proxy. The cookie of a signed-in browser is simply the user's name."""
 
     def do_GET(self):
         cookie = SimpleCookie(self.headers.get('Cookie', '')).get('signed_in')
@@ -33,7 +33,7 @@ class Authenticator(http.server.BaseHTTPRequestHandler):
 
 
 def start_nginx(env, port_behind, below='/'):
-    """-> its port. `below`: where ipam is to be found there."""
+    """Starts nginx and returns its port. `below` is the path under which it serves ipam."""
     program = need('nginx')
     if os.geteuid() != 0:
         raise Skip("Debian's nginx wants root for its folders")
@@ -47,7 +47,7 @@ def start_nginx(env, port_behind, below='/'):
         ('127.0.0.1:8080;', f'127.0.0.1:{port_behind}{"" if below == "/" else "/"};'),
         ('127.0.0.1:4180', f'127.0.0.1:{server.server_port}'),
         (' SECRET;', f' {SECRET};')])
-    # One process: a worker would outlive the end of its master.
+    # nginx runs as one process, because a worker would outlive its master.
     nginx = env.start(f'nginx-{port}', [program, '-c', path, '-p', env.directory, '-e', 'stderr',
                                         '-g', 'daemon off; master_process off; '
                                         f'pid {env.path(f"{port}.pid")};'])
@@ -60,8 +60,8 @@ def start_nginx(env, port_behind, below='/'):
 
 
 def start_guarded_cluster(env, groups):
-    """Three nodes that want to know who asks -> them, and one of those that follow: writes there
-    reach the leader with the name of who made them."""
+    """Starts three nodes that require authentication. Returns them and one follower, whose writes
+    must reach the leader with the user's name."""
     secret_file = env.path('proxy.secret')
     with open(secret_file, 'w', encoding='ascii') as file:
         file.write(SECRET + '\n')
@@ -99,14 +99,14 @@ def people_sign_in_at_a_proxy(env):
     users = [entry['user'] for entry in ask('alice', 'GET', '/audit?action=ip_allocated').json()]
     check_equal(users, ['alice'], 'whom the audit log names')
 
-    # The key is hers.
+    # The idempotency key belongs to this user.
     again = {'cidr': '10.0.0.0/24', 'hostname': 'web'}
     check_equal(ask('alice', 'POST', '/allocations', again, Idempotency_Key='k').json()['ip'],
                 '10.0.0.1', 'the same request again')
     check_equal(ask('carol', 'POST', '/allocations', again, Idempotency_Key='k').json()['ip'],
                 '10.0.0.2', 'the same of somebody else, which is a request of her own')
 
-    # Nobody is more than they are: in no group that counts, an editor, on a page of another site.
+    # A user without a mapped group, an editor and a page of another site each get no extra access.
     for refused, told in (
             (ask('bob', 'GET', '/networks'), ('bob', 'staff,sales', '--proxy-groups')),
             (ask('bob', 'GET', '/networks', X_Forwarded_User='alice',
@@ -118,7 +118,7 @@ def people_sign_in_at_a_proxy(env):
         for text in told:
             check(text in refused.json()['detail'], f'{text!r} is not in {refused!r}')
 
-    # Whoever does not come by the proxy gets nothing by its headers.
+    # The proxy's headers have no effect in a request that bypasses the proxy.
     for more in ({}, {'X-Ipam-Proxy-Secret': SECRET[:-1]}):
         headers = {'X-Forwarded-User': 'alice', 'X-Forwarded-Groups': 'netops', **more}
         for node in cluster.nodes:

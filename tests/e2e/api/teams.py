@@ -21,8 +21,8 @@ from harness import ROOT, Client, check, check_equal, test, wait_until
 CLIENTS = 200
 BODY_BYTES_MAX = 8 << 20
 SLOWER_MAX = 3
-HEAD_START_SECONDS = 2  # in which red has the node for itself
-PAUSE_SECONDS = 0.01  # between two requests of blue, so that they meet all that red does
+HEAD_START_SECONDS = 2  # Red has the node to itself for this long.
+PAUSE_SECONDS = 0.01  # Blue pauses between requests, so that they overlap with all of red's work.
 
 
 class Team(Client):
@@ -35,7 +35,7 @@ class Team(Client):
                                {'Authorization': f'Bearer {self.secret}', **(headers or {})})
 
     def send(self, method, path, body=b'', length=None):
-        """A connection of its own on which the request was sent; `length`: what it announces."""
+        """Sends the request on a new connection and returns it. `length` is the declared size."""
         connection = socket.create_connection((self.host, self.port), self.seconds_max)
         connection.sendall(
             f'{method} /api/v1{path} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {self.secret}\r\n'
@@ -50,7 +50,7 @@ class Team(Client):
 
 
 def two_teams(env, *options):
-    """The server, and a client of red and of blue, which have net-1 and net-2."""
+    """Returns the server and a client for each team. Red has net-1, and blue has net-2."""
     root = json.loads(env.ipam('token', 'create', 'root', '--role', 'admin', '--output',
                                'json').stdout)
     server, nobody = start_server(env, '--auth', 'required', *options)
@@ -70,7 +70,7 @@ def transaction(network, count, **fields):
 
 
 def habits(red):
-    """What a client of red does again and again, by name. Each gives the status that it got."""
+    """Returns the requests that red's clients repeat, by name. Each returns its status."""
     largest = transaction('net-1', 10_000, description='d' * 750)
     rows = ('ip,vrf\n' + ''.join(f'10.200.{i // 250}.{i % 250},red\n'
                                  for i in range(10_000))).encode()
@@ -120,8 +120,8 @@ def habits(red):
 
 
 def crowd(red, kinds, pipe):
-    """A process: the clients of red, until it is asked what they were told."""
-    os.nice(19)  # they would have a machine of their own
+    """Runs red's clients in a separate process until their results are requested."""
+    os.nice(19)  # Real clients would run on another machine.
     told = collections.Counter()
     ready = threading.Barrier(CLIENTS + 1)
 
@@ -173,7 +173,7 @@ class Blue:
         self.events.get(timeout=30)
 
     def work(self, seconds):
-        """The median of each thing that it does, and the longest of all."""
+        """Returns the median time of each kind of request, and the longest time of all."""
         taken = {self.allocate: [], self.list: [], self.import_: []}
         end = time.monotonic() + seconds
         while time.monotonic() < end:
@@ -199,11 +199,12 @@ def stated(pattern):
 
 @test(seconds_max=900, alone=True)
 def one_team_leaves_the_other_its_share(env):
-    """All habits together; with --full also each by itself, and for longer."""
+    """Runs all of red's workloads together. --full also runs each one separately, and for
+    longer."""
     server, red, team = two_teams(env)
     largest, kinds = habits(red)
     entry = max(seconds_of(lambda: red.post('/transactions', largest, 200)) for _ in range(3))
-    # On a slower machine than that of the document, what it takes there.
+    # The limit grows on a machine that is slower than the one in the documentation.
     longest_max = 2 * max(entry, stated(r'largest entry .*? takes (\d+) ms') / 1000)
     blue = Blue(team)
     quiet, _ = blue.work(2)
@@ -250,8 +251,8 @@ def what_one_team_holds_is_not_missed_by_the_other(env):
     wait_until('watches that were closed count no longer',
                lambda: red.stream('/watch').status == 200, 10)
 
-    # Each may hold 16 MiB, red its first body beside them. Bodies are read side by side, so it is
-    # not always the last ones that are refused.
+    # Each client may hold 16 MiB, and red may also hold its first body. Bodies are read in
+    # parallel, so the refused ones are not always the last.
     held = {red: [], Team(red.port, 'wrong'): []}
     for team in [*held] * 12:
         held[team].append(team.send('POST', '/transactions', b' ' * (4 << 20), BODY_BYTES_MAX))
@@ -261,5 +262,5 @@ def what_one_team_holds_is_not_missed_by_the_other(env):
         wait_until('what is beyond the share is refused',
                    lambda: len(connections) - len(answered()) <= kept_max, 10)
         check_equal({connection.recv(12)[9:] for connection in answered()}, {b'503'}, 'refusals')
-    # As large as those of red.
+    # This transaction is as large as those of red.
     blue.post('/transactions', transaction('net-2', 260, comments='c' * 16_000), 200)

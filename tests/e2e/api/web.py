@@ -10,7 +10,7 @@ BROWSER = {'Accept': 'text/html,application/xhtml+xml,*/*;q=0.8', 'Accept-Encodi
 
 
 def ask(client, path, headers):
-    """-> status, headers and body, not below /api/v1."""
+    """Returns the status, headers and body for a path outside /api/v1."""
     connection = http.client.HTTPConnection(client.host, client.port, timeout=client.seconds_max)
     connection.request('GET', path, headers=headers)
     answer = connection.getresponse()
@@ -22,7 +22,7 @@ def ask(client, path, headers):
 
 @test()
 def page_is_served_to_browsers(env):
-    """Without a token, too: it holds no data."""
+    """The web UI needs no token, because its files contain no data."""
     _, client = start_server(env, '--auth', 'required')
     status, headers, body = ask(client, '/', BROWSER)
     check_equal((status, headers['content-type'], headers['cache-control']),
@@ -52,7 +52,7 @@ def page_is_served_to_browsers(env):
     check(len(asked) < 30 and size < 60_000, f'{len(asked) + 1} files, {size} bytes')
     env.notes.append(f'{len(asked) + 1} files, {size} bytes')
 
-    # Programs get what they always got.
+    # A client that requests JSON still gets JSON.
     check_equal(ask(client, '/', {'Accept': 'application/json'})[0], 401, 'the list of routes')
     check_equal(ask(client, '/ui/0123456789ab/main.js', BROWSER)[0], 401, 'another version')
 
@@ -66,7 +66,7 @@ def page_can_be_left_out(env):
 
 @test()
 def page_may_change_things_behind_a_proxy(env):
-    """That gives the Host another name: the browser itself says whose page it is."""
+    """A proxy may change the Host header, but the browser itself reports a same-origin request."""
     _, client = start_server(env)
 
     def made(site):

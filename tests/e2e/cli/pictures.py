@@ -30,7 +30,7 @@ def make_plan(env):
 
 
 def in_terminal(env, columns, *arguments, **variables):
-    """What a terminal so wide gets to show."""
+    """Returns the output on a terminal of this width."""
     ours, theirs = pty.openpty()
     fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack('HHHH', 24, columns, 0, 0))
     environment = {**env.variables, 'TERM': 'xterm', **variables}
@@ -42,7 +42,7 @@ def in_terminal(env, columns, *arguments, **variables):
     while True:
         try:
             piece = os.read(ours, 65536)
-        except OSError:  # EIO: nobody has the other end any more
+        except OSError:  # EIO means that the other end has been closed.
             piece = b''
         if not piece:
             break
@@ -67,7 +67,7 @@ def tree_of_the_plan(env):
     check_equal([network['cidr'] for network in networks],
                 ['10.0.0.0/22', '10.0.0.0/24', '10.0.2.0/24'], 'networks of two levels')
 
-    # Only a terminal has colours and an end of the line.
+    # Colors and the width limit apply only on a terminal.
     wide = in_terminal(env, 200, 'tree')
     check('\x1b[' in wide, f'no colours: {wide!r}')
     check_equal(re.sub('\x1b[^m]*m', '', wide), alone, 'the tree without its colours')

@@ -10,7 +10,7 @@ HOUR = 3600
 
 
 def set_clock(node, seconds):
-    """Also while it runs; its monotonic clock goes on."""
+    """Sets the node's wall clock, even while it runs. Its monotonic clock is unaffected."""
     path = node.env.path(f'clock-{node.id}')
     with open(path + '.new', 'w', encoding='ascii') as file:
         file.write(f'{seconds:+d}\n')
@@ -39,7 +39,7 @@ def allocate(node, network, **fields):
 
 
 def seconds_off(record):
-    """Of its date, from the real time."""
+    """Returns how far the record's timestamp is from the real time."""
     made = datetime.datetime.fromisoformat(record['allocated_at'].replace('Z', '+00:00'))
     return (made - datetime.datetime.now(datetime.timezone.utc)).total_seconds()
 

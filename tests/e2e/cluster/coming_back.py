@@ -17,7 +17,7 @@ def health(node):
 
 
 def clone(env, cluster, original):
-    """A machine with a copy of the disk of a node that is down; it listens at a port of its own."""
+    """A machine with a copy of the disk of a stopped node. It listens on its own port."""
     twin = Node(env, original.id, cluster)
     twin.directory = env.path('clone')
     twin.config = os.path.join(twin.directory, 'cluster.json')
@@ -59,7 +59,7 @@ def node_that_is_there_twice_is_named_and_does_no_harm(env):
     with twin.connected() as client:
         answer = client.request('POST', '/allocations', {'network_id': network})
         check(answer.status in (503, 504), f'the clone takes a write: {answer!r}')
-    original.process.kill()  # and comes back at once, beside its clone
+    original.process.kill()  # It restarts at once, while its clone is still running.
     original.start().wait_healthy()
     twin.process.kill()
     wait_until('nothing is said any more',
@@ -98,7 +98,7 @@ def node_killed_while_it_installs_a_snapshot_catches_up_at_once(env):
     def silence_ms():
         members = leader.get('/cluster/status').json()['members']
         return next(one['last_heard_ms'] for one in members if one['node_id'] == late.id)
-    # Until then the log is kept for it.
+    # Until then, the leader keeps the log for that node.
     wait_until('the leader takes it for gone', lambda: silence_ms() > 1500)
     for node in cluster.nodes:
         if node is not late:

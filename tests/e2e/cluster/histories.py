@@ -35,7 +35,7 @@ def set_back(node):
 
 
 def alone(env, number):
-    """A server that somebody has used for itself: a cluster of one, with the id of the others."""
+    """Starts a used one-node cluster that has the same cluster id as the others."""
     other = Cluster(env, 1)
     node = other.nodes[0] = Node(env, number, other)
     env.ipam('cluster', 'init', '--node-id', str(number), '--cluster-id', '100', '--raft-addr',
@@ -155,7 +155,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
         check_equal((refused.status, refused.reason()), (503, 'NOT_READY'), 'a write')
         metrics = node.get('/metrics').body.decode()
         check('\nipam_other_histories 0' not in metrics, 'the metrics do not say it')
-    # Among themselves they do not go on after a restart either.
+    # The rolled-back nodes do not resume on their own after a restart either.
     third.process.stop()
     for node in first, second:
         node.process.stop()

@@ -82,14 +82,16 @@ class Documents:
 
     @staticmethod
     def types(schema: Schema) -> Set[str]:
-        """Empty where anything is allowed, or where the alternatives say it."""
+        """Returns the allowed types. The set is empty if any type is allowed, or if the
+        alternatives define the types."""
         found = schema.get('type', [])
         return set(found if isinstance(found, list) else [found])
 
     def narrowed(self, old: Schema, new: Schema, place: str) -> Iterator[Difference]:
-        """What a client could send, and now cannot."""
+        """Finds requests that a client could send earlier but can no longer send."""
         old, new = self.resolved(self.old, old), self.resolved(self.new, new)
-        if 'oneOf' in new and 'oneOf' not in old:  # what it took before comes first
+        # The first alternative is the one that was accepted earlier.
+        if 'oneOf' in new and 'oneOf' not in old:
             new = self.resolved(self.new, new['oneOf'][0])
         if self.types(new) and not self.types(old) <= self.types(new):
             yield Difference(place, f'takes only {sorted(self.types(new))}')
@@ -114,7 +116,7 @@ class Documents:
             yield from self.narrowed(old['items'], new['items'], f'{place}[]')
 
     def lessened(self, old: Schema, new: Schema, place: str) -> Iterator[Difference]:
-        """What a client could rely on in an answer, and now cannot."""
+        """Finds guarantees about a response that no longer hold."""
         old, new = self.resolved(self.old, old), self.resolved(self.new, new)
         if self.types(old) and not self.types(new) <= self.types(old):
             yield Difference(place, f'may be {sorted(self.types(new) - self.types(old))} now')

@@ -5,11 +5,11 @@ import json
 import re
 from typing import Any, Dict, Iterable, Iterator, List, NamedTuple
 
-TEXT_MAX = 160  # of a value in a message
+TEXT_MAX = 160  # the longest value that a message shows
 
 
 class Difference(NamedTuple):
-    place: str  # "GET /networks (7): [0].cidr", by which corrections name it
+    place: str  # Corrections refer to this, as in "GET /networks (7): [0].cidr".
     what: str
 
     def __str__(self) -> str:
@@ -22,7 +22,7 @@ def short(value: Any) -> str:
 
 
 def differences(old: Any, new: Any, place: str = '') -> Iterator[Difference]:
-    """An object may have more fields, a list only the same elements, and a value is as it was."""
+    """An object may gain fields. A list must keep its elements, and a value must not change."""
     if isinstance(old, dict) and isinstance(new, dict):
         for name, value in old.items():
             if name in new:
@@ -41,7 +41,7 @@ def differences(old: Any, new: Any, place: str = '') -> Iterator[Difference]:
 
 # ---- texts ----
 def value_of(text: str, kind: str) -> Any:
-    """What a program would read out of a text of this kind: json, ndjson or csv."""
+    """Returns the data that a program would parse from JSON, NDJSON or CSV text."""
     if kind == 'json':
         return json.loads(text)
     if kind == 'ndjson':
@@ -50,13 +50,14 @@ def value_of(text: str, kind: str) -> Any:
 
 
 def has_words_of(line: str, words: List[str]) -> bool:
-    """All of them, in order; a new column may stand between."""
+    """Checks that the line has all words in order. New columns may come between them."""
     rest = iter(line.split())
     return all(word in rest for word in words)
 
 
 def text_differences(old: str, new: str, place: str) -> Iterator[Difference]:
-    """Each line is still there, in order, with all its words. New lines may stand between."""
+    """Each old line must remain, in order and with all its words. New lines may come between
+    them."""
     lines = iter(new.splitlines())
     for line in old.splitlines():
         words = line.split()
@@ -75,7 +76,7 @@ VARYING = (
     (re.compile(r'\b[0-9a-f]{16}\b'), 'DIGEST'),
     (re.compile(r'(\bSOA \S+ \S+ )\d+'), r'\1SERIAL'),
     (re.compile(r'\bSize: \d+'), 'Size: N'),
-    # A newer program may have more to tell the audit log, or to put into the log.
+    # A newer version may add entries to the audit log or to the Raft log.
     (re.compile(r'\baudit-\d+'), 'audit-N'),
     (re.compile(r'(?i)(\brevision:? +)\d+'), r'\1N'),
 )
@@ -89,7 +90,7 @@ def without_varying(text: str) -> str:
 
 # ---- what was corrected on purpose ----
 def judge(found: Iterable[Difference], corrected: Dict[str, str]) -> List[str]:
-    """The broken promises, and the corrections that correct nothing any more.
+    """Returns the broken promises and the corrections that are no longer needed.
 
     `corrected` has the reason for each place that differs on purpose. One that no longer differs
     would hide the next break there, so it has to go.

@@ -72,7 +72,7 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
             trial = conversation.request((line, {**body, 'dry_run': True}, headers))
             if trial.status != 200:
                 yield Difference(place, f'is in "allowed", and refused: {trial!r}')
-            # Something is refused in its place: the conversation goes on as it did.
+            # A request that fails takes its place, so the rest of the conversation is unchanged.
             conversation.request(('DELETE /networks/net-999999', None, {}))
             continue
         yield from replay.answer_differences(row['answer'], conversation.answer(row['asked']),
@@ -111,7 +111,7 @@ def released_commands_do_what_they_did(env: Any, release: str) -> None:
 
 # ---- what it stored ----
 def unpacked(env: Any, release: str) -> Any:
-    """The facts that go with the directories, which are in the folder of the test then."""
+    """Unpacks the data directories into the test's folder, and returns their recorded facts."""
     with tarfile.open(f'{release}/data.tar.gz') as archive:
         archive.extractall(env.directory)
     facts = read_json(env.path('facts.json'))
@@ -155,7 +155,7 @@ def backup_breaks(env: Any, facts: Any) -> Iterator[Difference]:
 
 @for_each_release()
 def released_data_of_a_server_opens_whole(env: Any, release: str) -> None:
-    """Also after starts that were killed while they opened it."""
+    """The data must also open after earlier starts were killed while they opened it."""
     facts = unpacked(env, release)
     check_promises(release, 'server', alone_breaks(env, facts))
     check_promises(release, 'backup', backup_breaks(env, facts))
@@ -183,7 +183,7 @@ def released_data_of_a_cluster_opens_whole(env: Any, release: str) -> None:
 
 @for_each_release()
 def released_log_leads_to_the_same_state(env: Any, release: str) -> None:
-    """Every command of an old log is decided as it was then: a node comes to the digest that it had
-    also where nothing is left but the log."""
+    """Every command of an old log must get the same decision as before. A node must therefore reach
+    its recorded digest even if only the log is left."""
     facts = unpacked(env, release)
     check_promises(release, 'log', differences(facts['states'], stored.states_of(env), ''))

@@ -32,7 +32,7 @@ def record_requests(env: Any, folder: str) -> None:
     for asked in script.REQUESTS:
         answer = conversation.answer(asked)
         rows.append({'asked': asked, 'answer': answer})
-        print(answer['status'], asked[0])  # to see whether it is what was meant
+        print(answer['status'], asked[0])  # This shows whether the request did what was intended.
     write_lines(f'{folder}/requests.jsonl', rows)
     with open(f'{folder}/openapi.json', 'w', encoding='utf-8') as file:
         file.write(client.get('/openapi.json').body.decode() + '\n')

@@ -12,25 +12,25 @@ Answer = Dict[str, Any]
 
 HEADERS = ('content-type', 'location', 'link', 'allow', 'retry-after', 'idempotent-replayed',
            'www-authenticate', 'content-disposition')
-# Their values are revisions, which a newer program may count otherwise.
+# These values are revisions, which a newer version may count differently.
 HEADERS_THAT_VARY = ('etag', 'x-ipam-revision')
 CURSOR = re.compile(r'cursor=[^&>]+')
-# Of the process, not of its data.
+# These fields describe the process and not its data.
 PROCESS = re.compile(r'"(version|uptime)":"[^"]*"')
 KINDS = {'application/json': 'json', 'application/problem+json': 'json', 'text/csv': 'csv',
          'application/x-ndjson': 'ndjson'}
-# The words of a problem are for people; its type, codes and reason are for programs.
+# The text of an error may change, but its type, codes and reason may not.
 PROBLEM_TEXTS = ('title', 'detail', 'error')
 
 
 def read(text: str, kind: str) -> Answer:
-    """{kind: what a program reads out of it}; a text for people stays one."""
+    """Returns {kind: parsed value}. Text that is meant for people remains a string."""
     text = PROCESS.sub(r'"\1":"VARIES"', without_varying(text))
     return {kind: value_of(text, kind)} if kind != 'text' else {'text': text}
 
 
 class Conversation:
-    """Requests to one server, one after the other."""
+    """Sends a sequence of requests to one server."""
 
     def __init__(self, client: Any) -> None:
         self.client = client
@@ -74,7 +74,7 @@ class Conversation:
 
 
 def run_command(env: Any, line: str) -> Answer:
-    """What a script sees of it. Its complaints are for people, its exit code is not."""
+    """Returns what a script relies on, which includes the exit code but not the error messages."""
     done = env.run(['bash', '-c', line], expect=None)
     words = line.split()
     kind = next((word for word in ('json', 'csv') if word in words), 'text')
@@ -93,7 +93,7 @@ def answer_differences(old: Answer, new: Answer, place: str) -> Iterator[Differe
 
 
 def metric_names(text: str) -> List[str]:
-    """Each series by its name and the names of its labels, as dashboards ask for them."""
+    """Returns the name and the label names of each series, which is what dashboards rely on."""
     series = re.findall(r'^(\w+)(?:\{(.*)\})? \S+$', text, re.M)
     return sorted({' '.join([name, *re.findall(r'(\w+)="', labels)]) for name, labels in series})
 

@@ -20,7 +20,7 @@ from torture.workload import Workload
 from compat.promises import for_each_release
 
 KEYED_CLIENTS, OTHER_CLIENTS = 6, 6
-WRITES_UNDER_EACH_LEADER = 100  # with a key; the others come on top
+WRITES_UNDER_EACH_LEADER = 100  # This counts only writes with an idempotency key.
 
 
 def released_program(env: Any, release: str) -> str:
@@ -32,14 +32,14 @@ def released_program(env: Any, release: str) -> str:
 
 
 def install(env: Any, program: str) -> None:
-    """What starts from now on is this one, as after a new package; what runs goes on as it is."""
+    """Uses this binary for all later starts, as a new package would. Running nodes continue."""
     link = env.path('ipam')
     os.symlink(program, link + '.new')
     os.replace(link + '.new', link)
 
 
 class MixedCluster(Cluster):
-    """With what the clients of the torture test ask of a cluster."""
+    """A cluster of mixed versions with the interface that the torture test's clients need."""
 
     def __init__(self, env: Any) -> None:
         super().__init__(env)
@@ -49,7 +49,7 @@ class MixedCluster(Cluster):
         return self.nodes
 
     def prove_secret(self) -> None:
-        """Nodes of both kinds have to prove it to each other, over the bytes that they said."""
+        """Turns on peer authentication, whose handshake must work between the two versions."""
         first, *others = (os.path.join(node.directory, 'cluster.secret') for node in self.nodes)
         for path in others:
             shutil.copy(first, path)
@@ -67,12 +67,12 @@ class MixedCluster(Cluster):
         node.wait_healthy()
 
     def kinds(self) -> List[Any]:
-        """One node of each program that runs."""
+        """Returns one node for each version that is running."""
         return list({self.programs[node.id]: node for node in self.nodes}.values())
 
 
 class Clients:
-    """Some repeat what has no answer, with a key; of the others the whole history is checked."""
+    """Some clients retry with a key. For the others, the complete history is checked."""
 
     def __init__(self, cluster: MixedCluster, seed: int) -> None:
         prefixes = [f'172.16.{number * 16}.0/20' for number in range(16)]
@@ -81,7 +81,7 @@ class Clients:
         self.others = Workload(cluster, OTHER_CLIENTS, seed).start()
 
     def write_under_each_kind(self, cluster: MixedCluster) -> None:
-        """Today's program leads those of the release, and the other way round."""
+        """Lets the current version lead nodes of the release, and the other way around."""
         for node in cluster.kinds():
             if cluster.leader() is not node:
                 node.post('/cluster/transfer-leader', {'node_id': node.id}, expect=204)
@@ -93,7 +93,7 @@ class Clients:
         check(not self.others.failures(), self.others.failures())
 
     def check_nothing_lost(self, nodes: List[Any]) -> str:
-        """Ends the processes, and looks into their files too."""
+        """Stops the processes, and also checks their files."""
         report = checker.check_history(self.others.operations())
         check(not report.violations, checker.text_of(report.violations))
         listing = final_checks.check_equal_nodes(nodes)
@@ -102,7 +102,7 @@ class Clients:
         by_name = collections.Counter(one['hostname'] for one in listing)
         there = {one['hostname']: one for one in listing}
         for name, allocation in self.keyed.acknowledged.items():
-            # Of what the release has acknowledged, today's program shows more fields.
+            # The current version shows more fields than the release acknowledged.
             now = {field: there.get(name, {}).get(field) for field in allocation}
             check_equal((by_name[name], now), (1, allocation), f'allocation of {name}')
         for node in nodes:
@@ -114,7 +114,8 @@ class Clients:
 
 
 def one_state(nodes: List[Any]) -> None:
-    """The digest covers all that they hold, and the chain of the audit log all that ever was."""
+    """The digest covers all current data, and the audit log's hash chain covers the whole
+    history."""
     def agreed() -> bool:
         seen = [node.status() for node in nodes]
         return len({(status['applied_index'], status['digest']) for status in seen}) == 1
@@ -123,7 +124,7 @@ def one_state(nodes: List[Any]) -> None:
 
 @for_each_release(300)
 def rolling_update_loses_nothing(env: Any, release: str) -> None:
-    """In any order, with a step back, and with leaders of both kinds."""
+    """Upgrades the nodes in any order, with one downgrade and with leaders of both versions."""
     released, today = released_program(env, release), env.binary
     install(env, released)
     cluster = MixedCluster(env)
@@ -146,7 +147,7 @@ def rolling_update_loses_nothing(env: Any, release: str) -> None:
 
 
 def add_node(env: Any, members: str, newcomer: str) -> tuple[Any, Any]:
-    """A node of the program `newcomer` is added to a cluster of `members`."""
+    """Adds a node with the binary `newcomer` to a cluster whose nodes run `members`."""
     install(env, members)
     cluster = Cluster(env).form().start()
     cluster.nodes[0].post('/networks', {'cidr': '10.0.0.0/16'})
@@ -174,7 +175,7 @@ def node_of_today_joins_a_released_cluster(env: Any, release: str) -> None:
 
 @for_each_release()
 def released_node_is_refused_by_a_cluster_of_today(env: Any, release: str) -> None:
-    """It does not know the commands in use; with today's program it joins."""
+    """The release lacks the active command version. After an upgrade, the node joins."""
     cluster, node = add_node(env, env.binary, released_program(env, release))
     refusal = f', and this cluster uses version {cluster.nodes[0].status()["command_version"]}'
     for one in cluster.nodes:

@@ -9,7 +9,8 @@ from typing import Any, Dict, List, Tuple
 JsonBody = Dict[str, Any]
 Headers = Dict[str, str]
 
-# (method and path, body, headers); a body that is text is sent with the type that the headers name.
+# Each request is (method and path, body, headers). A string body is sent with the content type in
+# the headers.
 Request = Tuple[str, Any, Headers]
 
 
@@ -124,7 +125,7 @@ REQUESTS: List[Request] = [
     ask('GET /allocations?ip=10.0.2.5'), ask('GET /allocations?nonsense=1'),
     ask('GET /allocations?limit=0'),
 
-    # What networks with allocations in them may not
+    # These requests are refused while networks have allocations.
     ask('DELETE /networks/net-1'), ask('DELETE /vrfs/blue'), ask('DELETE /vrfs/crimson'),
     ask('POST /networks', {'cidr': '10.0.2.0/24'}),
     ask('PATCH /networks/net-1', {'cidr': '10.0.0.0/24'}),
@@ -151,7 +152,7 @@ REQUESTS: List[Request] = [
     ask('GET /export?format=csv'), ask('GET /export?format=json'), ask('GET /export?format=hosts'),
     ask('GET /export?format=zone&zone=example.com&name_server=ns.example.com'),
 
-    # Questions over all of it
+    # These queries cover the whole address plan.
     ask('GET /addresses/10.0.2.5'), ask('GET /addresses/10.0.0.1?vrf=blue'),
     ask('GET /addresses/10.99.0.1'), ask('GET /addresses/nonsense'),
     ask('GET /search?q=web'), ask('GET /search?q=10.0.2.5'), ask('GET /search'),
@@ -171,7 +172,7 @@ REQUESTS: List[Request] = [
     ask('GET /audit?limit=5&action=ip_allocated'), ask('GET /audit?resource=net-1'),
     ask('GET /audit?limit=0'), ask('GET /audit/verify'),
 
-    # What came with bb3df2f
+    # These requests were added in bb3df2f.
     ask('GET /whoami'),
     ask('POST /networks', {'cidr': '10.40.0.0/22', 'comments': 'Rack 7', 'pool': True}),
     ask('POST /allocations', {'cidr': '10.40.0.0/22', 'ip': '10.40.1.9', 'name': 'Front door',
@@ -204,7 +205,7 @@ REQUESTS: List[Request] = [
     ask('GET /export?format=zone&zone=0.41.10.in-addr.arpa&name_server=ns.example.com'
         '&domain=example.com'),
 
-    # What came with e8b47cd: labels and VLANs
+    # Labels and VLANs were added in e8b47cd.
     ask('POST /labels', {'kind': 'site', 'name': 'London', 'description': 'Main office'}),
     ask('POST /labels', {'kind': 'site', 'name': 'London'}),
     ask('POST /labels', {'kind': 'vlan_group', 'name': 'campus',
@@ -301,8 +302,8 @@ REQUESTS: List[Request] = [
     ask('PATCH /cluster/nodes/4', {'addr': 'localhost:5005'}), ask('POST /cluster/snapshot'),
 ]
 
-# Given in this order in one empty folder, where no server runs. They are the guide's, the README's
-# and the reference's, and what goes wrong most often.
+# These commands run in this order in an empty folder, without a server. They come from the guide,
+# the README and the reference, and include the most common mistakes.
 COMMANDS: List[str] = [
     './ipam --version', './ipam list', './ipam network list',
     './ipam network add 192.168.1.0/24 -d "Office network"',

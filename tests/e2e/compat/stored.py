@@ -28,7 +28,7 @@ BULK_ALLOCATIONS, BULK_SIZE = 300, 50
 
 
 def belong_to_the_day(env: Any, time: str) -> None:
-    """Every process of the test from now on: its clock begins at that time, in UTC."""
+    """Starts the clock of every later process of the test at that time, in UTC."""
     library = next(iter(glob.glob(FAKETIME)), None)
     if library is None:
         raise Skip(f'{FAKETIME} is not there (Debian: faketime)')
@@ -38,7 +38,7 @@ def belong_to_the_day(env: Any, time: str) -> None:
 
 # ---- servers ----
 class Alone:
-    """`ipam server` on a data directory of its own, with what the harness' nodes have."""
+    """Runs `ipam server` on its own data directory, with the interface of the harness's nodes."""
 
     def __init__(self, env: Any, directory: str) -> None:
         self.env, self.directory = env, env.path(directory)
@@ -88,7 +88,7 @@ def answers_of(server: Any, paths: List[str]) -> Answers:
 
 
 def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference]:
-    """Fields may be new; everything that was there has to be there as it was."""
+    """New fields are allowed, but every recorded field must be unchanged."""
     for path, (status, text) in old.items():
         place, (status_now, text_now) = f'{where}: GET {path}', new[path]
         if status != status_now:
@@ -104,13 +104,13 @@ def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference
             yield from text_differences(text, text_now, place)
             continue
         now = json.loads(text_now)
-        if status >= 400:  # as in a conversation, the words of a problem are for people
+        if status >= 400:  # The text of an error may change.
             before.update({name: now[name] for name in PROBLEM_TEXTS if name in now})
         yield from differences(before, now, place)
 
 
 def state_of(node: Any) -> Dict[str, Any]:
-    """What a node of three comes to without the others: nothing new can be committed."""
+    """Returns the state that one of three nodes reaches when it cannot commit anything new."""
     def applied() -> Any:
         status = node.status()
         return status['applied_index'] == status['commit_index'] > 0 and status
@@ -121,7 +121,7 @@ def state_of(node: Any) -> Dict[str, Any]:
 
 
 def states_of(env: Any) -> Dict[str, Any]:
-    """Of each node that was killed; also from nothing but its log, where that is whole."""
+    """Returns the state of each killed node, also when rebuilt from only its complete log."""
     states = {}
     for node in cluster_of(env).nodes:
         states[f'node {node.id}'] = state = state_of(node)
@@ -136,7 +136,7 @@ def states_of(env: Any) -> Dict[str, Any]:
 
 # ---- recording ----
 def fill(server: Any, requests: List[Any]) -> List[str]:
-    """Every kind of object, several pages of each table; the paths that tell of all of it."""
+    """Creates several pages of every kind of object, and returns the paths that list them."""
     client, made = server.client(), Made()
     conversation = Conversation(client)
     for line, body, headers in [*requests, ask('POST /networks', {'cidr': '10.8.0.0/20'}), KEYED]:
@@ -152,7 +152,7 @@ def fill(server: Any, requests: List[Any]) -> List[str]:
     check(day, 'no date')
     document = client.get('/openapi.json').json()
     client.close()
-    # What is newest in the audit log is not of the data: a leader is elected at each start.
+    # The newest audit entries are left out, because each start elects a leader.
     paths = [path for path in paths_of_data(document, made)
              if not path.startswith(('/audit', '/history'))]
     return paths + ['/tokens', '/history?within=10.50.0.0/16',
@@ -185,7 +185,7 @@ def record(env: Any, requests: List[Any], time: str) -> Dict[str, Any]:
     cluster.start()
     first, second, third = cluster.nodes
     paths = fill(second, requests)
-    third.post('/cluster/snapshot', None, expect=200)  # some logs are cut, not all
+    third.post('/cluster/snapshot', None, expect=200)  # This compacts the logs of only some nodes.
     first.post('/networks', {'cidr': '10.77.0.0/24', 'description': 'after the cut'})
     facts['cluster'] = answers_of(first, paths)
     for node in cluster.nodes:
@@ -202,7 +202,7 @@ def record(env: Any, requests: List[Any], time: str) -> Dict[str, Any]:
 
 # ---- a start that dies ----
 def signature(directory: str) -> List[Any]:
-    """Changes with whatever a process does to the files of the directory."""
+    """Returns a value that changes whenever a process changes a file in the directory."""
     found = []
     with os.scandir(directory) as entries:
         for entry in entries:
@@ -212,13 +212,13 @@ def signature(directory: str) -> List[Any]:
 
 
 def kill_while_it_opens(server: Any, changes: int) -> bool:
-    """SIGKILL once its files have changed so often; False where it served before that."""
+    """Kills the server after this many file changes. Returns False if it became ready first."""
     before = signature(server.directory)
     server.start()
     while changes > 0 and not listens(server.http_port):
         try:
             now = signature(server.directory)
-        except FileNotFoundError:  # gone between two looks
+        except FileNotFoundError:  # The file was deleted after it was listed.
             continue
         if now != before:
             before, changes = now, changes - 1

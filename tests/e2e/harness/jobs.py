@@ -38,7 +38,7 @@ class Job:
         """Never returns."""
         code = OUTCOMES.index('FAILED')
         try:
-            os.setsid()  # Ctrl-C is for run.py, which ends us
+            os.setsid()  # Ctrl-C goes to run.py, which then stops this process.
             os.dup2(self.output.fileno(), 1)
             os.dup2(self.output.fileno(), 2)
             if private_network():
@@ -60,7 +60,7 @@ class Job:
 
 
 def enter_namespaces() -> None:
-    """With /run empty: no server of this machine or of another test is found there."""
+    """Gives the test an empty /run, so that it finds no server of the machine or of other tests."""
     libc = ctypes.CDLL(None, use_errno=True)  # Python has os.unshare() from 3.12 on
     if libc.unshare(CLONE_NEWNS | CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), 'unshare')
@@ -69,13 +69,13 @@ def enter_namespaces() -> None:
 
 
 class Jobs:
-    """All tests, `count` at a time; then, one by one, those that need the machine to themselves."""
+    """Runs all tests, `count` at a time, and then runs those that need the whole machine."""
 
     def __init__(self, run: Run, count: int) -> None:
         self.run, self.count = run, count
         self.running: dict[int, Job] = {}  # by pid
         self.outcomes: dict[str, str] = {}  # by name
-        self.times: dict[str, float] = {}  # by name, of those that passed
+        self.times: dict[str, float] = {}  # the durations of the tests that passed, by name
 
     def run_all(self, tests: list[Test]) -> None:
         known = read_times()
@@ -97,7 +97,7 @@ class Jobs:
             self._wait()
 
     def _wait(self) -> None:
-        """For the end of one."""
+        """Waits until one test has ended."""
         pid, status = os.wait()
         job = self.running.pop(pid)
         job.print_output()
@@ -112,7 +112,7 @@ class Jobs:
             self.times[job.test.name] = seconds
 
     def _end(self) -> None:
-        """Each ends what it has started, and removes its folder."""
+        """Each test stops its processes and removes its folder."""
         for pid in self.running:
             os.kill(pid, signal.SIGTERM)
         while self.running:
@@ -132,7 +132,7 @@ def read_times() -> dict[str, float]:
 
 
 def write_times(times: dict[str, float], names: set[str]) -> None:
-    """Those of this run, and what is known of the others of `names`."""
+    """Saves the times of this run, and keeps the known times of the other tests in `names`."""
     known = {name: seconds for name, seconds in read_times().items() if name in names}
     rows = sorted({**known, **times}.items(), key=lambda row: -row[1])
     with open(TIMES, 'w', encoding='ascii') as file:

@@ -15,7 +15,7 @@ EXPECTED = {'one': 'ok', 'other': 'ok', 'wrong': 'FAILED', 'broken': 'FAILED', '
 
 
 def meet(name, other):
-    """Holds a port and a folder that the other one holds, too, until both do."""
+    """Uses the same port and folder as the other test, and waits until both are doing so."""
     with socket.socket() as listener:
         listener.bind(('0.0.0.0', 8080))
         os.mkdir('/run/one-for-each')

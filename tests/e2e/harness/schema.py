@@ -13,7 +13,7 @@ def is_of(kind, value):
 
 
 def resolved(document, schema):
-    """Without $ref, and with the parts of an allOf in one."""
+    """Returns the schema with $ref resolved and the parts of an allOf merged."""
     while '$ref' in schema:
         schema = document['components']['schemas'][schema['$ref'].split('/')[-1]]
     if 'allOf' not in schema:
@@ -25,7 +25,7 @@ def resolved(document, schema):
 
 
 def complaint(document, schema, value, where='the answer'):
-    """What is wrong first, or an empty text."""
+    """Returns the first violation, or an empty string."""
     if isinstance(schema, bool):
         return '' if schema else f'{where} is not allowed'
     schema = resolved(document, schema)

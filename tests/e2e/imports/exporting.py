@@ -7,7 +7,7 @@ from operations.documents import commands_in, with_ipam_in_the_path
 
 
 def load(env, zone, path):
-    """As named does where nothing else is set: one bad name, and it refuses all of them."""
+    """Checks a zone as named does by default, where one invalid name rejects the whole zone."""
     done = env.run(['named-checkzone', '-k', 'fail', zone, path], expect=None)
     with open(env.path(path), encoding='utf-8') as file:
         text = file.read()
@@ -36,7 +36,7 @@ def zone_files_load_in_bind(env):
             load(env, zone, 'zone')
             check('--name-server' in more or 'no name server was specified' in done.stderr,
                   f'{zone}: {done.stderr}')
-    # With a name server of its own.
+    # This zone has its own name server.
     env.ipam('allocate', '-c', '192.0.2.0/24', '-H', 'ns')
     done = env.ipam('export', '--format', 'zone', '--zone', 'example.com')
     with open(env.path('zone'), 'w', encoding='utf-8') as file:
@@ -46,7 +46,7 @@ def zone_files_load_in_bind(env):
 
 @test()
 def zone_files_as_documented(env):
-    """The commands of the command line's own help."""
+    """Runs the examples in the CLI's help."""
     if not shutil.which('named-checkzone'):
         raise Skip('named-checkzone is not installed')
     with_ipam_in_the_path(env)

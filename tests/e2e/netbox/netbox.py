@@ -33,7 +33,7 @@ class Netbox:
         return self(201, 'POST', path, body)
 
     def all(self, path):
-        """Of all pages."""
+        """Returns the results of all pages."""
         pages = [self.get(path)]
         while pages[-1]['next']:
             check(pages[-1]['next'].startswith(self.url), pages[-1]['next'])
@@ -49,7 +49,7 @@ class Netbox:
 
 
 def start(env, *options):
-    """(our own API, NetBox's) of a server with the VRF blue, whose id is 2."""
+    """Returns clients for the native and the NetBox API of a server whose VRF blue has the id 2."""
     _, own = start_server(env, *options)
     own.post('/vrfs', {'name': 'blue'})
     return own, Netbox(own.port)
@@ -246,7 +246,7 @@ def netbox_filters(env):
 def netbox_lists_of_many_steps_have_everything_once(env):
     _, box = start(env)
     choice = random.Random(env.seed)
-    first = ipaddress.ip_address('255.255.0.0')  # up to the last address that there is
+    first = ipaddress.ip_address('255.255.0.0')  # The range extends to the last IPv4 address.
     networks = {ipaddress.ip_network((first + choice.randrange(1 << 16), choice.randint(22, 32)),
                                      strict=False) for _ in range(900)}
     networks.add(ipaddress.ip_network('0.0.0.0/0'))

@@ -12,7 +12,7 @@ CLUSTER = ['--cluster-id', '100', '--data-dir']
 
 
 class Host:
-    """One of the guide's machines, with files of its own in place of some of /etc."""
+    """One of the guide's machines. It has its own copies of some files in /etc."""
 
     def __init__(self, env, machine):
         self.env, self.machine, self.id = env, machine, machine.node
@@ -22,7 +22,8 @@ class Host:
 
     def write(self, file, *lines):
         self.files[file] = self.env.path(f'{self.name}.{os.path.basename(file)}')
-        with open(self.files[file], 'w', encoding='utf-8') as out:  # in place: a mount follows it
+        # The file is rewritten in place, because it is mounted.
+        with open(self.files[file], 'w', encoding='utf-8') as out:
             out.write(''.join(line + '\n' for line in lines))
 
     def knows(self, others, *own):
@@ -50,7 +51,7 @@ class Host:
         return ask(self.id, 'GET', '/health')
 
     def says(self, text, seconds_max=15):
-        """In the log and in /health."""
+        """Waits until the log and /health both contain the text."""
         wait_until(f'the log of {self.name} says {text!r}',
                    lambda: re.search(text, self.process.log()), seconds_max)
         wait_until(f'/health of {self.name} says {text!r}',
@@ -79,7 +80,7 @@ def are_healthy(hosts, seconds_max=20):
 
 
 def gets_writes(host, others):
-    """What is written through another one comes to this host, and it takes writes itself."""
+    """Checks that this host receives the writes of another node and accepts writes itself."""
     made = wait_until('a write through another node', lambda: (
         lambda answer: answer.status == 201 and answer.json())(
             ask(others[0].id, 'POST', '/networks', {'cidr': f'10.{os.urandom(1)[0]}.0.0/16'})))
@@ -98,7 +99,7 @@ def a_name_may_be_of_loopback_on_its_own_machine(env):
         host.form(members).start()
     are_healthy(hosts)
     first, second, third = hosts
-    # Of another node it is a mistake, which does harm once that one is gone for a moment.
+    # A loopback address for another node is a mistake that shows once that node is down briefly.
     second.knows([first], '127.0.0.1 m2 m3')
     third.process.stop()
     second.says(r'node 3 is unreachable: .*m3 resolves to a loopback address, so check /etc/hosts')
@@ -118,7 +119,7 @@ def a_node_gets_another_address_while_it_runs(env):
     inside = third.machine.inside()
     env.run([*inside, 'ip', 'addr', 'del', f'{address(3)}/24', 'dev', link])
     env.run([*inside, 'ip', 'addr', 'add', f'{address(33)}/24', 'dev', link])
-    third.id = 33  # by which ask() finds it
+    third.id = 33  # ask() finds the node by this id.
     for host in hosts:
         host.knows(hosts)
     gets_writes(third, hosts[:2])
@@ -126,7 +127,7 @@ def a_node_gets_another_address_while_it_runs(env):
 
 @test()
 def of_two_addresses_the_one_that_answers_is_used(env):
-    """Of each name the first address is one from which nothing comes back."""
+    """The first address of each name never responds."""
     hosts, members = make_hosts(env)
     for host in hosts:
         link = f'ipam{host.id}p'
@@ -194,7 +195,7 @@ def a_missing_founder_is_named_and_can_be_left_out(env):
 
 @test()
 def a_cluster_on_localhost_grows_to_three_machines(env):
-    """By the lines of the document; and it is said what is wrong where somebody begins without."""
+    """Follows the guide's commands, and checks the message for someone who skips them."""
     machines = make_machines(env)
     env.variables['PATH'] = env.directory + ':' + env.variables['PATH']
 

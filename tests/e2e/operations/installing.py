@@ -16,7 +16,7 @@ NOBODY = '65534'
 
 @test(600)
 def meson_installs_what_the_package_has(env):
-    """With the binary at hand instead of a built one."""
+    """The build uses the existing binary instead of compiling one."""
     build, root = env.path('build'), env.path('root')
     env.run(['meson', 'setup', build, ROOT, '--prefix', '/opt/ipam'], seconds_max=300)
     steps = env.run(['ninja', '-C', build, '-n'], seconds_max=60).stdout
@@ -44,8 +44,9 @@ def meson_installs_what_the_package_has(env):
 
 @test(900)
 def counter_is_a_project_of_its_own(env):
-    """examples/counter elsewhere, on ipam as it is committed, and three of it. Each source of the
-    library is compiled by itself here: none may rely on what another one of its group includes."""
+    """Builds examples/counter outside the tree against the committed ipam, and runs three nodes.
+    Each source of the library is compiled separately, so none may rely on the includes of its unity
+    group."""
     if not os.path.exists(os.path.join(ROOT, '.git')):
         raise Skip('this is no clone: there is nothing to wrap')
     project = env.path('counter')
@@ -57,7 +58,7 @@ def counter_is_a_project_of_its_own(env):
     check('\nurl = ../../..\n' in text, text)
     with open(wrap, 'w', encoding='ascii') as file:
         file.write(text.replace('../../..', ROOT))
-    # A warning is an error to this user; one in our code is not.
+    # This user treats warnings as errors, which must not apply to our code.
     configured = env.run(['meson', 'setup', 'build', '--werror', '--warnlevel=3',
                           '-Doptimization=0', '-Ddebug=false'], cwd=project, seconds_max=300).stdout
     check('oost' not in configured, f'asks for Boost:\n{configured}')
@@ -86,7 +87,7 @@ def counter_is_a_project_of_its_own(env):
 
 
 def service(env, *options):
-    """The server as ipam.service starts it: what systemd does for it is done here."""
+    """Starts the server as ipam.service does, and imitates systemd's preparations."""
     shutil.rmtree('/run/ipam', ignore_errors=True)
     os.makedirs('/run/ipam/server')
     port = free_port()
@@ -101,13 +102,14 @@ def service(env, *options):
 
 @test()
 def machine_server(env):
-    """Commands of all users find it from anywhere, with and without tokens and TLS."""
+    """Every user's commands find the service from any directory, with or without tokens and TLS."""
     if not private_network() or not shutil.which('setpriv'):
         raise Skip('needs a /run of its own, and setpriv')
     os.chmod(env.directory, 0o755)
     os.mkdir(env.path('elsewhere'))
     os.chmod(env.path('elsewhere'), 0o777)
-    shutil.copyfile(env.binary, env.path('program'))  # which another user may not reach
+    # Another user may be unable to read the original.
+    shutil.copyfile(env.binary, env.path('program'))
     os.chmod(env.path('program'), 0o755)
 
     def command(*words, user='0', expect=0):
@@ -137,7 +139,8 @@ def machine_server(env):
     check('10.0.0.0/16' in command('network', 'list', '--token', token, user=NOBODY).stdout,
           'another user with a token')
 
-    # What it has left counts for nothing: a read makes no database, a change says that it does.
+    # The files of a killed server are ignored. A read creates no database, and a change reports
+    # that it creates one.
     server.popen.send_signal(signal.SIGKILL)
     server.wait()
     check(os.path.exists('/run/ipam/server/server.json'), 'it has taken its address along')

@@ -1,4 +1,4 @@
-// The part of SimulatedNode that sets its machine back to an older copy of its disk.
+// The part of SimulatedNode that rolls its machine back to an older copy of its disk.
 #include <fmt/format.h>
 
 #include <utility>
@@ -65,7 +65,7 @@ void SimulatedNode::set_back(const DiskCopy& copy, OtherHistory& other) {
   clock_was_set_ = clock_was_set_ || !has_clock_of(copy);
 }
 
-// The others have gone on, and catch it up: it starts without its data, which is kept elsewhere.
+// The other nodes have continued, so this node moves its data aside, starts empty and catches up.
 void SimulatedNode::begin_anew() {
   base::coverage::count(base::coverage::Situation::data_set_aside);
   if (is_of_cluster() || !world_.others_are_quorum)

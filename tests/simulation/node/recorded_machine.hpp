@@ -1,5 +1,5 @@
-// A state machine that can be copied, which the product's own cannot: the copy does everything once
-// more. Part of Oracle.
+// A state machine that can be copied, unlike the product's own. The copy replays all commands. It
+// is part of Oracle.
 #pragma once
 
 #include <utility>

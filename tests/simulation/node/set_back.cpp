@@ -24,13 +24,13 @@ void SetBack::operate() {
   std::map<NodeId, DiskCopy> copies;
   for (const auto& [id, member] : world_.oracle.configuration().members) {
     auto copy = cluster_.node(id).copy_disk();
-    if (!copy) return;  // a second later, perhaps
+    if (!copy) return;  // It is tried again a second later.
     copies.emplace(id, *std::move(copy));
   }
   copy_at_ = 0;
   copies_ = std::move(copies);
   other_ = &world_.others.emplace_back(OtherHistory{world_.invariants, world_.oracle});
-  // To them, whoever is not set back is down from now on.
+  // For the rolled-back nodes, all other nodes are down from now on.
   for (std::size_t i = 0; i < cluster_.size(); ++i) other_->invariants.stopped(cluster_.id_at(i));
   for (const auto& [id, copy] : copies_) other_->invariants.watch(id, &copy.model);
 }
@@ -52,8 +52,8 @@ void SetBack::grow() {
   cluster_.change_members(true, newcomer_);
 }
 
-// Mostly with the leader: where that is left, the others follow it, and there is no election. Who
-// knew no members when the copies were made is as one whose disk was lost, and cannot vote.
+// The leader is usually included, because the others would otherwise follow it without an election.
+// A node that knew no members when the copies were made cannot vote, like one that lost its disk.
 std::vector<NodeId> SetBack::draw_nodes() {
   const SimulatedNode* const leader = cluster_.leader();
   std::vector<NodeId> nodes;
@@ -67,8 +67,8 @@ std::vector<NodeId> SetBack::draw_nodes() {
   return nodes;
 }
 
-// Among themselves, as the members were when the copies were made. Who has no record is no cluster
-// yet.
+// Returns true if these nodes were a quorum when the copies were made. Nodes without any record are
+// not a cluster yet.
 bool SetBack::may_go_on(const std::vector<NodeId>& nodes) {
   if (other_->oracle.records() == 0) return false;
   return raft::has_quorum(other_->oracle.configuration(),
@@ -107,7 +107,7 @@ bool SetBack::begin() {
   if (nodes_.empty()) return false;
   const bool has_lost_writes = world_.oracle.has_own_client_write(other_->oracle);
   const bool apart = has_lost_writes && may_go_on(nodes_) && (grows_ || random_.chance(75));
-  // Who was alone goes on before it can hear of anybody.
+  // A single voter continues before it can hear from any other node.
   if (!apart && other_->oracle.configuration().voter_count() == 1) return false;
   others_go_on_ = !apart || raft::has_quorum(members, is_left);
   for (const NodeId id : nodes_) {

@@ -1,7 +1,7 @@
-// What comes over many clusters once they are well again: some of their machines are set back to
-// older copies of their disks, all of the same moment. Where these hear at once of one that was
-// not, nothing is lost, and every invariant holds. Where they go on by themselves first, there are
-// two histories, each with invariants of its own. Once they have heard of each other:
+// After many runs have recovered, some machines are rolled back to disk copies from one moment. If
+// they reach an up-to-date node at once, nothing is lost and every invariant holds. If they first
+// continue on their own, there are two histories, each with its own invariants. These invariants
+// apply once the two sides have met:
 //
 //   one_history_answers   no node that was rolled back gives clients a current response, even after
 //                         these nodes restart among themselves. If the fork is undecided, no other
@@ -24,10 +24,10 @@ class SetBack {
 
   // Once a second during the faults: makes the copies when it is time.
   void operate();
-  // Sets machines back. False: not in this run.
+  // Rolls machines back. Returns false if this run has no rollback.
   bool begin();
   enum class Outcome : std::uint8_t { under_way, all_come_back, nobody_answers };
-  // Often, after begin(). With all_come_back, the cluster is to converge.
+  // Call this often after begin(). With all_come_back, the cluster must converge.
   Outcome advance();
 
  private:
@@ -47,10 +47,10 @@ class SetBack {
   NodeCluster& cluster_;
   NodeWorkload& workload_;
   base::Random random_;
-  Time copy_at_ = 0;  // 0: made, or none
+  Time copy_at_ = 0;  // 0 if the copies are made or not planned
   std::map<raft::NodeId, DiskCopy> copies_;
-  OtherHistory* other_ = nullptr;    // as of the copies
-  std::vector<raft::NodeId> nodes_;  // that were set back
+  OtherHistory* other_ = nullptr;    // the history at the time of the copies
+  std::vector<raft::NodeId> nodes_;  // the nodes that were rolled back
   bool grows_ = false;               // members are added after the copies were made
   raft::NodeId newcomer_;
   bool others_go_on_ = false;

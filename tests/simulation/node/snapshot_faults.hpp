@@ -48,7 +48,7 @@ class SnapshotFaults {
   // What a script knows. It ends early if one of its two nodes stops or restarts.
   struct Scene {
     raft::NodeId leader;
-    raft::NodeId receiver;  // of the snapshot
+    raft::NodeId receiver;  // the receiver of the snapshot
     std::uint64_t leader_generation = 0;
     std::uint64_t receiver_generation = 0;
     raft::Term term;

@@ -32,7 +32,7 @@ class WrongBoot {
   base::Random random_;
   Stage stage_ = Stage::settling;
   Time stage_ends_ = 0, guard_ends_ = 0;
-  std::int64_t offset_ms_ = 0;  // of the machine's clock
+  std::int64_t offset_ms_ = 0;  // the offset of the machine's clock
 };
 
 }  // namespace simulation

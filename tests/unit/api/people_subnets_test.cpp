@@ -12,7 +12,7 @@ http::Response edit(World& world, const std::string& path, const std::string& bo
   return world.perform(request(http::Method::patch, path, body));
 }
 
-// A host in 10.60.0.0/16, then 10.60.5.0/24 around it.
+// Creates a host in 10.60.0.0/16, and then the subnet 10.60.5.0/24 around it.
 void fill_with_subnet(World& world) {
   REQUIRE(world.perform(post("networks", R"({"cidr":"10.60.0.0/16"})")).status == 201);
   REQUIRE(world.perform(post("allocations", R"({"network_id":"net-1","ip":"10.60.5.10",)"
@@ -36,7 +36,7 @@ TEST_CASE("a network is made around hosts, and says how many it has now") {
   fill_with_subnet(world);
   CHECK(hosts_of(world, "net-1") == "");
   CHECK(hosts_of(world, "net-2") == "web");
-  // Before it was made they were where they were.
+  // Before the subnet was created, the host was in the parent network.
   CHECK(hosts_of(world, "net-1", "&at=2") == "web");
   const auto answer = world.perform(post("transactions",
       R"({"operations":[{"op":"network.delete","id":"net-2","allocations":"to_parent"},)"
@@ -92,7 +92,7 @@ TEST_CASE("a pool hands out its first and its last address") {
   const auto changed = edit(world, "networks/net-1", R"({"pool":null,"comments":null})");
   CHECK(changed.body.find("pool") == std::string::npos);
   CHECK(changed.body.find("comments") == std::string::npos);
-  // What is held stays.
+  // The existing allocations remain.
   CHECK(text_at(world.perform(get("networks/net-1/stats")), "total_ips") == "4");
   CHECK(text_at(world.perform(get("addresses/203.0.113.3")), "status") == "allocated");
 }
@@ -115,7 +115,7 @@ TEST_CASE("a host has a name as people write it, and an end as a time") {
   CHECK(text_at(world.perform(post("allocations", R"({"network_id":"net-1","ttl":60,)"
                                                   R"("expires_at":"2024-02-01T00:00:00Z"})")),
                 "detail") == "give ttl or expires_at, not both");
-  // The root of DNS is no part of a name.
+  // A final dot is not part of a hostname.
   CHECK(text_at(world.perform(post("allocations", R"({"network_id":"net-1","hostname":"web."})")),
                 "hostname") == "web");
   CHECK(parsed(world.perform(get("allocations?hostname=WEB."))).as_array().size() == 1);

@@ -10,7 +10,7 @@ namespace {
 
 constexpr const char* secret = "0123456789abcdef0123456789abcdef";
 
-// A server that trusts 10.0.0.0/24, with the token of some groups.
+// A server that trusts 10.0.0.0/24 and maps some groups to tokens.
 struct Proxied {
   World world;
   api::SignInRules rules{.is_required = true};
@@ -28,7 +28,7 @@ struct Proxied {
     if (request.client_address.empty()) request.client_address = "10.0.0.7";
     return api::Authentication(rules, request).identify(world.state, world.now);
   }
-  // The 403's reason; empty: it is none.
+  // Returns the reason for a 403, or an empty string if the request is allowed.
   std::string why(const http::Request& request) const {
     const api::Identity identity = identify(request);
     const auto* const forbidden = std::get_if<api::Forbidden>(&identity);
@@ -68,7 +68,7 @@ TEST_CASE("a person has the rights of the token of the first group that fits") {
   CHECK(rights("Netops") == "none");
   CHECK(rights("net,ops") == "none");
   CHECK(rights("") == "none");
-  it.world.now += 2000;  // a token that is over gives nothing: the next group counts
+  it.world.now += 2000;  // An expired token gives no access, so the next group applies.
   CHECK(rights("root,staff") == "readers");
   CHECK(rights("root") == "none");
   it.rules.proxy.groups.push_back({"*", "readers"});
@@ -133,7 +133,7 @@ TEST_CASE("without a name it is the token that counts, and before a name nothing
   CHECK(actor(of(get("networks"), {bearer})) == "ci");
   CHECK(actor(of(of_person("", "netops"), {bearer})) == "ci");
   CHECK(actor(of(of_person("alice", "netops"), {bearer})) == "alice");
-  it.rules.proxy = {};  // off: nobody looks at the headers
+  it.rules.proxy = {};  // Proxy sign-in is off, so the headers are ignored.
   CHECK(actor(of(of_person("alice", "netops"), {bearer})) == "ci");
   CHECK(it.identify(of_person("alice", "netops")) == api::Identity(api::Denial::no_token));
 }
@@ -162,7 +162,8 @@ TEST_CASE("requests are counted by person, by token, or by address where nobody 
   };
   CHECK(counted(it.identify(request)) == "person alice");
   CHECK(counted(api::Caller{.actor = "ci", .token = ipam::TokenId(7)}) == "token-7");
-  CHECK(counted(api::Caller{.actor = "cli"}).empty());  // who has the directory's secret
+  // This caller has the data directory's secret.
+  CHECK(counted(api::Caller{.actor = "cli"}).empty());
   it.rules.is_required = false;
   CHECK(counted(it.identify(request)) == "10.0.0.7");
   request = get("health");
@@ -181,7 +182,7 @@ TEST_CASE("what a person does is theirs: the audit log, a key, and what whoami s
   };
   CHECK(perform(create("alice", "k")).status == 201);
   CHECK(header_of(perform(create("alice", "k")), "Idempotent-Replayed") == "true");
-  // A request of her own.
+  // The key belongs to another user, so this is a new request.
   CHECK(text_at(perform(create("carol", "k")), "reason") == "NETWORK_EXISTS");
   CHECK(parsed(it.world.perform(get("audit?actor=alice"))).as_array().size() == 1);
   const http::Request who = of(get("whoami"), {{"X-Forwarded-User", "alice"},

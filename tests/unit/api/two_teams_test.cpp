@@ -24,7 +24,7 @@ constexpr std::string_view revision_keys[] = {"\"revision\":", "\"fence\":", "re
                                               "\nid: ", "\"undone_revision\":", "revision-",
                                               "\"rev-", "-audit-"};
 
-// Calls `change` for each id in the text, which may give another one.
+// Calls `change` for each id in the text, and replaces the id with the result.
 template <class Change>
 std::string with_ids(std::string_view text, Change change) {
   std::string result;
@@ -120,7 +120,7 @@ class Teams {
     note_revisions();
   }
 
-  // Each route that a team may read, of each object that is there, now and in the past.
+  // Reads every route that a team may read, for each object, now and at earlier revisions.
   void read_all() {
     const http::Request conversion = post("export/xlsx", "cidr\n10.0.0.0/24\n");
     compare(conversion, both_.perform(api::route(conversion, blue_)),
@@ -173,14 +173,14 @@ class Teams {
     }
   }
 
-  int answers = 0;  // that were 200
-  std::set<const api::Route*> routes;  // that did what they are for, or may not be used
+  int answers = 0;                     // the number of responses with status 200
+  std::set<const api::Route*> routes;  // the routes that succeeded or are forbidden for the team
 
  private:
   static std::string revision_of(World& world) {
     return header_of(world.perform(get("vrfs?limit=1")), "X-Ipam-Revision");
   }
-  // Up to blue's next write each revision of the one is the same moment as this one of the other.
+  // Until blue's next write, each revision on one server corresponds to this revision on the other.
   void note_revisions() { revisions_.push_back({{revision_of(both_)}, revision_of(alone_)}); }
 
   std::string last_event(World& world) const {
@@ -202,7 +202,7 @@ class Teams {
         found.push_back(fmt::format("/addresses/10.0.{}.{}", i / 6, i % 6));
       return found;
     }
-    if (pattern.ends_with("{reservation_id}"))  // two drawn ids seldom belong together
+    if (pattern.ends_with("{reservation_id}"))  // Two random ids rarely belong together.
       alone_.state.visit_reservations(ipam::ReservationId(1), [&](const ipam::Reservation& one) {
         found.push_back(fmt::format("/networks/{}/reservations/{}", ipam::to_string(one.network_id),
                                     ipam::to_string(one.id)));
@@ -221,7 +221,8 @@ class Teams {
     return found;
   }
 
-  // Of the server where blue is alone: the other one has other ids for the same.
+  // Uses the ids of the server that has only blue. The other server has different ids for the same
+  // objects.
   http::Request translated(http::Request request) const {
     const auto to_both = [this](const std::string& id) {
       const auto known = to_both_.find(id);
@@ -246,7 +247,7 @@ class Teams {
     std::vector<std::string> ids_here, ids_there;
     with_ids(here, [&](std::string id) { return ids_here.emplace_back(std::move(id)); });
     with_ids(there, [&](std::string id) { return ids_there.emplace_back(std::move(id)); });
-    if (ids_here.size() != ids_there.size()) return;  // compare() says so
+    if (ids_here.size() != ids_there.size()) return;  // compare() reports the difference.
     for (std::size_t i = 0; i < ids_here.size(); ++i)
       if (!to_alone_.contains(ids_here[i]) && !to_both_.contains(ids_there[i])) {
         to_alone_[ids_here[i]] = ids_there[i];

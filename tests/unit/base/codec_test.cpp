@@ -14,8 +14,8 @@ struct Lease {
   LeaseId id;
   std::string host;
   std::optional<Colour> colour;
-  std::string owner;                       // from version 2 on
-  std::optional<std::uint64_t> seconds;    // from version 3 on
+  std::string owner;                     // from version 2 on
+  std::optional<std::uint64_t> seconds;  // from version 3 on
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.host, it.colour);
@@ -75,7 +75,8 @@ TEST_CASE("a field that came later is in the bytes from its version on") {
 TEST_CASE("an older version is read with what later fields have by default") {
   CHECK(decoded<Lease>("\x07\x01h\x02", 1) == Lease{LeaseId(7), "h", Colour::blue, "", {}});
   CHECK(decoded<Lease>("\x07\x01h\x02\x01o", 2) == Lease{LeaseId(7), "h", Colour::blue, "o", {}});
-  CHECK_FALSE(decoded<Lease>("\x07\x01h\x02\x01o", 1));  // more than there is in it
+  // The input has more fields than this version.
+  CHECK_FALSE(decoded<Lease>("\x07\x01h\x02\x01o", 1));
   CHECK_FALSE(decoded<Lease>("\x07\x01h\x02", 2));
 }
 
@@ -107,7 +108,7 @@ TEST_CASE("values that a field cannot have are refused") {
   CHECK_FALSE(decoded<bool>("\x02", 1));
   CHECK(decoded<std::uint32_t>("\xff\xff\xff\xff\x0f", 1) == 0xffffffff);
   CHECK_FALSE(decoded<std::uint32_t>("\xff\xff\xff\xff\x1f", 1));
-  // A count of what could not follow.
+  // The count exceeds the number of bytes that follow.
   CHECK_FALSE(decoded<std::vector<Lease>>("\xff\xff\xff\xff\xff\xff\xff\x7f\x01", 1));
 }
 

@@ -11,7 +11,7 @@ std::string planned(const char* id, const char* cidr, const char* vrf = "default
          R"("available_ips":50,"reserved_ips":0,"delegated_ips":0}})";
 }
 
-// Not in the order of a tree.
+// The networks are not in tree order.
 const std::string plan = "[" + planned("net-1", "10.0.0.0/16") + "," +
                          planned("net-2", "10.0.2.0/24") + "," + planned("net-3", "10.0.0.0/24") +
                          "]";
@@ -29,10 +29,11 @@ TEST_CASE("ipam tree nests networks, with free blocks between them") {
   CHECK(world.requests ==
         std::vector<std::string>{"GET /api/v1/networks?stats=true&within=10.0.0.0%2F8&vrf=default",
                                  "GET /api/v1/networks/net-1/free?limit=1000"});
-  CHECK(world.out == "10.0.0.0/16     " + half +           //
-                         "├─ 10.0.0.0/24  " + half +        //
-                         "├─ 10.0.1.0/24  free\n"           //
-                         "├─ 10.0.2.0/24  " + half +        //
+  CHECK(world.out == "10.0.0.0/16     " + half +      //
+                         "├─ 10.0.0.0/24  " + half +  //
+                         "├─ 10.0.1.0/24  free\n"     //
+                         "├─ 10.0.2.0/24  " +
+                         half +  //
                          "└─ 10.0.3.0/24  free\n" + legend);
 }
 

@@ -40,7 +40,7 @@ class AddressOracle {
   // The hosts that a request has put on a network or broadcast address, by their first id.
   std::set<std::string> outside_usable_range_;
   Waits quarantines_;
-  Waits pool_quarantines_;  // of the addresses that left a DHCP pool
+  Waits pool_quarantines_;  // the quarantines of addresses that left a DHCP pool
   Waits observations_;
   std::set<Spot> just_left_pool_;  // in the current step
 };

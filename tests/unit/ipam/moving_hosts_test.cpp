@@ -61,11 +61,12 @@ TEST_CASE("a network that is made over hosts holds them from then on, as they we
   CHECK(plan.machine.allocation(web.id) == moved);
   CHECK(plan.machine.allocation(beside.id)->network_id == made.id);
   CHECK(plan.machine.allocation(other.id) == other);
-  CHECK((plan.machine.stats(made.id).total == 255));  // with the one on the network address
+  // This includes the host on the network address.
+  CHECK((plan.machine.stats(made.id).total == 255));
   CHECK((plan.machine.stats(made.id).allocated == 4));
   CHECK((plan.machine.stats(parent).allocated == 1));
   CHECK((plan.machine.stats(parent).delegated == 256));
-  // In a transaction that fails all stays.
+  // A transaction that fails changes nothing.
   const std::uint64_t before = plan.machine.digest();
   const Transaction transaction{{{CreateNetwork{*parse_prefix("10.60.4.0/24"), "", {}}, {}},
                                  {DeleteNetwork{NetworkId(9)}, {}}}};
@@ -92,7 +93,7 @@ TEST_CASE("what a new network would have in part alone is in its way") {
   CHECK(create("10.0.0.128/25", 2) ==
         "10.0.0.120-10.0.0.130 is reserved by res-1 (DHCP); 10.0.0.128/25 would have a part of it "
         "alone");
-  // Entries of programs that did not know better are decided as they did.
+  // Entries from earlier versions get the decisions of those versions.
   CHECK(create("10.0.0.0/27", 1) ==
         "alloc-1 of network 10.0.0.0/24 holds 10.0.0.11-10.0.0.20, which 10.0.0.0/27 would cover");
   CHECK(create("10.0.0.0/27", 2) == "");

@@ -16,7 +16,7 @@ constexpr U128 size = 1024;
 
 Address at(U128 offset) { return {Family::ipv4, lowest + offset}; }
 
-// 10.0.0.0/22 with children, allocations, reservations, quarantines and a gateway, by chance.
+// Fills 10.0.0.0/22 with random children, allocations, reservations, quarantines and a gateway.
 StateMachine random_plan(std::uint64_t seed) {
   StateMachine machine;
   base::Random random(seed);

@@ -25,7 +25,7 @@ void check(const Command& command, std::string_view hex) {
   CHECK(decode_command(bytes) == VersionedCommand{command, 1});
 }
 
-// What version 1 cannot say.
+// Checks a command that version 1 cannot encode.
 void check_second(CommandBody body, std::string_view hex) {
   const Command command{"", std::move(body)};
   CHECK_FALSE(encode(command, 1));
@@ -34,7 +34,7 @@ void check_second(CommandBody body, std::string_view hex) {
   CHECK(decode_command(bytes) == VersionedCommand{command, 2});
 }
 
-// What the versions before 4 cannot say.
+// Checks a command that the versions before 4 cannot encode.
 void check_fourth(const Command& command, std::string_view hex) {
   CHECK_FALSE(encode(command, 3));
   const base::Bytes bytes = *encode(command, 4);
@@ -42,7 +42,7 @@ void check_fourth(const Command& command, std::string_view hex) {
   CHECK(decode_command(bytes) == VersionedCommand{command, 4});
 }
 
-// By nobody, so that the hex is short: 01, the kind, 00 00, the fields.
+// The actor is empty, which keeps the hex short: 01, the kind, 00 00 and the fields.
 void check_body(CommandBody body, std::string_view hex) { check({"", std::move(body)}, hex); }
 
 void check_outcome(const Outcome& outcome, std::string_view hex) {

@@ -12,12 +12,12 @@ using namespace raft;
 
 namespace {
 
-// A process of a node with a chain of records, each of a minute after the one before.
+// A process of a node with a chain of records that are one minute apart.
 struct Chain {
   Chain(std::uint64_t node, std::vector<Record> kept, std::uint64_t process = 1)
       : id(node), run(70 * process + node), records(std::move(kept)), histories(id, 5) {}
 
-  // Goes on by so many records from `time_ms` on.
+  // Appends `count` records, beginning at `time_ms`.
   void append(std::uint64_t count, std::int64_t time_ms, base::Random& random,
               bool is_of_client = true) {
     for (; count > 0; --count, time_ms += 60'000) {
@@ -34,7 +34,8 @@ struct Chain {
   bool sends_evidence = true;  // false: it runs a version before protocol 4
 };
 
-// Ticks and carries the news of both, of which some are lost, and looks records up late.
+// Ticks both nodes and delivers their messages. Some messages are lost, and record lookups are
+// delayed.
 void talk(Chain& one, Chain& two, base::Random& random, unsigned loss_percent, int ticks = 200) {
   const Configuration members = raft::test::voters({1, 2});
   for (int tick = 0; tick < ticks; ++tick) {
@@ -70,7 +71,7 @@ TEST_CASE("two nodes speak where one has the beginning of the other's history, a
     one.append(1 + random.below(200), 1'000'000, random);
     Chain two(2, one.records);
     const std::uint64_t common = one.records.size();
-    // Both go on from there, perhaps not at all. Only `one` has client writes, whatever the dates.
+    // Both nodes may continue from there. Only `one` has client writes, whatever the dates are.
     const std::uint64_t own = random.below(3) * random.below(50);
     const std::uint64_t others = random.below(3) * random.below(50);
     one.append(own, 100'000'000, random);
@@ -105,7 +106,7 @@ TEST_CASE("a node without data speaks with all, and one of another cluster with 
   three.append(90, 5, random);
   talk(three, two, random, 0);
   CHECK_FALSE(are_open(three, two));
-  // Neither of them was set back.
+  // Neither of them was rolled back.
   CHECK_FALSE(three.histories.is_set_back());
   CHECK_FALSE(two.histories.is_set_back());
 }
@@ -118,7 +119,7 @@ TEST_CASE("a process is heard only once it was compared, and programs that say n
   CHECK_FALSE(one.histories.is_open(two.id, 72));
   talk(one, two, random, 0, 2);
   CHECK(one.histories.is_open(two.id, 72));
-  CHECK_FALSE(one.histories.is_open(two.id, 73));  // started again since
+  CHECK_FALSE(one.histories.is_open(two.id, 73));  // It has restarted since.
 }
 
 TEST_CASE("a process that was not compared is told at once, though it is no member here") {
@@ -190,7 +191,7 @@ TEST_CASE("who no longer has what it was seen to have was set back, whatever the
     talk(one, before, random, 0, 10);
     CHECK(are_open(one, before));
     one.append(random.below(20), 200'000'000, random);
-    // Its clock stood still, or was set: it goes on with earlier dates than the others.
+    // Its clock stood still or was changed, so its new records have earlier dates than the others'.
     Chain after(2, copy, 2);
     after.append(1 + random.below(20), 50'000'000, random);
     talk(one, after, random, random.below(2) * 40);
@@ -206,7 +207,7 @@ TEST_CASE("who no longer has what it was seen to have was set back, whatever the
 
 namespace {
 
-// Three nodes that have written `old`, of which there is a copy, and then `new`.
+// Three nodes write `old`, their disks are copied, and then they write `new`.
 struct SetBack {
   SetBack() {
     cluster.compares_histories = true;
@@ -325,7 +326,7 @@ TEST_CASE("a node that was set back to when it was alone is taken back by the ot
   cluster.nodes.at(1).down = true;
   cluster.tick(100);
   cluster.start_from(1, copy);
-  cluster.propose(1, "early");  // it needs nobody, and has heard of nobody
+  cluster.propose(1, "early");  // It needs no quorum and knows no other node.
   cluster.tick(20);
   CHECK_FALSE(cluster.nodes.at(1).taken_back_by);  // another node may still contradict the verdict
   cluster.tick(80);

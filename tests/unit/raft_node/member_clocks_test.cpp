@@ -12,7 +12,7 @@ using raft::test::voters;
 
 namespace {
 
-// What the members 1, 2, … say; nullopt: silent.
+// The values that the members 1, 2, … report. A silent member has nullopt.
 using Said = std::vector<std::optional<std::int64_t>>;
 
 ClockBase says(const Said& said) {
@@ -28,7 +28,7 @@ TEST_CASE("what a majority of all voters says is at least and at most so much") 
   CHECK(at_least({1, 2, 9000}) == 2);
   CHECK(at_most({1, 2, 9000}) == 2);
   CHECK(at_least({1, -9000, 2}) == 1);
-  CHECK(at_least({std::nullopt, 2, 9000}) == 2);  // who is silent agrees to nothing
+  CHECK(at_least({std::nullopt, 2, 9000}) == 2);  // A silent member does not count.
   CHECK(at_most({std::nullopt, 2, 9000}) == 9000);
   CHECK(at_least({std::nullopt, 2, std::nullopt}) == std::nullopt);
   CHECK(at_most({std::nullopt, 2, std::nullopt}) == std::nullopt);
@@ -70,7 +70,8 @@ TEST_CASE("of what a clock says the least late counts, and of one that is silent
   MemberClocks clocks;
   const NodeId id(2);
   CHECK_FALSE(clocks.wall_base(id, 0));
-  for (std::int64_t now = 0; now < 20'000; now += 500)  // 40 ms late, but for each fifth message
+  // All but every fifth message is 40 ms late.
+  for (std::int64_t now = 0; now < 20'000; now += 500)
     clocks.hear(id, {1000 + now - (now % 2500 == 0 ? 0 : 40), 0}, now);
   CHECK(clocks.wall_base(id, 20'000) == 1000);
   CHECK_FALSE(clocks.wall_base(id, 19'500 + MemberClocks::silent_after_ms));

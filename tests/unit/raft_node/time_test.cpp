@@ -44,7 +44,7 @@ TEST_CASE("a new leader goes on with the time of the one before, whatever its ow
     };
     CHECK(stamp_of("b") - stamp_of("a") ==
           doctest::Approx(static_cast<double>(cluster.now_ms - began_ms)).epsilon(0.002));
-    // What it would begin with after a restart, and on node 3, too, which never led.
+    // The time with which it would restart is also known on node 3, which never led.
     const std::int64_t line_ms = stamp_of("a") - began_ms;
     for (const std::uint64_t id : {2, 3}) {
       CAPTURE(id);

@@ -16,13 +16,13 @@ using raft::FoundEndpoints;
 
 namespace {
 
-// Of this machine, each with a port of its own that listens, is silent or refuses.
+// Addresses of this machine, each with a port that listens, is silent or refuses connections.
 struct Addresses {
   tcp::endpoint listening() {
     acceptors.emplace_back(io, tcp::endpoint(asio::ip::address_v4::loopback(), 0));
     return acceptors.back().local_endpoint();
   }
-  // Its queue is full: the kernel drops what else comes, as a firewall does.
+  // Its queue is full, so the kernel drops further connections, as a firewall does.
   tcp::endpoint silent() {
     tcp::acceptor& acceptor = acceptors.emplace_back(io, tcp::v4());
     acceptor.bind({asio::ip::address_v4::loopback(), 0});
@@ -61,7 +61,7 @@ raft::TransportLimits limits() {
   return limits;
 }
 
-// Where it leads, or why nowhere.
+// Returns the address that was reached, or the error.
 std::string dial(asio::io_context& io, Dialer& dialer) {
   std::string outcome;
   auto run = [](Dialer& by, std::string& into) -> asio::awaitable<void> {
@@ -128,7 +128,7 @@ TEST_CASE("a node whose address leads nowhere is found where it has come from") 
   CHECK(dial(at.io, dialer) == std::to_string(there.port()));
   names.answer = {{}, {at.refusing()}};
   CHECK(dial(at.io, dialer) == std::to_string(there.port()));
-  dialer.found_the_node(false);  // it was somebody else: behind one address there may be several
+  dialer.found_the_node(false);  // Another server responded, and one address may have several.
   CHECK(dial(at.io, dialer).starts_with("cannot connect to node:"));
 }
 

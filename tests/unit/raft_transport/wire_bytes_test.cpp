@@ -16,7 +16,8 @@ std::string hex_of(base::BytesView bytes) {
   return text;
 }
 
-// From node 1 to node 2 in term 3: the same 18 bytes behind the version and the type.
+// Each message goes from node 1 to node 2 in term 3, so the same 18 bytes follow the version and
+// the type.
 void check(MessageBody body, std::string_view hex) {
   base::Bytes bytes;
   REQUIRE(encode({NodeId(1), NodeId(2), Term(3), std::move(body)}, bytes));

@@ -54,7 +54,7 @@ TEST_CASE("a proxy's secret is read from its file") {
 
 TEST_CASE("settings of a proxy that would let everybody sign in are refused") {
   CHECK(has(why_not({"--proxy-groups", "a=b"}), "any client could forge"));
-  CHECK(parse({"--proxy-addresses", "::1"}));  // it names addresses alone
+  CHECK(parse({"--proxy-addresses", "::1"}));  // This option is also valid without proxy sign-in.
   const auto without_auth = parse({"--proxy-groups", "a=b", "--proxy-addresses", "::1"});
   REQUIRE_FALSE(without_auth);
   CHECK(has(without_auth.error().message, "needs --auth required"));

@@ -74,7 +74,7 @@ TEST_CASE("a zone has a name server that exists") {
             "\n@ IN NS ns1.example.com.\nns1 IN A 10.0.0.1\n");
   ends_with(zone_of({"example.com", "ns1.example.com"}, {}),
             "\n; BIND refuses this zone until a host has the name ns1.example.com\n");
-  // Its own name is none that a server or a mailbox can have.
+  // The zone's own name is not valid as the name of a server or a mailbox.
   ends_with(zone_of({"_tcp.example.com", ""}, {}),
             "\n@ IN SOA localhost. hostmaster.localhost. 1 7200 900 1209600 300\n"
             "@ IN NS localhost.\n"
