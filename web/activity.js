@@ -2,7 +2,7 @@
 import {formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 import {read, screenOf} from './api.js';
 import {fill, icon, make} from './elements.js';
-import {go} from './place.js';
+import {go, place} from './place.js';
 import {earlierTimeAction, pageHeader} from './widgets.js';
 
 const {showChanges} = await screenOf('changes');
@@ -58,4 +58,5 @@ export async function show(element, {place, isCurrent}) {
  * @param {Element} element
  * @param {string} resource the ID of a network, whose addresses and reservations are included
  */
-export const showHistory = (element, resource) => showChanges(element, {resource});
+export const showHistory = (element, resource) =>
+  showChanges(element, {resource}, {at: place().at});

@@ -1,6 +1,6 @@
 // The forms that allocate, edit, move, renew and release addresses, and the forms for reservations.
-import {formatAddress, lastOf, parseAddress, parsePrefix} from './addresses.js';
-import {Refusal, read, screenOf, write} from './api.js';
+import {formatAddress, lastOf, parseAddress, parsePrefix, usableRange} from './addresses.js';
+import {Refusal, isPast, missingRole, read, screenOf, write} from './api.js';
 import {hostName, localTime, make} from './elements.js';
 
 const {Objection, ask, form} = await screenOf('dialogs');
@@ -12,6 +12,8 @@ const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, pa
  * @typedef {import('./dialogs.js').Once} Once
  * @typedef {import('./dialogs.js').Values} Values
  */
+
+const examinedMax = 10; // networks of a selection; the server checks the others when it saves
 
 const rangeText = (/** @type {string} */ first, /** @type {string | null} */ last) =>
   (last && last !== first ? `${first} – ${last}` : first);
@@ -61,6 +63,34 @@ async function checkMac({mac, network_id: network, id}, once) {
   if (other)
     throw new Objection('mac', `The MAC address ${other.mac} is already used by ${other.ip}` +
       `${hostName(other) && ` (${hostName(other)})`}.`);
+}
+
+/**
+ * Only an editor can change an allocation on the gateway, in a reservation or outside the usable
+ * range. Returns the first such allocation, if the user is merely an allocator at `element`.
+ * @param {Api.Allocation[]} allocations
+ * @param {Element} element
+ */
+export async function findProtected(allocations, element) {
+  if (isPast() || missingRole('allocator', element) || !missingRole('editor', element)) return null;
+  const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
+  for (const id of [...new Set(allocations.map((one) => one.network_id))].slice(0, examinedMax)) {
+    /** @type {[Partial<Api.Network>, Api.Reservation[]]} */
+    const [{cidr = '', gateway, pool}, reservations] = await Promise.all(
+        [readOptional(`networks/${id}`), readOptional(`networks/${id}/reservations`)]);
+    const whole = parsePrefix(cidr);
+    if (!whole) continue; // The network was just deleted.
+    const {start, end} = usableRange(whole, pool);
+    const ranges = [...reservations, ...(gateway ? [{start: gateway, end: gateway}] : [])].map(
+        (range) => [valueOf(range.start), valueOf(range.end)]);
+    const found = allocations.find((one) => {
+      const [first, last] = [valueOf(one.ip), valueOf(one.end_ip ?? one.ip)];
+      return one.network_id === id &&
+        (first < start || last > end || ranges.some(([from, to]) => from <= last && first <= to));
+    });
+    if (found) return found;
+  }
+  return null;
 }
 
 /** The attributes of an allocation that the forms and the address panel show as plain text. */

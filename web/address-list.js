@@ -1,7 +1,8 @@
 // The table of the addresses of a network and its subnets, or of a whole VRF. Without a filter, it
 // also shows what lies between the allocations: the gateway, reservations and free ranges. Observed
 // hosts without an allocation are objects without an `id`.
-import {formatAddress, formatRange, lastOf, parseAddress, shortNumber} from './addresses.js';
+import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRange}
+  from './addresses.js';
 import {isPast, read, readNext, screenOf} from './api.js';
 import {hostName, localTime, make, timeLeft} from './elements.js';
 import {countStates, nameOfState} from './map.js';
@@ -291,10 +292,7 @@ export class AddressList {
   get filled() {
     const {network} = this.scope;
     if (!network?.stats) return null;
-    const whole = prefixOfNetwork(network);
-    const hasEnds = !network.pool && lastOf(whole).value - whole.value > 1n;
-    const start = whole.value + (hasEnds ? 1n : 0n);
-    const end = lastOf(whole).value - (hasEnds && whole.family === 4 ? 1n : 0n);
+    const {start, end} = usableRange(prefixOfNetwork(network), network.pool);
     if (!isWide(this.scope)) return {start, end};
     const shown = this.map.shown?.data;
     if (!shown?.states) return null;

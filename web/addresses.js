@@ -110,6 +110,13 @@ export const sizeOf = ({family, length}) => 1n << BigInt(bitsOf(family) - length
 export const lastOf = (prefix) =>
   ({family: prefix.family, value: prefix.value + sizeOf(prefix) - 1n});
 
+/** The addresses that hosts can have. @param {Prefix} whole @param {boolean} [isPool] */
+export function usableRange(whole, isPool) {
+  const hasEnds = !isPool && sizeOf(whole) > 2n;
+  return {start: whole.value + (hasEnds ? 1n : 0n),
+    end: lastOf(whole).value - (hasEnds && whole.family === 4 ? 1n : 0n)};
+}
+
 /** @param {Prefix} prefix */
 export function maskOf({family, length}) {
   const bits = BigInt(bitsOf(family));

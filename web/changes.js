@@ -39,11 +39,13 @@ function differences({action, changes}) {
 /**
  * Describes one entry in a sentence that links to its object.
  * @param {Item} entry
- * @param {boolean} isBrief leaves out the network of an address
+ * @param {boolean} isBrief leaves out the network of an address and the domain of its hostname
  */
 function sentence({action, name, resource, details, changes}, isBrief = false) {
   let text = details || `${action.replaceAll('_', ' ')}: ${name || resource}`;
-  if (isBrief && resource.startsWith('alloc-')) text = text.replace(/ in [\da-f.:]+\/\d+/, '');
+  if (isBrief && resource.startsWith('alloc-'))
+    text = text.replace(/ in [\da-f.:]+\/\d+/, '')
+        .replace(/( for [\w-]+)(\.[a-z][\w-]*){2,}(?=$|:)/i, '$1');
   if (details && action.endsWith('_updated') && changes?.length)
     text = text.replace(/: [a-z_, ]+$/, '');
   const at = name && /^(net|alloc|vlan)-/.test(resource) ? text.indexOf(name) : -1;
@@ -157,11 +159,11 @@ function undoButton(item) {
  * Appends the items of a response, and a button that reads the next page.
  * @param {Element} list
  * @param {import('./api.js').Answer<Item[]>} answer
- * @param {(item: Item) => Element | false} draw
+ * @param {(item: Item) => Element} draw
  * @param {(button: Element) => Element} wrap makes the button a valid child of the list
  */
 function appendPage(list, {data, next}, draw, wrap) {
-  list.append(...data.flatMap((item) => draw(item) || []));
+  list.append(...data.map(draw));
   if (!next) return;
   const more = list.appendChild(wrap(make('button', {class: 'link', onclick: async () => {
     const page = await readNext(next);
@@ -227,22 +229,16 @@ function row(item, query, isBrief) {
 export async function showChanges(element, query, {at = '', limit} = {}) {
   const key = JSON.stringify([query, at]);
   element.setAttribute('data-wanted', key);
-  const until = at && new Date(at).toISOString();
-  const {resource, actor} = query;
-  // Only the audit log can start at a given time, but it has few filters and does not group.
-  const isAudit = until && !['ip', 'within', 'site', 'tenant', 'q'].some((name) => query[name]);
+  const until = at && new Date(Date.parse(at) + 1).toISOString(); // The time `at` is included.
   /** @type {import('./api.js').Answer<Item[]>} */
-  const answer = await (isAudit ? read('audit', {limit: limit ?? pageSize, resource, actor,
-    until}) :
-    read('history', {...query, limit: limit ?? pageSize, group: 'write'}));
+  const answer = await read('history', {until, ...query, limit: limit ?? pageSize, group: 'write'});
   if (element.getAttribute('data-wanted') !== key) return;
-  const draw = (/** @type {Item} */ item) =>
-    (!until || Date.parse(item.timestamp) <= Date.parse(until)) && row(item, query, Boolean(limit));
+  const draw = (/** @type {Item} */ item) => row(item, query, Boolean(limit));
   const old = element.querySelector('.changes');
   const newest = old?.querySelector('[data-revision]')?.getAttribute('data-revision');
   const known = answer.data.findIndex(({revision}) => String(revision) === newest);
   if (old?.getAttribute('data-query') === key && known >= 0) {
-    old.prepend(...answer.data.slice(0, known).flatMap((item) => draw(item) || []));
+    old.prepend(...answer.data.slice(0, known).map(draw));
     while (limit && old.children.length > limit) old.lastChild?.remove();
     return;
   }

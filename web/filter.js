@@ -99,7 +99,8 @@ function hasValue({column, operator, value}, object) {
   const text = textOf(column, object);
   if (!operator.includes('<') && !operator.includes('>')) {
     const isMac = column.metadata === 'mac' || column.key === 'observed_mac';
-    const isEqual = isSame(text, value) || (isMac && isInMac(value, text)) ||
+    const isEqual = (column.isExact ? text === value : isSame(text, value)) ||
+      (isMac && isInMac(value, text)) ||
       (column.key === 'discovery' && isSame(value, 'silent') && /^(unseen|stale)$/.test(text)) ||
       (column.key === 'tags' &&
         object.tags.some((/** @type {string} */ tag) => isSame(tag, value)));

@@ -19,8 +19,10 @@ function isOnNetwork() {
 }
 const canAllocate = () => isOnNetwork() && canWrite('allocator', pane.header);
 const canManage = () => isOnNetwork() && canWrite('editor', pane.header);
-const canChangeShown = () =>
-  (page.sheet() ? canWrite('allocator', page.sheet()?.element) : canManage());
+function canChangeShown() {
+  const sheet = page.sheet();
+  return sheet ? canWrite(sheet.needs, sheet.element) : canManage();
+}
 
 /**
  * Each shortcut has a description, an action and, optionally, a check of whether it applies.

@@ -94,8 +94,7 @@ export async function show(element, context) {
   const layout = [hasVrfs && `VRF ${vrf}`, stored?.description].filter(Boolean).join(': ');
   if (parts?.layout !== layout || !element.contains(parts.recent)) {
     parts = {layout, attention: new Attention(vrf), fullest: make('div'), totals: make('div'),
-      recent: card(at && hasVrfs ? 'Recent changes in all VRFs' : 'Recent changes',
-          [cardLink('All activity', {view: 'activity'})])};
+      recent: card('Recent changes', [cardLink('All activity', {view: 'activity'})])};
     fill(element, headerOf(context, layout), make('div', {class: at ? 'overview' :
       'overview page-columns'},
     !at && make('div', {class: 'stack'}, parts.attention.element, parts.fullest),

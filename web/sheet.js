@@ -25,6 +25,8 @@ export class Sheet {
     this.allocation = null;
     this.ip = '';
     this.isEdited = false;
+    /** The role that can change the allocation. @type {import('./api.js').Need} */
+    this.needs = 'allocator';
     this.vrf = '';
     this.related = new Related();
     /** The section that the form replaces while the address is edited. */
@@ -56,6 +58,10 @@ export class Sheet {
     const permission = await permissionIn(data.network);
     if (this.ip !== ip || this.isEdited) return;
     this.element.dataset.permission = permission;
+    const isProtected =
+      data.allocation && await forms.findProtected([data.allocation], this.element);
+    if (this.ip !== ip || this.isEdited) return;
+    this.needs = isProtected ? 'editor' : 'allocator';
     const observed = discovery?.sectionOf(data, async () => {
       this.isEdited = false;
       await this.actions.changed();
@@ -88,7 +94,7 @@ export class Sheet {
     const back = iconButton('left', 'Back', close, 'plain phone');
     const copyButton = iconButton('copy', 'Copy', () => copy(ip), allocation ? 'do' : 'plain');
     copyButton.title = 'Copy the address (shortcut: y)';
-    const needs = 'allocator';
+    const {needs} = this;
     return make('div', {class: 'sheet-head'},
         make('div', {class: 'line'}, back, make('h2', {class: 'mono'}, ip),
             make('span', {class: 'tag status'}, status), make('span', {class: 'push'}),
@@ -101,6 +107,8 @@ export class Sheet {
             copyButton, !isPast() && menuButton([allocation.expires_at ?
               {text: 'Renew', needs, act: () => this.after(forms.renew(allocation))} : null,
             {text: 'Release', needs, isDanger: true, act: this.release}])),
+        needs === 'editor' && make('p', {class: 'quiet small'},
+            'Only an editor can change an allocation on a reserved or unusable address.'),
         note);
   }
 

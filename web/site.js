@@ -1,7 +1,7 @@
 // The page of a site: its address space, networks, VLANs, details, grants and recent changes.
 // A tenant, a role, a VLAN group and a tag have the same page, with the parts that apply to them.
-import {contains, parsePrefix, shortNumber} from './addresses.js';
-import {missingRole, read, screenOf} from './api.js';
+import {contains, shortNumber} from './addresses.js';
+import {read, screenOf} from './api.js';
 import {fill, make} from './elements.js';
 import {mapOfNetwork} from './map.js';
 import {prefixOfNetwork, usageOf, vlanOf} from './network-columns.js';
@@ -59,47 +59,6 @@ function outermost(networks) {
       found.push(network);
   }
   return found;
-}
-
-/**
- * Returns the grants that let a group change some of a label's networks. The server decides for
- * the outermost networks, which can inherit a site or a tenant. The others are matched here.
- * @param {Kind} kind
- * @param {string} name
- * @param {Api.Network[]} networks
- * @returns {Promise<Api.Grant[] | null>} null unless the user is an admin
- */
-async function readGrants(kind, name, networks) {
-  if (missingRole('admin')) return null;
-  const all = await unlessRefused(read('grants'));
-  if (!all || all.data.length === 0) return all?.data ?? null;
-  const [{data: vrfs}, ...lists] = await Promise.all([read('vrfs'), ...outermost(networks)
-      .slice(0, blocksMax).map(({id}) => unlessRefused(read('grants', {network: id})))]);
-  const certain = new Set(lists.flatMap((list) => list?.data ?? []).map(({id}) => id));
-  const vrfIds = new Map(vrfs.map((/** @type {Api.Vrf} */ vrf) => [vrf.name, vrf.id]));
-  const covers = (/** @type {Api.Grant} */ grant, /** @type {Api.Network} */ network) => {
-    const [block, prefix] = [parsePrefix(grant.within ?? ''), prefixOfNetwork(network)];
-    return (grant.vrfs.length === 0 || grant.vrfs.includes(vrfIds.get(network.vrf))) &&
-      (!block || contains(block, prefix) || contains(prefix, block)) &&
-      (!grant.site || grant.site === network.metadata?.site) &&
-      (!grant.tenant || grant.tenant === network.metadata?.tenant);
-  };
-  return all.data.filter((/** @type {Api.Grant} */ grant) => grant.role !== 'viewer' &&
-    (certain.has(grant.id) || grant[kind === 'site' ? kind : 'tenant'] === name ||
-      networks.some((network) => covers(grant, network))));
-}
-
-/** @param {Api.Grant[]} grants */
-async function grantsCard(grants) {
-  const {groupOf, scopeOf} = await screenOf('access');
-  return card('Who can make changes', [cardLink('Grants', {view: 'system', cidr: 'grants'})],
-      grants.length === 0 ? make('p', {class: 'quiet'},
-        'No group has a grant here. The role of a ' +
-        'token also applies without a grant.') :
-        make('div', {role: 'list'}, ...grants.map((grant) =>
-          make('div', {class: 'item grant', role: 'listitem'},
-              make('span', {}, groupOf(grant), quiet(` · ${grant.role}`)),
-              make('span', {class: 'push'}, scopeOf(grant))))));
 }
 
 /** @param {Kind} kind @param {string} name @param {Data} data @param {string} vrf */
@@ -237,11 +196,12 @@ class LabelPage {
       ['IPv4 used', totals.ipv4_total ? `${Math.floor(totals.ipv4_used_percent)}%` : null]]),
     label && detailsCard(label));
     const showGrants = async () => {
-      const grants = await readGrants(kind, name, networks);
-      redraw(this.grants, grants && await grantsCard(grants));
+      if ((kind !== 'site' && kind !== 'tenant') || context.changes instanceof Set) return;
+      const {grantsCard} = await screenOf('site-grants');
+      redraw(this.grants,
+          await grantsCard(kind, name, outermost(networks), networks.length === data.count));
     };
-    await Promise.all([this.showRecent(label), (kind === 'site' || kind === 'tenant') &&
-      !(context.changes instanceof Set) && showGrants()]);
+    await Promise.all([this.showRecent(label), showGrants()]);
   }
 }
 

@@ -119,6 +119,9 @@ class SystemScreen {
 /** @type {SystemScreen | undefined} */
 let screen;
 
+/** The change stream does not report tokens. */
+export const poll = async () => screen?.showAccess();
+
 /** @param {HTMLElement} element @param {import('./screens.js').Context} context */
 export async function show(element, {place, changes, isCurrent}) {
   const isNew = screen?.element !== element;

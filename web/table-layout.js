@@ -18,11 +18,12 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   width?: number, widthMin?: number, widthMax?: number, extraWidth?: number, grows?: boolean,
  *   isMono?: boolean, isNumber?: boolean, isBar?: boolean, isStandard?: boolean,
  *   isOptional?: boolean, isKept?: boolean, isDerived?: boolean, metadata?: string,
- *   phone?: 'below' | 'end'}} Column
+ *   isExact?: boolean, phone?: 'below' | 'end'}} Column
  *   `value` is filtered and exported. `cell` and `order` replace it for display and for sorting.
  *   A standard column appears if it fits, an optional one if it is chosen, and any other if it fits
  *   and has a value in the sample. A kept column also appears beside chosen columns, unless the
  *   choice has `-KEY`. A derived column is not exported. `phone` keeps a column on narrow screens.
+ *   A filter does not ignore the letter case of an exact column.
  * @typedef {{column: Column, width: number, isEmpty: boolean}} Measured
  * @typedef {import('./table.js').State} State
  */

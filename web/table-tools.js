@@ -121,7 +121,8 @@ export async function selectAll(/** @type {Table} */ table) {
   if (warning) say(`Only the first ${counted(objects.length, 'row')} were selected.`);
 }
 
-const types = {net: 'network', alloc: 'allocation', res: 'reservation', vlan: 'vlan'};
+const types =
+  /** @type {const} */ ({net: 'network', alloc: 'allocation', res: 'reservation', vlan: 'vlan'});
 
 /** The selected objects that are stored, as opposed to hosts that were only observed. */
 const selectedRecords = (/** @type {Table} */ table) =>
@@ -137,14 +138,19 @@ function selectedType(/** @type {Table} */ table) {
 const needToChange = (type) =>
   (type === 'vlan' ? 'catalog' : type === 'allocation' || !type ? 'allocator' : 'editor');
 
+/** Returns a selected allocation that the user could change only as an editor. */
+const findProtected = async (/** @type {Table} */ table) => selectedType(table) === 'allocation' &&
+  (await screenOf('address-forms')).findProtected(selectedRecords(table), table.element);
+
 /** @param {Table} table @param {boolean} isRemoval */
 export async function changeSelected(table, isRemoval) {
-  const type = /** @type {any} */ (selectedType(table));
+  const type = selectedType(table);
   const records = selectedRecords(table);
   if (!canWrite(needToChange(type), table.element)) return;
   if (records.length === 0) return void say('The selected hosts are not allocated.');
   if (!type) return void say('Select objects of one type to change them together.');
-  const bulk = await screenOf('bulk');
+  const [bulk, held] = await Promise.all([screenOf('bulk'), findProtected(table)]);
+  if (held) return void say(`Only an editor can change ${held.ip}, which is reserved or unusable.`);
   if (await (isRemoval ? bulk.bulkRemove : bulk.bulkEdit)(type, records)) await finish(table);
 }
 
@@ -169,24 +175,33 @@ async function finish(table) {
 }
 
 /** @param {Table} table */
-export function showBulk(table) {
+export async function showBulk(table) {
   const type = selectedType(table);
   const text = `${table.selected.size.toLocaleString('en')} selected`;
   const records = selectedRecords(table).length;
-  const shown = [text, type, records].join();
+  const keys = [...table.selected.keys()];
+  const shown = [text, type, records, keys[0], keys.at(-1)].join();
   if (table.bulk.dataset.shown === shown) return;
   table.bulk.dataset.shown = shown;
+  drawBulk(table, text, needToChange(type));
+  const held = await findProtected(table);
+  if (held && table.bulk.dataset.shown === shown) drawBulk(table, text, 'editor');
+}
+
+/** @param {Table} table @param {string} text @param {import('./api.js').Need} need */
+function drawBulk(table, text, need) {
+  const [type, records] = [selectedType(table), selectedRecords(table).length];
   const textFor = (/** @type {string} */ verb) =>
     make('span', {}, verb, make('span', {class: 'more-words'}, ' selected'));
   const button = (/** @type {string} */ verb, /** @type {boolean} */ isRemoval) =>
-    make('button', {class: 'do', 'data-writes': needToChange(type),
+    make('button', {class: 'do', 'data-writes': need,
       onclick: () => changeSelected(table, isRemoval)}, textFor(verb));
   fill(table.bulk, make('b', {role: 'status'}, text),
       records < table.selected.size && make('button', {class: 'do adopt',
         'data-writes': 'allocator', onclick: () => adoptSelected(table)}, textFor('Adopt')),
       records > 0 && button('Edit', false),
       type === 'allocation' && table.options.place && make('button', {class: 'do',
-        'data-writes': 'allocator', onclick: () => moveSelected(table)}, textFor('Move')),
+        'data-writes': need, onclick: () => moveSelected(table)}, textFor('Move')),
       records > 0 && button(type === 'allocation' ? 'Release' : 'Delete', true),
       make('button', {class: 'plain', onclick: () => table.select([])}, 'Clear'));
 }

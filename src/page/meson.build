@@ -53,6 +53,7 @@ page_files = files(
   '../../web/sheet-related.js',
   '../../web/sheet.js',
   '../../web/sign-in.js',
+  '../../web/site-grants.js',
   '../../web/site.js',
   '../../web/sites.js',
   '../../web/start.css',

@@ -154,6 +154,19 @@ await flow('every way of adding a subnet copies the site and the tenant', async 
   checkEqual((await networkOf('10.60.6.0/24')).metadata, {...labels, site: 'Forms York'});
 }, at('10.60.0.0/16', '', 'plan'));
 
+await flow("a network that is added to a VLAN gets the VLAN's tenant, or else its parent's",
+    async (page) => {
+  for (const [vid, own] of [[61, {tenant: 'Forms Guests'}], [62, {}]]) {
+    const {id} = await api('vlans', {vid, metadata: {site: labels.site, ...own}});
+    await page.evaluate((hash) => (location.hash = hash), at(id, '', 'vlans').hash);
+    await heading(page, `VLAN ${vid} in ${labels.site}`);
+    await press(page, 'Add network');
+    await submit(page, 'Create', {CIDR: `10.60.${vid}.0/24`});
+    checkEqual(sorted((await networkOf(`10.60.${vid}.0/24`)).metadata),
+        sorted({...labels, ...own, vlan: String(vid)}));
+  }
+}, at('', '', 'vlans'));
+
 const ipv6 = await create('2001:db8:60::/48');
 await flow('task: plan /56s and /64s in a /48', async (page) => {
   await page.getByLabel('Subnets needed').fill('1 x /56, 3 x /64, 50 hosts');

@@ -44,11 +44,12 @@ await flow('an admin adds and deletes grants, and puts a token into groups', asy
       [markup, 'allocator', `Within 10.57.0.0/20, Site ${site}`, 'default', '']);
 
   await press(page, 'New token');
-  // Somebody else's change draws the screen again behind the dialog.
+  // Another admin's grant appears and disappears behind the dialog.
+  await live(page);
   const other = await api('grants', {group: 'others', role: 'viewer'});
-  await api('networks', {cidr: '10.60.0.0/24'});
   await page.locator('td:text-is("others")').waitFor();
   await api(`grants/${other.id}`, undefined, 'DELETE');
+  await page.locator('td:text-is("others")').waitFor({state: 'detached'});
   await enter(dialog(page), {Name: 'deploy', Groups: `${markup}, ops`});
   await dialog(page).getByLabel('Role').selectOption('allocator');
   await press(dialog(page), 'Create');
@@ -100,6 +101,35 @@ await flow('an allocator can use the buttons only in covered networks', async (p
       [markup, 'allocator', 'Within 10.57.0.0/20', 'default']);
   checkEqual(await page.getByRole('button', {name: 'Add a grant'}).count(), 0);
   await checkAccessible(page, '#network');
+}, {hash: hashOf(foreign), ...signedOut});
+
+await flow('an allocator cannot change the allocations that need an editor', async (page) => {
+  const {id} = await api('networks', {cidr: '10.57.2.0/24', gateway: '10.57.2.1'});
+  for (const [last, count] of [[1, 1], [9, 1], [19, 2], [255, 1]])
+    await api('allocations', {network_id: id, ip: `10.57.2.${last}`, count, force: true});
+  await api(`networks/${id}/reservations`, {start: '10.57.2.20', end: '10.57.2.29'});
+  await signInWith(page, {name: 'desk', role: 'allocator'});
+  const open = async (last) => {
+    await goTo(page, `${hashOf('10.57.2.0/24')}?sel=10.57.2.${last}`);
+    await heading(page, `10.57.2.${last}`);
+  };
+  for (const last of [1, 19, 255]) {
+    await open(last);
+    await sheet(page).getByText('Only an editor can change').waitFor();
+    for (const key of ['e', 'Delete']) await page.keyboard.press(key);
+    await lacks(sheet(page), 'Edit', 'editor');
+    await menuLacks(sheet(page), 'Release', 'editor');
+    checkEqual(await page.locator('form.edit').count(), 0);
+  }
+  await open(9);
+  await enabled(sheet(page), 'Edit');
+  await press(sheet(page), 'Close');
+  await page.getByLabel('Select 10.57.2.9', {exact: true}).click();
+  await page.getByLabel('Select 10.57.2.1', {exact: true}).click();
+  for (const verb of ['Edit', 'Move', 'Release']) await lacks(page, `${verb} selected`, 'editor');
+  await page.getByLabel('Select 10.57.2.1', {exact: true}).click();
+  await press(page, 'Release selected');
+  await submit(page, 'Release');
 }, {hash: hashOf(foreign), ...signedOut});
 
 await flow('the buttons of an editor with a scope follow a grant that comes and goes',

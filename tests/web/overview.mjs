@@ -84,6 +84,19 @@ await flow('an import of 1,000 rows is one row with its message, and can be expa
   await until('one write matches', async () => await changes(page).count() === 1);
 }, at('/activity/10.31.0.0/21'));
 
+const [{timestamp}] = await api('history?q=CHG-2104&limit=1');
+await flow('at an earlier time, a write is one row, and later ones are hidden', async (page) => {
+  await changes(page).first().getByText('Allocated 1,000 addresses').waitFor();
+  await press(changes(page).first(), '1,000 entries');
+  await page.getByRole('link', {name: '10.31.3.232', exact: true}).waitFor();
+  checkEqual(await page.getByRole('button', {name: /^Undo/}).count(), 0);
+  await page.evaluate((hash) => (location.hash = hash),
+      at(`/history/10.31.0.0/21?at=${timestamp}`).hash);
+  await heading(page, '10.31.0.0/21');
+  await changes(page).first().getByText('Allocated 1,000 addresses').waitFor();
+  checkEqual(await changes(page).count(), 2);
+}, at(`/activity?at=${timestamp}`));
+
 await flow('Undo names the number of changes in its button and in its dialog', async (page) => {
   await press(page.getByRole('region', {name: 'Recent changes'}), 'Undo 1,000');
   await heading(page, 'Undo 1,000 changes');

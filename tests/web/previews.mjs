@@ -1,6 +1,6 @@
 // Moves, bulk changes and imports show what they will do before they do it.
 import {api, check, flow, heading} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pick, press, submit} from './steps.mjs';
 
 const vrf = 'previews';
 const at = (cidr, more = '') => ({hash: `#/vrf/${vrf}/net/${cidr}${more}`});
@@ -51,6 +51,19 @@ await flow('task: move many hosts to another subnet in one write', async (page) 
   await page.getByText('The change was undone.').waitFor();
   checkEqual([await moved(), (await holder('10.61.1.73')).hostname], [[], 'pc-73']);
 }, at(from.cidr));
+
+await flow('a pasted CIDR means the next free address in it', async (page) => {
+  await pick(page.locator('#network'), 'Paste hosts');
+  await enter(dialog(page),
+      {Hosts: '10.61.4.64/28, first\n10.61.4.64/28, second\n' +
+        '10.61.4.64, fixed\n10.61.4.9/24, router'});
+  await press(dialog(page), 'Preview');
+  const expected = {fixed: 64, first: 65, second: 66, router: 9};
+  for (const [name, last] of Object.entries(expected)) await shown(page, `10.61.4.${last} ${name}`);
+  await submit(page, 'Allocate');
+  for (const [name, last] of Object.entries(expected))
+    checkEqual((await holder(`10.61.4.${last}`)).hostname, name);
+}, at((await api('networks', {vrf, cidr: '10.61.4.0/24'})).cidr));
 
 await flow('a bulk edit shows each change, and leaves other tags and keys alone', async (page) => {
   await select(page, 'Edit selected', '10.61.1.74', '10.61.1.75');

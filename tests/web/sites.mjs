@@ -54,6 +54,27 @@ await flow('a site has a page with its map, networks, details, grants and change
   await link(rows, 'Hull').waitFor();
 }, at('net/10.20.12.0/24'));
 
+await flow('a site lists exactly the grants that reach its networks', async (page) => {
+  await network('10.24.0.0/15', {tenant: 'Outer'});
+  for (const cidr of ['10.24.0.0/16', '10.25.0.0/24']) await network(cidr, {site: 'Bath'});
+  await network('10.24.1.0/24', {tenant: 'Inner'});
+  await network('10.24.2.0/24', {site: 'Wells', tenant: 'Guest'});
+  const listed = {'outer-tenant': {tenant: 'Outer'}, 'inner-tenant': {tenant: 'Inner'},
+    'subnet': {within: '10.24.1.0/24'}, 'free-block': {within: '10.24.9.0/24', role: 'editor'},
+    'both': {site: 'Bath', tenant: 'Inner'}, 'whole-vrf': {}};
+  const others = {'other-site': {within: '10.24.2.0/24', role: 'editor'}, 'guest': {tenant: 'Guest'},
+    'no-network': {within: '10.24.9.0/24'}, 'neither': {site: 'Bath', tenant: 'Guest'},
+    'other-vrf': {within: '10.24.0.0/16', vrfs: ['default']}, 'reader': {role: 'viewer'}};
+  for (const [group, scope] of Object.entries({...others, ...listed}))
+    await api('grants', {group, role: 'allocator', vrfs: [vrf], ...scope});
+  const card = region(page, 'Who can make changes');
+  await card.getByText('whole-vrf').waitFor();
+  checkEqual((await card.getByRole('listitem').allTextContents()).map((text) => text.split(' ')[0]),
+      Object.keys(listed));
+  for (const {id, group} of await api('grants'))
+    if (group in listed || group in others) await api(`grants/${id}`, undefined, 'DELETE');
+}, at('sites/Bath'));
+
 await flow('the lists of sites and tenants have totals that can be exported', async (page) => {
   await page.getByRole('grid', {name: 'Sites'}).getByRole('row', {name: 'York'})
       .getByRole('gridcell', {name: '128', exact: true}).waitFor();
@@ -79,6 +100,16 @@ await flow('a sheet of sites is imported with its addresses and contacts', async
 }, at('sites'));
 
 await network('10.22.0.0/24', {site: 'york'}, {vlan: 140});
+await flow('VLAN groups that differ in case are separate, as in the API', async (page) => {
+  for (const [group, vids] of [['york', [140]], ['York', [120, 130]]]) {
+    await page.getByRole('navigation', {name: 'VLAN groups'})
+        .getByRole('link', {name: new RegExp(`^${group} `)}).click();
+    await page.getByText(new RegExp(`^${vids.length} of \\d+ VLANs$`)).waitFor();
+    checkEqual((await page.locator('.row.object .first').allTextContents()).map(Number), vids);
+    checkEqual(await vidsIn(group), vids);
+  }
+}, at('vlans'));
+
 await flow('sites that differ in case are pointed out, and merged in one write', async (page) => {
   await press(page.locator('.alike', {hasText: 'York and york differ only in case'}), 'Merge');
   await dialog(page).getByText('1 network and 1 VLAN will move from york to York').waitFor();

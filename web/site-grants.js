@@ -1,0 +1,106 @@
+// The card "Who can make changes" of a site or a tenant. For grants, a network without a site or a
+// tenant inherits it from the networks around it, so the label's own networks are not enough.
+import {contains, parsePrefix} from './addresses.js';
+import {missingRole, read, screenOf} from './api.js';
+import {make} from './elements.js';
+import {prefixOfNetwork} from './network-columns.js';
+import {card} from './widgets.js';
+
+const [{cardLink, quiet, unlessRefused}, {groupOf, scopeOf}] =
+  await Promise.all([screenOf('cards'), screenOf('access')]);
+
+const blocksAtOnce = 50; // CIDRs in one request
+const networksMax = 5000; // that one request reads
+
+/**
+ * @typedef {{vrf: string, prefix: import('./addresses.js').Prefix, site?: string, tenant?: string,
+ *   grant?: Api.Grant}} Position a network, or the block in which `grant` may create networks
+ */
+
+/** Reads the networks around and inside some blocks. @param {Api.Network[]} blocks */
+async function readSurroundings(blocks) {
+  const reads = [];
+  for (const vrf of new Set(blocks.map((one) => one.vrf))) {
+    const cidrs = blocks.filter((one) => one.vrf === vrf).map(({cidr}) => cidr);
+    while (cidrs.length > 0) {
+      const some = cidrs.splice(0, blocksAtOnce);
+      reads.push(...['contains', 'within'].map(
+          (relation) => read('networks', {vrf, [relation]: some, limit: networksMax})));
+    }
+  }
+  /** @type {import('./api.js').Answer<Api.Network[]>[]} */
+  const answers = await Promise.all(reads);
+  return {networks: answers.flatMap(({data}) => data), isCut: answers.some(({next}) => next)};
+}
+
+/** Gives each position the site and the tenant that it inherits. @param {Position[]} positions */
+function inherit(positions) {
+  positions.sort(({vrf, prefix: a}, {vrf: other, prefix: b}) => vrf.localeCompare(other) ||
+    a.family - b.family || Number(a.value - b.value) || a.length - b.length);
+  /** The positions around the current one, innermost first. @type {Position[]} */
+  const around = [];
+  for (const one of positions) {
+    while (around[0] && (around[0].vrf !== one.vrf || !contains(around[0].prefix, one.prefix)))
+      around.shift();
+    one.site ||= around[0]?.site;
+    one.tenant ||= around[0]?.tenant;
+    around.unshift(one);
+  }
+  return positions;
+}
+
+/**
+ * Returns the grants that cover a position with the label, by the rules of the server.
+ * @param {Api.Grant[]} grants
+ * @param {'site' | 'tenant'} kind
+ * @param {string} name
+ * @param {Api.Network[]} blocks
+ */
+async function covering(grants, kind, name, blocks) {
+  const [{data: vrfs}, {networks, isCut}] = await Promise.all([
+    /** @type {Promise<{data: Api.Vrf[]}>} */ (read('vrfs')), readSurroundings(blocks)]);
+  const scopes = grants.map((grant) => ({grant, block: parsePrefix(grant.within ?? ''),
+    names: vrfs.filter(({id}) => grant.vrfs.length === 0 || grant.vrfs.includes(id))
+        .map((vrf) => vrf.name)}));
+  const positions = inherit([
+    ...networks.map((one) => ({vrf: one.vrf, prefix: prefixOfNetwork(one),
+      site: one.metadata?.site, tenant: one.metadata?.tenant})),
+    ...scopes.flatMap(({grant, block, names}) => (block && grant.role === 'editor' ?
+      names.map((vrf) => ({vrf, prefix: block, grant})) : []))]).filter((one) => one[kind] === name);
+  return {isCut, found: scopes.filter(({grant, block, names}) => positions.some((one) =>
+    (one.grant ?? grant) === grant && names.includes(one.vrf) &&
+      (!block || contains(block, one.prefix)) && (!grant.site || grant.site === one.site) &&
+      (!grant.tenant || grant.tenant === one.tenant))).map(({grant}) => grant)};
+}
+
+/**
+ * Returns null unless the user is an admin.
+ * @param {'site' | 'tenant'} kind
+ * @param {string} name
+ * @param {Api.Network[]} blocks the outermost networks that have the label
+ * @param {boolean} hasAll is false if only the label's first networks were read
+ */
+export async function grantsCard(kind, name, blocks, hasAll) {
+  /** @type {Api.Grant[] | undefined} */
+  const all = missingRole('admin') ? undefined : (await unlessRefused(read('grants')))?.data;
+  if (!all) return null;
+  const writing = all.filter(({role}) => role !== 'viewer');
+  // A grant for the complete label, or for everything, applies even before there is a network.
+  const open = writing.filter((grant) => grant.within ||
+    grant[kind === 'site' ? 'tenant' : 'site'] ||
+    (grant[kind] ? grant[kind] !== name : grant.vrfs.length > 0));
+  const possible = open.filter((grant) => (grant[kind] || name) === name);
+  const {found = [], isCut = false} =
+    possible.length > 0 ? await covering(possible, kind, name, blocks) : {};
+  const grants = writing.filter((grant) => !open.includes(grant) || found.includes(grant));
+  return card('Who can make changes', [cardLink('Grants', {view: 'system', cidr: 'grants'})],
+      grants.length === 0 ? make('p', {class: 'quiet'},
+          'No group has a grant here. The role of a token also applies without a grant.') :
+        make('div', {role: 'list'}, ...grants.map((grant) =>
+          make('div', {class: 'item grant', role: 'listitem'},
+              make('span', {}, groupOf(grant), quiet(` · ${grant.role}`)),
+              make('span', {class: 'push'}, scopeOf(grant))))),
+      (isCut || !hasAll) && found.length < possible.length &&
+        make('div', {class: 'card-foot quiet'}, `This ${kind} has too many networks to examine ` +
+          'them all, so grants for a part of it may be missing.'));
+}
