@@ -10,7 +10,8 @@ Usage: scripts/bench.sh [WHAT] [OPTION...]    run one benchmark (see build/tools
        scripts/bench.sh --document FILE...    update the tables and plots of docs/performance.md
                                               and tools/bench/README.md from files of --json FILE
 
-Before a benchmark, the script installs missing packages and builds ipam.
+Before a benchmark, the script installs missing packages and builds ipam. With --all, it measures
+the optimized build, and otherwise the ordinary one.
 It compares ipam with PostgreSQL and etcd if they are installed (Debian: postgresql, etcd-server).
 Without arguments, it runs `writes --clients 64`.
 TEXT
@@ -29,6 +30,11 @@ esac
 [ $# -gt 0 ] || set -- writes --clients 64
 scripts/setup.sh build
 scripts/build.sh build src/server/ipam tools/bench
+kind=ordinary
+if [ "$1" = all ]; then
+  scripts/build.sh --optimized
+  kind=optimized
+fi
 command -v etcd >/dev/null || set -- "$@" --etcd none
 # Debian and Ubuntu keep the PostgreSQL server outside PATH. The newest version is used.
 initdb=$(printf '%s\n' /usr/lib/postgresql/*/bin/initdb | sort -V | tail -n 1)
@@ -36,4 +42,4 @@ if [ -x "$initdb" ] && [[ " $*" != *" --postgres"* ]]; then
   set -- "$@" --postgres "$(dirname "$initdb")"
 fi
 commit=$(git describe --always --dirty 2>/dev/null || true)
-build/tools/bench "$@" --ipam ./ipam ${commit:+--commit "$commit"}
+build/tools/bench "$@" --ipam ./ipam ${commit:+--commit "$commit ($kind build)"}

@@ -274,15 +274,6 @@ def goals_of(results):
         goals.value(f'A leadership transfer by {work} always takes less than 50 ms',
                     'failover', work,
                     lambda values: max(values) < 50, ' ms')
-    goals.retries()
-    goals.steady('Under steady load, p99 latency grows to at most 1.5 times its early value',
-                 'p99 ms', 1.5)
-    goals.steady('Under steady load, memory grows to at most 1.1 times its early value',
-                 'memory MiB', 1.1)
-    for way in ('the log', 'a snapshot'):
-        goals.value(f'Throughput stays at 80 % or more while a follower catches up from {way}',
-                    'catchup',
-                    f'throughput meanwhile, by {way}', median_at_least(80), ' %')
     goals.value('A snapshot of 10 million allocations transfers at 100 MB/s or more',
                 'snapshot', 'while it moved',
                 median_at_least(100), ' MB/s')
@@ -297,10 +288,32 @@ def goals_of(results):
                 median_at_most(120), ' bytes')
     goals.value('A restart with 10 million allocations takes at most 10 s', 'memory',
                 'from the start of the process to ready', median_at_most(10), ' s')
+    return table(('Goal', 'Measured'), goals.rows)
+
+
+LONG_MEASUREMENTS = {'retries', 'steady', 'catchup', 'growth'}
+
+
+def long_goals_of(results):
+    """Returns None if no long benchmark was run, so that the document keeps its last results."""
+    runs = [run for run in results.runs
+            if any(result['measurement'] in LONG_MEASUREMENTS for result in run['results'])]
+    if not runs:
+        return None
+    goals = Goals(results)
+    goals.retries()
+    goals.steady('Under steady load, p99 latency grows to at most 1.5 times its early value',
+                 'p99 ms', 1.5)
+    goals.steady('Under steady load, memory grows to at most 1.1 times its early value',
+                 'memory MiB', 1.1)
+    for way in ('the log', 'a snapshot'):
+        goals.value(f'Throughput stays at 80 % or more while a follower catches up from {way}',
+                    'catchup',
+                    f'throughput meanwhile, by {way}', median_at_least(80), ' %')
     for what in ('allocations', 'networks'):
         goals.value(f'Median latency rises by at most 20 % as {what} are added', 'growth',
                     f'p50 above the reference, {what}', median_at_most(20), ' %')
-    return table(('Goal', 'Measured'), goals.rows)
+    return runs_of(runs) + '\n' + table(('Goal', 'Measured'), goals.rows)
 
 
 # ---- where the time goes, and on what it was measured ----
@@ -339,10 +352,10 @@ def machine_of(results):
     return f'The benchmarks ran on {hardware}.\n' + disk_sync_of(results.runs)
 
 
-def runs_of(results):
+def runs_of(all_runs):
     """A paragraph for each machine and commit."""
     places = {}
-    for run in results.runs:
+    for run in all_runs:
         places.setdefault(f'{run["commit"] or "(unknown)"} on {hardware_of(run)}', []).append(run)
     paragraphs = []
     for name, runs in places.items():
@@ -373,9 +386,10 @@ def main():
     arguments = parser.parse_args()
     results = Results(arguments.files)
     parts = {'writes': writes_of(results), 'reads': reads_of(results), 'goals': goals_of(results),
-             'nodes': nodes_of(results), 'costs': costs_of(results), 'runs': runs_of(results),
+             'nodes': nodes_of(results), 'costs': costs_of(results), 'runs': runs_of(results.runs),
              'comparison': comparison_of(results), 'sizing': sizing_of(results),
-             'machine': machine_of(results)}
+             'machine': machine_of(results), 'long': long_goals_of(results)}
+    parts = {name: part for name, part in parts.items() if part is not None}
     if arguments.write is None:
         print('\n'.join(parts.values()))
         return 0

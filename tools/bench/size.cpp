@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <optional>
 
 #include "bench/fixture.hpp"
 
@@ -23,34 +24,43 @@ std::string make_prefixes(const std::string& file) {
   return file;
 }
 
-struct MemoryRounds {
-  std::vector<double> live, restarted, starts;
-};
+// A cluster that holds `records` allocations, and one of whose nodes is restarted in each round.
+class FilledCluster {
+ public:
+  explicit FilledCluster(const Settings& settings)
+      : bed_(settings), count_(static_cast<double>(settings.records)), empty_(largest_node()) {
+    fill(bed_, settings.records);
+    finish_background_work(bed_.ipam);
+    live.push_back((largest_node() - empty_) / count_);
+  }
 
-void add_memory_round(const Settings& settings, MemoryRounds& rounds) {
-  const auto largest = [](Bed& bed) {
+  void restart() {
+    const std::size_t node = bed_.ipam.node_at(true);
+    bed_.ipam.node(node).signal(SIGTERM);
+    bed_.ipam.node(node).wait();
+    const auto began = Clock::now();
+    bed_.ipam.node(node).start();
+    wait_until("the node after a restart", start_seconds_max,
+               [&] { return bed_.ipam.is_ready(node); });
+    starts.push_back(seconds_since(began));
+    restarted.push_back((static_cast<double>(bed_.ipam.node(node).resident_bytes()) - empty_) /
+                        count_);
+  }
+
+  std::vector<double> live, restarted, starts;
+
+ private:
+  double largest_node() {
     std::uint64_t bytes = 0;
-    for (std::size_t i = 0; i < bed.ipam.size(); ++i)
-      bytes = std::max(bytes, bed.ipam.node(i).resident_bytes());
+    for (std::size_t i = 0; i < bed_.ipam.size(); ++i)
+      bytes = std::max(bytes, bed_.ipam.node(i).resident_bytes());
     return static_cast<double>(bytes);
-  };
-  const auto count = static_cast<double>(settings.records);
-  Bed bed(settings);
-  const double empty = largest(bed);
-  fill(bed, settings.records);
-  bed.ipam.wait_for_all();
-  rounds.live.push_back((largest(bed) - empty) / count);
-  const std::size_t node = bed.ipam.node_at(true);
-  bed.ipam.node(node).signal(SIGTERM);
-  bed.ipam.node(node).wait();
-  const auto began = Clock::now();
-  bed.ipam.node(node).start();
-  wait_until("the node after a restart", start_seconds_max,
-             [&] { return bed.ipam.is_ready(node); });
-  rounds.starts.push_back(seconds_since(began));
-  rounds.restarted.push_back(
-      (static_cast<double>(bed.ipam.node(node).resident_bytes()) - empty) / count);
-}
+  }
+
+  Bed bed_;
+  const double count_;
+  const double empty_;
+};
 
 double seconds_of_import(const Settings& settings) {
   Bed bed(settings);
@@ -83,15 +93,17 @@ void compare_seconds(Report& report, const std::vector<double>& ours,
 void measure_memory(const Settings& settings, Report& report) {
   report.begin("memory", fmt::format("{} allocations, {} nodes: the largest node", settings.records,
                                      settings.nodes));
-  MemoryRounds ours, baseline;
+  FilledCluster ours(settings);
+  std::optional<FilledCluster> baseline;
+  if (!settings.baseline.empty()) baseline.emplace(baseline_of(settings));
   for (std::size_t round = 0; round < settings.rounds; ++round) {
-    add_memory_round(settings, ours);
-    if (!settings.baseline.empty()) add_memory_round(baseline_of(settings), baseline);
+    ours.restart();
+    if (baseline) baseline->restart();
   }
   report.add("memory for each, as they came", "ipam", "bytes", ours.live);
   report.add("memory for each, after a restart", "ipam", "bytes", ours.restarted);
   report.add("from the start of the process to ready", "ipam", "s", ours.starts);
-  compare_seconds(report, ours.starts, baseline.starts);
+  if (baseline) compare_seconds(report, ours.starts, baseline->starts);
 }
 
 void measure_import(const Settings& settings, Report& report) {

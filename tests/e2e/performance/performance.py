@@ -54,6 +54,25 @@ def benchmark_results_fill_both_documents(env):
                        (report, '| 600 | 3.00, goal 3 |'),
                        (report, 'commit abc123 on 4 cores of Z80')):
         check(line in read_document(path), f'{path} lacks {line}')
+    before, after = (read_document(path).partition('<!-- long: begin -->')[2].partition('<!--')[0]
+                     for path in (DOCUMENT, report))
+    check(before and before == after, 'the results of the long benchmarks were not kept')
+
+
+@test()
+def benchmarks_compare_with_a_baseline(env):
+    if not os.path.exists(BENCH):
+        raise Skip('build/tools/bench is not built')
+    with open(env.path('prefixes'), 'w', encoding='utf-8') as file:
+        file.write('192.0.2.0/24\n')
+    for ratio, *arguments in (
+            ('with keys / baseline', 'writes', '--etcd=none', '--clients=4', '--seconds=1'),
+            ('time / baseline', 'memory', '--records', '1000'),
+            ('time / baseline', 'import', '--file', env.path('prefixes'))):
+        printed = env.run([BENCH, *arguments, '--ipam', env.binary, '--baseline', env.binary,
+                           '--nodes', '1', '--rounds', '1', '--folder', env.directory]).stdout
+        found = re.search(rf'^{ratio} +\w+ +([\d.]+)', printed, re.M)
+        check(found and float(found[1]) > 0, printed)
 
 
 @test()
