@@ -1,0 +1,32 @@
+"""Reads the requests that docs/limits.md allows to cost more on a larger plan."""
+import re
+from typing import NamedTuple
+
+from typical import Typical
+
+HEADING = '## Requests that take longer on a larger address plan'
+
+
+class Listed(NamedTuple):
+    """An entry such as `GET /networks?q`, which applies only to requests with that parameter."""
+    text: str
+    route: str
+    parameters: list[str]
+
+    def covers(self, route: str, typical: Typical) -> bool:
+        fields = re.findall(r'"(\w+)":', typical.body)
+        pairs = typical.path.partition('?')[2].split('&')
+        given = {*fields, *pairs, *(re.split('[=.]', pair)[0] for pair in pairs)}
+        return route == self.route and given.issuperset(self.parameters)
+
+
+def listed_requests(page: str) -> list[Listed]:
+    """Returns the entries in the first column of the section's table. Each row needs a reason."""
+    section = page.partition(HEADING + '\n')[2].partition('\n## ')[0]
+    listed = []
+    for requests, reason in re.findall(r'^\|(.*?)\|(.*)\|$', section, re.MULTILINE):
+        for text, method, path, query in re.findall(r'`(([A-Z]+) ([^?`]+)\??([^`]*))`', requests):
+            assert reason.strip(), f'docs/limits.md gives no reason for {text}'
+            route = f'{method} {path if path.startswith("/api/") else "/api/v1" + path}'
+            listed.append(Listed(text, route, query.split('&') if query else []))
+    return listed

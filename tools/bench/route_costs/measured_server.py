@@ -1,0 +1,112 @@
+"""Runs one server on a generated plan, and measures single requests on it."""
+import http.client
+import itertools
+import os
+import shutil
+from collections.abc import Callable
+from typing import NamedTuple
+
+import plan
+from api.browsers import Site
+from cli.standalone import start_server
+from harness import Client, Environment
+from harness.openid import person
+from meter import Meter
+from subjects import Subjects, existing_objects
+from typical import Typical
+
+SECONDS_MAX = 600  # The machine may be busy, and no measurement depends on this wall time.
+DATA = 'ipam-data'
+
+
+class Sample(NamedTuple):
+    seconds: float
+    response_bytes: int
+
+
+def generate(env: Environment, sites: int) -> None:
+    server, started = start_server(env)
+    client = Client(started.port, seconds_max=SECONDS_MAX)
+    plan.fill(client, sites)
+    assert server.stop(SECONDS_MAX) == 0, server.log()
+
+
+def provide_plan(env: Environment, sites: int, plans: str | None) -> None:
+    """Puts the plan into the data directory. If `plans` is a folder, a copy is kept there."""
+    kept = plans and os.path.join(plans, f'{sites}-sites')
+    if kept and os.path.exists(kept):
+        shutil.copytree(kept, env.path(DATA))
+        return
+    generate(env, sites)
+    if kept:
+        shutil.copytree(env.path(DATA), kept)
+
+
+class MeasuredServer:
+    """A standalone server with a mock identity provider, and the callers who have signed in."""
+
+    def __init__(self, env: Environment, sites: int, plans: str | None) -> None:
+        provide_plan(env, sites, plans)
+        self.site = Site(env).start()
+        self.admin = self.site.admin
+        self.admin.seconds_max = SECONDS_MAX
+        self.admin.close()
+        for scope in ({'site': plan.site_name(sites // 2)}, {'site': 'workshop'},
+                      {'within': plan.BACKBONE}, {'within': '100.64.0.0/10'}):
+            self.admin.post('/grants', {'group': 'team', 'role': 'editor', **scope})
+        self.admin.post('/grants', {'group': 'guests', 'role': 'viewer', 'vrfs': [plan.SMALL_VRF]})
+        self.credentials = {'admin': self.admin.credentials,
+                            'team': self.site.sign_in(person('member', 'team')).credentials,
+                            'guest': self.site.sign_in(person('guest', 'guests')).credentials}
+        self.existing = existing_objects(self.admin, sites)
+        self.meter = Meter(self.site.server.popen.pid, self.site.port)
+        self.numbers = itertools.count(1)
+
+    def write_as_colleague(self, number: int) -> int:
+        """Changes a network and an allocation, so that no request profits from an idle server."""
+        operations = [{'op': f'{kind}.update', 'id': self.existing[word], 'comments': str(number)}
+                      for kind, word in (('network', 'ranged_pool'), ('allocation', 'spare_host'))]
+        response = self.admin.post('/transactions', {'operations': operations}, 200)
+        return int(response.headers['x-ipam-revision'])
+
+    def wait_for_state_db(self) -> None:
+        """Returns when state.db has stored all writes, because this read waits for that."""
+        self.admin.get('/audit?limit=1')
+
+    def measure(self, typical: Typical, caller: str,
+                meter: Callable[[Callable[[], object]], float]) -> Sample:
+        """Creates what the request needs, and then sends it under one of the meter's methods."""
+        number = next(self.numbers)
+        subjects = Subjects(self.site, self.existing, number, self.write_as_colleague(number))
+        path, body = subjects.fill(typical.path), subjects.fill(typical.body).encode()
+        headers = {'Content-Type': 'application/json' if body[:1] in b'[{' else 'text/csv',
+                   **(self.credentials.get(caller) or subjects.visitor().credentials)}
+        connection = http.client.HTTPConnection('127.0.0.1', self.site.port, SECONDS_MAX)
+        connection.request('GET', '/api/v1/health/live')
+        connection.getresponse().read()
+        self.wait_for_state_db()
+        status, content = 0, b''
+
+        def send() -> None:
+            nonlocal status, content
+            connection.request(typical.method, path, body or None, headers)
+            response = connection.getresponse()
+            is_stream = response.headers.get_content_type() == 'text/event-stream'
+            status, content = response.status, first_event(response) if is_stream else response.read()
+            if typical.method != 'GET':
+                self.wait_for_state_db()
+
+        seconds = meter(send)
+        connection.close()
+        expected = typical.statuses()[caller]
+        if not (status == expected if expected else status < 300):
+            raise UnexpectedResponse(f'{status} {content[:300]!r}')
+        return Sample(seconds, len(content))
+
+
+class UnexpectedResponse(Exception):
+    """A typical request failed, so its cost would say nothing about its route."""
+
+
+def first_event(stream: http.client.HTTPResponse) -> bytes:
+    return next(line for line in stream if line.startswith(b'data:'))

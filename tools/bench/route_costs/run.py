@@ -1,0 +1,138 @@
+#!/usr/bin/env python3
+"""Checks that no request costs much more on an address plan that is ten times as large.
+
+It sends a typical request to every route of both APIs, on two servers. It fails if a route has no
+typical request, if a request takes more than three times the processor time on the large plan
+without being listed in docs/limits.md, or if a request blocks the io thread for more than 250 ms of
+processor time. tools/bench/README.md describes the method. Use a release build.
+"""
+import argparse
+import contextlib
+import math
+import os
+import re
+import sys
+from typing import NamedTuple
+
+ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
+sys.path += [os.path.join(ROOT, 'tests', 'e2e'), os.path.join(ROOT, 'tests')]
+from api_coverage import row_of  # noqa: E402
+from cluster.own_revisions import netbox_routes  # noqa: E402
+from harness import Environment  # noqa: E402
+from limits_page import Listed, listed_requests  # noqa: E402
+from measured_server import MeasuredServer, UnexpectedResponse  # noqa: E402
+from typical import Typical, typical_requests  # noqa: E402
+from api.grants import Caller  # noqa: E402
+
+RATIO_MAX = 3
+TURN_SECONDS_MAX = 0.25
+# A disturbance only adds processor time, so the least of several samples counts. A request that
+# is above its bound gets more samples before it fails.
+SAMPLES_MIN, SAMPLES_MAX = 2, 12
+SAMPLED_SECONDS_MAX = 0.5  # No disturbance is this large, so slow requests need fewer samples.
+
+
+class Result(NamedTuple):
+    small_seconds: float
+    large_seconds: float
+    size_ratio: float  # This is 1 unless the response grows with the plan.
+    turn_seconds: float
+
+    def ratio(self) -> float:
+        return self.large_seconds / self.small_seconds
+
+    def grows(self) -> bool:
+        return self.ratio() > RATIO_MAX * self.size_ratio
+
+
+def declared_routes(server: MeasuredServer) -> set[str]:
+    client = Caller(server.site.port, server.admin.credentials)
+    client.root = ''
+    # The Allow header names HEAD and OPTIONS for every path, so they do not identify a route.
+    netbox = [f'{method} {path}' for method, path in netbox_routes(client)
+              if method not in ('HEAD', 'OPTIONS')]
+    return {*server.admin.get('').json()['routes'], 'GET /api/', *netbox}
+
+
+def route_of(typical: Typical, routes: set[str]) -> str:
+    path = typical.path.partition('?')[0]
+    route = f'OPTIONS {path}' if typical.method == 'OPTIONS' else row_of(f'{typical.method} {path}',
+                                                                         routes)
+    assert route, f'no route has the path of {typical}'
+    return str(route)
+
+
+def compare(small: MeasuredServer, large: MeasuredServer, typical: Typical, caller: str,
+            is_listed: bool) -> Result:
+    # The first request is the one that may have to build an index, so its turn counts.
+    turn = large.measure(typical, caller, large.meter.longest_turn).seconds
+    result, spent = Result(math.inf, math.inf, 1, turn), 0.0
+    for count in range(1, SAMPLES_MAX + 1):
+        low, high = (each.measure(typical, caller, each.meter.cost) for each in (small, large))
+        size_ratio = high.response_bytes / max(low.response_bytes, 1)
+        result = Result(min(result.small_seconds, low.seconds),
+                        min(result.large_seconds, high.seconds),
+                        size_ratio if size_ratio > 1.5 else 1, turn)
+        spent += high.seconds
+        is_settled = is_listed or not result.grows() or spent > SAMPLED_SECONDS_MAX
+        if count >= SAMPLES_MIN and is_settled:
+            break
+    return result
+
+
+def check_all(small: MeasuredServer, large: MeasuredServer, listed: list[Listed],
+              only: str) -> list[str]:
+    """Prints a line for each request and caller, and returns the failures."""
+    routes = declared_routes(small)
+    requests = [(route_of(typical, routes), typical) for typical in typical_requests()]
+    failures = [f'NO REQUEST: add one for {route} to typical.py'
+                for route in sorted(routes - {route for route, _ in requests})]
+    failures += [f'NO REQUEST: docs/limits.md lists {entry.text}, which typical.py lacks'
+                 for entry in listed if not any(entry.covers(*request) for request in requests)]
+    print('small ms  large ms  ratio  turn ms  verdict  caller   request')
+    for route, typical in requests:
+        is_listed = any(entry.covers(route, typical) for entry in listed)
+        for caller in typical.statuses() if re.search(only, str(typical)) else ():
+            try:
+                result = compare(small, large, typical, caller, is_listed)
+            except UnexpectedResponse as error:
+                failures.append(f'UNEXPECTED RESPONSE to {caller}: {typical}: {error}')
+                continue
+            verdict = ('BLOCKS' if result.turn_seconds > TURN_SECONDS_MAX else
+                       ('listed' if is_listed else 'GROWS') if result.grows() else
+                       'larger' if result.ratio() > RATIO_MAX else 'ok')
+            line = (f'{result.small_seconds * 1e3:8.2f} {result.large_seconds * 1e3:9.2f} '
+                    f'{result.ratio():6.1f} {result.turn_seconds * 1e3:8.1f}  {verdict:8} '
+                    f'{caller:8} {typical}')
+            print(line, flush=True)
+            if verdict.isupper():
+                failures.append(line)
+    return failures
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('binary', help='the ipam binary')
+    parser.add_argument('--networks', type=int, default=100_000, choices=(10_000, 20_000, 100_000),
+                        help='networks in the large plan, which has ten allocations per network')
+    parser.add_argument('--only', default='', metavar='PATTERN',
+                        help='send only the requests that contain this regular expression')
+    parser.add_argument('--plans', metavar='DIR',
+                        help='keep the generated plans in this folder, and reuse them')
+    options = parser.parse_args()
+    with open(os.path.join(ROOT, 'docs', 'limits.md'), encoding='utf-8') as file:
+        listed = listed_requests(file.read())
+    with contextlib.ExitStack() as cleanup:
+        servers = []
+        for sites in (options.networks // 1000, options.networks // 100):
+            env = Environment('route-costs', os.path.abspath(options.binary))
+            cleanup.callback(env.remove)
+            cleanup.callback(env.end_processes)
+            servers.append(MeasuredServer(env, sites, options.plans))
+        failures = check_all(servers[0], servers[1], listed, options.only)
+    print(f'\n{len(failures)} failures', *failures, sep='\n')
+    return 1 if failures else 0
+
+
+if __name__ == '__main__':
+    sys.exit(main())
