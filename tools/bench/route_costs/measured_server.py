@@ -81,7 +81,7 @@ class MeasuredServer:
         path, body = subjects.fill(typical.path), subjects.fill(typical.body).encode()
         headers = {'Content-Type': 'application/json' if body[:1] in b'[{' else 'text/csv',
                    **(self.credentials.get(caller) or subjects.visitor().credentials)}
-        connection = http.client.HTTPConnection('127.0.0.1', self.site.port, SECONDS_MAX)
+        connection = http.client.HTTPConnection('127.0.0.1', self.site.port, timeout=SECONDS_MAX)
         connection.request('GET', '/api/v1/health/live')
         connection.getresponse().read()
         self.wait_for_state_db()
@@ -91,22 +91,25 @@ class MeasuredServer:
             nonlocal status, content
             connection.request(typical.method, path, body or None, headers)
             response = connection.getresponse()
-            is_stream = response.headers.get_content_type() == 'text/event-stream'
-            status, content = response.status, first_event(response) if is_stream else response.read()
+            status, content = response.status, content_of(response)
             if typical.method != 'GET':
                 self.wait_for_state_db()
 
         seconds = meter(send)
         connection.close()
-        expected = typical.statuses()[caller]
-        if not (status == expected if expected else status < 300):
+        is_empty = content == b'[]' or b'"results":[]' in content[:100]
+        outcome = str(status) if status >= 300 else 'nothing' if is_empty else ''
+        if outcome != typical.callers()[caller]:
             raise UnexpectedResponse(f'{status} {content[:300]!r}')
         return Sample(seconds, len(content))
 
 
 class UnexpectedResponse(Exception):
-    """A typical request failed, so its cost would say nothing about its route."""
+    """A typical request failed or found nothing, so its cost says little about its route."""
 
 
-def first_event(stream: http.client.HTTPResponse) -> bytes:
-    return next(line for line in stream if line.startswith(b'data:'))
+def content_of(response: http.client.HTTPResponse) -> bytes:
+    """Returns the body, or the first event of a change stream."""
+    if response.headers.get_content_type() != 'text/event-stream':
+        return response.read()
+    return next(line for line in response if line.startswith(b'data:'))

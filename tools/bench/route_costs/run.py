@@ -12,17 +12,18 @@ import math
 import os
 import re
 import sys
+from collections.abc import Iterator
 from typing import NamedTuple
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 sys.path += [os.path.join(ROOT, 'tests', 'e2e'), os.path.join(ROOT, 'tests')]
+from api.grants import Caller  # noqa: E402
 from api_coverage import row_of  # noqa: E402
 from cluster.own_revisions import netbox_routes  # noqa: E402
 from harness import Environment  # noqa: E402
 from limits_page import Listed, listed_requests  # noqa: E402
 from measured_server import MeasuredServer, UnexpectedResponse  # noqa: E402
-from typical import Typical, typical_requests  # noqa: E402
-from api.grants import Caller  # noqa: E402
+from typical import Typical, parse, typical_requests  # noqa: E402
 
 RATIO_MAX = 3
 TURN_SECONDS_MAX = 0.25
@@ -44,6 +45,14 @@ class Result(NamedTuple):
     def grows(self) -> bool:
         return self.ratio() > RATIO_MAX * self.size_ratio
 
+    def verdict(self, is_listed: bool, turn_seconds_max: float = TURN_SECONDS_MAX) -> str:
+        """Returns a word in capitals for a failure."""
+        if self.turn_seconds > turn_seconds_max:
+            return 'BLOCKS'
+        if self.grows():
+            return 'listed' if is_listed else 'GROWS'
+        return 'larger' if self.ratio() > RATIO_MAX else 'ok'
+
 
 def declared_routes(server: MeasuredServer) -> set[str]:
     client = Caller(server.site.port, server.admin.credentials)
@@ -55,11 +64,17 @@ def declared_routes(server: MeasuredServer) -> set[str]:
 
 
 def route_of(typical: Typical, routes: set[str]) -> str:
-    path = typical.path.partition('?')[0]
-    route = f'OPTIONS {path}' if typical.method == 'OPTIONS' else row_of(f'{typical.method} {path}',
-                                                                         routes)
+    request = f'{typical.method} {typical.path.partition("?")[0]}'
+    route = request if typical.method == 'OPTIONS' else row_of(request, routes)
     assert route, f'no route has the path of {typical}'
     return str(route)
+
+
+def without_request(routes: set[str], listed: list[Listed]) -> list[str]:
+    requests = [(route_of(typical, routes), typical) for typical in typical_requests()]
+    return [*sorted(routes - {route for route, _ in requests}),
+            *(f'{entry.text}, which docs/limits.md lists' for entry in listed
+              if not any(entry.covers(*request) for request in requests))]
 
 
 def compare(small: MeasuredServer, large: MeasuredServer, typical: Typical, caller: str,
@@ -74,46 +89,56 @@ def compare(small: MeasuredServer, large: MeasuredServer, typical: Typical, call
                         min(result.large_seconds, high.seconds),
                         size_ratio if size_ratio > 1.5 else 1, turn)
         spent += high.seconds
-        is_settled = is_listed or not result.grows() or spent > SAMPLED_SECONDS_MAX
-        if count >= SAMPLES_MIN and is_settled:
+        is_settled = not result.grows() or spent > SAMPLED_SECONDS_MAX
+        if is_listed or (count >= SAMPLES_MIN and is_settled):
             break
     return result
 
 
-def check_all(small: MeasuredServer, large: MeasuredServer, listed: list[Listed],
-              only: str) -> list[str]:
-    """Prints a line for each request and caller, and returns the failures."""
+def check_requests(small: MeasuredServer, large: MeasuredServer, listed: list[Listed],
+                   only: str) -> Iterator[str]:
+    """Prints a line for each request and caller, and yields the failures."""
     routes = declared_routes(small)
-    requests = [(route_of(typical, routes), typical) for typical in typical_requests()]
-    failures = [f'NO REQUEST: add one for {route} to typical.py'
-                for route in sorted(routes - {route for route, _ in requests})]
-    failures += [f'NO REQUEST: docs/limits.md lists {entry.text}, which typical.py lacks'
-                 for entry in listed if not any(entry.covers(*request) for request in requests)]
+    for missing in without_request(routes, listed):
+        yield f'NO REQUEST: typical.py has none for {missing}'
     print('small ms  large ms  ratio  turn ms  verdict  caller   request')
-    for route, typical in requests:
-        is_listed = any(entry.covers(route, typical) for entry in listed)
-        for caller in typical.statuses() if re.search(only, str(typical)) else ():
+    for typical in typical_requests():
+        is_listed = any(entry.covers(route_of(typical, routes), typical) for entry in listed)
+        for caller in typical.callers() if re.search(only, str(typical)) else ():
             try:
                 result = compare(small, large, typical, caller, is_listed)
             except UnexpectedResponse as error:
-                failures.append(f'UNEXPECTED RESPONSE to {caller}: {typical}: {error}')
+                yield f'UNEXPECTED RESPONSE to {caller}: {typical}: {error}'
                 continue
-            verdict = ('BLOCKS' if result.turn_seconds > TURN_SECONDS_MAX else
-                       ('listed' if is_listed else 'GROWS') if result.grows() else
-                       'larger' if result.ratio() > RATIO_MAX else 'ok')
+            verdict = result.verdict(is_listed)
             line = (f'{result.small_seconds * 1e3:8.2f} {result.large_seconds * 1e3:9.2f} '
                     f'{result.ratio():6.1f} {result.turn_seconds * 1e3:8.1f}  {verdict:8} '
                     f'{caller:8} {typical}')
             print(line, flush=True)
             if verdict.isupper():
-                failures.append(line)
-    return failures
+                yield line
+
+
+def check_canaries(small: MeasuredServer, large: MeasuredServer) -> Iterator[str]:
+    """Each of the three checks must notice a known fault, or its success proves nothing."""
+    if 'GET /api/v1/new' not in without_request({*declared_routes(small), 'GET /api/v1/new'}, []):
+        yield 'CANARY: a route without a request was not noticed'
+    scan = parse('GET /allocations?q=nowhere => nothing')
+    result = compare(small, large, scan, 'admin', False)
+    if not result.grows():
+        yield f'CANARY: a search through all allocations did not grow: {result}'
+    # One transaction is one turn, and parsing and rendering it are at most a few others.
+    operations = ','.join(['{"op": "allocation.create", "network_id": "$pool"}'] * 10_000)
+    block = parse(f'POST /transactions {{"dry_run": true, "operations": [{operations}]}}')
+    result = compare(small, large, block, 'admin', False)
+    if result.verdict(False, result.large_seconds / 5) != 'BLOCKS':
+        yield f'CANARY: the turn of a large transaction was not noticed: {result}'
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('binary', help='the ipam binary')
-    parser.add_argument('--networks', type=int, default=100_000, choices=(10_000, 20_000, 100_000),
+    parser.add_argument('--networks', type=int, default=100_000, choices=(10_000, 100_000),
                         help='networks in the large plan, which has ten allocations per network')
     parser.add_argument('--only', default='', metavar='PATTERN',
                         help='send only the requests that contain this regular expression')
@@ -129,7 +154,9 @@ def main() -> int:
             cleanup.callback(env.remove)
             cleanup.callback(env.end_processes)
             servers.append(MeasuredServer(env, sites, options.plans))
-        failures = check_all(servers[0], servers[1], listed, options.only)
+        small, large = servers
+        failures = [*check_requests(small, large, listed, options.only),
+                    *check_canaries(small, large)]
     print(f'\n{len(failures)} failures', *failures, sep='\n')
     return 1 if failures else 0
 

@@ -64,7 +64,8 @@ class Subjects:
 
     def value(self, word: str) -> str:
         if word not in self.values:
-            self.values[word] = self.create(*CREATED[word]) if word in CREATED else OTHERS[word](self)
+            made = self.create(*CREATED[word]) if word in CREATED else OTHERS[word](self)
+            self.values[word] = made
         return self.values[word]
 
     def post(self, path: str, body: str) -> Any:

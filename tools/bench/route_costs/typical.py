@@ -4,7 +4,8 @@ A line has a method, a path and an optional JSON body. Paths are below /api/v1 u
 with /api. `$word` is a value of subjects.py, and `#word` is the number in that ID, which is how the
 NetBox API names the object. A line is sent as an admin and as a member of a team, unless it begins
 with `admin:` (the team must be refused) or with `guest:` or `visitor:` (only that caller sends it).
-A line ends with `=> STATUS` if the typical response is an error.
+A line ends with `=> STATUS` if the typical response is an error, and with `=> nothing` if it is an
+empty list. With `=> team`, that applies only to the team.
 """
 import re
 from typing import NamedTuple
@@ -18,7 +19,7 @@ GET /metrics
 GET /openapi.json
 GET /sample-plan
 admin: GET /cluster/status => 404
-GET /services
+GET /services => nothing
 GET /whoami
 GET /whoami?network=$subnet
 GET /watch?since=$previous_revision
@@ -29,7 +30,7 @@ admin: GET /people/tokens?user=member
 admin: GET /grants
 admin: GET /grants?network=$subnet
 admin: GET /grants/$grant
-visitor: GET /whoami/tokens
+visitor: GET /whoami/tokens => nothing
 '''
 
 NETWORKS = '''
@@ -55,7 +56,7 @@ GET /networks?tag=office&limit=100
 GET /networks?vlan_id=$vlan
 GET /networks?vlan=3&vlan_group=$site
 GET /networks?metadata.room=3-$site
-GET /networks?status=deprecated
+GET /networks?status=deprecated => nothing
 GET /networks?q=$site&limit=100
 GET /networks?limit=100&at=$previous_revision
 GET /networks/$subnet
@@ -136,11 +137,13 @@ GET /search?q=$ip&broad=true
 GET /search?q=$subnet_cidr
 GET /search?q=$mac
 GET /search?q=host-0-$site
+GET /search?hostname=host-0-$site
 GET /search?site=$site&limit=20
 GET /export?format=csv
 GET /export?format=json&within=$container_cidr
 GET /export?format=xlsx&network_id=$subnet
 GET /export?format=csv&site=$site
+GET /export?format=csv&tag=tag-3-$site
 GET /export?format=hosts&within=$container_cidr
 GET /export?format=zone&zone=example.com&within=$container_cidr
 GET /export?format=kea&tag=tag-3-$site
@@ -160,8 +163,8 @@ GET /vlans?group=$site&vid=3
 GET /vlans?name=vlan-3-$site
 GET /vlans/$vlan
 GET /vlans/$backbone_vlan
-GET /vlan-groups
-GET /vlan-groups?group=$site
+admin: GET /vlan-groups
+admin: GET /vlan-groups?group=$site
 GET /labels?limit=100
 GET /labels?kind=site&limit=10
 GET /labels?kind=tag&limit=10&count=true
@@ -169,7 +172,7 @@ GET /labels?kind=site&name=$site
 GET /labels?kind=site&like=$site
 GET /labels/$site_label
 GET /labels/$office_label
-guest: GET /vlans?limit=100
+guest: GET /vlans?limit=100 => nothing
 guest: GET /labels?limit=100
 '''
 
@@ -177,16 +180,16 @@ OBSERVATIONS_AND_HISTORY = '''
 GET /observations?limit=100&vrf=default
 GET /observations?limit=100&vrf=default&count=true
 GET /observations?limit=100&status=unknown
-GET /observations?limit=100&status=conflict
+GET /observations?limit=100&status=conflict => nothing
 GET /observations?limit=100&within=$container_cidr&count=true
 GET /observations/summary?vrf=default
 GET /networks/$subnet/observations
 GET /networks/$pool/observations?limit=100&from=$pool_ip
-GET /audit?limit=50
-GET /audit?limit=50&resource=$subnet
-GET /audit?limit=50&actor=nobody
-GET /audit?limit=50&action=vrf_deleted
-GET /audit?limit=50&until=2020-01-01T00:00:00Z
+admin: GET /audit?limit=50
+admin: GET /audit?limit=50&resource=$subnet
+admin: GET /audit?limit=50&actor=nobody => nothing
+admin: GET /audit?limit=50&action=vrf_deleted => nothing
+admin: GET /audit?limit=50&until=2020-01-01T00:00:00Z => nothing
 admin: GET /audit/verify
 GET /history?limit=50
 GET /history?limit=10&group=write
@@ -198,12 +201,11 @@ GET /history?limit=50&ip=$ip
 GET /history?limit=50&within=$subnet_cidr
 GET /history?limit=50&within=$subnet_cidr&group=write
 GET /history?limit=50&site=$site
-GET /history?limit=50&actor=nobody
-GET /history?limit=50&action=vrf_deleted
-GET /history?limit=50&q=host-0-$site
+GET /history?limit=50&actor=nobody => nothing
+GET /history?limit=50&action=vrf_deleted => nothing
+GET /history?limit=50&q=CHG-1 => nothing
 guest: GET /history?limit=50
 guest: GET /history?limit=50&vrf=branch
-guest: GET /audit?limit=50
 '''
 
 NETBOX_READS = '''
@@ -237,17 +239,17 @@ GET /api/ipam/ip-ranges/#range/
 GET /api/ipam/ip-ranges/#range/available-ips/
 GET /api/ipam/aggregates/
 GET /api/ipam/aggregates/#backbone/
-GET /api/ipam/vrfs/?limit=1
-GET /api/ipam/vrfs/?name=branch
-admin: GET /api/ipam/vrfs/#vrf/
+GET /api/ipam/vrfs/?limit=1 => team nothing
+GET /api/ipam/vrfs/?name=branch => team nothing
+GET /api/ipam/vrfs/#vrf/ => team 404
 GET /api/extras/custom-fields/
 GET /api/extras/custom-fields/$custom_field/
 GET /api/ipam/vlans/
 GET /api/ipam/vlans/?vid=3&group=$site
 GET /api/ipam/vlans/?name=vlan-3-$site
 GET /api/ipam/vlans/#vlan/
-GET /api/ipam/vlan-groups/?limit=1
-GET /api/ipam/vlan-groups/#campus/
+GET /api/ipam/vlan-groups/?limit=1 => team nothing
+GET /api/ipam/vlan-groups/#campus/ => team 404
 admin: GET /api/ipam/vlan-groups/#campus/available-vlans/
 GET /api/dcim/sites/?limit=10
 GET /api/dcim/sites/?slug=$site
@@ -384,23 +386,25 @@ class Typical(NamedTuple):
     method: str
     path: str
     body: str
-    error_status: int | None
+    expected: str  # This is the text after `=>`.
 
     def __str__(self) -> str:
         return f'{self.method} {self.path} {self.body}'.strip()
 
-    def statuses(self) -> dict[str, int | None]:
-        """Returns the callers, each with the status of its error, or None if it succeeds."""
+    def callers(self) -> dict[str, str]:
+        """Returns the callers, each with the response that it expects."""
         if self.who in ('guest', 'visitor'):
-            return {self.who: self.error_status}
-        return {'admin': self.error_status, 'team': 403 if self.who else self.error_status}
+            return {self.who: self.expected}
+        if self.expected.startswith('team '):
+            return {'admin': '', 'team': self.expected.removeprefix('team ')}
+        return {'admin': self.expected, 'team': '403' if self.who else self.expected}
 
 
 def parse(line: str) -> Typical:
-    found = re.fullmatch(r'(?:(\w+): )?([A-Z]+) (\S+) ?(.*?)(?: ?=> (\d+))?', line)
+    found = re.fullmatch(r'(?:(\w+): )?([A-Z]+) (\S+) ?(.*?)(?: ?=> (.+))?', line)
     assert found, line
     path = found[3] if found[3].startswith('/api/') else '/api/v1' + found[3].rstrip('/')
-    return Typical(found[1] or '', found[2], path, found[4], int(found[5]) if found[5] else None)
+    return Typical(found[1] or '', found[2], path, found[4], found[5] or '')
 
 
 def typical_requests() -> list[Typical]:
