@@ -79,6 +79,7 @@ api_sources = files(
   'export/dhcp_export.cpp',
   'export/export.cpp',
   'export/export_rows.cpp',
+  'export/matching_networks.cpp',
   'export/table_workbook.cpp',
   'import/import.cpp',
   'import/import_plan.cpp',

@@ -29,13 +29,15 @@ class AllocatedAddresses final : public AddressWalk {
   bool prepare(const ipam::PinnedView& plan) override {
     if (!scans_) {
       scans_.emplace(plan.current());
-      // The walk itself skips the other VRFs.
-      candidates_ = Candidates(ipam::Table::allocations, filter().without(object_fields::vrf_id));
+      // The walk itself skips the other VRFs and addresses.
+      const Filter rest = filter().without(object_fields::vrf_id).without(object_fields::addresses);
+      candidates_ = Candidates(ipam::Table::allocations, rest);
       is_collecting_ = candidates_.is_selective();
       if (is_collecting_) matches_.emplace();
     }
     if (!is_collecting_) return true;
     candidates_.gather(plan.current(), plan.current());
+    if (candidates_.is_indexing_hostnames()) return false;
     bool is_paused = false;
     const auto collect = [&](const ipam::Allocation& allocation) {
       next_id_ = allocation.id.value();

@@ -14,6 +14,7 @@
 #include "api/core/route_table.hpp"
 #include "api/export/dhcp_export.hpp"
 #include "api/export/export_rows.hpp"
+#include "api/export/matching_networks.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/query/reader_at.hpp"
@@ -57,6 +58,12 @@ struct Selection {
   bool has_catalog() const {
     return !caller.is_limited() && !vrf && !network && !within && filter.is_empty();
   }
+  MatchingNetworks matching_networks() const {
+    if (network) return {{}, {}};  // The export goes directly to that network.
+    Filter narrowest = filter;
+    if (within) narrowest.require_overlap(*within);
+    return {std::move(narrowest), vrf ? std::vector{*vrf} : caller.vrfs};
+  }
   // An allocation or a reservation.
   bool covers(const auto& range) const {
     return !within || (within->contains(range.first) && within->contains(range.last));
@@ -81,14 +88,18 @@ void write_vrfs(std::string& out, const auto& plan, const Selection& selection, 
 class ExportSource final : public http::BodySource {
  public:
   ExportSource(const ipam::StateMachine& state, Selection selection, ExportFile file)
-      : plan_(state), selection_(std::move(selection)), file_(std::move(file)) {}
+      : plan_(state),
+        selection_(std::move(selection)),
+        matching_(selection_.matching_networks()),
+        file_(std::move(file)) {}
 
   void next(std::function<void(Piece)> done) override {
     Piece piece;
     if (is_cancelled_ || !plan_.is_valid()) {
       piece.after = After::broken;
     } else {
-      const bool is_last = write_catalog(piece.bytes) && write_networks(piece.bytes);
+      const bool is_last =
+          write_catalog(piece.bytes) && matching_.search(plan_) && write_networks(piece.bytes);
       piece.after = is_last ? After::end : After::more;
       if (is_last)
         file_.end(piece.bytes);
@@ -129,12 +140,18 @@ class ExportSource final : public http::BodySource {
   bool write_networks(std::string& out) {
     std::size_t left = piece_objects_max;
     bool is_whole = true;
-    const ipam::NetworkId from = selection_.network ? *selection_.network : next_;
-    plan_.visit_networks(from, [&](const ipam::Network& network) {
-      if (selection_.network && network.id != *selection_.network) return false;
-      is_whole = left > 0 && !is_full(out) && write_network(out, network, left);
-      return is_whole;
-    });
+    const ipam::NetworkId none(ipam::number_max);
+    ipam::NetworkId from = selection_.network.value_or(matching_.next(plan_.current(), next_));
+    while (from != none)
+      plan_.visit_networks(std::exchange(from, none), [&](const ipam::Network& network) {
+        if (selection_.network && network.id != *selection_.network) return false;
+        is_whole = left > 0 && !is_full(out) && write_network(out, network, left);
+        if (!is_whole) return false;
+        const ipam::NetworkId following = matching_.next(plan_.current(), network.id + 1);
+        if (following == network.id + 1) return true;
+        from = following;
+        return false;
+      });
     return is_whole;
   }
 
@@ -186,6 +203,7 @@ class ExportSource final : public http::BodySource {
 
   const ipam::PinnedView plan_;
   const Selection selection_;
+  MatchingNetworks matching_;
   ExportFile file_;
   ipam::LabelId next_label_;
   ipam::VlanId next_vlan_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 #include "ipam/index/superseded.hpp"
 
@@ -82,6 +83,28 @@ bool add_terms(const Condition& condition, const FilterValue& value,
   return true;
 }
 
+// Returns the prefixes of which every matching object overlaps one, or nothing.
+std::vector<ipam::Prefix> overlapped_prefixes(const Condition& condition) {
+  std::vector<ipam::Prefix> prefixes;
+  if (condition.field == object_fields::addresses)
+    for (const FilterValue& value : condition.any_of)
+      prefixes.push_back(std::get<WantedAddresses>(value).prefix);
+  return prefixes;
+}
+
+// Returns the terms of the hostnames of which every matching allocation has one, or nothing. The
+// NetBox API also compares wildcard names, which are not stored as hostnames.
+std::vector<ipam::Term> hostname_terms(const Condition& condition) {
+  if (condition.comparison != Comparison::same_host) return {};
+  std::vector<ipam::Term> terms;
+  for (const FilterValue& value : condition.any_of) {
+    const auto* const name = std::get_if<std::string>(&value);
+    if (name == nullptr || name->empty() || name->starts_with('*')) return {};
+    terms.push_back(ipam::HostnameLookup::term_of(*name));
+  }
+  return terms;
+}
+
 // Returns the terms of the networks in the VRFs that the caller and the filter allow, or nothing if
 // these are not few.
 std::vector<ipam::Term> vrf_terms(const Filter& filter, std::span<const ipam::VrfId> allowed) {
@@ -111,11 +134,19 @@ Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const 
   const bool is_in_network = table != ipam::Table::networks;
   constexpr Group::Stage gathering = Group::Stage::gathering;
   for (const Condition& condition : filter.conditions()) {
+    if (condition.is_negated) continue;
+    if (auto prefixes = overlapped_prefixes(condition); !prefixes.empty())
+      groups_.push_back({.stage = gathering, .prefixes = std::move(prefixes)});
+    if (auto names = hostname_terms(condition); !names.empty()) {
+      // A group without terms has no ids, because only allocations have hostnames.
+      if (table == ipam::Table::allocations) hostnames_ = std::move(names);
+      else groups_.emplace_back();
+    }
     std::vector<ipam::Term> terms;
     const auto is_indexed = [&](const FilterValue& one) {
       return add_terms(condition, one, terms);
     };
-    if (condition.is_negated || !std::ranges::all_of(condition.any_of, is_indexed)) continue;
+    if (!std::ranges::all_of(condition.any_of, is_indexed)) continue;
     has_owner_ = has_owner_ || condition.field == object_fields::owner;
     if (is_in_network && condition.field == object_fields::inherited)
       groups_.push_back({terms, terms, {}, gathering});
@@ -124,24 +155,88 @@ Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const 
     else
       groups_.push_back({terms});
   }
-  // Gathering a network would visit more allocations than most owners have.
-  const std::vector<ipam::NetworkId> networks = filter.network_ids();
-  if (is_in_network && !networks.empty() && !has_owner_)
+  // Gathering a network would visit more allocations than most owners or hostnames have.
+  std::vector<ipam::NetworkId> networks = filter.network_ids();
+  std::ranges::sort(networks);
+  if (is_in_network && !networks.empty() && !has_owner_or_hostname())
     groups_.push_back({{}, {}, networks, gathering});
   const std::vector<ipam::Term> in_vrfs = vrf_terms(filter, vrfs);
   if (in_vrfs.empty()) return;
   // Gathering a whole VRF would only slow down the gathering for a narrower condition.
   if (!is_in_network)
     groups_.push_back({in_vrfs});
-  else if (groups_.empty())
+  else if (!is_selective())
     groups_.push_back({{}, in_vrfs, {}, gathering});
 }
 
 void Candidates::gather(const ipam::StateMachine& state, const ipam::StateMachine& networks) {
+  index_hostnames(state);
+  for (Group& group : groups_)
+    if (!group.prefixes.empty()) locate_prefixes(group, state);
   const auto open = std::ranges::count(groups_, Group::Stage::gathering, &Group::stage);
   for (Group& group : groups_)
     if (group.stage == Group::Stage::gathering)
       gather_group(group, state, networks, gather_visits_max / static_cast<std::size_t>(open));
+}
+
+bool Candidates::is_gathering() const {
+  return is_indexing_hostnames() ||
+         std::ranges::count(groups_, Group::Stage::gathering, &Group::stage) > 0;
+}
+
+void Candidates::index_hostnames(const ipam::StateMachine& state) {
+  if (hostnames_.empty()) return;
+  ipam::HostnameLookup& lookup = state.catalog().hostnames();
+  std::size_t visits = 0;
+  state.visit_allocations(lookup.end(), [&](const ipam::Allocation& allocation) {
+    lookup.extend(allocation);
+    return ++visits < gather_visits_max;
+  });
+  has_all_hostnames_ = visits < gather_visits_max;
+  if (has_all_hostnames_) lookup.finish();
+}
+
+// This takes a single step, because a network could move to a VRF that was already searched.
+void Candidates::locate_prefixes(Group& group, const ipam::StateMachine& state) const {
+  const std::vector<ipam::Prefix> prefixes = std::exchange(group.prefixes, {});
+  std::size_t lookups = 0;
+  const auto has_room = [&] {
+    return group.network_ids.size() <= gather_visits_max && lookups <= ipam::vrfs_max;
+  };
+  const auto add = [&](const ipam::Network& network) {
+    group.network_ids.push_back(network.id);
+    return has_room();
+  };
+  state.for_each_vrf([&](const ipam::Vrf& vrf) {
+    for (const ipam::Prefix& prefix : prefixes) {
+      ++lookups;
+      if (!has_room()) return;
+      state.for_each_network_containing(vrf.id, prefix, add);
+      state.visit_networks_within(vrf.id, prefix, add);
+      // The gathering would miss a range that begins before the prefix.
+      if (table_ == ipam::Table::allocations) {
+        if (const auto held = state.allocation_of(prefix.base, vrf.id))
+          add_gathered(group, held->id.value());
+      } else if (table_ == ipam::Table::reservations) {
+        if (const ipam::Reservation* const reserved = state.reservation_of(prefix.base, vrf.id))
+          add_gathered(group, reserved->id.value());
+      }
+    }
+  });
+  if (!has_room()) {
+    group = {.stage = Group::Stage::abandoned};
+  } else if (table_ == ipam::Table::networks) {
+    for (const ipam::NetworkId id : group.network_ids) add_gathered(group, id.value());
+    group.stage = Group::Stage::complete;
+  } else {
+    std::ranges::sort(group.network_ids);
+    group.address_min = prefixes.front().base.value;
+    group.address_max = 0;
+    for (const ipam::Prefix& prefix : prefixes) {
+      group.address_min = std::min(group.address_min, prefix.base.value);
+      group.address_max = std::max(group.address_max, prefix.last().value);
+    }
+  }
 }
 
 void Candidates::gather_group(Group& group, const ipam::StateMachine& state,
@@ -149,19 +244,19 @@ void Candidates::gather_group(Group& group, const ipam::StateMachine& state,
   const ipam::TermIndex& index = networks.catalog().terms(ipam::Table::networks);
   bool is_paused = false;
   const auto add = [&](const auto& object) {
+    if (object.first.value > group.address_max) return false;
     group.address = object.first.value;
     is_paused = visits == 0;
     if (is_paused) return false;
     --visits;
-    const std::uint64_t id = object.id.value();
-    group.blocks[id / ids_per_gathered_block] |= std::uint64_t{1} << id % ids_per_gathered_block;
+    add_gathered(group, object.id.value());
     return true;
   };
   while (visits > 0) {
     --visits;
     std::uint64_t wanted = index.next(group.network_terms, group.network);
-    for (const ipam::NetworkId id : group.network_ids)
-      if (id.value() >= group.network) wanted = std::min(wanted, id.value());
+    const auto named = std::ranges::lower_bound(group.network_ids, ipam::NetworkId(group.network));
+    if (named != group.network_ids.end()) wanted = std::min(wanted, named->value());
     const ipam::NetworkId id(
         std::min(wanted, next_superseded<ipam::NetworkVersion>(state, group.network)));
     if (id.value() == ipam::number_max) {
@@ -170,6 +265,7 @@ void Candidates::gather_group(Group& group, const ipam::StateMachine& state,
     }
     if (id.value() != group.network) group.address = 0;
     group.network = id.value();
+    group.address = std::max(group.address, group.address_min);
     if (id.value() == wanted || had_one_of(state, id, group.network_terms)) {
       if (table_ == ipam::Table::allocations) state.visit_allocations_in(id, group.address, add);
       else state.visit_reservations_in(id, group.address, add);
@@ -179,6 +275,10 @@ void Candidates::gather_group(Group& group, const ipam::StateMachine& state,
     group.address = 0;
   }
   if (group.blocks.size() > gathered_blocks_max) group = {.stage = Group::Stage::abandoned};
+}
+
+void Candidates::add_gathered(Group& group, std::uint64_t id) {
+  group.blocks[id / ids_per_gathered_block] |= std::uint64_t{1} << id % ids_per_gathered_block;
 }
 
 std::uint64_t Candidates::next_gathered(const Group& group, std::uint64_t from) {
@@ -192,7 +292,7 @@ std::uint64_t Candidates::next_gathered(const Group& group, std::uint64_t from) 
 }
 
 std::uint64_t Candidates::next(const ipam::StateMachine& state, std::uint64_t from) const {
-  std::uint64_t id = from;
+  std::uint64_t id = hostnames_.empty() ? from : state.catalog().hostnames().next(hostnames_, from);
   for (const Group& group : groups_)
     if (group.stage == Group::Stage::complete && id < ipam::number_max)
       id = std::min(state.catalog().terms(table_).next(group.own_terms, id),

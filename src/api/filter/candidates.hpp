@@ -1,10 +1,12 @@
-// Skips the ids that cannot match a Filter, by means of the term index. It only narrows a walk by
-// id: the caller still checks every object that it visits. Pure.
+// Skips the ids that cannot match a Filter, by means of the term index, the index of hostnames and
+// the prefix trees. It only narrows a walk by id: the caller still checks every object that it
+// visits. Pure.
 //
 // The index describes the current state, so every object that has changed since a PinnedView was
-// opened is a candidate too. An allocation that matches through its network is in no index. Such
-// ids are gathered network by network while the walk proceeds. If many objects match, the walk
-// fills a page before the gathering ends. If few match, the gathering ends first.
+// opened is a candidate too. No index has the ids of the allocations that match through their
+// network or their address. Such ids are gathered network by network while the walk proceeds. If
+// many objects match, the walk fills a page before the gathering ends. If few match, the gathering
+// ends first.
 #pragma once
 
 #include <cstdint>
@@ -38,13 +40,18 @@ class Candidates {
   Candidates(ipam::Table table, const Filter& filter, std::span<const ipam::VrfId> vrfs = {});
 
   // Whether the filter has a condition that lets the walk skip ids.
-  bool is_selective() const { return !groups_.empty(); }
-  // Whether the index of owners narrows the walk.
-  bool has_owner() const { return has_owner_; }
+  bool is_selective() const { return !groups_.empty() || !hostnames_.empty(); }
+  // Whether the index of owners or that of hostnames narrows the walk.
+  bool has_owner_or_hostname() const { return has_owner_ || !hostnames_.empty(); }
 
   // Performs one short step of the gathering. `networks` differs from `state` only in a read of an
   // earlier revision, for which it has the networks of that revision.
   void gather(const ipam::StateMachine& state, const ipam::StateMachine& networks);
+  // Whether further steps of gather() can let the walk skip more ids.
+  bool is_gathering() const;
+  // Performs only the part of a step that extends the index of hostnames, which later reads share.
+  void index_hostnames(const ipam::StateMachine& state);
+  bool is_indexing_hostnames() const { return !hostnames_.empty() && !has_all_hostnames_; }
 
   // No id from `from` up to the result can match. Returns ipam::number_max if none is left.
   std::uint64_t next(const ipam::StateMachine& state, std::uint64_t from) const;
@@ -72,19 +79,28 @@ class Candidates {
     std::vector<ipam::Term> own_terms = {};
     // The contents of the networks that have one of these terms or ids are gathered.
     std::vector<ipam::Term> network_terms = {};
-    std::vector<ipam::NetworkId> network_ids = {};
+    std::vector<ipam::NetworkId> network_ids = {};  // They are sorted.
     Stage stage = Stage::complete;
+    // The first step replaces these by the networks that overlap them, and by the range of
+    // addresses that is gathered in each of those.
+    std::vector<ipam::Prefix> prefixes = {};
+    ipam::U128 address_min = 0;
+    ipam::U128 address_max = ~ipam::U128{0};
     std::uint64_t network = 1;  // The gathering continues in this network, at this address.
     ipam::U128 address = 0;
     std::map<std::uint64_t, std::uint64_t> blocks = {};  // One bit for each gathered id.
   };
 
+  void locate_prefixes(Group& group, const ipam::StateMachine& state) const;
   void gather_group(Group& group, const ipam::StateMachine& state,
                     const ipam::StateMachine& networks, std::size_t visits) const;
+  static void add_gathered(Group& group, std::uint64_t id);
   static std::uint64_t next_gathered(const Group& group, std::uint64_t from);
 
   ipam::Table table_ = ipam::Table::networks;
   std::vector<Group> groups_;
+  std::vector<ipam::Term> hostnames_;  // Unless it is empty, an allocation must have one of these.
+  bool has_all_hostnames_ = false;
   bool has_owner_ = false;
 };
 

@@ -98,6 +98,7 @@ bool compare_own(const AddressSpan& own, Comparison comparison, const FilterValu
     case Comparison::within: return is_within();
     case Comparison::strictly_within: return is_within() && !is_same();
     case Comparison::covers: return own.first <= first && block->last <= own.last;
+    case Comparison::overlaps: return own.first <= block->last && first <= own.last;
     default: UNREACHABLE();
   }
 }

@@ -118,6 +118,7 @@ enum class Comparison : std::uint8_t {
   within,
   strictly_within,
   covers,
+  overlaps,
   // The value is the number 1 if the field must be empty, and 0 if it must not be.
   is_empty,
 };

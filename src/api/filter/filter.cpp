@@ -29,6 +29,12 @@ void Filter::add(Condition condition) {
   conditions_.push_back(std::move(condition));
 }
 
+void Filter::require_overlap(const ipam::Prefix& prefix) {
+  add({.field = object_fields::addresses,
+       .comparison = Comparison::overlaps,
+       .any_of = {WantedAddresses(prefix)}});
+}
+
 Filter Filter::without(Field* field) const {
   Filter rest;
   rest.scans_ = scans_;

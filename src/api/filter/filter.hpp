@@ -20,6 +20,8 @@ class Filter {
  public:
   // REQUIRES: the condition has a value.
   void add(Condition condition);
+  // Admits only the objects that have an address in the prefix.
+  void require_overlap(const ipam::Prefix& prefix);
   // Returns a copy without the conditions on this field.
   Filter without(Field* field) const;
 

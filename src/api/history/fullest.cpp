@@ -7,6 +7,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/filter/candidates.hpp"
 #include "api/history/forecast.hpp"
 #include "api/history/host_network.hpp"
 #include "api/query/pinned_reader.hpp"
@@ -50,8 +51,10 @@ class FullestRanking : public PinnedReader {
     }
     visits_ = 0;
     bool at_end = true;
-    plan.visit_networks(position_, [&](const ipam::Network& network) {
-      position_ = network.id;
+    const Candidates candidates(ipam::Table::networks, {},
+                                vrf_id_ ? std::vector{vrf_id_} : caller_.vrfs);
+    candidates.visit<ipam::Network>(plan.current(), plan, position_, [&](const auto& network) {
+      position_ = network.id.value();
       at_end = visits_++ < list_visits_max;
       if (at_end && caller_.may_see(network.vrf) && (!vrf_id_ || network.vrf == vrf_id_))
         consider(plan, network);
@@ -88,7 +91,7 @@ class FullestRanking : public PinnedReader {
   const std::size_t limit_;
   const bool is_of_host_networks_;
   ipam::VrfId vrf_id_;
-  ipam::NetworkId position_{1};
+  std::uint64_t position_ = 1;
   std::size_t visits_ = 0;
   std::vector<FullNetwork> fullest_;
 };

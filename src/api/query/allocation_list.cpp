@@ -143,10 +143,12 @@ void AllocationList::visit_active(const View& view, Key first,
   else visit_in(view.state);
 }
 
-// A list in address order normally walks its network. If the owner has few allocations, they are
-// found by id instead, and found_ sorts them. Returns false if there are too many for one step.
+// A list in address order normally walks its network. If the owner or the hostname has few
+// allocations, they are found by id instead, and found_ sorts them. Returns false if there are too
+// many for one step.
 bool AllocationList::gather_by_owner(const View& view) {
-  if (!by_address_ || !candidates_.has_owner() || std::exchange(has_tried_owner_, true))
+  if (!by_address_ || !candidates_.has_owner_or_hostname() ||
+      std::exchange(has_tried_owner_, true))
     return false;
   std::vector<ipam::Allocation> owned;
   std::size_t visits = 0;
@@ -167,7 +169,8 @@ bool AllocationList::gather_by_owner(const View& view) {
 }
 
 void AllocationList::gather_active(const View& view) {
-  if (!by_address_) candidates_.gather(view.state, *networks_);
+  if (by_address_) candidates_.index_hostnames(view.state);
+  else candidates_.gather(view.state, *networks_);
   std::size_t visits = 0;
   window_end_.reset();
   const bool descending = body_.page().descending;

@@ -47,7 +47,10 @@ struct FieldUse {
 
 class FieldCounter : public PinnedReader {
  public:
-  explicit FieldCounter(WantedFields wanted) : wanted_(std::move(wanted)) {}
+  explicit FieldCounter(WantedFields wanted) : wanted_(std::move(wanted)) {
+    if (wanted_.table != ipam::Table::vlans)
+      candidates_ = Candidates(wanted_.table, {}, wanted_.caller.vrfs);
+  }
 
  private:
   Step step(const ipam::PinnedView& plan) override {
@@ -101,7 +104,8 @@ class FieldCounter : public PinnedReader {
 
   template <class Object>
   void count_objects(const ipam::PinnedView& plan) {
-    visit_by_id<Object>(plan, position_, [&](const Object& object) {
+    candidates_.gather(plan.current(), plan.current());
+    candidates_.visit<Object>(plan.current(), plan, position_, [&](const Object& object) {
       const bool is_seen = this->may_see(plan, object);
       if (!goes_on_at(object.id.value(), is_seen)) return false;
       if (is_seen) count(object.tags, ipam::metadata_of(object));
@@ -188,6 +192,7 @@ class FieldCounter : public PinnedReader {
   }
 
   const WantedFields wanted_;
+  Candidates candidates_;
   std::optional<ipam::LabelKind> label_kind_;
   std::uint64_t position_ = 0;
   std::uint64_t examined_ = 0;

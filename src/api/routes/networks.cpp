@@ -10,6 +10,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/filter/candidates.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/level_list.hpp"
 #include "api/query/object_at.hpp"
@@ -38,15 +39,16 @@ std::string network_json(const ipam::NetworkView& network) {
 
 class StatsList : public PinnedReader {
  public:
-  explicit StatsList(Caller caller) : caller_(std::move(caller)) {}
+  explicit StatsList(Caller caller)
+      : caller_(std::move(caller)), candidates_(ipam::Table::networks, {}, caller_.vrfs) {}
 
  protected:
   Step step(const ipam::PinnedView& plan) override {
     body_.begin(revision());
     std::size_t visits = 0;
     bool at_end = true;
-    plan.visit_networks(position_, [&](const ipam::Network& network) {
-      position_ = network.id;
+    candidates_.visit<ipam::Network>(plan.current(), plan, position_, [&](const auto& network) {
+      position_ = network.id.value();
       at_end = visits++ < list_objects_max;
       if (!at_end) return false;
       if (!caller_.may_see(network.vrf)) return true;
@@ -61,8 +63,9 @@ class StatsList : public PinnedReader {
 
  private:
   const Caller caller_;
+  const Candidates candidates_;
   ListBody body_{PageRequest()};
-  ipam::NetworkId position_{1};
+  std::uint64_t position_ = 1;
 };
 
 std::optional<ipam::NetworkStatus> read_status(Fields& fields) {

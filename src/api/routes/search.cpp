@@ -272,6 +272,8 @@ ListReader::Step Search::step(const ipam::PinnedView& plan) {
   if (std::exchange(plan_, &plan) == nullptr) {
     wanted_.filter.resolve(plan.current());
     terms_.resolve(plan.current());
+    if (const auto prefix = ipam::parse_prefix(wanted_.text))
+      wanted_.filter.require_overlap(*prefix);
     for (std::size_t i = 0; i < candidates_.size(); ++i)
       candidates_.at(i) = Candidates(ipam::tables.at(i), wanted_.filter, wanted_.caller.vrfs);
   }

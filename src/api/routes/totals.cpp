@@ -73,6 +73,7 @@ class TotalsList final : public PinnedReader {
       candidates_ = Candidates(ipam::Table::networks, filter_, caller_.vrfs);
       body_.begin(revision());
     }
+    candidates_.gather(plan.current(), plan.current());
     if (position_ && !count(plan)) return Yield{};
     for (std::size_t shown = 0; shown < list_objects_max && !groups_.empty(); ++shown) {
       const auto group = groups_.extract(groups_.begin());

@@ -119,6 +119,7 @@ void Catalog::update_terms(const Object& object, Update update) {
 template <class Object>
 void Catalog::add_terms(const Object& object) {
   update_terms(object, &TermIndex::add);
+  if constexpr (std::is_same_v<Object, Allocation>) hostnames_.add(object);
   if constexpr (!std::is_same_v<Object, Vlan>)
     for (const auto& entry : metadata_of(object)) ++metadata_keys_[entry.first];
   if constexpr (std::is_same_v<Object, Network>)
@@ -129,6 +130,7 @@ void Catalog::add_terms(const Object& object) {
 template <class Object>
 void Catalog::remove_terms(const Object& object) {
   update_terms(object, &TermIndex::remove);
+  if constexpr (std::is_same_v<Object, Allocation>) hostnames_.remove(object);
   if constexpr (!std::is_same_v<Object, Vlan>) {
     for (const auto& entry : metadata_of(object)) {
       const auto it = metadata_keys_.find(entry.first);

@@ -17,6 +17,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/index/label_table.hpp"
+#include "ipam/index/lookups/hostname_lookup.hpp"
 #include "ipam/index/term_index.hpp"
 #include "ipam/model/catalog/label_references.hpp"
 #include "ipam/model/plan_object.hpp"
@@ -86,6 +87,9 @@ class Catalog {
   // The labels that refer to a label have its term here. use_count() does not include them.
   const TermIndex& label_references() const { return label_references_; }
 
+  // A reader may extend this index, because it does not affect any decision.
+  HostnameLookup& hostnames() const { return hostnames_; }
+
   // ---- changes ----
   // Each is defined for Network, Allocation and Reservation.
   template <class Object>
@@ -96,7 +100,7 @@ class Catalog {
   void replace_terms(const Object& before, const Object& after) {
     if (before.tags == after.tags && metadata_of(before) == metadata_of(after) &&
         owner_of(before) == owner_of(after))
-      return;
+      return replace_hostname(before, after);
     remove_terms(before);
     add_terms(after);
   }
@@ -148,6 +152,13 @@ class Catalog {
     return allocation.extras ? std::string_view(allocation.extras->owner) : std::string_view();
   }
 
+  void replace_hostname(const auto&, const auto&) {}
+  void replace_hostname(const Allocation& before, const Allocation& after) {
+    if (before.hostname == after.hostname) return;
+    hostnames_.remove(before);
+    hostnames_.add(after);
+  }
+
   using Update = bool (TermIndex::*)(Term, std::uint64_t);
   template <class Object>
   void update_terms(const Object& object, Update update);
@@ -160,6 +171,7 @@ class Catalog {
   LabelTable labels_;
   std::array<TermIndex, tables.size()> terms_;
   TermIndex label_references_;
+  mutable HostnameLookup hostnames_;
   std::vector<Name> touched_;
   std::vector<NetworkId> naming_networks_;
   std::vector<LabelName> unreferenced_;

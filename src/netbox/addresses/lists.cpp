@@ -50,7 +50,10 @@ class List : public CountedWalk {
 
   void begin() override {
     if (listed_ == Listed::vrfs) return;
-    candidates_ = api::Candidates(table(), filter(), caller_.vrfs);
+    // A walk by address skips the other addresses itself.
+    candidates_ = api::Candidates(
+        table(), is_by_id() ? filter() : filter().without(api::object_fields::addresses),
+        caller_.vrfs);
     if (is_by_id()) return;
     choose_windows();
     const auto ids = few_ids();
@@ -75,6 +78,7 @@ class List : public CountedWalk {
 
   void walk_from(const ListPosition& from) override {
     if (is_by_id()) return walk_by_id(from.id);
+    candidates_.index_hostnames(plan().current());
     if (!places_) return walk_by_address(from);
     for (auto it = places_->lower_bound(from); it != places_->end() && reaches(it->first); ++it)
       visit_one(it->second, [this](const auto& object) { offer(object); });
