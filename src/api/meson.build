@@ -30,6 +30,7 @@ api_sources = files(
   'filter/object_fields.cpp',
   'filter/prefix_search.cpp',
   'filter/search_text.cpp',
+  'filter/vrf_counts.cpp',
   'filter/where.cpp',
   'query/address_walk.cpp',
   'query/allocation_list.cpp',

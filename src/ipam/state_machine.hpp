@@ -64,6 +64,9 @@ class StateMachine {
   NetworkStats stats_within(NetworkId id) const;
   std::size_t network_count() const;
   std::size_t allocation_count() const;  // active ones
+  // Both return 0 if there is no such VRF or network. A network's count excludes its subnets.
+  std::size_t allocation_count_in(VrfId vrf) const;
+  std::size_t allocation_count_in(NetworkId id) const;
   // By id, ascending; the callback must not change the state machine. O(n).
   void for_each_network(const std::function<void(const Network&)>& visit) const;
   // Counts the networks of one VRF that lie in the prefix, including the prefix itself.

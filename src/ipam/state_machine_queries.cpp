@@ -37,6 +37,16 @@ const Vrf* StateMachine::vrf(const VrfReference& vrf) const {
   return state != nullptr ? &state->vrf : nullptr;
 }
 
+std::size_t StateMachine::allocation_count_in(VrfId vrf) const {
+  const VrfState* state = implementation_->plan.vrf(vrf);
+  return state != nullptr ? state->allocation_count : 0;
+}
+
+std::size_t StateMachine::allocation_count_in(NetworkId id) const {
+  const NetworkState* state = implementation_->plan.network(id);
+  return state != nullptr ? state->allocations.size() : 0;
+}
+
 std::size_t StateMachine::network_count_in(VrfId vrf) const {
   const VrfState* state = implementation_->plan.vrf(vrf);
   return state != nullptr ? state->tree.size() : 0;

@@ -6,6 +6,7 @@
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/finding.hpp"
+#include "api/filter/vrf_counts.hpp"
 #include "api/query/address_walk.hpp"
 
 namespace api {
@@ -25,6 +26,11 @@ class AllocatedAddresses final : public AddressWalk {
   using AddressWalk::AddressWalk;
 
  private:
+  std::optional<std::uint64_t> known_count(const ipam::StateMachine& state) const override {
+    if (!has_all_addresses()) return std::nullopt;
+    return count_by_vrf(state, ipam::Table::allocations, filter(), caller());
+  }
+
   // Collects the places of the matches if an index finds them, so that the walk can skip the rest.
   bool prepare(const ipam::PinnedView& plan) override {
     if (!scans_) {

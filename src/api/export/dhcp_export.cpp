@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <set>
 #include <utility>
 
 #include "api/core/list_reader.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
+#include "api/filter/candidates.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/pinned_view.hpp"
 #include "transfer/export/dhcp_writer.hpp"
@@ -24,6 +27,9 @@ class DhcpSource final : public http::BodySource {
   DhcpSource(const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,
              std::string tag)
       : plan_(state), vrf_(vrf), tag_(std::move(tag)), writer_(format) {
+    Filter tagged;
+    tagged.add({.field = object_fields::tags, .any_of = {tag_}});
+    candidates_ = Candidates(ipam::Table::networks, tagged, std::array{vrf});
     if (!writer_.is_rehearsal()) writer_.begin(out_);
   }
 
@@ -40,19 +46,47 @@ class DhcpSource final : public http::BodySource {
 
  private:
   // The networks of a subnet are visited twice, because the writer needs all pools first.
-  enum class Stage : std::uint8_t { search, pools, allocations, quarantines, output, done };
+  enum class Stage : std::uint8_t { tags, search, pools, allocations, quarantines, output, done };
 
   void step() {
+    if (stage_ == Stage::tags) return find_tagged();
     if (stage_ == Stage::output) {
       if (!writer_.write_more(out_)) stage_ = Stage::search;
       return;
     }
     if (stage_ == Stage::quarantines) return read_quarantine();
+    if (stage_ == Stage::search) return search(skip_to_tagged() ? next_network() : nullptr);
     const ipam::Network* const network = next_network();
-    if (stage_ == Stage::search) return search(network);
     if (network != nullptr && subnet_.contains(network->prefix)) return read(*network);
     if (stage_ == Stage::pools) next_ = subnet_;
     stage_ = stage_ == Stage::pools ? Stage::allocations : Stage::quarantines;
+  }
+
+  void find_tagged() {
+    stage_ = Stage::search;
+    const auto note = [this](const ipam::Network& network) {
+      next_candidate_ = network.id.value() + 1;
+      const bool is_served = network.vrf == vrf_ && carries_tag(network, tag_);
+      if (is_served && network.prefix.base.family == ipam::Family::ipv4)
+        tagged_.insert(network.prefix);
+      if (left_ == 0) stage_ = Stage::tags;
+      else --left_;
+      return stage_ == Stage::search;
+    };
+    candidates_.visit<ipam::Network>(plan_.current(), plan_, next_candidate_, note);
+  }
+
+  // Moves on to the next network with the tag, or to its widest ancestor that has not been passed,
+  // because it inherits their settings. Returns false if no such network is left.
+  bool skip_to_tagged() {
+    const auto tagged = tagged_.lower_bound(next_);
+    if (tagged == tagged_.end()) return false;
+    ipam::Prefix widest = *tagged;
+    for (const ipam::Network* parent = plan_.parent_of(vrf_, widest);
+         parent != nullptr && next_ <= parent->prefix; parent = plan_.parent_of(vrf_, widest))
+      widest = parent->prefix;
+    next_ = widest;
+    return true;
   }
 
   // The view has no quarantines, so these are the current ones. That is safe, because an address
@@ -143,7 +177,10 @@ class DhcpSource final : public http::BodySource {
   transfer::dhcp::ExportWriter writer_;
   std::string out_;
   std::size_t left_ = 0;  // The number of steps and objects that still fit into this piece.
-  Stage stage_ = Stage::search;
+  Candidates candidates_;
+  std::uint64_t next_candidate_ = 1;
+  std::set<ipam::Prefix> tagged_;
+  Stage stage_ = Stage::tags;
   ipam::Prefix subnet_;
   ipam::Prefix next_;  // The next network is not less than this.
   std::optional<ipam::U128> resume_at_;

@@ -19,9 +19,6 @@ constexpr std::uint64_t audit_limit_max = 10000;  // some 4 MB of answer
 // Room that an entry takes, so that a long list is not copied while it grows.
 constexpr std::size_t entry_bytes_typical = 320;
 
-// Of the log that one question looks at where no index helps: a few milliseconds of state.db.
-constexpr std::uint64_t entries_per_question = 10000;
-
 // A page, asked for piece by piece from the newest entry on: older ones never change meanwhile.
 class AuditPage {
  public:
@@ -32,6 +29,12 @@ class AuditPage {
         resources_(call.query.all("resource")),
         actors_(call.query.all("actor")),
         actions_(call.query.all("action")) {
+    if (resources_.size() != 1 && (!actors_.empty() || !actions_.empty())) {
+      std::vector<ipam::AuditCondition>& conditions = query_.places.emplace().conditions;
+      if (!actors_.empty()) conditions.push_back({ipam::AuditField::actor, actors_});
+      if (!actions_.empty()) conditions.push_back({ipam::AuditField::action, actions_});
+      return;
+    }
     // state.db looks for one value of each; among several, render() chooses.
     if (resources_.size() == 1) query_.resource = resources_.front();
     if (actors_.size() == 1) query_.actor = actors_.front();
@@ -42,22 +45,18 @@ class AuditPage {
     if (state.counters().audit_cut.id >= oldest_) oldest_ = state.counters().audit_cut.id + 1;
     // One entry more than the page has tells that there is another page.
     query_.limit = limit_ + 1 - found_.size();
-    if (resources_.size() > 1 || actors_.size() > 1 || actions_.size() > 1)
+    if (resources_.size() > 1 || actors_.size() > 1 || actions_.size() > 1 || has_had_others_)
       query_.limit = list_visits_max;
-    if (query_.resource || !(query_.actor || query_.action)) {  // which needs no scan
+    if (!query_.places) {
       query = query_;
       return;
     }
+    // A search in the index takes ids instead of times.
     if (query_.until || query_.since) {
       query = newest_before(query_.until ? *query_.until : *query_.since);
       return;
     }
-    const ipam::AuditId newest_next(state.counters().next_audit);
-    query_.before = std::min(query_.before.value_or(newest_next), newest_next);
-    const std::uint64_t end = query_.before->value();
-    const std::uint64_t begin = end > entries_per_question ? end - entries_per_question : 1;
-    // The range is empty if `since` is later than `until`.
-    query_.from = std::min(std::max(oldest_, ipam::AuditId(begin)), *query_.before);
+    query_.from = oldest_;
     query = query_;
   }
   std::optional<http::Response> render(const ipam::HistoryAnswer& answer) {
@@ -71,9 +70,11 @@ class AuditPage {
       if (among(resources_, entry.resource) && among(actors_, entry.user) &&
           among(actions_, entry.action))
         found_.push_back(entry);
-    const bool is_cut = entries->size() == query_.limit;
-    if (found_.size() > limit_ || (!is_cut && query_.from <= oldest_)) return page();
-    query_.before = is_cut ? entries->back().id : query_.from;
+      else
+        has_had_others_ = true;
+    const bool is_at_end = query_.places ? entries->empty() : entries->size() < query_.limit;
+    if (found_.size() > limit_ || is_at_end) return page();
+    query_.before = entries->back().id;
     return std::nullopt;
   }
 
@@ -112,7 +113,8 @@ class AuditPage {
 
   ipam::AuditQuery query_;  // the next one, or the one under way
   ipam::AuditId oldest_{1};      // that may be shown
-  bool is_bound_asked_ = false;  // by the question under way
+  bool is_bound_asked_ = false;
+  bool has_had_others_ = false;  // state.db has returned an entry that does not match.  // by the question under way
   const std::uint64_t limit_;
   const http::Request request_;
   const std::vector<std::string> resources_, actors_, actions_;

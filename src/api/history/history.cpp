@@ -31,6 +31,22 @@ std::string common_text(const ipam::Prefix& prefix) {
   return text;
 }
 
+std::vector<ipam::AuditCondition> indexed_conditions(const HistoryFilter& filter) {
+  using enum ipam::AuditField;
+  std::vector<ipam::AuditCondition> conditions;
+  if (filter.actor) conditions.push_back({actor, {*filter.actor}});
+  if (!filter.actions.empty()) conditions.push_back({action, filter.actions});
+  for (const Condition& label : filter.labels.conditions()) {
+    ASSERT(label.comparison == Comparison::equal && !label.is_negated);
+    std::vector<std::string> names;
+    for (const FilterValue& value : label.any_of) names.push_back(std::get<std::string>(value));
+    // The index does not have the entries that lack a site or a tenant.
+    if (std::ranges::none_of(names, &std::string::empty))
+      conditions.push_back({label.key == ipam::site_key ? site : tenant, std::move(names)});
+  }
+  return conditions;
+}
+
 class HistoryPage {
  public:
   HistoryPage(HistoryRequest wanted, bool is_by_write, std::optional<ipam::TimeMs> until)
@@ -77,7 +93,9 @@ class HistoryPage {
         places.held_by.push_back(holder.id);
     if (filter.object) places.network = ipam::NetworkId(filter.object->number);
     places.vrfs = filter.vrf ? std::vector{filter.vrf} : filter.caller.vrfs;
-    if (!places.prefix && !places.network && places.vrfs.empty()) return std::nullopt;
+    places.conditions = indexed_conditions(filter);
+    if (!places.prefix && !places.network && places.vrfs.empty() && places.conditions.empty())
+      return std::nullopt;
     return places;
   }
 

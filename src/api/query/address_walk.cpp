@@ -63,6 +63,10 @@ AddressWalk::AddressWalk(AddressWalkRequest request)
       after_(request.after),
       body_(std::move(request.page)) {}
 
+bool AddressWalk::has_all_addresses() const {
+  return range_.first == ipam::Address() && range_.last == highest_address_of(ipam::Family::ipv6);
+}
+
 ListReader::Step AddressWalk::go_on(const View& view) {
   ASSERT(plan_ != nullptr);
   const ipam::PinnedView& plan = *plan_ ? **plan_ : plan_->emplace(view.state);

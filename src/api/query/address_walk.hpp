@@ -58,6 +58,8 @@ class AddressWalk : public ReaderAt {
   bool wants_texts() const { return body_.wants_texts(); }
   // Returns false if the page is full, in which case the item is not in it.
   bool add(const AddressPlace& place, std::string_view item);
+  // Whether the parameters `within`, `from` and `to` leave out no address.
+  bool has_all_addresses() const;
   const Filter& filter() const { return filter_; }
   const Caller& caller() const { return caller_; }
 

@@ -7,6 +7,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/filter/vrf_counts.hpp"
 #include "base/assert.hpp"
 
 namespace api {
@@ -41,6 +42,13 @@ AllocationList::AllocationList(Filter filter, std::optional<ipam::Address> from,
 http::Response AllocationList::in_future(ipam::Revision wanted, ipam::Revision applied) const {
   return body_.page().cursor ? body_.page().refuse_cursor()
                              : ReaderAt::in_future(wanted, applied);
+}
+
+std::optional<std::uint64_t> AllocationList::known_count(const ipam::StateMachine& state) const {
+  if (has_ended_ || from_) return std::nullopt;
+  if (network_id_ && filter_.conditions().size() == 1)
+    return state.allocation_count_in(*network_id_);
+  return count_by_vrf(state, ipam::Table::allocations, filter_, caller_);
 }
 
 // ---- steps ----

@@ -25,6 +25,7 @@ class AllocationList : public ReaderAt {
  protected:
   Step go_on(const View& view) override;
   void accept(const ipam::HistoryAnswer& answer) override;
+  std::optional<std::uint64_t> known_count(const ipam::StateMachine& state) const override;
   http::Response in_future(ipam::Revision wanted, ipam::Revision applied) const override;
 
  private:

@@ -52,6 +52,12 @@ http::Response LevelList::in_future(ipam::Revision wanted, ipam::Revision applie
   return body_.page().cursor ? body_.page().refuse_cursor() : ReaderAt::in_future(wanted, applied);
 }
 
+std::optional<std::uint64_t> LevelList::known_count(const ipam::StateMachine& state) const {
+  const ipam::Network* const parent = level_.parent ? state.network(*level_.parent) : nullptr;
+  if (parent == nullptr || level_.from) return std::nullopt;
+  return state.context(*parent).children_count;
+}
+
 ListReader::Step LevelList::go_on(const View& view) {
   const ipam::StateMachine* const plan = plan_.state(view, revision());
   if (!plan) return plan_.step();

@@ -33,6 +33,7 @@ class LevelList : public ReaderAt {
  protected:
   Step go_on(const View& view) override;
   void accept(const ipam::HistoryAnswer& answer) override { (void)plan_.take(answer); }
+  std::optional<std::uint64_t> known_count(const ipam::StateMachine& state) const override;
   http::Response in_future(ipam::Revision wanted, ipam::Revision applied) const override;
 
  private:

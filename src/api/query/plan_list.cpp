@@ -8,6 +8,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/render.hpp"
 #include "api/filter/prefix_search.hpp"
+#include "api/filter/vrf_counts.hpp"
 #include "base/assert.hpp"
 
 namespace api {
@@ -105,6 +106,10 @@ bool PlanList::show(std::uint64_t id, const std::string& json) {
 }
 
 // ---- networks ----
+
+std::optional<std::uint64_t> NetworkList::known_count(const ipam::StateMachine& state) const {
+  return count_by_vrf(state, ipam::Table::networks, filter_, caller_);
+}
 
 std::optional<http::Response> NetworkList::refuse(const ipam::StateMachine& plan) {
   candidates_ = Candidates(ipam::Table::networks, filter_, caller_.vrfs);

@@ -102,6 +102,7 @@ class NetworkList : public PlanList {
   void accept(const ipam::HistoryAnswer& answer) override {
     if (!filter_.take(answer)) PlanList::accept(answer);
   }
+  std::optional<std::uint64_t> known_count(const ipam::StateMachine& state) const override;
   std::optional<http::Response> refuse(const ipam::StateMachine& plan) override;
   std::optional<std::uint64_t> look(const ipam::StateMachine& plan, std::uint64_t first,
                                     std::uint64_t end) override;

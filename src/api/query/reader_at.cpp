@@ -32,6 +32,11 @@ ListReader::Step ReaderAt::next(const View& view) {
     if (auto step = resolve(view)) return *std::move(step);
   }
   if (*revision_ < oldest_) return compacted();  // meanwhile
+  if (counter_ && !counter_->revision_ && *revision_ == view.applied)
+    if (const auto count = known_count(view.state)) {
+      total_ = {"X-Total-Count", std::to_string(*count)};
+      counter_.reset();
+    }
   if (counter_) counter_->revision_ = revision_;
   Step step = counter_ ? counter_->next(view) : go_on(view);
   auto* const whole = std::get_if<http::Response>(&step);

@@ -31,6 +31,10 @@ class ReaderAt : public ListReader {
   // As next() and take(), once revision() is known.
   virtual Step go_on(const View& view) = 0;
   virtual void accept(const ipam::HistoryAnswer& answer) = 0;
+  // Returns the length of the complete list in this state, if it is known without a walk.
+  virtual std::optional<std::uint64_t> known_count(const ipam::StateMachine&) const {
+    return std::nullopt;
+  }
   // When it was, by the replicated clock; nothing where it is what is applied.
   std::optional<ipam::TimeMs> moment_ms() const {
     return known_ ? std::optional(known_->time) : std::nullopt;

@@ -379,6 +379,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
   const bool is_new = state.allocations.insert(allocations_.add(allocation));
   ASSERT(is_new);
   state.allocated += allocation.last.value - allocation.first.value + 1;
+  ++vrfs_.at(state.network.vrf).allocation_count;
   if (state.hostnames && !allocation.hostname.empty())
     state.hostnames->emplace(hash_of(allocation.hostname), id);
   if (allocation.expires_at) leases_.insert({*allocation.expires_at, id});
@@ -429,6 +430,7 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   ASSERT(was_there);  // what stays behind would be read after it is gone
   allocations_.remove(id);
   state.allocated -= removed.last.value - removed.first.value + 1;
+  --vrfs_.at(state.network.vrf).allocation_count;
   give_back(state, removed.first.value, removed.last.value);
   if (state.hostnames && !removed.hostname.empty())
     state.hostnames->erase({hash_of(removed.hostname), id});

@@ -70,6 +70,7 @@ struct NetworkState {
 struct VrfState {
   Vrf vrf;
   PrefixTree<NetworkState> tree = {};  // points into AddressPlan::networks()
+  std::size_t allocation_count = 0;
 };
 
 struct Lease {

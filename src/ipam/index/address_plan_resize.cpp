@@ -134,6 +134,8 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
   for (NetworkState* const mover : movers) {
     remove_lookups(*mover);
     mover->network.vrf = vrf;
+    vrfs_.at(before).allocation_count -= mover->allocations.size();
+    vrfs_.at(vrf).allocation_count += mover->allocations.size();
     add_lookups(*mover);
     mover->unobserved = {};
     if (mover->withheld) mover->withheld->unobserved = {};

@@ -23,12 +23,21 @@ namespace ipam {
 inline constexpr std::uint64_t number_max = std::numeric_limits<std::int64_t>::max();
 inline constexpr Revision revision_max{number_max};
 
-// Selects audit entries by the location of their objects. Every field that is set must match.
+// An entry has the site and the tenant of its object and of that object's network, both before and
+// after the change. The values are part of the index on disk, so they are never reused.
+enum class AuditField : std::uint8_t { actor = 1, action = 2, site = 3, tenant = 4 };
+struct AuditCondition {
+  AuditField field = AuditField::actor;
+  std::vector<std::string> any_of = {};
+};
+
+// Selects audit entries by means of their index. Every field that is set must match.
 struct AuditPlacesQuery {
   std::optional<Prefix> prefix = {};       // An address is a prefix of full length.
   std::vector<AllocationId> held_by = {};  // the active holders of that address
   NetworkId network = {};
   std::vector<VrfId> vrfs = {};  // any of them
+  std::vector<AuditCondition> conditions = {};
 };
 
 // Newest first. Entries that were cut are never returned.

@@ -30,6 +30,19 @@ void find_network(sqlite::Connection& connection, AuditPlaces& places, ipam::Net
     found.add(entry.id.value());
 }
 
+// Returns the places of each condition, and those of the VRFs.
+std::vector<std::vector<Place>> sets_of_places(const ipam::AuditPlacesQuery& wanted) {
+  std::vector<std::vector<Place>> sets;
+  for (const ipam::AuditCondition& condition : wanted.conditions) {
+    sets.emplace_back();
+    for (const std::string& value : condition.any_of)
+      sets.back().push_back(Place::of_value(condition.field, value));
+  }
+  if (!wanted.vrfs.empty()) sets.emplace_back();
+  for (const ipam::VrfId vrf : wanted.vrfs) sets.back().push_back(Place::of_vrf(vrf));
+  return sets;
+}
+
 }  // namespace
 
 void Database::find_address(const ipam::AuditPlacesQuery& wanted, NewestIds& found) {
@@ -66,6 +79,10 @@ bool Database::find_places(const ipam::AuditPlacesQuery& wanted, NewestIds& foun
   }
   if (const auto around = wanted.prefix ? places.networks_around(*wanted.prefix) : std::nullopt) {
     for (const Place& place : *around) places.find(place, found);
+    return true;
+  }
+  if (!wanted.conditions.empty()) {
+    places.find_in_all(sets_of_places(wanted), found);
     return true;
   }
   for (const ipam::VrfId vrf : wanted.vrfs) places.find(Place::of_vrf(vrf), found);

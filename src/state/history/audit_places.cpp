@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "base/assert.hpp"
+#include "ipam/model/digest.hpp"
 #include "state/tables/row_checksum.hpp"
 
 namespace state {
@@ -12,12 +13,15 @@ namespace {
 constexpr std::uint64_t entries_per_block = 64;
 constexpr std::int64_t kind_of_vrf = 1;
 constexpr std::int64_t kind_of_cover = 2;
+constexpr std::int64_t kind_of_fields = 10;  // The number of the AuditField is added.
 // The kind of a network is one of these plus its prefix length, of which only 64 bits count.
 constexpr std::int64_t kind_of_ipv4 = 100;
 constexpr std::int64_t kind_of_ipv6 = 200;
 constexpr int prefix_bits_max = 64;
 // Each one costs a search. With more of them, most entries of the log are likely to match.
 constexpr std::size_t networks_around_max = 2000;
+// One search for several sets of places reads about this many rows, which takes milliseconds.
+constexpr std::size_t intersected_rows_max = 5000;
 constexpr int place_checksum_column = 5;
 
 // The leading bits of an address, shifted so that SQLite's signed order is that of the addresses.
@@ -40,6 +44,18 @@ Place Place::of_network(ipam::NetworkId id, const ipam::Prefix& prefix) {
   const bool is_ipv4 = prefix.base.family == ipam::Family::ipv4;
   return {(is_ipv4 ? kind_of_ipv4 : kind_of_ipv6) + std::min(prefix.length, prefix_bits_max),
           leading_bits(prefix.base), static_cast<std::int64_t>(id.value())};
+}
+
+Place Place::of_value(ipam::AuditField field, std::string_view value) {
+  ipam::Digest digest;
+  digest.add(value);
+  return {kind_of_fields + static_cast<std::int64_t>(field),
+          static_cast<std::int64_t>(digest.value()), 0};
+}
+
+void NewestIds::stop_at(std::uint64_t id) {
+  add(id);
+  ids_.erase(ids_.begin(), ids_.lower_bound(id));
 }
 
 void NewestIds::add(std::uint64_t id) {
@@ -116,6 +132,43 @@ void AuditPlaces::find(const Place& place, NewestIds& found) {
       if ((bits >> bit & 1U) != 0) found.add(first + bit);
   }
   select_.reset();
+}
+
+AuditPlaces::Block AuditPlaces::newest_block(const std::vector<Place>& places,
+                                             std::uint64_t highest) {
+  Block newest;
+  for (const Place& place : places) {
+    select_.start(place.kind, place.value, place.network_id, newest.number, highest);
+    if (select_.step()) {
+      check_row("audit_places", select_, place_checksum_column);
+      if (select_.number(3) > newest.number) newest = {select_.number(3), 0};
+      newest.bits |= select_.number(4);
+    }
+    select_.reset();
+  }
+  return newest;
+}
+
+// Each set skips the blocks that it lacks, so the search costs about as much as its rarest set.
+void AuditPlaces::find_in_all(const std::vector<std::vector<Place>>& sets, NewestIds& found) {
+  ASSERT(waiting_.empty() && !sets.empty() && found.end() > 0);
+  std::uint64_t block = (found.end() - 1) / entries_per_block;
+  for (std::size_t rows = 0; (block + 1) * entries_per_block > found.begin();) {
+    if (rows > intersected_rows_max) return found.stop_at((block + 1) * entries_per_block - 1);
+    const std::uint64_t wanted = block;
+    std::uint64_t bits = std::numeric_limits<std::uint64_t>::max();
+    for (const std::vector<Place>& places : sets) {
+      const Block newest = newest_block(places, block);
+      if (newest.bits == 0) return;
+      rows += places.size();
+      block = newest.number;
+      bits &= newest.bits;
+    }
+    if (block != wanted) continue;
+    for (std::uint64_t bit = 0; bit < entries_per_block; ++bit)
+      if ((bits >> bit & 1U) != 0) found.add(block * entries_per_block + bit);
+    if (block-- == 0) return;
+  }
 }
 
 std::optional<std::vector<Place>> AuditPlaces::networks_around(const ipam::Prefix& prefix) {

@@ -1,15 +1,18 @@
-// The index that finds the audit entries of an address, a network or a VRF, from format 12 on. A
-// row of `audit_places` has a place and a block of 64 consecutive entries, with one bit for each
-// entry that concerns the place. A row for each entry was rejected, because allocations in one
-// network would then write 64 times as many rows. Used by Database alone.
+// The index that finds the audit entries of a place, from format 12 on. A place is an address, a
+// network, a VRF or a value of an AuditField. A row of `audit_places` has a place and a block of 64
+// consecutive entries, with one bit for each entry that concerns the place. A row for each entry
+// was rejected, because allocations in one network would then write 64 times as many rows. Only
+// Database uses it.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "ipam/model/history.hpp"
 #include "ipam/model/model.hpp"
 #include "sqlite/sqlite.hpp"
 
@@ -27,6 +30,8 @@ struct Place {
   static Place of_cover(std::uint64_t cover_key);
   // A network and its contents, under the prefix that it had at that time.
   static Place of_network(ipam::NetworkId id, const ipam::Prefix& prefix);
+  // Two values can share a place, because it has only a hash of the value.
+  static Place of_value(ipam::AuditField field, std::string_view value);
 
   friend bool operator==(const Place&, const Place&) = default;
 };
@@ -38,6 +43,8 @@ class NewestIds {
       : begin_(begin), end_(end), limit_(limit) {}
 
   void add(std::uint64_t id);
+  // Ends the search early. This id becomes the lowest one, so that the next search begins below it.
+  void stop_at(std::uint64_t id);
   // No lower id can still be among them.
   std::uint64_t begin() const { return begin_; }
   std::uint64_t end() const { return end_; }
@@ -64,11 +71,20 @@ class AuditPlaces {
   void forget_before(std::uint64_t entry);
 
   void find(const Place& place, NewestIds& found);
+  // Finds the entries that concern at least one place of every set.
+  void find_in_all(const std::vector<std::vector<Place>>& sets, NewestIds& found);
   // Returns the networks that have ever overlapped the prefix, or nothing if there are too many.
   std::optional<std::vector<Place>> networks_around(const ipam::Prefix& prefix);
 
  private:
+  struct Block {
+    std::uint64_t number = 0;
+    std::uint64_t bits = 0;
+  };
+
   std::uint64_t stored_bits(const Place& place);
+  // Returns the highest block up to `highest` that concerns one of the places, or one without bits.
+  Block newest_block(const std::vector<Place>& places, std::uint64_t highest);
 
   sqlite::Statement put_, select_, select_next_, delete_;
   std::uint64_t block_ = 0;  // the block of the entries that wait for flush()

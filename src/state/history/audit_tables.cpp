@@ -27,6 +27,24 @@ bool changes_network(const ipam::Change& change) {
          std::holds_alternative<ipam::NetworkDeleted>(change);
 }
 
+// Whether the change can give an allocation another site or tenant.
+bool may_relabel(const ipam::Change& change) {
+  const auto* const appended = std::get_if<ipam::AuditAppended>(&change);
+  if (appended == nullptr) return false;
+  const std::string_view action = appended->entry.action;
+  return action == "allocation_updated" || action == "label_updated" || action == "label_deleted";
+}
+
+// Returns the places of the site and the tenant.
+std::vector<Place> label_places(const ipam::Metadata& metadata) {
+  std::vector<Place> places;
+  for (const auto& [key, value] : metadata) {
+    if (key == ipam::site_key) places.push_back(Place::of_value(ipam::AuditField::site, value));
+    if (key == ipam::tenant_key) places.push_back(Place::of_value(ipam::AuditField::tenant, value));
+  }
+  return places;
+}
+
 }  // namespace
 
 // The final versions of the objects that a write has created. They have no earlier version.
@@ -113,6 +131,15 @@ bool AuditTables::delete_cut_entries(std::size_t rows_max) {
 
 // ---- the index ----
 
+void AuditTables::add_actor_and_action(const ipam::AuditEntry& entry) {
+  places_.add(entry.id, Place::of_value(ipam::AuditField::actor, entry.user));
+  places_.add(entry.id, Place::of_value(ipam::AuditField::action, entry.action));
+}
+
+void AuditTables::add_labels(ipam::AuditId entry, const ipam::Metadata& metadata) {
+  for (const Place& place : label_places(metadata)) places_.add(entry, place);
+}
+
 void AuditTables::add(ipam::AuditId entry, ipam::VrfId vrf) {
   places_.add(entry, Place::of_vrf(vrf));
   if (vrfs_of_write_) vrfs_of_write_->insert(vrf);
@@ -121,6 +148,7 @@ void AuditTables::add(ipam::AuditId entry, ipam::VrfId vrf) {
 void AuditTables::add(ipam::AuditId entry, const ipam::Network& network) {
   places_.add(entry, Place::of_network(network.id, network.prefix));
   add(entry, network.vrf);
+  add_labels(entry, ipam::metadata_of(network));
   if (network.prefix.base == network.prefix.last())
     places_.add(entry, Place::of_cover(cover_key(network.prefix)));
 }
@@ -135,11 +163,14 @@ bool AuditTables::add(const ipam::AuditEntry& entry, const ipam::Allocation& all
     const auto network = versions.networks.find(network_id, ipam::revision_max - 1);
     if (!network) return false;
     if (networks_.size() == cached_networks_max) networks_.clear();
-    const NetworkPlaces places{Place::of_network(network->id, network->prefix), network->vrf};
-    cached = networks_.emplace(network_id, places).first;
+    NetworkPlaces places{Place::of_network(network->id, network->prefix), network->vrf,
+                         label_places(ipam::metadata_of(*network))};
+    cached = networks_.emplace(network_id, std::move(places)).first;
   }
   places_.add(entry.id, cached->second.network);
   add(entry.id, cached->second.vrf);
+  for (const Place& label : cached->second.labels) places_.add(entry.id, label);
+  add_labels(entry.id, ipam::metadata_of(allocation));
   if (entry.action != making_action)
     places_.add(entry.id, Place::of_cover(cover_key(cover_of(allocation.first, allocation.last))));
   return true;
@@ -156,9 +187,13 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
       const auto network = versions.networks.find(one.network_id.value(), at);
       if (network) add(entry.id, network->vrf);
       if (network) places_.add(entry.id, Place::of_network(network->id, network->prefix));
+      if (network) add_labels(entry.id, ipam::metadata_of(*network));
+      add_labels(entry.id, ipam::metadata_of(one));
       // An allocation that has ended can outlive its network, or lie outside a smaller one.
       if (!network || !network->prefix.contains(cover))
         places_.add(entry.id, Place::of_network(one.network_id, cover));
+    } else if constexpr (requires { one.metadata; }) {
+      add_labels(entry.id, one.metadata);
     }
   };
   std::visit(add_object, object);
@@ -167,7 +202,7 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
 // This reads the same versions as GET /history, which decides by them whether the entry matches.
 void AuditTables::add_by_versions(const ipam::AuditEntry& entry, ObjectVersions& versions) {
   if (entry.action == ipam::gap_end_action) places_.add(entry.id, Place());  // All VRFs see it.
-  const auto id = placed_object_of(entry);
+  const auto id = ipam::parse_object_id(entry.resource);
   if (!id) return;
   for (const ipam::Revision at : {entry.revision - 1, entry.revision})
     if (const auto object = versions.find(*id, at)) add_version(entry, *object, at, versions);
@@ -181,6 +216,7 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
   // An allocation moves only in a write that changes a network. In any other write, the version
   // before an entry says where the allocation is, so nothing has to be read.
   const bool may_move = std::ranges::any_of(changes, changes_network);
+  const bool has_same_labels = std::ranges::none_of(changes, may_relabel);
   NewObjects created;
   for (std::size_t i = 0; may_move && i < changes.size(); ++i) {
     created.note(changes[i], before);
@@ -196,6 +232,7 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
       return true;
     }
     if (id.kind != ipam::ObjectKind::allocation) return false;
+    if (!may_move && !has_same_labels) return false;
     if (may_move) {
       const auto found = created.allocations.find(id.number);
       latest = found != created.allocations.end() ? found->second : nullptr;
@@ -208,6 +245,7 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
       latest = &put->allocation;
     const auto* const appended = std::get_if<ipam::AuditAppended>(&change);
     if (appended == nullptr) continue;
+    add_actor_and_action(appended->entry);
     const auto id = placed_object_of(appended->entry);
     // The last entry of an undo only sums up the others.
     if (!id && appended->entry.action != ipam::undone_action) vrfs_of_write_.reset();
@@ -231,7 +269,10 @@ void AuditTables::index_older_entries(ObjectVersions& versions, std::size_t coun
   sqlite::Statement rows =
       connection_.prepare(fmt::format("{} WHERE id >= ? AND id < ?", select_audit_sql));
   for (rows.start(from, indexed_from_); rows.step();) entries.push_back(read_audit(rows));
-  for (const ipam::AuditEntry& entry : entries) add_by_versions(entry, versions);
+  for (const ipam::AuditEntry& entry : entries) {
+    add_actor_and_action(entry);
+    add_by_versions(entry, versions);
+  }
   indexed_from_ = std::min(indexed_from_, from);
   has_new_meta_ = true;
 }

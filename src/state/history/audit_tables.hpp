@@ -56,9 +56,12 @@ class AuditTables {
   struct NetworkPlaces {
     Place network;
     ipam::VrfId vrf;
+    std::vector<Place> labels;
   };
   struct NewObjects;
 
+  void add_actor_and_action(const ipam::AuditEntry& entry);
+  void add_labels(ipam::AuditId entry, const ipam::Metadata& metadata);
   void add(ipam::AuditId entry, ipam::VrfId vrf);
   void add(ipam::AuditId entry, const ipam::Network& network);
   bool add(const ipam::AuditEntry& entry, const ipam::Allocation& allocation,

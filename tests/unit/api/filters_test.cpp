@@ -330,3 +330,76 @@ TEST_CASE("a retry of a bulk change gets its first outcome") {
     CHECK_FALSE(ids_of(world, "allocations?site=" + site).empty());
   }
 }
+
+namespace {
+
+// net-1 has 12,000 allocations, whose visits take several steps. net-2 and net-3 have few.
+World pool_and_office() {
+  World world;
+  must_post(world, "networks", R"({"cidr":"10.0.0.0/16"})");
+  for (int batch = 0; batch < 12; ++batch) {
+    std::string operations;
+    for (int i = 0; i < 1000; ++i)
+      operations += fmt::format(R"({}{{"op":"allocation.create","network_id":"net-1",)"
+                                R"("hostname":"pod-{}"}})",
+                                i == 0 ? "" : ",", batch * 1000 + i + 1);
+    must_post(world, "transactions", fmt::format(R"({{"operations":[{}]}})", operations));
+  }
+  must_post(world, "networks", R"({"cidr":"10.1.0.0/24","metadata":{"site":"Oslo"}})");
+  must_post(world, "allocations", R"({"network_id":"net-2","hostname":"Printer"})");
+  must_post(world, "allocations", R"({"network_id":"net-2","ip":"10.1.0.14","count":4})");
+  must_post(world, "vrfs", R"({"name":"lab"})");
+  must_post(world, "networks", R"({"cidr":"10.1.0.0/24","vrf":"lab"})");
+  must_post(world, "allocations", R"({"network_id":"net-3","hostname":"printer"})");
+  return world;
+}
+
+}  // namespace
+
+TEST_CASE("filters by hostname and by address, and counts, do not visit other allocations") {
+  World world = pool_and_office();
+  std::size_t steps = 0;
+  world.between_steps = [&steps] { ++steps; };
+  const auto quick_ids = [&](const std::string& target) {
+    steps = 0;
+    const std::string ids = ids_of(world, target);
+    CHECK_MESSAGE(steps <= 1, target);
+    return ids;
+  };
+  const auto count_of = [&](const std::string& target) {
+    steps = 0;
+    const http::Response response = world.perform(get(target + "&limit=1&count=true"));
+    CHECK_MESSAGE(steps <= 1, target);
+    return header_of(response, "X-Total-Count");
+  };
+  CHECK(quick_ids("allocations?within=10.1.0.0/24") == "alloc-12001 alloc-12002 alloc-12003");
+  CHECK(quick_ids("allocations?within=10.0.40.0/31") == "alloc-10240 alloc-10241");
+  // The block alloc-12002 begins before this prefix.
+  CHECK(quick_ids("search?q=10.1.0.16/28") == "alloc-12002");
+
+  // The first reads build the index of hostnames, and a write in between is not lost.
+  world.between_steps = [&] {
+    if (steps++ == 0) world.perform(patch("allocations/alloc-7", R"({"hostname":"renamed"})"));
+  };
+  steps = 0;
+  CHECK(ids_of(world, "allocations?hostname=pod-7") == "alloc-7");
+  CHECK(steps > 1);
+  world.between_steps = [&steps] { ++steps; };
+  CHECK(ids_of(world, "allocations?hostname=pod-7").empty());
+  CHECK(quick_ids("allocations?hostname=renamed") == "alloc-7");
+  CHECK(quick_ids("allocations?hostname=PRINTER.") == "alloc-12001 alloc-12003");
+  CHECK(quick_ids("allocations?network_id=net-1&hostname=pod-11000") == "alloc-11000");
+  must_post(world, "allocations/alloc-12001/release");
+  must_post(world, "allocations/alloc-8/release", R"({"dry_run":true})");
+  must_post(world, "allocations", R"({"network_id":"net-2","hostname":"pod-8"})");
+  CHECK(quick_ids("allocations?hostname=printer") == "alloc-12003");
+  CHECK(quick_ids("allocations?hostname=pod-8") == "alloc-8 alloc-12004");
+
+  CHECK(count_of("allocations?sort=id") == "12003");
+  CHECK(count_of("allocations?network_id=net-1") == "12000");
+  CHECK(count_of("addresses?vrf=default") == "12002");
+  REQUIRE(world.perform(patch("networks/net-1", R"({"vrf":"lab"})")).status == 200);
+  CHECK(count_of("addresses?vrf=default") == "2");
+  CHECK(count_of("addresses?vrf=lab") == "12001");
+  CHECK(count_of("networks?vrf=lab") == "2");
+}

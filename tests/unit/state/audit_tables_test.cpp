@@ -136,6 +136,73 @@ void check_searches(Store& store, base::Random& random) {
   CHECK(returned < 3 * matching);
 }
 
+// Whether GET /history would show the entry for this site, if the caller may see all VRFs.
+bool has_site(Store& store, const ipam::AuditEntry& entry, const std::string& site) {
+  const auto change_of = [&](const ipam::ObjectId& id) {
+    ipam::ChangesQuery asked;
+    asked.objects.emplace_back(id, entry.revision);
+    return std::get<ipam::ObjectChanges>(store.query(asked)).changes.at(0);
+  };
+  const auto is_at_site = [&](const auto& one) {
+    const auto names_it = [&](const ipam::Metadata& metadata) {
+      return metadata.contains("site") && metadata.at("site") == site;
+    };
+    if constexpr (requires { one.metadata; }) return names_it(one.metadata);
+    else if constexpr (requires { one.extras; }) return names_it(ipam::metadata_of(one));
+    else return false;
+  };
+  const auto id = ipam::parse_object_id(entry.resource);
+  if (!id) return false;
+  const ipam::ObjectChange change = change_of(*id);
+  for (const auto side : {&ipam::ObjectChange::before, &ipam::ObjectChange::after}) {
+    if (!(change.*side)) continue;
+    if (std::visit(is_at_site, *(change.*side))) return true;
+    const auto container = ipam::container_of(*(change.*side));
+    if (!container || container->kind != ipam::ObjectKind::network) continue;
+    const auto network = change_of(*container).*side;
+    if (network && std::visit(is_at_site, *network)) return true;
+  }
+  return false;
+}
+
+TEST_CASE("the index finds the entries of an actor, an action or a site, and combines them") {
+  using enum ipam::AuditField;
+  Store store(5);
+  store.write(1500);
+  store.settle();
+  const Entries all = store.entries();
+  const auto ids_where = [&all](const auto& holds) {
+    std::set<ipam::AuditId> ids;
+    for (const ipam::AuditEntry& entry : all)
+      if (holds(entry)) ids.insert(entry.id);
+    return ids;
+  };
+  std::set<std::pair<std::string, std::string>> pairs;
+  for (const ipam::AuditEntry& entry : all) pairs.emplace(entry.user, entry.action);
+  REQUIRE(pairs.size() > 10);
+  for (const auto& pair : pairs) {
+    CAPTURE(pair.second);
+    const ipam::AuditPlacesQuery places{
+        .conditions = {{actor, {pair.first}}, {action, {pair.second, "unused"}}}};
+    CHECK(search(store, places) == ids_where([&](const ipam::AuditEntry& entry) {
+            return entry.user == pair.first && entry.action == pair.second;
+          }));
+  }
+  CHECK(search(store, {.conditions = {{actor, {"nobody"}}}}).empty());
+
+  base::Random random(5);
+  std::size_t matching = 0;
+  for (int round = 0; round < 4; ++round) {
+    const std::string name = unit::random_label_name(random);
+    const auto found = search(store, {.conditions = {{site, {name}}}});
+    const auto wanted = ids_where([&](const auto& entry) { return has_site(store, entry, name); });
+    CHECK_MESSAGE(std::ranges::includes(found, wanted), name);
+    CHECK(found.size() <= 2 * wanted.size() + 5);
+    matching += wanted.size();
+  }
+  CHECK(matching > 50);
+}
+
 TEST_CASE("the index finds every entry of an address, a prefix, a network or a VRF") {
   for (const std::uint64_t seed : {1, 2, 3}) {
     CAPTURE(seed);

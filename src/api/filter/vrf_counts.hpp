@@ -1,0 +1,18 @@
+// Counts the objects of a list from the counters of the VRFs, if it is filtered only by VRF. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "api/core/caller.hpp"
+#include "api/filter/filter.hpp"
+#include "ipam/index/catalog.hpp"
+
+namespace api {
+
+// Returns the number of networks or active allocations that the filter admits and the caller may
+// see. Returns nullopt if the filter has other conditions, so that the objects must be visited.
+std::optional<std::uint64_t> count_by_vrf(const ipam::StateMachine& state, ipam::Table table,
+                                          Filter filter, const Caller& caller);
+
+}  // namespace api
