@@ -113,8 +113,8 @@ class AuditPage {
 
   ipam::AuditQuery query_;  // the next one, or the one under way
   ipam::AuditId oldest_{1};      // that may be shown
-  bool is_bound_asked_ = false;
-  bool has_had_others_ = false;  // state.db has returned an entry that does not match.  // by the question under way
+  bool is_bound_asked_ = false;  // by the question under way
+  bool has_had_others_ = false;  // state.db has returned an entry that does not match.
   const std::uint64_t limit_;
   const http::Request request_;
   const std::vector<std::string> resources_, actors_, actions_;

@@ -15,7 +15,7 @@ GET /
 GET /health
 GET /health/live
 GET /health/ready
-GET /metrics
+admin: GET /metrics
 GET /openapi.json
 GET /sample-plan
 admin: GET /cluster/status => 404
@@ -93,11 +93,11 @@ guest: GET /fields?type=allocation
 '''
 
 ALLOCATIONS = '''
-GET /allocations?limit=100
-GET /allocations?limit=1&sort=-id
-GET /allocations?limit=1&count=true
-GET /allocations?limit=100&all=true
-GET /allocations?limit=100&status=released
+admin: GET /allocations?limit=100
+admin: GET /allocations?limit=1&sort=-id
+admin: GET /allocations?limit=1&count=true
+admin: GET /allocations?limit=100&all=true
+admin: GET /allocations?limit=100&status=released
 GET /allocations?network_id=$subnet
 GET /allocations?network_id=$subnet&all=true
 GET /allocations?network_id=$subnet&at=$previous_revision
@@ -106,18 +106,18 @@ GET /allocations?network_id=$pool&limit=100&sort=-id
 GET /allocations?network_id=$pool&limit=100&sort=ip&from=$pool_ip
 GET /allocations?network_id=$pool&limit=100&all=true
 GET /allocations?network_id=$subnet&mac=$mac&limit=2
-GET /allocations?ip=$ip
-GET /allocations?ip=$ip&all=true
-GET /allocations?within=$subnet_cidr
-GET /allocations?hostname=host-0-$site
-GET /allocations?hostname=host-0-$site&all=true&sort=-id&limit=1
-GET /allocations?owner=owner-3-$site
-GET /allocations?mac=$mac
-GET /allocations?tag=tag-3-$site
-GET /allocations?site=$site&limit=100
-GET /allocations?vlan_id=$vlan
-GET /allocations?metadata.rack=3-$site
-GET /allocations?q=host-0-$site
+admin: GET /allocations?ip=$ip
+admin: GET /allocations?ip=$ip&all=true
+admin: GET /allocations?within=$subnet_cidr
+admin: GET /allocations?hostname=host-0-$site
+admin: GET /allocations?hostname=host-0-$site&all=true&sort=-id&limit=1
+admin: GET /allocations?owner=owner-3-$site
+admin: GET /allocations?mac=$mac
+admin: GET /allocations?tag=tag-3-$site
+admin: GET /allocations?site=$site&limit=100
+admin: GET /allocations?vlan_id=$vlan
+admin: GET /allocations?metadata.rack=3-$site
+admin: GET /allocations?q=host-0-$site
 GET /allocations/$allocation
 GET /allocations/$allocation?at=$previous_revision
 GET /addresses?limit=100&vrf=default
@@ -148,7 +148,6 @@ GET /export?format=hosts&within=$container_cidr
 GET /export?format=zone&zone=example.com&within=$container_cidr
 GET /export?format=kea&tag=tag-3-$site
 POST /export/xlsx cidr,description
-guest: GET /allocations?limit=100&count=true
 guest: GET /addresses?limit=100&vrf=branch
 guest: GET /search?q=branch-1
 guest: GET /export?format=csv
@@ -201,11 +200,13 @@ GET /history?limit=50&ip=$ip
 GET /history?limit=50&within=$subnet_cidr
 GET /history?limit=50&within=$subnet_cidr&group=write
 GET /history?limit=50&site=$site
+GET /history?limit=50&tenant=tenant-$site&action=network_created
 GET /history?limit=50&actor=nobody => nothing
 GET /history?limit=50&action=vrf_deleted => nothing
 GET /history?limit=50&q=CHG-1 => nothing
 guest: GET /history?limit=50
 guest: GET /history?limit=50&vrf=branch
+guest: GET /history?limit=50&action=ip_allocated
 '''
 
 NETBOX_READS = '''
@@ -270,9 +271,9 @@ WRITES = '''
 POST /allocations {"network_id": "$new_network", "hostname": "$name"}
 POST /allocations {"network_id": "$pool"}
 POST /allocations {"network_id": "$pool", "strategy": "random"}
-POST /allocations {"network_id": "$pool", "strategy": "sticky", "hostname": "$name"}
+POST /allocations {"network_id": "$pool", "strategy": "sticky", "owner": "$name"}
 POST /allocations {"network_id": "$pool", "hostname": "$name", "unique_hostname": true}
-POST /allocations {"network_id": "$pool", "count": 4, "contiguous": true, "align": true}
+POST /allocations {"network_id": "$pool", "count": 4, "contiguous": true, "align": 4}
 POST /allocations {"network_id": "$pool", "ttl": 3600, "dry_run": true}
 POST /allocations {"where": {"site": "$site"}}
 POST /allocations {"where": {"tag": "office"}}
