@@ -277,8 +277,8 @@ const FieldText parameters[] = {
     {"lastEventId", R"({"type":"string"})", "An alternative to the Last-Event-ID header", ""},
     {"last_event_id", R"({"type":"string"})", "An alternative to the Last-Event-ID header", ""},
     {"count", R"({"type":"boolean","default":false})",
-     "Return the total number of results in X-Total-Count. The server reads the entire list to "
-     "count them", "true"},
+     "Return the total number of results in X-Total-Count. For a filtered list, the server reads "
+     "the entire list to count them", "true"},
     {"action", R"({"type":"string"})", "Return only entries with this action", R"("ip_allocated")"},
     {"user", R"({"type":"string"})", "The name or the subject of the person, as in the audit log",
      R"("alice")"},

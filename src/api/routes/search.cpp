@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "api/catalog/few_records.hpp"
 #include "api/catalog/catalog_json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
@@ -89,6 +90,11 @@ class Search : public PinnedReader {
     Candidates& candidates = candidates_.at(static_cast<std::size_t>(table));
     candidates.gather(plan_->current(), plan_->current());
     candidates.visit<Object>(plan_->current(), *plan_, from, visit);
+  }
+  void visit_vlans(ipam::VlanId from, const std::function<bool(const ipam::Vlan&)>& visit) const {
+    if (!vlans_) return plan_->visit_vlans(from, visit);
+    for (auto id = vlans_->lower_bound(from); id != vlans_->end(); ++id)
+      if (const ipam::Vlan* const vlan = plan_->vlan(*id); vlan != nullptr && !visit(*vlan)) return;
   }
   const SearchTerms& terms() const { return terms_; }
 
@@ -178,6 +184,7 @@ class Search : public PinnedReader {
   WantedSearch wanted_;
   SearchTerms terms_;
   std::array<Candidates, 3> candidates_;  // by ipam::Table, without VLANs
+  std::optional<std::set<ipam::VlanId>> vlans_;  // If this is set, no other VLAN can match.
   const ipam::PinnedView* plan_ = nullptr;
   std::uint64_t step_visits_ = 0;
   bool is_full_ = false;
@@ -207,8 +214,7 @@ void search_address(Search& search, const ipam::PinnedView& plan, const WantedSe
 
 // Everything that `matches` in the order of ids: VLANs, networks, reservations, allocations.
 template <bool has_vlans, class Matches>
-void search_all(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted,
-                const Matches& matches) {
+void search_all(Search& search, const WantedSearch& wanted, const Matches& matches) {
   const auto visit = [&](const auto& object) {
     if (!search.may_visit(object)) return false;
     if (matches(object)) search.found(object);
@@ -217,7 +223,7 @@ void search_all(Search& search, const ipam::PinnedView& plan, const WantedSearch
   const auto from = [](const auto& id) { return id ? id->value() : 1; };
   if constexpr (has_vlans)
     if (!wanted.allocation && !wanted.reservation && !wanted.network)
-      plan.visit_vlans(ipam::VlanId(from(wanted.vlan)), visit);
+      search.visit_vlans(ipam::VlanId(from(wanted.vlan)), visit);
   if (!wanted.allocation && !wanted.reservation && search.is_at_end())
     search.visit_candidates<ipam::Network>(ipam::Table::networks, from(wanted.network), visit);
   if (!wanted.allocation && search.is_at_end())
@@ -229,11 +235,10 @@ void search_all(Search& search, const ipam::PinnedView& plan, const WantedSearch
 }
 
 // Finds the objects that have the address in a text, apart from those that contain the address.
-void search_mentions(Search& search, const ipam::PinnedView& plan, const WantedSearch& wanted,
-                     const ipam::Address& address) {
+void search_mentions(Search& search, const WantedSearch& wanted, const ipam::Address& address) {
   const TextMatch mention(address);
   search.begin_mentions();
-  search_all<false>(search, plan, wanted, [&](const auto& object) {
+  search_all<false>(search, wanted, [&](const auto& object) {
     if constexpr (requires { object.prefix; })
       return !object.prefix.contains(address) && mention.in(object);
     else
@@ -246,7 +251,7 @@ void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearc
   if (const auto address = ipam::parse_address(wanted.text)) {
     const bool is_at_mentions = wanted.network || wanted.reservation || wanted.allocation;
     if (!wanted.is_broad || !is_at_mentions) search_address(search, plan, wanted, *address);
-    if (wanted.is_broad && search.is_at_end()) search_mentions(search, plan, wanted, *address);
+    if (wanted.is_broad && search.is_at_end()) search_mentions(search, wanted, *address);
   } else if (const auto prefix = ipam::parse_prefix(wanted.text)) {
     const auto is_within = [&](const auto& object) {
       if constexpr (requires { object.prefix; })
@@ -255,7 +260,7 @@ void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearc
         return object.first.family == prefix->base.family && object.first <= prefix->last() &&
                prefix->base <= object.last;
     };
-    search_all<false>(search, plan, wanted, is_within);
+    search_all<false>(search, wanted, is_within);
   } else if (const auto network_id = ipam::parse_network_id(wanted.text)) {
     if (const ipam::Network* network = state.network(*network_id)) search.found(*network);
   } else if (const auto reservation_id = ipam::parse_reservation_id(wanted.text)) {
@@ -263,7 +268,7 @@ void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearc
   } else if (const auto allocation_id = ipam::parse_allocation_id(wanted.text)) {
     if (const auto held = state.allocation(*allocation_id)) search.found(*held);
   } else {
-    search_all<true>(search, plan, wanted,
+    search_all<true>(search, wanted,
                      [&](const auto& object) { return search.terms().matches(plan, object); });
   }
 }
@@ -274,6 +279,10 @@ ListReader::Step Search::step(const ipam::PinnedView& plan) {
     terms_.resolve(plan.current());
     if (const auto prefix = ipam::parse_prefix(wanted_.text))
       wanted_.filter.require_overlap(*prefix);
+    if (wanted_.filter.has(object_fields::hostname))
+      vlans_.emplace();
+    else
+      vlans_ = few_vlans(plan.current(), wanted_.caller, wanted_.filter);
     for (std::size_t i = 0; i < candidates_.size(); ++i)
       candidates_.at(i) = Candidates(ipam::tables.at(i), wanted_.filter, wanted_.caller.vrfs);
   }
