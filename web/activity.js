@@ -2,18 +2,20 @@
 import {formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 import {read, screenOf} from './api.js';
 import {fill, icon, make} from './elements.js';
-import {go, place} from './place.js';
-import {earlierTimeAction, pageHeader} from './widgets.js';
+import {go, linkTo, place} from './place.js';
+import {earlierTimeAction, menuButton, pageHeader} from './widgets.js';
 
 const {showChanges} = await screenOf('changes');
 
+const namesakesMax = 6; // allocations of one hostname
+
 /**
- * Returns the history filter for an ID, an address, a CIDR, a term such as `site=Leeds`, or a
- * hostname. The result is null if no allocation ever had that hostname.
+ * Returns the history filter for an ID, an address, a CIDR, a term such as `site=Leeds`, or null
+ * for any other text.
  * @param {string} text
  * @param {string} vrf
  */
-async function filterFor(text, vrf) {
+function filterFor(text, vrf) {
   if (!text || /^(net|alloc|res|vrf|vlan|label|token|node)-\d+$/.test(text))
     return {resource: text};
   if (parseAddress(text)) return {ip: text, vrf};
@@ -21,42 +23,85 @@ async function filterFor(text, vrf) {
   if (prefix) return {within: formatPrefix(prefix), vrf};
   const [, kind, name] = /^(site|tenant)[= ](.+)$/i.exec(text) ?? [];
   if (kind) return {[kind.toLowerCase()]: name.replace(/^"(.*)"$/, '$1')};
-  const {data} = await read('allocations', {hostname: text, all: 'true', sort: '-id', limit: 1});
-  return data[0] ? {resource: data[0].id} : null;
+  return null;
+}
+
+/** Returns the start of a day in the browser's time zone, or of a later day. @param {string} day */
+function startOf(day, daysLater = 0) {
+  const time = new Date(`${day}T00:00`);
+  time.setDate(time.getDate() + daysLater);
+  return time.getTime();
+}
+
+/**
+ * Returns the history query for the filters in the URL. A hostname selects its newest allocation,
+ * and `earlier` has its others. The query is null if no allocation ever had the hostname.
+ * @param {import('./place.js').Place} place
+ */
+async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
+  const filter = filterFor(about, vrf);
+  /** @type {Api.Allocation[]} */
+  const [newest, ...earlier] = filter ? [] : (await read('allocations',
+      {hostname: about, all: 'true', sort: '-id', limit: namesakesMax})).data;
+  // The last day and the time of an earlier view are both included.
+  const end = Math.min(startOf(to, 1) || Infinity, Date.parse(at) + 1 || Infinity);
+  const [since, until] = [startOf(from), end].map((time) =>
+    (Number.isFinite(time) ? new Date(time).toISOString() : undefined));
+  return {earlier, query: filter || newest ?
+    {...filter ?? {resource: newest.id}, actor: by, q, since, until} : null};
+}
+
+function exportButton() {
+  const exporting = (/** @type {'csv' | 'xlsx'} */ format) => async () => {
+    const [{query}, {exportChanges}] =
+      await Promise.all([queryFor(place()), screenOf('activity-export')]);
+    if (query) await exportChanges(query, format);
+  };
+  const button = menuButton([{text: 'Excel workbook', act: exporting('xlsx')},
+    {text: 'CSV file', act: exporting('csv')}], 'Export');
+  button.querySelector('svg')?.replaceWith(icon('save'));
+  return button;
 }
 
 /** Each input has the name of the part of the URL that it sets. */
 function filterForm() {
-  /** @type {(label: string, name: string, placeholder: string) => HTMLElement} */
-  const field = (label, name, placeholder) => make('label', {class: 'box'}, label,
-      make('input', {name, placeholder, autocomplete: 'off', spellcheck: 'false'}));
+  /** @type {(label: string, name: string, attributes?: object) => HTMLElement} */
+  const field = (label, name, attributes) => make('label', {class: 'box'}, label,
+      make('input', {name, autocomplete: 'off', spellcheck: 'false', ...attributes}));
   const form = make('form', {class: 'activity-filter', onsubmit: (/** @type {Event} */ event) => {
     event.preventDefault();
     go(Object.fromEntries([...new FormData(form)].map(([name, text]) =>
       [name, String(text).trim()])));
-  }}, field('About', 'cidr', 'Address, CIDR, hostname or site=NAME'), field('User', 'by', ''),
-  field('Message', 'q', ''), make('button', {class: 'do'}, icon('filter'), 'Show'));
+  }}, field('About', 'cidr', {placeholder: 'Address, CIDR, hostname or site=NAME'}),
+  field('User', 'by'), field('Message', 'q'), field('From', 'from', {type: 'date'}),
+  field('To', 'to', {type: 'date'}), make('button', {class: 'do'}, icon('filter'), 'Show'),
+  exportButton());
   return form;
 }
 
 /** @param {HTMLElement} element @param {import('./screens.js').Context} context */
 export async function show(element, {place, isCurrent}) {
-  const {vrf, cidr: about, by, q, at} = place;
   if (!element.firstChild)
     fill(element, pageHeader({title: 'Activity', others: [earlierTimeAction]}), filterForm(),
-        make('div', {class: 'card activity'}));
+        make('p', {class: 'activity-note quiet'}), make('div', {class: 'card activity'}));
   if (!element.querySelector('form:focus-within'))
     for (const input of element.querySelectorAll('input')) input.value = place[input.name];
-  const rows = element.children[2];
-  const filter = await filterFor(about, vrf);
+  const [, , note, rows] = element.children;
+  const {query, earlier} = await queryFor(place);
   if (!isCurrent()) return;
-  if (filter) await showChanges(rows, {...filter, actor: by, q}, {at});
-  else fill(rows, make('p', {class: 'changes quiet'}, `No host is named ${about}.`));
+  fill(note, ...earlier.flatMap(({id, ip}, i) => [i > 0 ? ', ' : 'Other addresses with this name: ',
+    make('a', {class: 'mono', href: linkTo({cidr: id})}, ip)]));
+  if (query) await showChanges(rows, query);
+  else fill(rows, make('p', {class: 'changes quiet'}, `No host is named ${place.cidr}.`));
 }
 
 /**
  * @param {Element} element
- * @param {string} resource the ID of a network, whose addresses and reservations are included
+ * @param {Api.Network} network whose addresses and reservations are included
  */
-export const showHistory = (element, resource) =>
-  showChanges(element, {resource}, {at: place().at});
+export function showHistory(element, {id, cidr}) {
+  if (!element.firstChild)
+    element.append(make('p', {class: 'history-tools small'}, make('a', {}, 'Filter and export')));
+  element.querySelector('a')?.setAttribute('href', linkTo({view: 'activity', cidr}));
+  return showChanges(element, {resource: id}, {at: place().at});
+}

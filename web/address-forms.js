@@ -202,10 +202,17 @@ export function release(allocation) {
 export const move = async (allocation, network) =>
   (await screenOf('move')).moveHosts([allocation], network);
 
+/** Returns a usual duration that extends a lease which ends at this time. @param {string} end */
+function longerLease(end) {
+  const daysLeft = (Date.parse(end) - Date.now()) / 86_400_000;
+  const days = [1, 7, 14, 30, 90, 180, 365].find((one) => one > daysLeft * 1.1);
+  return `${days ?? Math.max(365, Math.ceil(daysLeft))} d`;
+}
+
 /** @param {Api.Allocation} allocation */
 export const renew = ({id, ip, expires_at: end}) =>
   ask(`Renew ${ip}`, 'Renew', [
-    {name: 'ttl', label: 'New lease duration', required: true, value: '1 d',
+    {name: 'ttl', label: 'New lease duration', required: true, value: end ? longerLease(end) : '',
       hint: 'Example: 8 h or 7 d'},
   ], async (values, once) => {
     const body = bodyOf(values);

@@ -89,9 +89,15 @@ async function signOut() {
   location.reload();
 }
 
+/** Says where the user may make changes, if grants limit that. */
+const scopeLines = () => (caller?.grants ?? []).flatMap(({role, site, tenant, within}) => {
+  const scope = [site, tenant, within].filter(Boolean).join(', ');
+  return scope && role !== 'viewer' ? [`Role ${role} in ${scope}`] : [];
+});
+
 const who = make('span', {class: 'who cut desktop'});
 const account = menuButton(() => [
-  caller && caller.user !== 'system' && `Signed in as ${caller.user}`,
+  caller && caller.user !== 'system' && `Signed in as ${caller.user}`, ...scopeLines(),
   caller?.credential && {text: 'My tokens', icon: 'key', act: () => go({view: 'tokens', cidr: ''})},
   earlierTimeAction,
   {text: isDark() ? 'Use the light theme' : 'Use the dark theme', icon: 'contrast', act: () => {

@@ -1,7 +1,7 @@
 // A list of changes, newest first. Each write is one row with its user, its message and a button
 // that undoes it. A write that changed several objects can be expanded.
 import {Refusal, isPast, read, readNext, reload, screenOf, write} from './api.js';
-import {counted, fill, icon, localTime, make} from './elements.js';
+import {counted, duration, fill, icon, localTime, make} from './elements.js';
 import {linkTo} from './place.js';
 import {timeAgo, withLinks} from './widgets.js';
 
@@ -19,22 +19,42 @@ const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', '
 const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address'],
   ['allocation', 'address'], ['reservation', 'reservation'], ['vlan', 'VLAN'], ['label', 'label']]);
 
-/** @typedef {Api.HistoryItem} Item */
+/** A split or a merge is the main change of its write, although it also creates and deletes. */
+const isReshaping = (/** @type {{name: string}} */ {name}) => /^network_(split|merged)$/.test(name);
 
-const textOf = (/** @type {unknown} */ value) =>
-  (Array.isArray(value) ? value.join(', ') : String(value));
+/** @typedef {Api.HistoryItem & {movedFrom?: string}} Item `movedFrom` is a host's old address */
 
-/** Shows the old and new values of an entry. @param {Item} entry */
+/** The fields whose API names differ from their labels in the forms. */
+const fieldLabels = new Map([['expires_at', 'lease ends'], ['quarantine_seconds', 'quarantine'],
+  ['threshold_percent', 'warning threshold (%)']]);
+
+const labelOf = (/** @type {string} */ field) =>
+  fieldLabels.get(field) ?? field.replace(/^metadata\./, '').replaceAll('_', ' ');
+
+/** @param {string} field @param {unknown} value */
+function textOf(field, value) {
+  if (field === 'expires_at') return localTime(String(value)).slice(0, 16);
+  if (field === 'quarantine_seconds') return duration(Number(value));
+  return Array.isArray(value) ? value.join(', ') : String(value);
+}
+
+/** Shows the old and new values of an entry. @param {Pick<Item, 'action' | 'changes'>} entry */
 function differences({action, changes}) {
   const isWhole = /_(created|allocated|deleted|released|expired)$/.test(action);
   return (changes ?? []).filter(({field}) => !isWhole || !obvious.includes(field)).map((change) => {
     const [had, has] = [change.old, change.new].map((value) => value !== null && value !== '');
     return make('span', {class: 'difference'},
-        quiet(`${change.field.replace(/^metadata\./, '').replaceAll('_', ' ')}: `),
-        had && make('del', {}, textOf(change.old)), had && ' → ',
-        has ? make('ins', {}, textOf(change.new)) : '(empty)');
+        quiet(`${labelOf(change.field)}: `),
+        had && make('del', {}, textOf(change.field, change.old)), had && ' → ',
+        has ? make('ins', {}, textOf(change.field, change.new)) : '(empty)');
   });
 }
+
+const objectLink = (/** @type {{resource: string, name?: string}} */ {resource, name}) =>
+  make('a', {class: !resource.startsWith('vlan') && 'mono', href: `#/find/${resource}`}, name);
+
+/** Returns the host's name in an entry about an allocation. @param {Item} entry */
+const holderIn = ({details}) => / for (.+)$/.exec(details ?? '')?.[1];
 
 /**
  * Describes one entry in a sentence that links to its object.
@@ -50,9 +70,7 @@ function sentence({action, name, resource, details, changes}, isBrief = false) {
     text = text.replace(/: [a-z_, ]+$/, '');
   const at = name && /^(net|alloc|vlan)-/.test(resource) ? text.indexOf(name) : -1;
   if (at < 0 || !name) return [text];
-  return [text.slice(0, at),
-    make('a', {class: !resource.startsWith('vlan') && 'mono', href: `#/find/${resource}`}, name),
-    text.slice(at + name.length)];
+  return [text.slice(0, at), objectLink({resource, name}), text.slice(at + name.length)];
 }
 
 /** Returns the actions of a write that changed objects, with their counts. @param {Item} item */
@@ -60,7 +78,7 @@ function objectActions({action, actions = {[action]: 1}}) {
   return [...nouns].flatMap(([prefix, noun]) => Object.entries(actions)
       .filter(([name]) => name.startsWith(`${prefix}_`))
       .map(([name, count]) => ({name, noun, verb: name.slice(prefix.length + 1),
-        count: Number(count)})));
+        count: Number(count)}))).sort((a, b) => Number(isReshaping(b)) - Number(isReshaping(a)));
 }
 
 const sumOf = (/** @type {{count: number}[]} */ actions) =>
@@ -71,6 +89,11 @@ function summary(/** @type {Item} */ item, isBrief = false) {
   const actions = objectActions(item);
   const isUndo = Boolean(item.actions?.write_undone);
   if (Number(item.count ?? 1) === 1 || actions.length === 0) return sentence(item, isBrief);
+  if (isUndo && sumOf(actions) === 1 && actions[0].name === item.action)
+    return ['Undid a change: ', ...sentence(item, isBrief)];
+  if (item.movedFrom)
+    return [`Moved ${holderIn(item)} from `, make('span', {class: 'mono'}, item.movedFrom), ' to ',
+      objectLink(item)];
   // The item is one of the write's entries. It keeps its sentence if it is the main change.
   const isNamed = !isUndo && actions[0].name === item.action && actions[0].count === 1;
   const phrases = actions.slice(isNamed ? 1 : 0, phrasesMax).map(({verb, noun, count}) =>
@@ -79,7 +102,10 @@ function summary(/** @type {Item} */ item, isBrief = false) {
     phrases.push(`made ${counted(sumOf(actions.slice(phrasesMax)), 'other change')}`);
   const text = [...(isNamed ? [''] : []), ...phrases].join(', ').replace(/, (?!.*, )/, ' and ');
   if (isNamed) return [...sentence(item, isBrief), text];
-  return [isUndo ? `Undid a change, which ${text}` : text[0].toUpperCase() + text.slice(1)];
+  const hasExample = actions.length === 1 && actions[0].name === item.action && item.name &&
+    /^(net|alloc)-/.test(item.resource);
+  return [isUndo ? `Undid a change, which ${text}` : text[0].toUpperCase() + text.slice(1),
+    ...(hasExample ? [', including ', objectLink(item)] : [])];
 }
 
 /**
@@ -90,10 +116,17 @@ function summary(/** @type {Item} */ item, isBrief = false) {
  * @returns {Promise<Item>}
  */
 async function withMainEntry(item, query) {
+  const {actions, count, revision} = item;
+  if (actions?.write_undone) return item;
+  if (count === 2 && item.action === 'ip_allocated' && actions?.ip_released && holderIn(item)) {
+    const {data: [released]} = await read('history', {...query, revision, action: 'ip_released'});
+    return released && holderIn(released) === holderIn(item) ?
+      {...item, movedFrom: released.name} : item;
+  }
   const [main] = objectActions(item);
-  if (main?.count !== 1 || main.name === item.action || item.actions?.write_undone) return item;
+  if (main?.count !== 1 || main.name === item.action) return item;
   const {data: [entry]} =
-    await read('history', {...query, revision: item.revision, action: main.name, limit: 1});
+    await read('history', {...query, revision, action: main.name, limit: 1});
   return {...item, ...entry, undoable: item.undoable};
 }
 
@@ -113,13 +146,16 @@ function needToUndo(item) {
  */
 async function undo(item, verb) {
   const path = `revisions/${item.revision}/undo`;
-  const subtitle = [item.user, localTime(item.timestamp), item.message].filter(Boolean).join(' · ');
-  const text = (/** @type {string} */ title, /** @type {string[]} */ lines) =>
+  const subtitle =
+    [item.user, localTime(item.timestamp), item.message].filter(Boolean).join(' · ');
+  /** @type {(title: string, lines: string[], ...details: Node[]) => Node} */
+  const text = (title, lines, ...details) =>
     make('div', {class: 'undone'}, make('p', {}, make('b', {}, ...summary(item))),
         title && make('p', {}, title),
         make('ul', {}, ...lines.slice(0, objectsMax).map((line) => make('li', {}, line)),
             lines.length > objectsMax &&
-              make('li', {}, `and ${numberText(lines.length - objectsMax)} more`)));
+              make('li', {}, `and ${numberText(lines.length - objectsMax)} more`)),
+        details.length > 0 && make('p', {class: 'what'}, ...details));
   /** @type {Api.UndoReport} */
   let report;
   try {
@@ -134,13 +170,16 @@ async function undo(item, verb) {
     return;
   }
   const count = report.objects.length;
+  const reversed = count === 1 && report.objects[0].action === 'reverted' ?
+    differences({action: item.action,
+      changes: (item.changes ?? []).map((one) => ({...one, old: one.new, new: one.old}))}) : [];
   const title = count > 1 ? `Undo ${counted(count, 'change')}` : 'Undo this change';
   const done = await ask(title, count > 1 ? title : verb, [],
       (_, once) => write('POST', path, undefined, once), {subtitle,
         said: () => (count > 1 ? `${counted(count, 'change')} were undone.` :
           'The change was undone.'),
         text: text('', report.objects.map(({action, kind, name}) =>
-          `${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`))});
+          `${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`), ...reversed)});
   if (done) await reload();
 }
 

@@ -99,6 +99,10 @@ const plain = (/** @type {string} */ text, /** @type {() => unknown} */ onclick,
 
 const messageOf = (/** @type {Error} */ {message}) => message.replace(/^operations\[\d+\]: /, '');
 
+/** The API's messages start in lower case. A leading ID or address stays as it is. */
+const capitalized = (/** @type {string} */ text) =>
+  text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+
 /** The inputs of a form, and the values that they had in the stored object. */
 class Inputs {
   /** @param {Field[]} fields @param {Version} [version] @param {Control} [message] */
@@ -245,7 +249,7 @@ export function form({button, fields, version, current, said, back, act, done, d
       async () => derive && inputs.propose(await derive(inputs.values()))));
 
   /** @param {Refusal} error */
-  const showError = (error) => fill(problem, linked(messageOf(error)),
+  const showError = (error) => fill(problem, linked(capitalized(messageOf(error))),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
       error instanceof Objection && plain(error.button ?? `${button} anyway`, () => {
         accepted.add(error.reason);

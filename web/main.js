@@ -41,7 +41,7 @@ async function show(changes) {
   // Reads for the same place continue. Only another place makes their results obsolete.
   const wanted = JSON.stringify(now) === JSON.stringify(shown) ? shown : now;
   const isMoved = changes !== null || drawn !== shown ||
-    ['vrf', 'at', 'view', 'cidr', 'by', 'draft', 'zoom', 'q'].some(
+    ['vrf', 'at', 'view', 'cidr', 'by', 'draft', 'zoom', 'q', 'from', 'to'].some(
         (part) => wanted[part] !== shown[part]);
   const listing = (wanted.vrf !== shown.vrf || changes === 'all') && readVrfs();
   shown = wanted;

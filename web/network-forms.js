@@ -3,13 +3,12 @@ import {formatPrefix, parsePrefix} from './addresses.js';
 import {Refusal, read, screenOf, write} from './api.js';
 import {counted, duration, make} from './elements.js';
 
-const {Objection, ask} = await screenOf('dialogs');
+const [{Objection, ask}, {cidrList, resizePreview}] =
+  await Promise.all([screenOf('dialogs'), screenOf('resize')]);
 const {bodyOf, fullAddress, groupOf, halves, inheritedFrom, labelField, more, patchOf, readOptional,
   tagsField, textField, vlanField, withMetadata} = await screenOf('fields');
 
 /** @typedef {import('./dialogs.js').Values} Values */
-
-const listedMax = 6; // A preview of more subnets shows only the first ones and the last one.
 
 /** The attributes of a network that the forms show as plain text. */
 const attributes = [textField('comments', 'Comments', {type: 'lines'})];
@@ -97,19 +96,15 @@ export function makeNetwork(vrf, cidr, preset = {}) {
 }
 
 /** Suggests the usual size of a subnet of this network. @param {string} cidr */
-function lengthHint(cidr) {
+function usualLength(cidr) {
   const length = Number(cidr.split('/')[1]);
   if (cidr.includes(':')) return length < 64 ? 64 : Math.min(length + 4, 128);
   return length < 24 ? 24 : Math.min(length + 2, 32);
 }
 
 /** @param {Api.Network[]} made */
-function subnetList(made) {
-  const cidrs = made.map(({cidr}) => cidr);
-  if (cidrs.length > listedMax) cidrs.splice(listedMax - 2, cidrs.length - listedMax + 1, '…');
-  return make('p', {}, `This creates ${counted(made.length, 'subnet')}: `,
-      make('span', {class: 'mono'}, cidrs.join(', ')));
-}
+const subnetList = (made) =>
+  make('p', {}, `This creates ${counted(made.length, 'subnet')}: `, cidrList(made));
 
 /** @param {Api.Network} network @returns {Promise<Api.Network[] | null>} */
 export function carve(network) {
@@ -117,8 +112,7 @@ export function carve(network) {
   /** @type {Values} */
   const inherited = subnetValues(network);
   return ask(`Add subnets to ${network.cidr}`, 'Create', withMetadata([
-    ...halves({name: 'prefix_length', label: 'Prefix length', required: true, type: 'number',
-      hint: `Example: ${lengthHint(network.cidr)}`},
+    ...halves({name: 'prefix_length', label: 'Prefix length', required: true, type: 'number'},
     {name: 'count', label: 'Number of subnets', type: 'number', value: '1'}),
     textField('description', 'Description'),
     ...halves(vlanField(),
@@ -133,6 +127,7 @@ export function carve(network) {
     await checkVlan(network.cidr, body, once);
     return /** @type {Api.Network[]} */ ((await write('POST', path, body, once)).data);
   }, {subtitle: network.description,
+    derive: async () => ({prefix_length: String(usualLength(network.cidr))}),
     preview: async ({prefix_length, count}) => {
       const body = {...bodyOf({prefix_length, count}), dry_run: true};
       return prefix_length ? subnetList((await write('POST', path, body, {key: ''})).data) : null;
@@ -166,13 +161,17 @@ export async function editNetwork(version) {
     body.gateway &&= fullAddress(body.gateway, body.cidr ?? version.data.cidr);
     await checkVlan(version.data.cidr, body, once, version.data);
     return (await write('PATCH', path, body, once)).data;
-  }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`});
+  }, {version, current: () => read(path), said: (network) => `Saved ${network.cidr}.`,
+    preview: ({cidr, gateway, vrf}) =>
+      (cidr && gateway === undefined && !vrf ? resizePreview(version.data, cidr) : null)});
 }
 
 /** @param {Api.Network} network */
-export const deleteNetwork = ({id, cidr, description, parent_id: parent, children_count: count}) =>
-  ask(`Delete ${cidr}`, 'Delete',
-      parent ? [{name: 'keep', label: 'Move its addresses to the parent network',
+export function deleteNetwork({id, cidr, description, parent_id: parent, children_count: count,
+  stats}) {
+  const isEmpty = stats && Number(stats.allocated_ips) + Number(stats.reserved_ips) === 0;
+  return ask(`Delete ${cidr}`, 'Delete',
+      parent && !isEmpty ? [{name: 'keep', label: 'Move its addresses to the parent network',
         type: 'checkbox'}] : [], async ({keep}, once) => {
         try {
           if (once.accepted.has('NETWORK_HAS_ALLOCATIONS'))
@@ -189,8 +188,9 @@ export const deleteNetwork = ({id, cidr, description, parent_id: parent, childre
         }
         return true;
       }, {said: () => `Deleted ${cidr}.`, isDanger: true,
-        text: `Delete ${description || cidr} and its reservations? ` +
+        text: `Delete ${description || cidr}${isEmpty ? '' : ' and its reservations'}? ` +
           (count ? `Its ${counted(count, 'subnet')} will be kept.` : '')});
+}
 
 const vrfFields = [textField('name', 'Name', {required: true}),
   textField('description', 'Description')];

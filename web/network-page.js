@@ -121,7 +121,7 @@ async function showPart(part, network, view, parent) {
       }});
   if (view === 'details')
     return (await screenOf('network-details')).showDetails(part, network, await pane.vlan);
-  if (view === 'history') return (await screenOf('activity')).showHistory(part, network.id);
+  if (view === 'history') return (await screenOf('activity')).showHistory(part, network);
   return (await screenOf('reservations')).showReservations(part, network, {changed,
     reserve: () => pane.reserve('')});
 }

@@ -232,6 +232,8 @@ export class NetworkPane {
     return {primary: hasSubnets ? carve : allocate, others: hasSubnets ? [edit] : [reserve, edit],
       menu: [...(hasSubnets ? [allocate, reserve] : [carve]),
         !hasSubnets && {text: 'Paste hosts', needs: 'allocator', act: () => this.paste()},
+        {text: 'Resize', needs: 'editor', act: () => this.resize()},
+        {text: 'Split', needs: 'editor', act: () => this.split()},
         {text: 'Copy CIDR', key: 'y', act: () => copy(network.cidr)},
         {text: isHidden ? 'Show map' : 'Hide map', act: () => {
           localStorage.setItem(mapName, this.element.classList.toggle('no-map') ? 'off' : 'on');
@@ -290,10 +292,16 @@ export class NetworkPane {
   reserve = async (/** @type {string} */ start) =>
     this.after((await screenOf('address-forms')).reserve(this.network, start));
   async edit() {
-    const {cidr, vrf, id} = this.network;
+    const {id} = this.network;
     const [forms, version] = await Promise.all([screenOf('network-forms'), read(`networks/${id}`)]);
-    const edited = await forms.editNetwork(version);
+    await this.follow(await forms.editNetwork(version));
+  }
+  resize = async () => this.follow(await (await screenOf('resize')).resize(this.network));
+  split = async () => this.follow((await (await screenOf('resize')).split(this.network))?.[0]);
+  /** Shows the network that has replaced this one. @param {Api.Network | null} [edited] */
+  async follow(edited) {
     if (!edited) return;
+    const {cidr, vrf} = this.network;
     if (edited.cidr !== cidr || edited.vrf !== vrf)
       location.replace(linkTo({cidr: edited.cidr, vrf: edited.vrf}));
     await this.actions.changed();

@@ -5,7 +5,7 @@ import {contains, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, canWrite, newKey, read, readNext, screenOf, write} from './api.js';
 import {counted, fill, hostName, icon, make, say} from './elements.js';
 import {labelOf} from './table-layout.js';
-import {pairs, stateBadge} from './widgets.js';
+import {actionButton, pairs, stateBadge} from './widgets.js';
 
 const poolTag = 'dhcp';
 const numberWidthMin = 28; // pixels of a map cell that has room for a symbol and a number
@@ -332,17 +332,43 @@ export async function adopt(network, observations) {
   }
 }
 
-/** The warning at the top of the address panel. @param {Api.AddressInfo} data */
-export function noteOf({observation, allocation}) {
+/** Deletes the observation of an address. @param {string} ip @param {string} vrf */
+const dismiss = async (ip, vrf) => (await screenOf('dialogs')).ask(
+    `Dismiss the finding for ${ip}`, 'Dismiss', [], (_, once) =>
+      write('DELETE', `observations?${new URLSearchParams({within: ip, vrf})}`, undefined, once),
+    {said: () => `Dismissed the finding for ${ip}.`,
+      text: 'This deletes what discovery has seen at this address, and cannot be undone. If the ' +
+        'cause remains, the next scan reports it again.'});
+
+/** Records that another device has replaced a host. @param {Api.Allocation} allocation */
+const acceptMac = async ({id, ip, mac: old}, /** @type {string} */ mac) =>
+  (await screenOf('dialogs')).ask(`Change the MAC address of ${ip}`, 'Save', [],
+      (_, once) => write('PATCH', `allocations/${id}`, {mac}, once),
+      {text: `The observed MAC address ${mac} will replace ${old}.`, said: () => `Saved ${ip}.`});
+
+/**
+ * The warning at the top of the address panel, with the actions that resolve it.
+ * @param {Api.AddressInfo} data
+ * @param {import('./api.js').Need} needs the role that may edit the allocation
+ * @param {() => Promise<void>} changed
+ */
+export function noteOf({ip, network, observation, allocation}, needs, changed) {
   const finding = observation && findingOf(observation.status);
   if (!finding) return null;
   const others = observation.status === 'stale' || !allocation ? [] :
     [observation.mac, observation.other_mac].filter((mac) => mac && mac !== allocation.mac);
-  return make('div', {class: `finding ${observation.status}`}, icon(finding.icon, finding.tone),
+  const {status, mac} = observation;
+  const buttons = [allocation && mac && status === 'mismatch' &&
+    actionButton({text: 'Use this MAC', needs,
+      act: async () => await acceptMac(allocation, mac) && changed()}),
+  network && status !== 'stale' && actionButton({text: 'Dismiss', needs: 'editor',
+    act: async () => await dismiss(ip, network.vrf) && changed()})];
+  return make('div', {class: `finding ${status}`}, icon(finding.icon, finding.tone),
       make('div', {}, make('b', {class: finding.tone}, finding.title),
           make('p', {class: 'small'}, ...(others.length !== 1 ? [finding.text] :
             [make('span', {class: 'mono'}, others[0]),
-              observation.status === 'conflict' ? ' also responds.' : ' responds instead.']))));
+              status === 'conflict' ? ' was also seen.' : ' was seen instead.'])),
+          buttons.some(Boolean) && make('div', {class: 'line'}, ...buttons)));
 }
 
 /**

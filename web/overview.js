@@ -54,10 +54,10 @@ async function showTotals(element, vrf, vrfs) {
 /** @param {Api.FullNetwork} network */
 function forecastOf(network) {
   const {available_ips: free, exhaustion_date: date, growth_per_day: growth} = network;
-  if (Number(free) === 0) return stateBadge('warn', 'Now');
+  if (Number(free) === 0) return stateBadge('warn', 'Full');
   if (!date) return quiet('Not growing');
   const days = daysLeft(network);
-  const text = `In ${days < 60 ? counted(days, 'day') : days < 730 ?
+  const text = `Full in ${days < 60 ? counted(days, 'day') : days < 730 ?
     counted(Math.round(days / 30.4), 'month') : counted(Math.round(days / 365), 'year')}`;
   return make('span', {title: `Full around ${date}, at ${Number(growth?.toPrecision(2))} new ` +
     'addresses per day'}, isFilling(network) ? stateBadge('warn', text, 'rise') : text);
@@ -69,7 +69,7 @@ const fullestCard = (networks) => card('Fullest networks',
     networks.length === 0 ? make('p', {class: 'quiet'}, 'No subnet has any hosts yet.') :
       table('Fullest networks', [['Network', 'key'], ['Description', 'desktop fill'],
         ['Site', 'desktop name'], ['Usage', 'bar'], ['Free', 'desktop number'],
-        ['Full', 'desktop number key']], networks.slice(0, fullestMax).map((network) =>
+        ['Forecast', 'desktop number key']], networks.slice(0, fullestMax).map((network) =>
         [networkLink(network), network.description, siteLink(network.metadata.site),
           share(network.used_percent, isFilling(network)), shortNumber(network.available_ips),
           forecastOf(network)])));

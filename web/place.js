@@ -7,11 +7,11 @@ import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresse
  *   draft: string, zoom: string, q: string} & Record<string, string>} Place
  *   `view` names a screen (see screens.js) or a tab of the network `cidr`. On other screens, `cidr`
  *   names their object, such as a site. `sel` is the open address, `at` is a time in UTC, `by` is a
- *   user, `draft` belongs to the planner, `zoom` to the map, and `q` to the search. The other
- *   names, such as `addresses.sort`, hold the state of the tables.
+ *   user, `draft` belongs to the planner, `zoom` to the map, and `q` to the search. `from` and `to`
+ *   are days of the activity. The other names, such as `addresses.sort`, hold the state of tables.
  */
 
-const viewParts = {sel: '', by: '', draft: '', zoom: '', q: ''};
+const viewParts = {sel: '', by: '', draft: '', zoom: '', q: '', from: '', to: ''};
 
 export const isNetworkView = (/** @type {string} */ view) =>
   ['net', 'subnets', 'addresses', 'reservations', 'plan', 'history', 'details'].includes(view);

@@ -121,7 +121,8 @@ function draw(element, network, networks, blocks, actions) {
   const spaceOf = (/** @type {Prefix} */ prefix) => (free.some((one) => contains(one, prefix)) ?
     'free' : free.length < blocksMax ? 'has used addresses' : 'no subnet');
   const parent = networks.length === 0 && actions.parent && make('p', {class: 'quiet'},
-      `To split ${network.cidr} itself or merge it with a neighbor, use the `,
+      `This planner creates subnets inside ${network.cidr}. To resize or split the network ` +
+      'itself, open More actions. To merge it with a neighbor, use the ',
       make('a', {href: linkTo({cidr: actions.parent})}, `planner of ${actions.parent}`), '.');
   const focused = element.contains(document.activeElement) && document.activeElement?.id;
   fill(element, need, problem, tableOf(whole, rows, {divide, join, mark, spaceOf}), parent,

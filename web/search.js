@@ -2,7 +2,7 @@
 // every VRF, so each result names its VRF.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, canWrite, isPast, read} from './api.js';
-import {fill, hostName, make} from './elements.js';
+import {fill, hostName, localTime, make} from './elements.js';
 import {isInMac} from './filter.js';
 import {go} from './place.js';
 import {Table, tagsColumn} from './table.js';
@@ -11,6 +11,9 @@ import {pageHeader} from './widgets.js';
 const pauseMs = 120; // from the last key until the request is sent
 const suggestionsMax = 12;
 const resultsMax = 1000;
+const termsMax = 4; // of a pasted text
+const tracesMax = 4;
+const findingsMax = 2500; // that are examined for a MAC address
 const networksAtOnce = 6; // as many requests as a browser sends to one host
 
 /**
@@ -25,11 +28,24 @@ const networksAtOnce = 6; // as many requests as a browser sends to one host
 
 const typeOrder = ['allocation', 'reservation', 'network', 'vlan'];
 
-/** `10.0.0.5/24`, as routers show it, means the address. @param {string} text */
-function addressIn(text) {
+/** `10.0.0.5/24`, as routers show it, and `10.0.0.5:443` mean the address. */
+function addressIn(/** @type {string} */ typed) {
+  const text = typed.replace(/^(?:\[(.+)\](?::\d+)?|((?:\d+\.){3}\d+):\d+)$/, '$1$2');
   const address = parseAddress(text.split('/')[0]);
   const isAddress = !text.includes('/') || (parsePrefix(text) ?? address)?.value !== address?.value;
   return address && isAddress ? formatAddress(address) : '';
+}
+
+const macPattern = /^(?:[\da-f]{2}(?:[:-][\da-f]{2}){5}|[\da-f]{4}(?:\.[\da-f]{4}){2})$/i;
+
+/** Returns the addresses, MAC addresses and hosts of URLs in a text such as a log line. */
+function termsIn(/** @type {string} */ text) {
+  const hosts = [...text.matchAll(/\w:\/\/(?:[^\s/@]*@)?([\w.-]+)/g)].map(([, host]) => host);
+  // An IPv4 address may follow an interface name, as in "inside:10.0.0.5/443".
+  const words = text.split(/[^\w:.-]+/).map((word) =>
+    /\b(?:\d{1,3}\.){3}\d{1,3}\b/.exec(word)?.[0] ?? word.replace(/(\w)[.:]$/, '$1'));
+  const terms = [...hosts, ...words.filter((word) => parseAddress(word) || macPattern.test(word))];
+  return [...new Set(terms)].filter((term) => term !== text).slice(0, termsMax);
 }
 
 /** Names the first field that contains the text, such as "mac: 00:1a:2b:3c:4d:05". */
@@ -99,14 +115,47 @@ function open(one, actions) {
   else void actions.openAddress(one.ip ?? one.start ?? '', one.vrf);
 }
 
+/**
+ * Reads a list that is empty if the text is not a valid value for it, or if access is denied.
+ * @param {string} path
+ * @param {import('./api.js').Query} query
+ */
+const readList = (path, query) => read(path, query).catch((error) => {
+  if (error instanceof Refusal && [400, 403].includes(error.status)) return {data: []};
+  throw error;
+});
+
+/**
+ * Offers the addresses that a hostname or a MAC address used to have, and those in the current VRF
+ * at which discovery has found the MAC address. The server's search covers neither.
+ * @param {string} text
+ * @param {Actions} actions
+ * @returns {Promise<Suggestion[]>}
+ */
+async function traces(text, actions) {
+  const isMac = macPattern.test(text);
+  if (isPast() || (!isMac && !/^[\w.-]+$/.test(text))) return [];
+  const vrf = actions.vrf();
+  /** @type {[{data: Api.Allocation[]}, {data: Api.Observation[]}]} */
+  const [former, findings] = await Promise.all([
+    readList('allocations',
+        {[isMac ? 'mac' : 'hostname']: text, all: 'true', sort: '-id', limit: tracesMax}),
+    isMac ? readList('observations',
+        {vrf, status: 'conflict,unknown,mismatch,reserved', limit: findingsMax}) : {data: []}]);
+  const seen = findings.data.filter(({mac, other_mac: other}) =>
+    [mac, other].some((one) => one && isInMac(text.toLowerCase(), one)));
+  return [...seen.slice(0, tracesMax).map(({ip, status}) => ({text: ip, vrf,
+    more: `seen by discovery · ${status}`, open: () => actions.openAddress(ip)})),
+  ...former.data.map((one) => ({text: one.ip, open: () => go({view: 'find', cidr: one.id}),
+    more: [hostName(one), one.status, one.released_at && localTime(one.released_at).slice(0, 10)]
+        .filter(Boolean).join(' · ')}))];
+}
+
 /** Offers the page of each site or tenant that has this name. @returns {Promise<Suggestion[]>} */
 async function labelPages(/** @type {string} */ text) {
   if (isPast() || parseAddress(text.split('/')[0])) return [];
   /** @type {{data: Api.Label[]}} */
-  const {data} = await read('labels', {like: text}).catch((error) => {
-    if (error instanceof Refusal && [400, 403].includes(error.status)) return {data: []};
-    throw error;
-  });
+  const {data} = await readList('labels', {like: text});
   return data.filter(({kind}) => kind === 'site' || kind === 'tenant').map(({kind, name}) =>
     ({text: name, more: kind, open: () => go({view: `${kind}s`, cidr: name})}));
 }
@@ -138,11 +187,23 @@ export class Search {
   async find(asked) {
     const text = this.input.value.trim();
     if (!text) return this.close();
+    let found = await this.suggest(text);
+    if (found.length === 0 && asked === this.asked) {
+      const best = await Promise.all(termsIn(text).map(async (term) =>
+        (await this.suggest(term)).slice(0, 1)));
+      found = [...new Map(best.flat().map((one) => [`${one.text} ${one.vrf}`, one])).values()];
+    }
+    if (asked !== this.asked) return undefined;
+    [this.text, this.found, this.active] = [text, found, 0];
+    return this.draw();
+  }
+
+  /** @param {string} text @returns {Promise<Suggestion[]>} */
+  async suggest(text) {
     // For an address, the server goes through the VRFs, and a later one may have the allocation.
     const [{objects, isComplete}, pages] = await Promise.all([
       findAll(text, addressIn(text) ? resultsMax : suggestionsMax, () => false), labelPages(text)]);
     const direct = await this.direct(text, objects);
-    if (asked !== this.asked) return undefined;
     /** @type {Suggestion[]} */
     const found = objects.slice(0, suggestionsMax).map((one) => ({text: one.text, vrf: one.vrf,
       open: () => open(one, this.actions),
@@ -151,15 +212,12 @@ export class Search {
         ![one.title, one.group].some((shown) => one.match.endsWith(`: ${shown}`)) && one.match]
           .filter(Boolean).join(' · ')}));
     found.splice(addressIn(text) ? objects.filter(isHolder).length : 0, 0, ...pages, ...direct);
-    this.text = text;
-    this.found = found;
     if (!isComplete || objects.length > 1)
-      this.found.push({text: 'Show all results',
+      found.push({text: 'Show all results',
         open: () => go({view: 'search', cidr: '', q: text}),
         more: isComplete ? String(objects.length) :
           objects.length < suggestionsMax ? 'continue the search' : `more than ${objects.length}`});
-    this.active = 0;
-    return this.draw();
+    return found.length > 0 ? found : traces(text, this.actions);
   }
 
   /**

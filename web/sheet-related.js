@@ -13,6 +13,9 @@ const keptMs = 10_000; // Live updates reuse the data of an unchanged address fo
 
 /** @typedef {Api.Allocation & {network?: string, vrf: string}} Other */
 
+/** @param {Api.Allocation} one */
+export const holderName = (one) => hostName(one) || one.description || one.owner || one.id;
+
 /** Returns an empty list if the user may not read it. @param {Promise<{data: any}>} reading */
 const listOf = (reading) => reading.then(({data}) => data, (error) => {
   if (error instanceof Refusal) return [];
@@ -21,7 +24,7 @@ const listOf = (reading) => reading.then(({data}) => data, (error) => {
 
 /**
  * Returns the allocations in all VRFs that have the same hostname or MAC address.
- * @param {Api.Allocation | null} allocation
+ * @param {Api.Allocation | undefined} allocation
  * @returns {Promise<Other[]>}
  */
 async function readOthers(allocation) {
@@ -87,11 +90,12 @@ export class Related {
 
   /** @param {string} vrf @param {Api.AddressInfo} data */
   async show(vrf, {ip, allocation, history}) {
+    const host = allocation ?? history[0];
     const key = JSON.stringify([vrf, ip, isPast(), allocation?.revision, history[0]?.id]);
     if (!this.key.startsWith(JSON.stringify([vrf, ip]).slice(0, -1))) fill(this.element);
     if (key !== this.key || Date.now() > this.readAt + keptMs) {
       [this.key, this.readAt] = [key, Date.now()];
-      this.reading = Promise.all([readOthers(allocation), isPast() || history.length === 0 &&
+      this.reading = Promise.all([readOthers(host), isPast() || history.length === 0 &&
         !allocation ? [] : listOf(read('history', {ip, vrf, limit: changesMax}))]);
     }
     const [others, changes] = await this.reading;
@@ -104,16 +108,16 @@ export class Related {
           make('span', {class: 'push quiet small state'}, note));
     const day = (/** @type {string | null} */ time) => (time ? localTime(time).slice(0, 10) : '');
     const fresh = make('div', {},
-        section('Other addresses of this host', others.map((one) =>
-          line(addressLink(one.ip, one.vrf), one.vrf !== vrf ? `VRF ${one.vrf}` :
-            one.hostname === allocation?.hostname ? '' : 'Same MAC address'))),
+        section(allocation ? 'Other addresses of this host' : 'The last holder now has',
+            others.map((one) => line(addressLink(one.ip, one.vrf), one.vrf !== vrf ?
+              `VRF ${one.vrf}` : one.hostname === host.hostname ? '' : 'Same MAC address'))),
         allocation && synchronizers(vrf, allocation),
         section('History', changes.map((one) => make('div', {},
             line(make('span', {}, make('b', {}, one.user), ` ${phraseOf(one)}`),
                 timeAgo(one.timestamp), one.details),
             one.message && make('p', {class: 'quiet small'}, one.message)))),
         section('Previous holders', holders.map((one) =>
-          line(hostName(one) || one.description || one.owner || one.id,
+          line(holderName(one),
               `${day(one.allocated_at)} – ${day(one.released_at)}`))),
         (allocation || history.length > 0) && make('a',
             {class: 'all', href: linkTo({vrf, view: 'activity', cidr: ip})}, 'Show all changes'));

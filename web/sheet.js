@@ -7,8 +7,9 @@ import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tena
   withLinks} from './widgets.js';
 
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
-const [forms, {Related}] = await Promise.all([screenOf('address-forms'), screenOf('sheet-related'),
-  screenOf('network-forms'), screenOf('dialogs'), screenOf('fields'), screenOf('map-input')]);
+const [forms, {Related, holderName}] = await Promise.all([screenOf('address-forms'),
+  screenOf('sheet-related'), screenOf('network-forms'), screenOf('resize'), screenOf('dialogs'),
+  screenOf('fields'), screenOf('map-input')]);
 
 const day = (/** @type {string | null | undefined} */ time) =>
   (time ? localTime(time).slice(0, 16) : '');
@@ -62,17 +63,18 @@ export class Sheet {
       data.allocation && await forms.findProtected([data.allocation], this.element);
     if (this.ip !== ip || this.isEdited) return;
     this.needs = isProtected ? 'editor' : 'allocator';
-    const observed = discovery?.sectionOf(data, async () => {
+    const changed = async () => {
       this.isEdited = false;
       await this.actions.changed();
       this.element.focus();
-    });
+    };
+    const observed = discovery?.sectionOf(data, changed);
     this.allocation = data.allocation;
     this.body = data.allocation ? this.holder(data.allocation, data.network) : this.nobody(data);
     const controls = () => /** @type {HTMLElement[]} */ (
       [...this.element.querySelectorAll('a, button')]);
     const focused = controls().findIndex((one) => one === document.activeElement);
-    fill(this.element, this.head(data, discovery?.noteOf(data)),
+    fill(this.element, this.head(data, discovery?.noteOf(data, this.needs, changed)),
         ...(data.allocation ? [this.body, observed] : [observed, this.body]), this.related.element);
     void this.related.show(vrf, data);
     // The panel opens only now, so that the page is not laid out for an empty one first.
@@ -137,7 +139,7 @@ export class Sheet {
   /** @param {Api.AddressInfo} data */
   nobody(data) {
     const why = data.status === 'quarantined' ?
-      `This address was recently in use. It becomes available ${day(data.quarantine_ends_at)}.` :
+      `The quarantine ends ${day(data.quarantine_ends_at)}.` :
       data.reservation ? `Reserved: ${data.reservation.reason || 'no reason is given'}` :
       data.status === 'reserved' ? 'This is the gateway.' :
       data.status === 'unmanaged' ? 'No network in this VRF contains this address.' :
@@ -145,7 +147,10 @@ export class Sheet {
         'Network and broadcast addresses are not allocated automatically.' : '';
     const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && !isPast();
     const missing = missingRole(data.status === 'free' ? 'allocator' : 'editor', this.element);
-    return make('section', {class: 'parts'}, why && make('p', {class: 'quiet'}, why),
+    const [last] = data.history;
+    return make('section', {class: 'parts'},
+        last && pairs([['Last holder', holderName(last)], ['Held until', day(last.released_at)]]),
+        why && make('p', {class: 'quiet'}, why),
         canHave && (missing ?
           make('p', {class: 'quiet'}, `You cannot allocate this address. ${missing}`) :
           this.offer(data.network?.id ?? '', data.ip)));

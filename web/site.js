@@ -162,7 +162,9 @@ class LabelPage {
       this.space.querySelector('select')?.focus();
     }}, ...blocks.map(({id, cidr}) => make('option', {value: id, selected: id === block.id},
       cidr)));
-    const used = 100 * Number(block.stats?.delegated_ips) / Number(block.stats?.total_ips);
+    // The server's percentages have one decimal, and this one must agree with them.
+    const used =
+      Math.round(1000 * Number(block.stats?.delegated_ips) / Number(block.stats?.total_ips)) / 10;
     fill(this.space, card('Address space', [networkLink(block),
       make('span', {class: `quiet small desktop${blocks.length > 1 ? '' : ' push'}`},
           `${used < 1 ? 'Less than 1' : Math.min(100, Math.floor(used))}% is in subnets`),

@@ -5,7 +5,7 @@ import {counted, fill, make, say} from './elements.js';
 import {fieldsOf, find, objectsMax} from './filter.js';
 import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
 
-const exportedMax = 100_000; // rows of a file that is built in the browser's memory
+export const exportedMax = 100_000; // rows of a file that is built in the browser's memory
 const workbookBytesMax = 8 << 20; // the size of the CSV text that POST /export/xlsx accepts
 const columnWidthMin = 40;
 
@@ -302,18 +302,28 @@ export async function exportRows(table, format) {
   const {objects, warning} =
     (isComplete && table.found) || await find(table, () => false, exportedMax);
   const columns = exportedColumns(table, objects);
-  const lines = [columns.map(({key}) => key),
-    ...objects.map((object) => columns.map((column) => textOf(column, object)))];
-  const csv = lines.map((line) => `${line.map(csvField).join(',')}\r\n`);
-  const name = `${table.options.name}.${format}`;
+  await saveRows(`${table.options.name}.${format}`, columns.map(({key}) => key),
+      objects.map((object) => columns.map((column) => textOf(column, object))),
+      warning && 'The file is incomplete. Narrow the filter, or export everything under System.');
+}
+
+/**
+ * Downloads rows as a CSV file or as a workbook, depending on the file's extension.
+ * @param {string} name
+ * @param {string[]} header
+ * @param {string[][]} rows
+ * @param {string} [warning]
+ */
+export async function saveRows(name, header, rows, warning) {
+  const isCsv = name.endsWith('.csv');
+  const csv = [header, ...rows].map((line) => `${line.map(csvField).join(',')}\r\n`);
   // Excel needs the byte order mark to recognize UTF-8 in a CSV file.
-  const file = new Blob(format === 'csv' ? ['\ufeff', ...csv] : csv, {type: 'text/csv'});
-  if (format === 'csv') saveFile(file, name);
+  const file = new Blob(isCsv ? ['\ufeff', ...csv] : csv, {type: 'text/csv'});
+  if (isCsv) saveFile(file, name);
   else if (file.size <= workbookBytesMax) await download('POST', 'export/xlsx', name, file);
   else {
     say('These rows are too large for a workbook. Narrow the filter, or export a CSV file.');
     return;
   }
-  say(`Exported ${counted(objects.length, 'row')}.`,
-      warning && ' The file is incomplete. Narrow the filter, or export everything under System.');
+  say(`Exported ${counted(rows.length, 'row')}.`, warning && ` ${warning}`);
 }

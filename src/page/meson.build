@@ -1,5 +1,6 @@
 page_files = files(
   '../../web/access.js',
+  '../../web/activity-export.js',
   '../../web/activity.js',
   '../../web/address-forms.js',
   '../../web/address-list.js',
@@ -46,6 +47,7 @@ page_files = files(
   '../../web/planner.js',
   '../../web/preview.js',
   '../../web/reservations.js',
+  '../../web/resize.js',
   '../../web/screens.css',
   '../../web/screens.js',
   '../../web/search.js',

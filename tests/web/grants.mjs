@@ -95,6 +95,9 @@ await flow('an allocator can use the buttons only in covered networks', async (p
   await menuLacks(page, 'Allocate address', 'allocator');
   await offers(sheet(page), 'Release');
 
+  await page.getByRole('button', {name: /^Account/}).click();
+  await page.getByRole('menu').getByText('Role allocator in 10.57.0.0/20').waitFor();
+  await page.keyboard.press('Escape');
   await visit(page, 'System');
   await page.getByText(`Your groups: ${markup}`).waitFor();
   checkEqual(await cellsOf(page, 'Your grants', markup),

@@ -65,13 +65,13 @@ check(imported.ok, await imported.text());
 
 await flow('an import of 1,000 rows is one row with its message, and can be expanded',
     async (page) => {
-  const row = changes(page).filter({hasText: 'Allocated 1,000 addresses'});
+  const row = changes(page).filter({hasText: 'Allocated 1,000 addresses, including 10.31.0.1'});
   await row.getByText(`CHG-2104 ${markup}`).waitFor();
   checkEqual(await changes(page).count(), 2); // The other write created the network.
   await press(row, '1,000 entries');
   await row.getByRole('link', {name: '10.31.3.232', exact: true}).waitFor();
   await press(row, 'Show more');
-  await until('two pages are shown', async () => await row.getByRole('link',
+  await until('two pages are shown', async () => await row.getByRole('list').getByRole('link',
     {name: /^10/}).count() === 200);
   // Another user's change leaves the row expanded.
   await api(`networks/${pool}`, {description: 'Pool'}, 'PATCH');

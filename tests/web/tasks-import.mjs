@@ -28,7 +28,7 @@ if (way.hasGrowth)
     const [{cidr, exhaustion_date: date}] = await api('stats/fullest');
     check(date, 'the API has no forecast');
     await page.getByRole('row', {name: cidr}).getByTitle(`Full around ${date}`)
-        .getByText(/^In \d+ days$/).waitFor();
+        .getByText(/^Full in \d+ days$/).waitFor();
   });
 
 await flow('task: import subnets from CSV', async (page) => {

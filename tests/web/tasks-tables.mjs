@@ -403,6 +403,7 @@ await flow('a host moves to another network with its details and its lease', asy
 
 await flow('a renewal warns before it shortens a lease, and accepts weeks', async (page) => {
   await pick(page.getByRole('complementary'), 'Renew');
+  await page.getByLabel('New lease duration').fill('1 d');
   await page.getByRole('dialog').getByRole('button', {name: 'Renew'}).click();
   await page.getByRole('button', {name: 'Shorten the lease'}).waitFor();
   await page.getByLabel('New lease duration').fill('2 weeks');
