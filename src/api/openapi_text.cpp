@@ -245,7 +245,7 @@ constexpr FieldText fields[] = {
      "either", R"("allocator")"},
     {"grants vrfs", R"({"type":["array","null"],"maxItems":64,"items":{"type":"string"}})",
      "The IDs or names of the VRFs. If omitted, a grant with within, site or tenant applies to the "
-     "VRF default, and any other grant to all VRFs", R"(["default"])"},
+     "VRF named 'default'. Any other grant applies to all VRFs", R"(["default"])"},
     {"grants within", R"({"type":["string","null"]})",
      "Limit the grant to the networks inside this CIDR, which need not be a network",
      R"("192.168.0.0/16")"},
@@ -298,7 +298,8 @@ const FieldText parameters[] = {
     {"column", R"({"type":"string"})",
      "Read a column of a table as this field. Repeat the parameter for more columns",
      R"("Notes=description")"},
-    {"/import vrf", R"({"type":"string"})", "The ID or name of the VRF for rows that name no VRF",
+    {"/import vrf", R"({"type":"string"})",
+     "The ID or name of the VRF into which rows are imported if they do not specify a VRF",
      R"("default")"},
     {"zone", R"({"type":"string","maxLength":253})",
      "The name of the forward or reverse zone, for format=zone", R"("2.0.192.in-addr.arpa")"},

@@ -236,7 +236,8 @@ cli::CommandSpec restore_spec() {
           {{"FILE", "backup to restore: a file, a pipe, - for standard input, or the state.db of a "
                     "stopped node"}},
           {{"data-dir", 0, "DIR",
-            "data directory to create (default ipam-data, or ipam-cluster-data with --raft-addr)"},
+            "data directory to create (default ipam-data). With --raft-addr, the default is "
+            "ipam-cluster-data"},
            {"raft-addr", 0, "ADDR",
             "restore as a cluster node that other nodes reach at this host:port"},
            {"node-id", 0, "N", "with --raft-addr: this node's id (default 1)"},

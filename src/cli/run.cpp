@@ -34,8 +34,8 @@ PositionalSpec network_argument() {
 
 OptionSpec at_option() {
   return {"at", 0, "WHEN",
-          "show the data as it was at this revision number or time (RFC 3339), or at the end of "
-          "this date (UTC)"};
+          "show the data as it was in the past. Give a revision number, a time (RFC 3339) or a "
+          "date; a date means the end of that day in UTC"};
 }
 
 void add_at(const Arguments& arguments, Query& query) {

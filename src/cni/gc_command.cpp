@@ -119,13 +119,15 @@ cli::CommandSpec gc_spec() {
   return {"cni gc",
           "Release the addresses of containers that no longer run on this machine.",
           {{.name = "CONFIG",
-            .help = fmt::format("a CNI network configuration, or a directory of them (default: {} "
-                                "and the configurations in the caches)", usual_configurations),
+            .help = fmt::format("CNI network configuration file, or a directory of such files "
+                                "(default: {} and the configurations that the container runtime "
+                                "has cached)", usual_configurations),
             .is_optional = true,
             .repeats = true}},
           {{.name = "cache-dir",
             .value_name = "DIR",
-            .help = fmt::format("cache of the container runtime (default: {} and {})", usual_cache,
+            .help = fmt::format("directory in which the container runtime caches CNI results "
+                                "(default: {} and {})", usual_cache,
                                 multus_cache),
             .repeats = true},
            {.name = "min-age",
@@ -133,7 +135,9 @@ cli::CommandSpec gc_spec() {
             .help = "do not release an address within this time of its allocation, because its "
                     "container may still be starting",
             .fallback = std::string(min_age_default)},
-           {"dry-run", 0, "", "show what would be released or reclaimed, and change nothing"},
+           {"dry-run", 0, "",
+            "show which addresses would be released, and which would be allocated again to running "
+            "containers, without changing anything"},
            {"force", 0, "",
             "release a network's addresses even if the runtime's cache lists no container in that "
             "network"}},

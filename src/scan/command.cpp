@@ -210,16 +210,18 @@ cli::CommandSpec scan_spec() {
       {"rate", 0, "N", fmt::format("probes per second, at most {}", rate_max), {},
        std::to_string(rate_default)},
       {"interface", 0, "NAME",
-       "send probes only through this interface (required for a VRF other than the default)"},
-      {"resolve", 0, "", "look up the name of each host in DNS, for at most 30 seconds in all"},
+       "send probes only through this interface (required unless you scan the VRF named "
+       "'default')"},
+      {"resolve", 0, "",
+       "look up each host's name in reverse DNS; the lookups stop after a total of 30 seconds"},
       {"dns-server", 0, "ADDRESS[:PORT]",
-       "name server for --resolve (default: the system's name servers; required for a VRF other "
-       "than the default)"}};
+       "name server for --resolve (default: the system's name servers; required unless you scan "
+       "the VRF named 'default')"}};
   for (cli::OptionSpec& option : cli::report_options()) options.push_back(std::move(option));
   return {"scan",
           "Probe networks with ARP or ping, and record the hosts that answer.",
           {{.name = "CIDR",
-            .help = "an IPv4 network of the address plan, no larger than a /16",
+            .help = "IPv4 network to scan; it must exist in ipam and be no larger than a /16",
             .repeats = true}},
           std::move(options),
           {"ipam scan 192.168.1.0/24", "ipam scan 10.1.0.0/24 10.2.0.0/20 --rate 1000 --dry-run",

@@ -295,9 +295,13 @@ CommandResult adopt(Context& context) {
 std::vector<Command> adopt_commands() {
   return {
       {{"adopt",
-        "Allocate an observed address with the MAC address and hostname that were seen.",
-        {{"TARGET", "the IP address; with --all, the network's id (net-1) or CIDR"}},
-        {{"all", 'a', "", "adopt every host in the network that has the status unknown"},
+        "Create an allocation for a discovered host, with its observed MAC address and hostname.",
+        {{"TARGET",
+          "IP address of the discovered host. With --all, give the id (net-1) or CIDR of a network "
+          "instead"}},
+        {{"all", 'a', "",
+          "adopt every host that was seen in the network but has no allocation (the status "
+          "'unknown')"},
          {"hostname", 'H', "NAME", "hostname to record instead of the observed one"},
          {"description", 'd', "TEXT", "description of the new allocations"},
          {"tags", 't', "A,B", "tags of the new allocations, separated by commas"},

@@ -192,7 +192,8 @@ std::vector<Command> allocation_commands() {
          {"vrf", 0, "VRF",
           "VRF that contains the network. Without this option, --cidr looks only in the VRF named "
           "'default'"},
-         where_option("allocate from the first network with room among those"),
+         where_option("allocate from the first network that has enough free addresses, among the "
+                      "networks"),
          {"count", 'k', "N",
           "number of consecutive addresses to allocate as one block (default 1)"},
          {"description", 'd', "TEXT", "description of the allocation"},

@@ -225,8 +225,9 @@ std::vector<Command> backup_commands() {
   return {
       {{"backup",
         "Write a backup of all data to a file and verify it.",
-        {{"FILE", "where to write the backup: a new file, a pipe, a device, or - for standard "
-                  "output; with --keep, a directory"}},
+        {{"FILE",
+          "where to write the backup: a new file, a pipe, a device, or - for standard output. With "
+          "--keep, give a directory instead"}},
         {{"force", 0, "", "overwrite the file if it exists"},
          {"keep", 0, "N",
           "treat FILE as a directory: write a timestamped backup into it, and keep only the newest "

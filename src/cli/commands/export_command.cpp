@@ -89,7 +89,8 @@ std::vector<Command> export_commands() {
         {{"format", 'f', "FORMAT",
           "output format: json (default), csv, xlsx (an Excel workbook), hosts (a hosts file), "
           "zone (a DNS zone file), ansible (an inventory), or kea, dnsmasq or dhcpd (a file for "
-          "that DHCP server). ipam import restores the data from json, csv and xlsx",
+          "that DHCP server). The formats json, csv and xlsx can be imported again with 'ipam "
+          "import'",
           {"json", "csv", "xlsx", "hosts", "zone", "ansible", "kea", "dnsmasq", "dhcpd"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"tag", 0, "TAG",

@@ -130,10 +130,11 @@ CommandResult show_whoami(Context& context) {
 }  // namespace
 
 std::vector<Command> grant_commands() {
-  const OptionSpec vrf{"vrf", 0, "VRF", "VRF of the network, if several VRFs have its CIDR"};
+  const OptionSpec vrf{"vrf", 0, "VRF",
+                       "VRF of the network; needed only if the same CIDR exists in several VRFs"};
   return {
       {{"grant add",
-        "Give a role to a group, in all or a part of the address plan.",
+        "Give a role to a group of users, for all networks or only for some.",
         {{"GROUP", "name of the group, or * for every person who has signed in"}},
         {{"role",
           0,
@@ -141,8 +142,8 @@ std::vector<Command> grant_commands() {
           "role to give: viewer, allocator, editor or admin",
           {"viewer", "allocator", "editor", "admin"}},
          {"vrf", 0, "A,B",
-          "limit the grant to these VRFs. The default is all VRFs, or only the VRF named 'default' "
-          "if you give --within, --site or --tenant"},
+          "limit the grant to these VRFs (default: all VRFs). If you give --within, --site or "
+          "--tenant without this option, the grant covers only the VRF named 'default'"},
          {"within", 0, "CIDR", "limit the grant to the networks inside this CIDR"},
          {"site", 0, "NAME", "limit the grant to the networks of this site and their subnets"},
          {"tenant", 0, "NAME", "limit the grant to the networks of this tenant and their subnets"}},
@@ -166,7 +167,7 @@ std::vector<Command> grant_commands() {
        nullptr,
        grant_delete},
       {{"whoami",
-        "Show your user name, your groups and their grants.",
+        "Show your user name, your groups and the roles granted to those groups.",
         {},
         {{"network", 0, "NETWORK", "also show your role in this network (ID or CIDR)"}, vrf},
         {"ipam whoami", "ipam whoami --network 10.1.17.0/24"}},

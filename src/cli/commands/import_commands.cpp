@@ -450,14 +450,15 @@ std::vector<Command> import_commands() {
         {{"format", 'f', "FORMAT", "format of the file: " + transfer::format_names(),
           transfer::format_choices()},
          {"encoding", 0, "NAME",
-          "character encoding of a non-Unicode file, by any name that iconv knows, such as "
-          "windows-1252"},
+          "character encoding of a non-Unicode file, such as windows-1252; any encoding that iconv "
+          "supports is accepted"},
          {.name = "column",
           .value_name = "HEADER=FIELD",
-          .help = "read this column of a table as this field, such as Notes=description; the "
-                  "field ignore skips the column",
+          .help = "import the column named HEADER into the field FIELD, such as Notes=description. "
+                  "Use HEADER=ignore to skip a column",
           .repeats = true},
-         {"vrf", 0, "VRF", "ID or name of the VRF for rows that name no VRF"},
+         {"vrf", 0, "VRF",
+          "ID or name of the VRF into which rows are imported if they do not specify a VRF"},
          {"on-conflict", 0, "WHAT",
           "what to do if an object already exists: fail (default), skip the row, or update the "
           "object from the file",

@@ -163,12 +163,13 @@ std::vector<Command> label_commands() {
   const std::string kind_help = fmt::format("the kind of label: {}", label_kind_names);
   const PositionalSpec kind{"KIND", kind_help, false, false, kinds};
   const std::vector<PositionalSpec> label = {
-      {"KIND", kind_help + "; to use the label's id (label-7) instead, omit NAME", false, false,
+      {"KIND", kind_help + ". You can also give a label's id (label-7) here and omit "
+                           "NAME", false, false,
        kinds},
       {"NAME", "the label's name or slug", true}};
   return {
       {{"label add",
-        "Add a site, tenant, role, VLAN group or tag before anything uses it.",
+        "Add a label, which is a site, tenant, role, VLAN group or tag.",
         {kind, {"NAME", "name of the label"}},
         with_label_fields({}),
         {"ipam label add site London -d \"Main office\"",
@@ -188,7 +189,9 @@ std::vector<Command> label_commands() {
       {{"label edit",
         "Edit a label. An empty value clears a field.",
         label,
-        with_label_fields({{"name", 0, "NAME", "new name, as with 'ipam label rename'"}}),
+        with_label_fields({{"name", 0, "NAME",
+                            "rename the label in every object that uses it, as 'ipam label rename' "
+                            "does"}}),
         {"ipam label edit site London --slug lon"}},
        check_label_edit,
        label_edit},
@@ -200,10 +203,10 @@ std::vector<Command> label_commands() {
        check_label_kind,
        label_edit},
       {{"label merge",
-        "Move everything that uses a label to another label, and delete the first one.",
+        "Replace a label with another label in every object, and delete the replaced label.",
         {kind,
          {"NAME", "name or slug of the label to merge and delete"},
-         {"INTO", "name or slug of the label that remains"}},
+         {"INTO", "name or slug of the label to keep, which replaces NAME everywhere"}},
         with_dry_run_option({}),
         {"ipam label merge site london London"}},
        check_label_kind,

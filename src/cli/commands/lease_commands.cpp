@@ -258,14 +258,18 @@ std::vector<OptionSpec> move_options() {
   where.replaces_positionals = true;
   return with_dry_run_option(
       {{"to", 0, "NETWORK",
-        "network whose next free addresses the hosts get, or the new address of a single host"},
+        "destination network, in which the hosts get the next free addresses. To move a single "
+        "host to a specific address, give that IP address instead"},
        {"keep-offset", 0, "",
-        "keep each host's distance from the start of its network, so that .77 stays .77"},
+        "give each host the same offset in the new network as in the old one; for example, "
+        "10.0.1.77 becomes 10.0.2.77"},
        {"force", 0, "", "use the new addresses even if they are reserved or quarantined"},
        {"vrf", 0, "VRF", "VRF of the hosts"},
        {"to-vrf", 0, "VRF", "VRF of the destination (default: the VRF of the hosts)"},
        where,
-       {"yes", 'y', "", "with a network or --where: do not ask for confirmation"}});
+       {"yes", 'y', "",
+        "do not ask for confirmation before moving all hosts of a network or all matches of "
+        "--where"}});
 }
 
 CommandResult check_renew(const Arguments& arguments) {
@@ -291,12 +295,15 @@ CommandResult renew(Context& context) {
 
 std::vector<Command> lease_commands() {
   const OptionSpec network = {"network-id", 'n', "ID",
-                              "id or CIDR of the network, if several networks have the address"};
-  const OptionSpec fence = {"fence", 0, "N", "fail unless the allocation's fencing token (shown as "
-                                             "Fence) is N"};
+                              "id or CIDR of the network; needed only if the address is allocated "
+                              "in several networks"};
+  const OptionSpec fence = {"fence", 0, "N",
+                            "release the address only if the allocation's fencing token (the Fence "
+                            "field) is N. This prevents releasing an address that has since been "
+                            "allocated to someone else"};
   return {
       {{"release",
-        "Release an address, or an entire block by its first address.",
+        "Release an address. Giving the first address of a block releases the whole block.",
         {{"IP", "the address to release"}},
         with_bulk_options({network, fence}, "instead of IP: release all allocations"),
         {"ipam release 192.168.1.1", "ipam release 10.0.0.5 -n net-2",
@@ -324,7 +331,8 @@ std::vector<Command> lease_commands() {
          {"hostname", 'H', "NAME", "new hostname"},
          {"description", 'd', "TEXT", "new description"},
          {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
-         {"metadata", 0, "K=V,K", "key-value pairs to set; a key without = is removed"},
+         {"metadata", 0, "K=V,K",
+          "metadata to change: KEY=VALUE sets a key, and KEY without a value removes it"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,
          fence}, "new "), "instead of ID: edit all allocations"),
@@ -334,7 +342,9 @@ std::vector<Command> lease_commands() {
        edit},
       {{"move",
         "Move hosts to new addresses in one write, keeping their names and other details.",
-        {{"HOST", "an address or allocation id, or a network to move all of its hosts", false,
+        {{"HOST",
+          "IP address or allocation id of the host to move. To move all hosts of a network, give "
+          "the network instead", false,
           true}},
         move_options(),
         {"ipam move 10.0.1.0/24 --to 10.0.2.0/24 --keep-offset --dry-run",
@@ -342,7 +352,7 @@ std::vector<Command> lease_commands() {
        check_move,
        move_hosts},
       {{"lease renew",
-        "Renew a lease so that it expires after --ttl, counted from now.",
+        "Renew a lease. The new expiry time is the current time plus --ttl.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
         with_dry_run_option(
             {{"ttl", 'T', "SECONDS", "time until the lease expires, such as 90, 15m, 2h or 30d"},

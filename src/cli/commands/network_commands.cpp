@@ -329,11 +329,13 @@ CommandResult network_merge(Context& context) {
 
 std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
   options.push_back({"no-pool", 0, "",
-                     "undo --pool, so that the first and last addresses are excluded again"});
+                     "turn off --pool, so that the network's first and last addresses are excluded "
+                     "from allocation again"});
   options.push_back({"cidr", 0, "CIDR", "resize the network to this CIDR"});
   options.push_back({"vrf", 0, "VRF", "move the network and everything in it to this VRF"});
   options.push_back({"from-vrf", 0, "VRF",
-                     "VRF that the network is in now, if several VRFs have its CIDR"});
+                     "VRF that the network is in now; needed only if the same CIDR exists in "
+                     "several VRFs"});
   return options;
 }
 
@@ -407,7 +409,8 @@ base::Result<std::string, CommandError> find_network(Context& context, const std
 }
 
 std::vector<Command> network_commands() {
-  OptionSpec parent = where_option("instead of ID: use the first network with room among those");
+  OptionSpec parent = where_option("instead of ID: create the subnets in the first network that "
+                                   "has enough free space, among the networks");
   parent.replaces_positionals = true;
   return {
       {{"network add",

@@ -196,8 +196,8 @@ std::vector<Command> observation_commands() {
           .help = "instead of NETWORK: list all networks that have observations",
           .replaces_positionals = true},
          {"vrf", 0, "VRF",
-          "VRF of a network that is given by its CIDR (default: the VRF named 'default'). With "
-          "--all, list only this VRF"},
+          "VRF in which to look up the network's CIDR (default: the VRF named 'default'). With "
+          "--all, list only the networks in this VRF"},
          {"limit", 0, "N", "maximum number of addresses to list"}},
         {"ipam observation list 192.168.1.0/24",
          "ipam observation list 192.168.1.0/24 --status unknown,conflict",
@@ -205,7 +205,8 @@ std::vector<Command> observation_commands() {
        check_observation_list,
        observation_list},
       {{"observation forget",
-        "Delete observations, so that automatic allocation no longer skips their addresses.",
+        "Forget that hosts were seen at these addresses, so that automatic allocation can use them "
+        "again.",
         {{"CIDR", "range of addresses to forget, or a single IP address"}},
         {{"vrf", 0, "VRF", "VRF of the addresses", {}, "default"}},
         {"ipam observation forget 192.168.1.0/24", "ipam observation forget 192.168.1.77"}},

@@ -212,8 +212,8 @@ std::vector<Command> search_commands() {
       {{"search",
         "Find VLANs, networks, reservations and allocations by address, CIDR, id or text.",
         {{"WHAT",
-          "what to find: 10.0.0.5, 10.0.0.0/8, alloc-7, or words and KEY=VALUE terms that must "
-          "all match", true, true}},
+          "what to find: an IP address, a CIDR, an id such as alloc-7, or search words and "
+          "KEY=VALUE terms. A result must match all words and terms", true, true}},
         {where_option("find only objects"),
          {"broad", 0, "",
           "search more broadly: ignore letter case in KEY=VALUE terms, accept KEY!=VALUE, and also "

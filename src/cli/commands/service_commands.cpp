@@ -113,7 +113,9 @@ CommandResult service_forget(Context& context) {
 }  // namespace
 
 std::vector<Command> service_commands() {
-  const OptionSpec check{"check", 0, "", "exit with status 1 if a service is failing or silent"};
+  const OptionSpec check{"check", 0, "",
+                         "exit with status 1 if a service reports a failure or has stopped sending "
+                         "status reports"};
   return {{.spec = {"service list",
                     "List the status of DNS and DHCP synchronizers, scans and other services.",
                     {},
@@ -133,7 +135,7 @@ std::vector<Command> service_commands() {
                     {"ipam dhcp status --check"}},
            .perform = [](Context& context) { return list_services(context, "dhcp"); }},
           {.spec = {"service forget",
-                    "Remove a service that no longer runs from the list.",
+                    "Remove a stopped service from 'ipam service list'.",
                     {{"SERVICE", "name or ID of the service"}},
                     {},
                     {"ipam service forget dns-ns1-3fa2c1"}},

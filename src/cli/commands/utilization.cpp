@@ -84,7 +84,8 @@ std::vector<Command> utilization_commands() {
             {},
             {{"vrf", 0, "VRF", "list only networks in this VRF"},
              {"host-networks", 0, "",
-              "leave out containers, networks that have subnets, and links such as a /30"},
+              "list only networks that are meant for hosts: omit container networks, networks that "
+              "have subnets, and point-to-point networks such as a /30"},
              {"limit", 0, "N", "maximum number of networks to list (default 20)"}},
             {"ipam network fullest --host-networks",
              "ipam network fullest --limit 5 --output json"}},

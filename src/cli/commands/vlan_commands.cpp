@@ -260,20 +260,25 @@ std::vector<OptionSpec> with_vlan_fields(std::vector<OptionSpec> options) {
 
 std::vector<Command> vlan_commands() {
   const PositionalSpec vlan{"VLAN", "the VLAN's VID (120) or id (vlan-7)"};
-  const OptionSpec group{"group", 0, "NAME", "group of the VLAN, if several VLANs have the VID"};
-  const OptionSpec site{"site", 0, "NAME", "site of the VLAN, if several VLANs have the VID"};
+  const OptionSpec group{"group", 0, "NAME",
+                         "group of the VLAN; needed only if several VLANs have the same VID"};
+  const OptionSpec site{"site", 0, "NAME",
+                        "site of the VLAN; needed only if several VLANs have the same VID"};
   return {
       {{"vlan add",
         "Add a VLAN with a given VID or with the next free one, or add a range of VLANs.",
         {{"VID",
-          "the VLAN ID from 1 to 4094 (default: the lowest free VID in the group), or ranges such "
-          "as 3100-3110 to add several VLANs. With ranges, {vid} in --name is replaced by each "
-          "VLAN's VID",
+          "VLAN ID from 1 to 4094 (default: the lowest free VID in the group). To add several "
+          "VLANs, give a range such as 3100-3110; {vid} in --name is then replaced by each VLAN's "
+          "VID",
           true}},
         with_vlan_fields(
-            {{"range", 0, "A-B,C-D", "ranges from which to take the next free VID"},
+            {{"range", 0, "A-B,C-D",
+              "choose the lowest free VID within these ranges, such as 200-299"},
              {"skip-vlan-1", 0, "", "do not choose VLAN 1, the default VLAN of most switches"},
-             {"group", 0, "NAME", "group in which the VID is unique (default: the site)"},
+             {"group", 0, "NAME",
+              "VLAN group in which the VID must be unique. Without this option, the VID must be "
+              "unique within the site"},
              {"site", 0, "NAME", "site of the VLAN"}}),
         {"ipam vlan add 120 --site London --name servers",
          "ipam vlan add --site London --range 200-299 --name guests",
@@ -309,9 +314,9 @@ std::vector<Command> vlan_commands() {
         with_tag_options(with_vlan_fields(
             {group,
              site,
-             {"vid", 0, "VID", "change the VID to this one"},
+             {"vid", 0, "VID", "new VID of the VLAN"},
              {"new-group", 0, "NAME", "move the VLAN to this group"},
-             {"new-site", 0, "NAME", "change the site of the VLAN to this one"}})),
+             {"new-site", 0, "NAME", "move the VLAN to this site"}})),
         {"ipam vlan edit 120 --site London --name databases"}},
        check_vlan_edit,
        vlan_edit},

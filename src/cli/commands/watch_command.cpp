@@ -155,7 +155,9 @@ std::vector<Command> watch_commands() {
         {},
         {{"since", 0, "REVISION", "show changes after this revision number (default: only new "
                                   "changes)"},
-         {"count", 0, "N", "exit after this many revisions that contain changes"}},
+         {"count", 0, "N",
+          "exit after showing this many revisions (a revision is one write, which can change "
+          "several objects)"}},
         {"ipam watch", "ipam watch --since 1042 --output json"}},
        check_watch,
        watch},

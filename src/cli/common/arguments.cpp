@@ -63,9 +63,9 @@ std::vector<OptionSpec> all_options(const CommandSpec& spec) {
 }
 
 std::string full_help(const OptionSpec& option) {
-  // Without the quotes, the VRF named "default" would read "default default".
-  const std::string fallback = option.fallback == "default" ? "'default'" : option.fallback;
-  std::string note = fallback.empty() ? "" : "default " + fallback;
+  std::string note = option.fallback.empty() ? "" : "default " + option.fallback;
+  // Only a VRF has this default value, and "default default" would be confusing.
+  if (option.fallback == "default") note = "default: the VRF named 'default'";
   if (!option.variable.empty()) note += (note.empty() ? "" : "; ") + option.variable;
   return note.empty() ? option.help : fmt::format("{} ({})", option.help, note);
 }

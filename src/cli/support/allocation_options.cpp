@@ -53,7 +53,8 @@ void put_host(Client& client, const std::string& text, boost::json::object& body
 }
 
 OptionSpec subnets_option(std::string_view things) {
-  return {"subnets", 0, "", fmt::format("include the {} of all subnets, in address order", things)};
+  return {"subnets", 0, "", fmt::format("also list the {} in all subnets of the network, sorted by "
+                                        "address", things)};
 }
 
 CommandResult add_block_of_network(Context& context, const std::string& id, Query& query) {

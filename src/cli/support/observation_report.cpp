@@ -131,7 +131,8 @@ std::vector<OptionSpec> report_options() {
   return {
       {"vrf", 0, "VRF", "VRF that the hosts belong to", {}, "default"},
       {"trust", 0, "",
-       "record all hosts, even if their responses seem to come from an ARP proxy or a firewall"},
+       "record all hosts, even if an ARP proxy or a firewall seems to have answered in their "
+       "place"},
       {"dry-run", 0, "", "report what would be recorded, without changing anything"},
   };
 }

@@ -190,13 +190,19 @@ class ServiceReporter::Sender {
 
 CommandSpec with_service_options(CommandSpec spec) {
   spec.options.push_back({"name", 0, "NAME",
-                          "name of this process in `ipam service list` (default: the kind of "
-                          "service, the host name and a short hash)"});
-  spec.options.push_back({"expect-every", 0, "SECONDS",
-                          "expected time between status reports (default for a continuous run: "
-                          "60). `ipam service list` shows the service as silent after three missed "
-                          "reports. A single run sends a status report only if you give this "
-                          "option"});
+                          "name under which this process appears in `ipam service list` (default: "
+                          "a name made of the service type, the host name and a short hash)"});
+  // A command without --once, such as `ipam scan`, always exits after one run.
+  const bool runs_continuously = std::ranges::count(spec.options, "once", &OptionSpec::name) != 0;
+  spec.options.push_back(
+      {"expect-every", 0, "SECONDS",
+       runs_continuously
+           ? "maximum number of seconds between this process's status reports to the ipam server "
+             "(default 60). After three missed reports, `ipam service list` shows the process as "
+             "silent. With --once, the process is listed there only if you give this option"
+           : "show this command's result in `ipam service list`, and expect the command to run "
+             "again at this interval, in seconds. After three missed runs, it is listed as "
+             "silent"});
   return spec;
 }
 

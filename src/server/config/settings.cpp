@@ -189,13 +189,14 @@ std::vector<Setting> make_settings() {
        .must_match = true},
       {.option = "proxy-sign-in", .variable = "IPAM_PROXY_SIGN_IN", .file_key = "proxy_sign_in",
        .kind = flag([](ServerOptions& options) -> bool& { return options.sign_in.is_enabled; }),
-       .help = "accept users who are authenticated by a reverse proxy, and give them the grants of "
-               "their groups; --proxy-groups implies this"},
+       .help = "accept users whom a reverse proxy has authenticated, and give them the roles that "
+               "are granted to their groups (see 'ipam grant add'). --proxy-groups also turns this "
+               "on"},
       {.option = "proxy-groups", .value_name = "GROUP=TOKEN,...",
        .variable = "IPAM_PROXY_GROUPS", .file_key = "proxy_groups", .kind = proxy_groups_kind(),
-       .help = "map groups of users who are authenticated by a reverse proxy to tokens; a user "
-               "gets the permissions of the token of the first matching group, and * matches every "
-               "user"},
+       .help = "give users whom a reverse proxy has authenticated the permissions of a token, "
+               "depending on their group. The first GROUP=TOKEN pair that matches the user "
+               "applies, and the group * matches every user"},
       {.option = "proxy-addresses", .value_name = "CIDR,...", .variable = "IPAM_PROXY_ADDRESSES",
        .file_key = "proxy_addresses", .kind = proxy_addresses_kind(),
        .help = "addresses of trusted proxies; their X-Forwarded-For and user headers are accepted"},
@@ -219,36 +220,37 @@ std::vector<Setting> make_settings() {
       {.option = "oidc-issuer", .value_name = "URL",
        .variable = "IPAM_OIDC_ISSUER", .file_key = "oidc_issuer",
        .kind = oidc_issuer_kind(),
-       .help = "issuer of the OpenID Connect provider at which people sign in; requires --auth "
+       .help = "issuer URL of the OpenID Connect provider that users sign in with; requires --auth "
                "required"},
       {.option = "oidc-client-id", .value_name = "ID",
        .variable = "IPAM_OIDC_CLIENT_ID", .file_key = "oidc_client_id",
        .kind = text([](ServerOptions& o) -> std::string& { return o.oidc.client_id; }),
-       .help = "client ID under which ipam is registered at the provider"},
+       .help = "client ID under which ipam is registered with the OpenID Connect provider"},
       {.option = "oidc-secret-file", .value_name = "FILE",
        .variable = "IPAM_OIDC_SECRET_FILE", .file_key = "oidc_secret_file",
        .kind = file([](ServerOptions& o) -> std::string& { return o.oidc.secret_file; }),
-       .help = "file with the client secret; it is read at each sign-in"},
+       .help = "file with the OpenID Connect client secret; the file is read at each sign-in"},
       {.option = "oidc-ca-file", .value_name = "FILE",
        .variable = "IPAM_OIDC_CA_FILE", .file_key = "oidc_ca_file",
        .kind = file([](ServerOptions& o) -> std::string& { return o.oidc.ca_file; }),
-       .help = "PEM file with the CA of the provider's certificate; by default, the system's CAs "
-               "are trusted"},
+       .help = "PEM file with the CA that signed the OpenID Connect provider's certificate; by "
+               "default, the system's CAs are trusted"},
       {.option = "oidc-scopes", .value_name = "SCOPE,...",
        .variable = "IPAM_OIDC_SCOPES", .file_key = "oidc_scopes",
        .kind = oidc_scopes_kind(),
-       .help = "scopes to request; by default openid, profile and email, and also groups if the "
-               "provider lists it"},
+       .help = "OpenID Connect scopes to request. By default, ipam requests openid, profile and "
+               "email, and adds groups if the provider supports that scope"},
       {.option = "oidc-name-claim", .value_name = "NAME",
        .variable = "IPAM_OIDC_NAME_CLAIM", .file_key = "oidc_name_claim",
        .kind = oidc_name_claim_kind(),
-       .help = "claim that contains a person's name (default: the first of preferred_username, "
-               "email and sub that is present)"},
+       .help = "OpenID Connect claim that contains the user name. By default, ipam tries "
+               "preferred_username, email and sub, in that order"},
       {.option = "oidc-groups-claim", .value_name = "NAME,...",
        .variable = "IPAM_OIDC_GROUPS_CLAIM", .file_key = "oidc_groups_claim",
        .kind = oidc_groups_claim_kind(),
-       .help = "claims that contain a person's groups (default: groups); the claim email is used "
-               "only if the provider has verified the address"},
+       .help = "OpenID Connect claims that contain a user's groups (default: groups). If you list "
+               "the claim email, the user's email address counts as a group, provided that the "
+               "provider has verified it"},
       {.option = "session-lifetime", .value_name = "SECONDS",
        .variable = "IPAM_SESSION_LIFETIME", .file_key = "session_lifetime",
        .kind = number(&ServerOptions::session_seconds, 1, session_lifetime_seconds_max),
@@ -258,8 +260,9 @@ std::vector<Setting> make_settings() {
        .variable = "IPAM_PERSONAL_TOKEN_LIFETIME", .file_key = "personal_token_lifetime",
        .kind = number(&ServerOptions::personal_token_seconds, 0,
                       personal_token_lifetime_seconds_max),
-       .help = "default and maximum lifetime of new personal tokens, in seconds or as a duration "
-               "such as 30d; 0 forbids them"},
+       .help = "default and maximum lifetime of the API tokens that signed-in users create for "
+               "themselves, in seconds or as a duration such as 30d; 0 disables these personal "
+               "tokens"},
       {.option = "cors-origins", .value_name = "ORIGIN,...", .variable = "IPAM_CORS_ORIGINS",
        .file_key = "cors_origins", .kind = cors_origins_kind(),
        .help = "origins that may call the API from a browser (CORS), such as "
@@ -269,16 +272,17 @@ std::vector<Setting> make_settings() {
        .help = "'on' serves the web UI at /; 'off' serves only the API"},
       {.option = "netbox-strict", .variable = "IPAM_NETBOX_STRICT", .file_key = "netbox_strict",
        .kind = flag(&ServerOptions::is_netbox_strict),
-       .help = "in the NetBox-compatible API, do not repeat the site, tenant, role and VLAN in "
-               "custom_fields, and list only tags that exist; Terraform needs this",
+       .help = "make the NetBox-compatible API follow NetBox more closely, as Terraform requires. "
+               "Responses then do not repeat the site, tenant, role and VLAN in custom_fields, and "
+               "looking up a tag that does not exist returns an empty list",
        .must_match = true},
       {.option = "raft-listen", .value_name = "ADDRESS", .variable = "IPAM_RAFT_LISTEN",
        .file_key = "raft_listen",
        .kind = SpecialKind{read_raft_listen, [](const ServerOptions& o) { return o.raft_listen; },
                            ""},
-       .help = "IP:PORT on which to listen for other nodes, if different from raft_addr in "
-               "cluster.json; by default, a node whose raft_addr is a host name listens on all "
-               "addresses"},
+       .help = "IP:PORT on which to listen for other nodes. By default, the node listens on the "
+               "raft_addr in cluster.json, or on all addresses if raft_addr is a host name other "
+               "than localhost"},
       {.option = "peer-auth", .value_name = "MODE", .variable = "IPAM_PEER_AUTH",
        .file_key = "peer_auth", .kind = peer_auth_kind(),
        .help = "authentication between nodes: 'required' rejects nodes without the cluster secret; "
@@ -357,8 +361,8 @@ std::vector<Setting> make_settings() {
       {.option = "requests-per-second", .value_name = "N",
        .variable = "IPAM_REQUESTS_PER_SECOND",
        .kind = number(&ServerOptions::requests_per_second, 0, requests_per_second_max),
-       .help = "rate limit for each token or user, or for each client address if authentication is "
-               "off; 0 disables the limit"},
+       .help = "maximum requests per second for each token or user; 0 disables the limit. If "
+               "authentication is off, the limit applies to each client IP address"},
       {.option = "body-bytes-max", .value_name = "N", .variable = "IPAM_BODY_BYTES_MAX",
        .kind = http_limit(&http::Limits::body_bytes_max, body_bytes_min, body_bytes_max),
        .help = "maximum size of a request body, in bytes"},
@@ -375,9 +379,9 @@ std::vector<Setting> make_settings() {
        .help = "milliseconds that a client has to complete the TLS handshake"},
       {.option = "request-timeout-ms", .value_name = "MS", .variable = "IPAM_REQUEST_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::request_timeout),
-       .help = "milliseconds that a client has to send the request headers. A request also times "
-               "out if its body arrives more slowly than --pace-bytes-per-second-min for this many "
-               "milliseconds"},
+       .help = "time limit for receiving the request headers, in milliseconds. A request also "
+               "times out if its body arrives more slowly than --pace-bytes-per-second-min for "
+               "this long"},
       {.option = "write-timeout-ms", .value_name = "MS", .variable = "IPAM_WRITE_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::write_timeout),
        .help = "close the connection if a client reads a response more slowly than "

@@ -352,25 +352,26 @@ cli::CommandSpec sync_spec() {
         .choices = {"kea", "dnsmasq", "dhcpd"}}},
       {{"file", 0, "FILE", "file that ipam writes and the DHCP server reads (required)"},
        {"dhcp-config", 0, "FILE",
-        "main configuration of the DHCP server, which includes --file and is checked before each "
-        "reload (required for kea and dhcpd)"},
+        "main configuration file of the DHCP server. It must include the file given by --file, and "
+        "ipam validates it before each reload (required for kea and dhcpd)"},
        {"reload", 0, "COMMAND",
         "shell command that makes the DHCP server read the file again (required for dnsmasq and "
         "dhcpd)"},
        {"socket", 0, "FILE",
-        fmt::format("with kea: the control socket (default: the one in --dhcp-config, or else {})",
+        fmt::format("with kea: path of the control socket (default: the socket configured in the "
+                    "--dhcp-config file, or else {})",
                     default_kea_socket)},
        {"reload-interval", 0, "SECONDS",
-        fmt::format("with kea: minimum time between reloads (default: {} for a high-availability "
-                    "pair, and otherwise 5)",
+        fmt::format("with kea: minimum number of seconds between reloads (default 5, or {} for a "
+                    "high-availability pair)",
                     pair_reload_interval.count())},
        {"base", 0, "FILE",
         "with kea: file with your existing subnet4 list; the generated subnets keep its ids, "
         "options and other settings"},
-       {"vrf", 0, "VRF", "VRF of the networks (default: the default VRF)"},
+       {"vrf", 0, "VRF", "VRF of the networks (default: the VRF named 'default')"},
        {.name = "tag",
         .value_name = "TAG",
-        .help = "serve the IPv4 networks that have this tag",
+        .help = "configure DHCP for the IPv4 networks that have this tag",
         .fallback = std::string(transfer::dhcp::dhcp_tag)},
        {"once", 0, "", "synchronize once and exit instead of following changes"},
        {"force", 0, "",

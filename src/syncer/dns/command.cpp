@@ -131,14 +131,20 @@ cli::CommandSpec dns_sync_spec() {
         .repeats = true}},
       {{"dns-server", 0, "HOST[:PORT]", "primary DNS server of the zones (required)"},
        {"key-file", 0, "FILE",
-        "TSIG key, as tsig-keygen prints it or as one line hmac-sha256:NAME:SECRET (required)"},
-       {"vrf", 0, "VRF", "VRF whose allocations are published", {}, "default"},
-       {"domain", 0, "NAME", "domain of hostnames without a dot (default: the first forward zone)"},
+        "file with the TSIG key, either in the format of tsig-keygen or as the single line "
+        "hmac-sha256:NAME:SECRET (required)"},
+       {"vrf", 0, "VRF", "VRF whose allocations are published in DNS", {}, "default"},
+       {"domain", 0, "NAME",
+        "domain to append to hostnames that contain no dot (default: the first forward zone that "
+        "you give)"},
        {"ttl", 0, "SECONDS", "TTL of new record sets", {}, "300"},
-       {"interval", 0, "SECONDS", "time between full comparisons of the zones", {}, "300"},
+       {"interval", 0, "SECONDS",
+        "seconds between full checks, which compare every record of the zones with the address "
+        "plan", {}, "300"},
        {"max-deletions", 0, "PERCENT",
-        "stop updating a zone if a change deletes more than 20 records and more than this share "
-        "of the records that ipam owns; 100 disables the check", {}, "50"},
+        "stop updating a zone if a change would delete more than this percentage of the records "
+        "that ipam manages in it. Up to 20 deletions are always allowed, and 100 disables the "
+        "check", {}, "50"},
        {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"},
        {"once", 0, "", "synchronize once and exit instead of following changes"},
        {"dry-run", 0, "", "show which records would change, without changing anything"},
