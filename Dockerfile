@@ -8,7 +8,7 @@ WORKDIR /src
 COPY scripts/setup.sh scripts/
 RUN scripts/setup.sh build && rm -rf /var/lib/apt/lists/*
 COPY . .
-RUN scripts/build.sh build && strip build/src/server/ipam \
+RUN scripts/build.sh --optimized build && strip build/src/server/ipam \
     && scripts/third-party-notices.sh >build/third-party-notices.txt
 
 FROM debian:bookworm-slim

@@ -56,6 +56,20 @@ if not meson.is_subproject() and get_option('optimization') not in ['plain', '0'
     language: 'cpp')
 endif
 
+# These are the two builds of scripts/build.sh --optimized. The precompiled header needs the same
+# options as the sources, so it repeats those that Meson adds.
+profile_arguments = []
+if get_option('b_pgo') == 'generate'
+  profile_arguments = ['-fprofile-generate']
+elif get_option('b_pgo') == 'use'
+  # Code that the training has not run is optimized as usual, and not for size. The profile makes
+  # g++ inline differently and give false warnings, and the ordinary build has checked the sources.
+  profile_arguments = ['-fprofile-use', '-fprofile-correction', '-fprofile-partial-training',
+    '-Wno-missing-profile', '-Wno-error']
+  add_project_arguments(profile_arguments, language: 'cpp')
+  add_project_link_arguments(profile_arguments, '-O2', '-w', language: 'cpp')
+endif
+
 # Coverage of everything that a fuzzer reaches, not of its own file alone. What none of them reaches
 # compiles in three quarters of the time without.
 not_fuzzed = []

@@ -4,11 +4,14 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 groups=(-Dunity=on -Dunity_size=100)
+instrument=()
 case ${1:-} in
+  --optimized) instrument=(-Db_pgo=generate -Db_lto=false); set -- "${2:-build-optimized}" ;;
   --single) groups=(); shift ;;
   -h | --help)
     cat <<'TEXT'
 Usage: scripts/build.sh [--single] [BUILD_DIR [TARGET...]]
+       scripts/build.sh --optimized [BUILD_DIR]
 
 Configures BUILD_DIR (default: build) where needed, with the mold linker if there is one, and
 builds the targets (default: the binary alone; `all` builds the tests too). Only with targets given
@@ -16,6 +19,10 @@ are the tests part of BUILD_DIR, so that `meson install` does not build them.
 
 Sources are compiled in groups, which takes a third of the time for all of them. With --single a new
 BUILD_DIR compiles each by itself, which is quicker for whoever changes one file at a time.
+
+--optimized makes a faster binary with profile-guided and link-time optimization, in BUILD_DIR
+(default: build-optimized). It builds ipam, runs a mixed load on loopback, and builds it again, so
+it takes more than twice as long. It requires g++.
 TEXT
     exit 0
     ;;
@@ -36,11 +43,13 @@ if [ ! -f "$build/build.ninja" ]; then
   fi
   log=$(mktemp)
   trap 'rm -f "$log"' EXIT
-  if ! meson setup "$build" "${tests[@]}" "${groups[@]}" >"$log" 2>&1; then
+  if ! meson setup "$build" "${tests[@]}" "${groups[@]}" "${instrument[@]}" >"$log" 2>&1; then
     tail -n 30 "$log" >&2
     echo "build: meson setup failed; scripts/setup.sh installs what a build needs" >&2
     exit 1
   fi
+elif [ ${#instrument[@]} -gt 0 ]; then
+  meson configure "$build" "${instrument[@]}"
 elif [ ${#tests[@]} -gt 0 ] &&
   ! grep -q '"name": "tests", "value": true' "$build/meson-info/intro-buildoptions.json"; then
   meson setup --reconfigure "$build" "${tests[@]}" >/dev/null
@@ -48,6 +57,15 @@ fi
 # Or ccache would preprocess each source once more, and keep nothing that has the precompiled header.
 export CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
 ninja -C "$build" -j "$(nproc)" "${targets[@]}"
+
+# Both builds use one directory, because g++ looks for each profile beside its object file.
+if [ ${#instrument[@]} -gt 0 ]; then
+  echo "build: training the instrumented binary"
+  find "$build" -name '*.gcda' -delete
+  tools/train.py "$build/src/server/ipam"
+  meson configure "$build" -Db_pgo=use -Db_lto=true -Db_lto_threads="$(nproc)"
+  ninja -C "$build" -j "$(nproc)" "${targets[@]}"
+fi
 
 if [ -x "$build/src/server/ipam" ]; then
   if [ -e ipam ] && [ ! -L ipam ]; then

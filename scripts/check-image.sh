@@ -12,7 +12,7 @@ from examples/cluster/docker-compose.yml, writes to one node and reads from anot
 leader, checks that writes continue, and stops all containers. Finally, it installs a Debian package
 of the image's binary on a plain Debian system.
 
-The check takes ten minutes on two cores and needs 10 GB in WORK_DIR (default: a new directory in
+The check makes an optimized build, and it needs 10 GB in WORK_DIR (default: a new directory in
 /tmp). It requires root on Debian 12, free ports 8080 to 8083, and network access for packages.
 It uses buildah and podman, so Docker is not required. If debian:bookworm cannot be pulled from a
 registry, the script creates it with debootstrap.

@@ -7,8 +7,8 @@ usage() {
   cat <<'TEXT'
 Usage: scripts/package.sh [--binary FILE] [OUTPUT_DIR]
 
-Writes OUTPUT_DIR/ipam_VERSION_ARCHITECTURE.deb (default: packages/). Without --binary it builds
-build/src/server/ipam first. The same sources and binary give the same bytes: all times are those of
+Writes OUTPUT_DIR/ipam_VERSION_ARCHITECTURE.deb (default: packages/). Without --binary it runs
+scripts/build.sh --optimized first. The same sources and binary give the same bytes: all times are those of
 the last commit, or SOURCE_DATE_EPOCH. IPAM_MAINTAINER="NAME <MAIL>" signs it. Needs dpkg-dev, python3.
 TEXT
 }
@@ -28,8 +28,8 @@ for tool in dpkg-deb dpkg-shlibdeps python3 strip; do
     { echo "package: $tool is missing; apt-get install dpkg-dev binutils python3" >&2; exit 1; }
 done
 if [ -z "$binary" ]; then
-  scripts/build.sh build
-  binary=build/src/server/ipam
+  scripts/build.sh --optimized build-optimized
+  binary=build-optimized/src/server/ipam
 fi
 [ -x "$binary" ] || { echo "package: $binary is not there" >&2; exit 1; }
 

@@ -19,7 +19,7 @@ jobs:
           - {architecture: amd64, runner: ubuntu-24.04}
           - {architecture: arm64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: 90
     env:
       ARCHITECTURE: ${{ matrix.architecture }}
     steps:
@@ -41,6 +41,12 @@ jobs:
             echo "::error::The tag is $GITHUB_REF_NAME, but the binary is $built. Update meson.build."
             exit 1
           fi
+      # The optimized binary is compiled differently from the one that CI has tested.
+      - name: Run the short end-to-end tests against the optimized binary
+        run: |
+          docker run --rm --privileged ipam-build sh -ec '
+            scripts/setup.sh short
+            tests/e2e/run.py --selection short --binary build/src/server/ipam'
       - name: Make the package and the archives
         run: |
           mkdir packages

@@ -21,7 +21,8 @@ if get_option('unity') != 'off' and not meson.is_subproject() and fmt_version > 
     '-I' + meson.project_source_root() / 'src', '-D_FILE_OFFSET_BITS=64', '-pthread', fmt_arguments,
     get_option('debug') ? '-g' : [], sanitizers == 'none' ? [] : '-fsanitize=' + sanitizers,
     is_clang ? ['-fpch-instantiate-templates', asio_arguments] : '-fpeel-loops',
-    hardening_arguments, get_option('cpp_args')]
+    hardening_arguments, profile_arguments, get_option('b_lto') ? '-flto' : [],
+    get_option('cpp_args')]
   # One is enough for clang. g++ optimizes a source as its header was, whatever the options say.
   ways = {'usual': usual_arguments} + (is_clang ? {} : {'calm': calm_arguments})
   foreach name, arguments : ways

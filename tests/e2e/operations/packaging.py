@@ -223,7 +223,7 @@ def own_code_is_hardened(env):
 
 @test()
 def dockerfile_copies_what_is_there(env):
-    """Building it takes ten minutes: scripts/check-image.sh."""
+    """Building it takes too long for a test, so scripts/check-image.sh does that."""
     with open(os.path.join(ROOT, 'Dockerfile'), encoding='utf-8') as file:
         lines = file.read().replace('\\\n', ' ').split('\n')
     copied = [line.split()[1:-1] for line in lines
