@@ -110,8 +110,8 @@ directory.
 
 If a running server uses the selected data directory, the command connects to that server.
 Otherwise, the command opens the database directly. If the default data directory has no database
-and systemd runs an ipam server on this machine, the command connects to that server. If that service
-is enabled but not running, the command fails with exit code 3.
+and systemd runs an ipam server on this machine, the command connects to that server. If that
+service is enabled but not running, the command fails with exit code 3.
 
 **New databases.** The first command that changes data creates the database and prints the location
 of the database on standard error. A read-only command does not create a database, and it never
