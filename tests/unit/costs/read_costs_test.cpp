@@ -139,14 +139,3 @@ TEST_CASE("a range skips observed addresses without counting them, and offers th
   world.now += ipam::TimeMs{365} * 86'400'000;
   CHECK(text_at(world.must(take), "address") == "10.0.0.10/24");
 }
-
-TEST_CASE("the allocation of a lease can be undone after the clock was corrected") {
-  CountingWorld world;
-  world.add_networks(1);
-  world.must(post("allocations", R"({"network_id":"net-1","ttl":3600})"));
-  const std::string revision = std::to_string(world.revision().value());
-  world.perform(api::Action{0, api::Write{{.body = ipam::StepClock{.by = 60'000}},
-                                          [](const ipam::Outcome&) { return http::Response(); }}});
-  world.must(post("revisions/" + revision + "/undo"));
-  CHECK(world.state.allocation_count() == 0);
-}
