@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <vector>
 
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/access/covered_networks.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 
@@ -59,9 +61,25 @@ bool edits_network_with(Decision& decision, Term term, const auto& predicate) {
     if (is_found) decision.vlan_witness = id;
     return !is_found;
   };
-  if (visit(decision.vlan_witness))
-    decision.plan.catalog().visit_networks(term, decision.vrfs, visit);
-  return is_found;
+  if (!visit(decision.vlan_witness)) return true;
+  std::vector<VrfId> vrfs = decision.vrfs;
+  if (vrfs.empty() && decision.plan.vrfs().size() <= searched_vrfs_max)
+    for (const auto& entry : decision.plan.vrfs()) vrfs.push_back(entry.first);
+  if (vrfs.empty() || vrfs.size() > searched_vrfs_max) {
+    decision.plan.catalog().visit_networks(term, {}, visit);
+    return is_found;
+  }
+  // In address order, the search can skip the networks of other teams.
+  for (const VrfId vrf : vrfs) {
+    const auto& ordered = decision.plan.networks_in_order(term.in_vrf(vrf));
+    for (auto it = ordered.begin(); it != ordered.end();) {
+      const Network& network = (*it)->network;
+      if (!visit(network.id)) return true;
+      const auto next = next_covered_rank(decision, Role::editor, network);
+      it = next ? ordered.lower_bound(*next) : ordered.end();
+    }
+  }
+  return false;
 }
 
 bool edits_network_in_vlan(Decision& decision, const VlanPlace& place) {
