@@ -152,7 +152,7 @@ TEST_CASE("networks that change to a VLAN without a name do not search all of it
         400);
 }
 
-TEST_CASE("a team searches only once for its own network in a shared VLAN") {
+TEST_CASE("a team finds its own network in a shared VLAN without visiting the others") {
   CountingWorld world;
   world.must(post("vlans", R"({"vid":10})"));
   world.add_networks(200, R"("vlan":"vlan-1")");
@@ -162,6 +162,7 @@ TEST_CASE("a team searches only once for its own network in a shared VLAN") {
     return fmt::format(R"("op":"network.create","cidr":"172.17.{}.0/24","vlan":"vlan-1")", i);
   });
   CHECK(world.steps_of(request, team) < 100 * 30);
+  CHECK(world.steps_of(post("networks", R"({"cidr":"172.18.0.0/24","vlan":"vlan-1"})"), team) < 30);
 }
 
 TEST_CASE("a bulk change stores one byte for each object under its idempotency key") {

@@ -45,7 +45,7 @@ http::Request random_list_change(base::Random& random) {
       patch("networks/net-301", fmt::format(R"({{"cidr":"172.16.0.0/{}"}})", 20 + random.below(2))),
       patch("networks/net-301", number % 2 == 0 ? R"({"vrf":"blue"})" : R"({"vrf":"default"})"),
       post("allocations", R"({"network_id":"net-301","count":40,"contiguous":false})"),
-      del(fmt::format("allocations/alloc-{}", number)),
+      post(fmt::format("allocations/alloc-{}/release", number)),
       patch(fmt::format("allocations/alloc-{}", number), R"({"tags":["x"]})"),
       post("vlans", fmt::format(R"({{"vid":{}}})", number)),
       patch(fmt::format("vlans/vlan-{}", number), R"({"status":"deprecated"})"),
@@ -65,7 +65,7 @@ TEST_CASE("a page of addresses takes one step after writes inside and outside of
   world.must(patch("networks/net-3", R"({"description":"edited"})"));
   CHECK(world.turns_of(page) == 0);
   add_listed_hosts(world, "net-1", 3);
-  world.must(del("allocations/alloc-2500"));
+  world.must(post("allocations/alloc-2500/release"));
   CHECK(world.turns_of(page) == 0);
   CHECK(count_and_ids(world.last) == "5002: 3999 4000 4001 4002 4003");
 }
@@ -150,7 +150,7 @@ TEST_CASE("a list is counted again after more changes than are remembered") {
   add_listed_hosts(world, "net-1", 300);
   const http::Request page = get("/api/ipam/ip-addresses/?limit=1&offset=200");
   world.must(page);
-  world.must(del("allocations/alloc-1"));
+  world.must(post("allocations/alloc-1/release"));
   for (std::size_t i = 0; i < ipam::recent_changes_max; ++i) world.state.recent_changes()->note({});
   CHECK(count_and_ids(world.must(page)) == "299: 202");
 }

@@ -50,7 +50,7 @@ TEST_CASE("the statistics of a network with its subnets are right after any writ
           del("networks/" + id + "?allocations=to_parent"),
           post("allocations", fmt::format(R"({{"network_id":"{}","count":3}})", id)),
           post("allocations?dry_run=true", fmt::format(R"({{"network_id":"{}"}})", id)),
-          del(fmt::format("allocations/alloc-{}", 1 + random.below(10)))};
+          post(fmt::format("allocations/alloc-{}/release", 1 + random.below(10)))};
       world.perform(one_of(random, writes));
       world.state.for_each_network([&](const ipam::Network& whole) {
         ipam::PrefixSums sums;
@@ -134,7 +134,7 @@ TEST_CASE("a range skips observed addresses without counting them, and offers th
   CHECK(text_at(world.last, "address") == "10.0.0.201/24");
   observe(202, 203);
   CHECK(text_at(world.must(take), "address") == "10.0.0.204/24");
-  world.must(del("allocations/alloc-1"));
+  world.must(post("allocations/alloc-1/release"));
   CHECK(text_at(world.must(take), "address") == "10.0.0.201/24");
   world.now += ipam::TimeMs{365} * 86'400'000;
   CHECK(text_at(world.must(take), "address") == "10.0.0.10/24");
