@@ -1,6 +1,7 @@
 // Grants and tokens: their cards on the System screen, and the forms that add and remove them.
 import {read, screenOf, write} from './api.js';
 import {copy, localTime, make} from './elements.js';
+import {linkTo} from './place.js';
 import {actionButton, card, menuButton, pairs, siteLink, tenantLink} from './widgets.js';
 
 const [{ask}, {halves, labelField, readOptional}, {ago, quiet, table}] =
@@ -24,9 +25,15 @@ export const vrfNames = (all) => ({vrfs}) =>
 
 export const groupOf = (/** @type {Api.Grant} */ {group}) => (group === '*' ? 'Everyone' : group);
 
-/** The CIDR need not be a network, so it is not a link. @param {Api.Grant} grant */
-export function scopeOf({within, site, tenant}) {
-  const parts = [within && [quiet('Within '), make('span', {class: 'mono'}, within)],
+/**
+ * A block need not be a network, so its link lists the networks inside it.
+ * @param {Api.Grant} grant
+ * @param {VrfNames} vrfsOf
+ */
+export function scopeOf({within, site, tenant, vrfs}, vrfsOf) {
+  const href = within && linkTo({view: 'networks', cidr: '', 'networks.filter': within,
+    vrf: vrfs.length > 0 ? vrfsOf({vrfs: vrfs.slice(0, 1)}) : 'default'});
+  const parts = [within && [quiet('Within '), make('a', {class: 'mono', href}, within)],
     site && [quiet('Site '), siteLink(site)], tenant && [quiet('Tenant '), tenantLink(tenant)],
   ].flatMap((part) => (part ? [', ', ...part] : [])).slice(1);
   return make('span', {class: 'text'}, ...(parts.length > 0 ? parts : ['All networks']));
@@ -37,12 +44,15 @@ const grantColumns = [['Group', 'name'], ['Role', 'key'], ['Scope', ''], ['VRFs'
 
 /** @param {Api.Grant} grant @param {VrfNames} vrfsOf */
 const grantCells = (grant, vrfsOf) =>
-  [groupOf(grant), roleTag(grant.role), scopeOf(grant), vrfsOf(grant)];
+  [groupOf(grant), roleTag(grant.role), scopeOf(grant, vrfsOf), vrfsOf(grant)];
 
 /** @param {import('./dialogs.js').Values} values */
 function grantPreview({group, role, vrfs, within, site, tenant}) {
   const scope = [within && `within ${within}`, site && `of the site ${site}`,
     tenant && `of the tenant ${tenant}`].filter(Boolean).join(' and ');
+  if (scope && (role === 'viewer' || role === 'admin'))
+    return make('p', {class: 'warn'},
+        'A site, a tenant or a CIDR can limit only the roles allocator and editor.');
   const names = namesIn(vrfs || (scope && 'default'));
   const where = names.length === 0 ? 'all VRFs' :
     `the VRF${names.length > 1 ? 's' : ''} ${names.join(', ')}`;
@@ -83,7 +93,8 @@ const deleteGrant = (grant, vrfsOf) => ask('Delete this grant', 'Delete', [],
     (_, once) => write('DELETE', `grants/${grant.id}`, undefined, once),
     {isDanger: true, said: () => 'Deleted the grant.', text: make('div', {class: 'service-details'},
         make('p', {}, `The group ${grant.group} will immediately lose these permissions.`),
-        pairs([['Role', grant.role], ['Scope', scopeOf(grant)], ['VRFs', vrfsOf(grant)]]))});
+        pairs([['Role', grant.role], ['Scope', scopeOf(grant, vrfsOf)],
+          ['VRFs', vrfsOf(grant)]]))});
 
 /** @param {VrfNames} vrfsOf @param {() => Promise<void>} again */
 export async function grantsCard(vrfsOf, again) {
@@ -117,7 +128,8 @@ export function ownAccessCard({user, role, vrfs, groups, grants, token}, vrfsOf)
 /** Shows the secret of a new token until the user closes the dialog. */
 export const showSecret = (/** @type {{name: string, secret: string}} */ {name, secret}) =>
   ask(`Secret for token ${name}`, 'Done',
-      [{name: 'secret', label: 'Secret', value: secret, isMono: true}], async () => true,
+      [{name: 'secret', label: 'Secret', value: secret, isMono: true, type: 'lines'}],
+      async () => true,
       {hasCancel: false, text: make('div', {class: 'line'},
           'Copy the secret now. It will not be shown again.',
           actionButton({text: 'Copy', icon: 'copy', act: () => copy(secret)}, 'do push'))});

@@ -148,18 +148,21 @@ export function allocate(network, ip, next) {
   {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'}),
   ({ip: typed, ...values}, once) => makeAllocation(network.id,
       {...values, ...addressChoice(isNext(typed) ? '' : typed, network.cidr)}, once),
-  {said: allocated, subtitle: networkLine(network)});
+  {said: allocated, subtitle: networkLine(network),
+    object: (values) => (!values.count && parseAddress(values.ip) ? values.ip : '')});
 }
 
 /**
  * The form that the address panel shows for an address without a holder.
  * @param {string} networkId
  * @param {string} ip
+ * @param {Api.Observation | null} seen supplies the initial MAC address and hostname
  * @param {(result: Api.Allocation | null) => void} done
  */
-export const newAllocationForm = (networkId, ip, done) =>
+export const newAllocationForm = (networkId, ip, seen, done) =>
   form({button: 'Allocate this address', done, said: allocated,
-    fields: newFields([]),
+    fields: newFields([]).map((field) =>
+      ({...field, value: {mac: seen?.mac, hostname: seen?.hostname}[field.name] ?? ''})),
     act: (values, once) => makeAllocation(networkId, {...values, ip}, once).catch((error) => {
       if (error instanceof Objection) error.button = 'Allocate anyway';
       throw error;

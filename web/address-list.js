@@ -49,11 +49,11 @@ function nameCell({hostname, name, description}) {
 function columnsOf(scope) {
   const {network, vrf} = scope;
   const widest = !network ? '2001:db8:0000:0000::0000' : network.cidr.includes(':') ?
-    `${network.cidr.split('/')[0]}0000${isWide(scope) ? '00000' : ''}` :
-    `${formatAddress(lastOf(prefixOfNetwork(network)))} – .9`;
+    `${network.cidr.split('/')[0]}00–00${isWide(scope) ? '0000' : ''}` :
+    `${formatAddress(lastOf(prefixOfNetwork(network)))}–255`;
   return [
     {key: 'ip', label: 'Address', isMono: true, order: (one) => orderOf(one.ip),
-      widthMin: widthOf(widest, true),
+      widthMin: widthOf(widest, true), phoneWidth: network ? undefined : 140,
       value: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip)},
     {key: 'name', label: 'Hostname', value: hostName, cell: nameCell, widthMin: 150, widthMax: 340,
       isStandard: true, phone: 'end'},
@@ -386,12 +386,15 @@ export class AddressList {
     const isMixed = Number(stats?.delegated_ips) + Number(stats?.quarantined_ips) > 0;
     const offset = reserved ? -1 : known ? known.indexOf('.') : isMixed ? -1 : 0;
     const start = first;
-    rows.push({key: formatAddress({family, value: first}), kind,
-      head: formatRange({family, value: first}, last), open: () => this.unfold(family, start, last),
+    // An end that cannot be abbreviated would not fit into the column.
+    const [head, end] = formatRange({family, value: first}, last).split(' – ');
+    rows.push({key: formatAddress({family, value: first}), kind, head,
+      open: () => this.unfold(family, start, last),
       action: offset < 0 ? undefined :
         offer(formatAddress({family, value: first + BigInt(offset)})),
-      text: reserved || (known ? countStates(known) :
-        `${shortNumber(last - first + 1n)} ${isMixed ? 'not allocated' : 'free'}`)});
+      text: (reserved || (known ? countStates(known) :
+        `${shortNumber(last - first + 1n)} ${isMixed ? 'not allocated' : 'free'}`)) +
+        (end ? `, up to ${end}` : '')});
   }
 
   /** @param {4 | 6} family @param {bigint} first @param {bigint} last */

@@ -86,15 +86,16 @@ export function formatAddress({family, value}) {
 export const formatPrefix = (prefix) => `${formatAddress(prefix)}/${prefix.length}`;
 
 /**
- * "10.0.0.100 – .200". The end is abbreviated if only its last octet or group differs.
+ * "10.0.0.100–200". The end is abbreviated if only its last octet or group differs.
  * @param {Address} first
  * @param {bigint} last
  */
 export function formatRange(first, last) {
   const bits = first.family === 4 ? 8n : 16n;
-  const end = first.value >> bits !== last >> bits ? formatAddress({...first, value: last}) :
-    first.family === 4 ? `.${last & 255n}` : `:${(last & 0xffffn).toString(16)}`;
-  return `${formatAddress(first)} – ${end}`;
+  const end = first.value >> bits !== last >> bits ?
+    ` – ${formatAddress({...first, value: last})}` :
+    `–${first.family === 4 ? last & 255n : (last & 0xffffn).toString(16)}`;
+  return formatAddress(first) + end;
 }
 
 /** The addresses that count as one: a /64 in a larger IPv6 network. @param {Prefix} prefix */

@@ -2,7 +2,7 @@
 // the cluster, of a service, of an observed address and of a network that is filling up.
 import {shortNumber} from './addresses.js';
 import {read, screenOf} from './api.js';
-import {counted, icon, make} from './elements.js';
+import {counted, icon, make, unbroken} from './elements.js';
 import {checkHealth, lastHealth} from './health.js';
 import {go, linkTo} from './place.js';
 import {card, networkLink, stateBadge, timeAgo} from './widgets.js';
@@ -49,9 +49,10 @@ const serviceProblems = () => lastHealth().services.flatMap((service) => {
   const {name, state, messages, last_success_at: success} = service;
   if (state !== 'failing' && state !== 'silent') return [];
   const common = /** @type {const} */ ({icon: 'sync', to: {view: 'system', cidr: 'services'}});
+  const isLong = success && Date.now() - Date.parse(success) >= 60_000;
   return state === 'failing' ? {...common, tone: 'bad', action: 'Show error', why: messages[0],
     what: [make('b', {}, name),
-      ` is failing${success ? `. It last succeeded ${timeAgo(success)}.` : '.'}`]} :
+      ` is failing.${isLong ? ` It last succeeded ${timeAgo(success)}.` : ''}`]} :
     {...common, tone: 'warn', action: 'Show service', what: [make('b', {}, name), ' is silent.'],
       why: `It last reported ${timeAgo(service.reported_at)}. Check that it is still running.`};
 });
@@ -126,7 +127,8 @@ function row({tone, icon: name, what, why, action, to}) {
   const common = {class: 'do', 'aria-label': action};
   return make('div', {class: 'item', role: 'listitem'},
       make('span', {class: `badge ${tone}`}, icon(name)),
-      make('div', {}, make('p', {}, ...what), why && make('p', {class: 'quiet small why'}, why)),
+      make('div', {}, make('p', {}, ...what),
+          why && make('p', {class: 'quiet small why'}, ...unbroken(why))),
       typeof to === 'function' ? make('button', {...common, onclick: to}, ...content) :
         make('a', {...common, href: linkTo(to)}, ...content));
 }

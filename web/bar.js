@@ -7,6 +7,7 @@ import {actions} from './navigation.js';
 import {pane} from './network-page.js';
 import {go, linkTo, place} from './place.js';
 import {screenAt} from './screens.js';
+import {phone} from './table.js';
 import {earlierTimeAction, iconButton, menuButton} from './widgets.js';
 
 const schemeName = 'ipam-scheme'; // "light" or "dark"; without it, the system's theme applies
@@ -104,7 +105,7 @@ const account = menuButton(() => [
     localStorage.setItem(schemeName, isDark() ? 'light' : 'dark');
     showScheme();
   }},
-  {text: 'Keyboard shortcuts', icon: 'keyboard', key: '?', act: showKeys},
+  !phone.matches && {text: 'Keyboard shortcuts', icon: 'keyboard', key: '?', act: showKeys},
   (caller?.credential === 'session' || token() !== '') &&
     {text: 'Sign out', icon: 'leave', act: signOut}], 'Account');
 

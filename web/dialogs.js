@@ -1,7 +1,7 @@
 // Dialogs and forms in general. Each form performs one API write exactly once, even after a double
 // click or a lost response. It shows errors inside the form, and offers Undo after a success.
 import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from './api.js';
-import {fill, icon, linked, make, say} from './elements.js';
+import {fill, icon, linked, make, say, unbroken} from './elements.js';
 
 const {controlOf, readable} = await screenOf('controls');
 
@@ -35,6 +35,7 @@ const previewDelayMs = 150; // A preview waits for a pause in the typing.
  * @property {boolean} [writes] whether the form needs a quorum. The default is true with `said`.
  * @property {boolean} [hasMessage] whether it asks for a message. The default is true with `said`.
  * @property {boolean} [hasCancel]
+ * @property {(values: Values) => string} [object] returns the words that follow the button's verb
  * @property {boolean} [isDanger]
  * @property {() => boolean} [isReady] enables the button; call `refreshForms` when it changes
  * @property {(values: Values) => Promise<Values>} [derive] returns values for fields that the user
@@ -222,7 +223,8 @@ function livePreview(draw) {
  *   options `done` gets null if the form was canceled or nothing was changed
  */
 export function form({button, fields, version, current, said, back, act, done, derive, preview,
-  writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger, isReady}) {
+  writes = Boolean(said), hasMessage = Boolean(said), hasCancel = true, isDanger, isReady,
+  object}) {
   let key = newKey();
   let isRepeat = false;
   let isBusy = false;
@@ -239,7 +241,8 @@ export function form({button, fields, version, current, said, back, act, done, d
     const reason = writes ? readOnlyReason() : '';
     Object.assign(submit, {disabled: isBusy || reason !== '' || isReady?.() === false,
       title: reason});
-    fill(submit, reason ? icon('lock') : null, button);
+    fill(submit, reason ? icon('lock') : null,
+        `${button} ${object?.(inputs.values()) ?? ''}`.trim());
     fill(paused, ...(reason ?
       [make('b', {class: 'warn'}, reason), ' Your entries are kept while you wait.'] : []));
   };
@@ -305,6 +308,7 @@ export function form({button, fields, version, current, said, back, act, done, d
     accepted.clear(); // An override applies only to the values that caused the objection.
     problem.querySelector('.anyway')?.remove();
     inputs.showHints();
+    refresh();
     void deriveValues();
     void outlook?.update();
   };
@@ -345,7 +349,8 @@ export function ask(title, button, fields, act, {text, subtitle, isWide, back, .
           make('div', {}, make('h2', {}, title), subtitle && make('p', {class: 'quiet'}, subtitle)),
           make('button', {class: 'plain icon', 'aria-label': 'Close', onclick: close},
               icon('close'))),
-      text && make('div', {class: 'text'}, text), element);
+      text && make('div', {class: 'text'}, ...(typeof text === 'string' ? unbroken(text) : [text])),
+      element);
   // A confirmation starts at Cancel, so that a stray Enter changes nothing.
   (element.querySelector(fields.length > 0 ? 'input, select, textarea' : '.cancel') ??
     element.querySelector('.first'))?.setAttribute('autofocus', '');

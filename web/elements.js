@@ -99,6 +99,10 @@ export const logo = () => picture('logo', ['M1 1h5v14H1Z', 'M10 1h5v5h-5Z', 'M10
 export const counted = (count, noun) =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
+/** Keeps names such as web-01.example.com on one line if they fit. @param {string} text */
+export const unbroken = (text) => text.split(/(\b\w+-[\w.-]*\w[.,?]?)/).map(
+    (part, i) => (i % 2 === 0 ? part : make('span', {class: 'word'}, part)));
+
 /** @param {string[]} tags */
 export function tagList(tags) {
   return make('span', {class: 'tags'}, ...tags.map((tag) => make('span', {class: 'tag'}, tag)));
@@ -160,8 +164,9 @@ document.addEventListener('pointerup', ({clientX, clientY}) => {
   pressed = null;
 }, true);
 
-/** Returns the hostname, or else the display name. @param {any} allocation */
-export const hostName = ({hostname, name}) => hostname || name || '';
+/** Returns the hostname, or else the display name. */
+export const hostName = (/** @type {Partial<Pick<Api.Allocation, 'hostname' | 'name'>>} */
+  {hostname, name}) => hostname || name || '';
 
 /**
  * Formats a local time as "2024-01-15 10:30:00". It avoids Intl, whose first call is slow.

@@ -22,7 +22,8 @@ const states = {'.': 'free', a: 'allocated', d: 'in a subnet', g: 'gateway',
 const plurals = {[states.d]: 'in subnets', [states['-']]: 'network and broadcast addresses'};
 
 /** @param {string} letter */
-export const nameOfState = (letter) => states[/** @type {keyof typeof states} */ (letter)] ?? '';
+export const nameOfState = (letter) => (letter === '.' && isPast() ? 'not allocated' :
+  states[/** @type {keyof typeof states} */ (letter)] ?? '');
 
 /** "12 free, 1 gateway". @param {string} letters */
 export function countStates(letters) {
@@ -247,7 +248,8 @@ export class AddressMap {
   drawLegend({states: letters, delegated}) {
     const keys = [['taken', 'Allocated', true],
       ['child', 'In subnets', letters?.includes('d') ?? delegated?.some(Boolean)],
-      ['kept', 'Reserved', true], ['free', 'Free', true],
+      // Reservations cannot be read for an earlier time, so no address is called free there.
+      ['kept', 'Reserved', !isPast()], ['free', isPast() ? 'Not allocated' : 'Free', true],
       ['rest', 'In quarantine', letters?.includes('q')]].filter(([, , isShown]) => isShown);
     const [holder] = this.legend.children;
     if (holder.textContent === keys.map(([, text]) => text).join('')) return;
@@ -337,7 +339,7 @@ export class AddressMap {
       // A free block of several rows is labelled with the prefix length of each row.
       const length = block.length + Math.log2((block.to - block.from + 1) / (to - from + 1));
       const names = block.cidr ? [block.description, block.cidr, `/${block.length}`] :
-        [`Free /${length}`];
+        [`${isPast() ? 'Unallocated' : 'Free'} /${length}`];
       const text = names.find((name) => name && name.length * 6.2 + 4 <= box[2]);
       return text && box[3] >= 12 ? [{text, box, isFree: !block.cidr}] : [];
     });
@@ -378,7 +380,8 @@ export class AddressMap {
       `${(of[cell] / 10).toFixed(of[cell] % 10 ? 1 : 0)} %`;
     const name = nameOf(ip, formatAddress({...first, value: last}));
     return `${name}, ${shortNumber(size)} addresses: ${part(data.allocated)} allocated, ` +
-      `${part(data.delegated)} in subnets, ${part(data.reserved)} reserved${marked}`;
+      `${part(data.delegated)} in subnets` +
+      (isPast() ? '' : `, ${part(data.reserved)} reserved${marked}`);
   }
 }
 

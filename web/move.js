@@ -92,7 +92,8 @@ export async function moveHosts(hosts, given) {
         {...request, ...fields, ...(once.accepted.has('force') && {force: true})}, once)
         .catch((error) => refused(error, fields));
     return {ip: data.objects?.[0].new_ip ?? ('ip' in fields ? fields.ip : ''), cidr};
-  }, {preview, subtitle: 'All details move too. The old addresses are released.',
+  }, {preview,
+    subtitle: `All details move too. The old ${isOne ? 'address is' : 'addresses are'} released.`,
     said: ({ip, cidr}) => `Moved ${what} ${isOne ? `from ${hosts[0].ip} ` : ''}` +
       `to ${(isOne && ip) || cidr}.`});
 }

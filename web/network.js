@@ -11,7 +11,6 @@ import {NetworkTable} from './tree.js';
 import {earlierTimeAction, facts, networkLink, pageHeader, siteLink,
   tenantLink} from './widgets.js';
 
-const mapName = 'ipam-map'; // "off" if the map is collapsed
 // Every status except `unseen`, which the table derives from the absence of an observation.
 const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', limit: 2500};
 
@@ -23,6 +22,14 @@ const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', li
 /** Whether the network is meant to hold subnets rather than hosts. */
 export const isParent = (/** @type {Api.Network} */ network) => Boolean(network.children_count) ||
   network.status === 'container' || subnetUnitOf(prefixOfNetwork(network)) > 1n;
+
+/** Hosts are invisible in the map of a /64, so it starts hidden and has its own setting. */
+function mapSetting(/** @type {Api.Network} */ network) {
+  const {family, length} = prefixOfNetwork(network);
+  const isSparse = family === 6 && length < 112 && !isParent(network) && !place().zoom;
+  const name = isSparse ? 'ipam-map-ipv6' : 'ipam-map';
+  return {name, isOff: (localStorage.getItem(name) ?? (isSparse ? 'off' : 'on')) === 'off'};
+}
 
 /** The request that lists the observations of a scope. @param {Scope} scope */
 const observationsOf = (scope) => (isWide(scope) ?
@@ -61,7 +68,6 @@ export class NetworkPane {
     this.known = {vlan: /** @type {Api.Vlan | undefined} */ (undefined), reservations: 0};
     this.map = new AddressMap({openAddress: actions.openAddress, openNetwork: actions.choose,
       zoom: (zoom) => go({zoom})});
-    this.element.classList.toggle('no-map', localStorage.getItem(mapName) === 'off');
     this.addresses = new AddressList(this.map, {...actions, allocate: (ip) => this.allocate(ip)});
     this.subnets = new NetworkTable(false, actions);
   }
@@ -85,6 +91,7 @@ export class NetworkPane {
     const isMoved = isOther || zoom !== this.zoom || !table.element.isConnected;
     const scope = (this.scope = {vrf: network.vrf, network});
     this.zoom = zoom;
+    this.element.classList.toggle('no-map', mapSetting(network).isOff);
     if (isOther) this.known = {vlan: undefined, reservations: 0};
     if (isOther || !isPlanSame) {
       this.vlan = readVlanOf(network);
@@ -228,7 +235,7 @@ export class NetworkPane {
       carve: {text: 'Add subnet', needs: 'editor', key: 'c', act: () => this.carve()},
       reserve: {text: 'Reserve', needs: 'editor', key: 'r', act: () => this.reserve('')},
       edit: {text: 'Edit', needs: 'editor', key: 'e', act: () => this.edit()}};
-    const isHidden = this.element.matches('.no-map');
+    const {name: setting, isOff: isHidden} = mapSetting(network);
     return {primary: hasSubnets ? carve : allocate, others: hasSubnets ? [edit] : [reserve, edit],
       menu: [...(hasSubnets ? [allocate, reserve] : [carve]),
         !hasSubnets && {text: 'Paste hosts', needs: 'allocator', act: () => this.paste()},
@@ -236,7 +243,7 @@ export class NetworkPane {
         {text: 'Split', needs: 'editor', act: () => this.split()},
         {text: 'Copy CIDR', key: 'y', act: () => copy(network.cidr)},
         {text: isHidden ? 'Show map' : 'Hide map', act: () => {
-          localStorage.setItem(mapName, this.element.classList.toggle('no-map') ? 'off' : 'on');
+          localStorage.setItem(setting, isHidden ? 'on' : 'off');
           return this.actions.changed();
         }}, {...earlierTimeAction, icon: undefined},
         {text: 'Give a group access', needs: 'admin', act: async () =>

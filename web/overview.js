@@ -43,12 +43,9 @@ async function showTotals(element, vrf, vrfs) {
     isPast() ? count('networks', {vrf}) :
       Number(vrfs.find(({name}) => name === vrf)?.network_count ?? 0),
     countAllocations(), ...(isPast() ? [] : [count('labels', {kind: 'site'}), count('vlans')])]);
-  // Sites and VLANs belong to no VRF.
-  const shared = (/** @type {string} */ name) => (vrfs.length > 1 ? `All ${name}` :
-    name[0].toUpperCase() + name.slice(1));
   redraw(element, figures([['Networks', networks, {view: 'networks'}],
-    ['Allocations', addresses, {view: 'addresses'}], [shared('sites'), sites, {view: 'sites'}],
-    [shared('VLANs'), vlans, {view: 'vlans'}]]));
+    ['Allocations', addresses, {view: 'addresses'}], ['Sites', sites, {view: 'sites'}],
+    ['VLANs', vlans, {view: 'vlans'}]]));
 }
 
 /** @param {Api.FullNetwork} network */
@@ -67,7 +64,7 @@ function forecastOf(network) {
 const fullestCard = (networks) => card('Fullest networks',
     [cardLink('All networks', {view: 'networks'})],
     networks.length === 0 ? make('p', {class: 'quiet'}, 'No subnet has any hosts yet.') :
-      table('Fullest networks', [['Network', 'key'], ['Description', 'desktop fill'],
+      table('Fullest networks', [['Network', 'key'], ['Description', 'fill'],
         ['Site', 'desktop name'], ['Usage', 'bar'], ['Free', 'desktop number'],
         ['Forecast', 'desktop number key']], networks.slice(0, fullestMax).map((network) =>
         [networkLink(network), network.description, siteLink(network.metadata.site),

@@ -7,7 +7,7 @@ const readMax = 10_000; // the most allocations and subnets that are read
 
 /**
  * Returns the map in the form of `GET /networks/{id}/map`, or null if there is too much to read.
- * @param {any} network
+ * @param {Api.Network} network
  * @param {string | undefined} first
  * @param {string | undefined} last
  * @param {number} cellsMax
@@ -16,6 +16,8 @@ export async function mapOf(network, first, last, cellsMax) {
   const whole = /** @type {import('./addresses.js').Prefix} */ (parsePrefix(network.cidr));
   const start = first ? parseAddress(first)?.value ?? 0n : whole.value;
   const end = last ? parseAddress(last)?.value ?? 0n : lastOf(whole).value;
+  /** @type {[import('./api.js').Answer<Api.Allocation[]>,
+   *   import('./api.js').Answer<Api.Network[]>]} */
   const [allocations, networks] = await Promise.all([
     read('allocations', {network_id: network.id, limit: readMax}),
     read(`networks/${network.id}/children`, {limit: readMax})]);
@@ -39,9 +41,9 @@ export async function mapOf(network, first, last, cellsMax) {
     return taken.map((number) => (number ? Math.max(1, Number((number * 1000n) / size)) : 0));
   };
   const value = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
-  const allocated = sharesOf(allocations.data.map((/** @type {any} */ one) =>
+  const allocated = sharesOf(allocations.data.map((one) =>
       [value(one.ip), value(one.end_ip ?? one.ip)]));
-  const delegated = sharesOf(networks.data.map((/** @type {any} */ one) => {
+  const delegated = sharesOf(networks.data.map((one) => {
     const prefix = /** @type {import('./addresses.js').Prefix} */ (parsePrefix(one.cidr));
     return [prefix.value, lastOf(prefix).value];
   }));

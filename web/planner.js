@@ -161,8 +161,8 @@ function tableOf(whole, rows, {divide, join, mark, spaceOf}) {
   };
   const lastText = (/** @type {Prefix} */ first, /** @type {bigint} */ size) => {
     const end = first.value + size;
-    if (unit === 1n || size < unit) return `– ${formatAddress({...first, value: end - 1n})}`;
-    return size > unit && `– ${formatPrefix({...first, value: end - unit, length: 64})}`;
+    if (unit === 1n || size < unit) return formatAddress({...first, value: end - 1n});
+    return size > unit && formatPrefix({...first, value: end - unit, length: 64});
   };
   const heading = (/** @type {string} */ text, name = '') =>
     make('th', {scope: 'col', class: name}, text);

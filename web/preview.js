@@ -1,7 +1,7 @@
 // The preview of an import: its options, the recognized columns, and the outcome of every row. Each
 // change of an option or a column repeats the dry run.
 import {Refusal, withQuery, write} from './api.js';
-import {counted, fill, make} from './elements.js';
+import {counted, fill, icon, make} from './elements.js';
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
@@ -133,7 +133,8 @@ export class Preview {
     this.element = make('div', {class: 'import'}, make('div', {class: 'toolbar'},
         option('If a record exists', ['stop', 'skip', 'update'], 'conflict'), clears,
         format, option('Encoding', encodings, 'encoding')),
-    this.columns, this.result);
+    make('div', {class: 'mapping'}, make('span', {}, 'Read the columns as'), this.columns),
+    this.result);
   }
 
   /** @param {import('./api.js').Query} more */
@@ -230,7 +231,7 @@ export class Preview {
           for (const one of counts)
             one?.setAttribute('aria-pressed', String(isOn && one === button));
           show(isOn ? some : rows);
-        }}, `${kindsOf(some)} ${text}`);
+        }}, icon('filter'), `${kindsOf(some)} ${text}`);
       return some.length > 0 ? button : null;
     });
     const notes = [...warnings.map((/** @type {Row} */ one) =>

@@ -1,5 +1,5 @@
 // The search: the suggestions below the search box, and the table of all results. A search covers
-// every VRF, so each result names its VRF.
+// every VRF, so the results name their VRFs unless all are in the current one.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, canWrite, isPast, read} from './api.js';
 import {fill, hostName, localTime, make} from './elements.js';
@@ -250,11 +250,12 @@ export class Search {
 
   draw() {
     if (document.activeElement !== this.input) return;
+    const namesVrfs = this.found.some(({vrf}) => vrf && vrf !== this.actions.vrf());
     const option = (/** @type {Suggestion} */ one, /** @type {number} */ i) => make('div', {
       role: 'option', id: `found-${i}`, 'aria-selected': String(i === this.active),
       onmousedown: () => this.open(i)}, make('span', {class: one.vrf && 'mono'}, one.text),
     make('span', {class: 'quiet'}, one.more),
-      one.vrf && make('span', {class: 'tag'}, `VRF ${one.vrf}`));
+      namesVrfs && one.vrf && make('span', {class: 'tag'}, `VRF ${one.vrf}`));
     fill(this.list, ...this.found.map(option), this.found.length === 0 &&
       make('div', {class: 'quiet', role: 'option', id: 'found-0'}, 'No results'));
     this.list.hidden = false;
@@ -309,7 +310,7 @@ export async function show(element, {place: {q: text}, actions}) {
   table ??= new Table({name: 'results', label: 'Search results', noun: 'result',
     columns: [{...column('object', 'Result', 'text'), isMono: true},
       {...column('name', 'Name', 'title'), grows: true, phone: 'below'},
-      {...column('vrf', 'VRF'), phone: 'end'}, column('type', 'Type'),
+      column('vrf', 'VRF'), column('type', 'Type'),
       {...column('match', 'Matching field'), grows: true},
       {...column('network', 'Network'), isMono: true}, column('owner', 'Owner'), tagsColumn,
       {...column('description', 'Description'), isOptional: true}],
@@ -322,7 +323,14 @@ export async function show(element, {place: {q: text}, actions}) {
   }
   wanted = text;
   const status = /** @type {Element} */ (element.querySelector('.searched'));
-  finding = findAll(text, resultsMax, () => status.isConnected);
+  const {options} = table;
+  finding = findAll(text, resultsMax, () => status.isConnected).then((found) => {
+    // A phone has room for the VRF only at the expense of the name.
+    const isMixed = found.objects.some(({vrf}) => vrf && vrf !== actions.vrf());
+    options.columns = options.columns.map((one) =>
+      (one.key === 'vrf' ? {...one, phone: isMixed ? 'end' : undefined} : one));
+    return found;
+  });
   const [{isComplete}] = await Promise.all([finding, table.refresh()]);
   fill(status, isComplete ?
     `The search covers all VRFs${isPast() ? ', in the current data' : ''}.` :

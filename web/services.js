@@ -8,6 +8,7 @@ const [{ask}, {ago, numberText, quiet, table}] =
 
 const kindNames = new Map([['dns', 'DNS'], ['dhcp', 'DHCP'], ['scan', 'Scanner'],
   ['notify', 'Notifications']]);
+const silentMs = 5000; // since the leader last heard from a node
 const stateOrder = ['failing', 'silent', 'pending', 'ok'];
 
 /** @param {Api.Service} service */
@@ -54,7 +55,8 @@ function rowsOf(service, again) {
     'data-version': `${id} ${service.reported_at}`},
       cell('', make(isBroken(service) ? 'b' : 'span', {}, name)),
       cell('desktop key', kindNames.get(kind) ?? kind),
-      cell('desktop fill', make('span', {class: 'mono', title: target}, target),
+      cell('desktop fill', make('span', {class: 'mono', title: target},
+          kind === 'dns' ? target?.replace(/,? +/g, ', ') : target),
           vrf !== 'default' && quiet(` · VRF ${vrf ?? service.vrf_id}`)),
       cell('key', lastSuccess(service)), cell('key', stateOf(service)),
       cell('last', menuButton([{text: 'Show details', act: () => showDetails(service)},
@@ -85,6 +87,10 @@ export const servicesCard = (services, again) => card('Services',
 
 /** @param {Api.ClusterStatus} cluster */
 function nodesTable({members, node_id: self, leader_id: leader}) {
+  // A frozen node still accepts connections, so a connection alone does not prove that it is up.
+  const stateOfNode = (/** @type {Api.Member} */ {node_id: id, last_heard_ms: heard}) =>
+    (id !== self && !leader ? stateBadge('quiet', 'Unknown') :
+    Number(heard) > silentMs ? stateBadge('warn', 'Silent') : stateBadge('good', 'Up'));
   const isLeader = leader === self; // Only the leader knows the progress of the other nodes.
   /** @type {[string, string][]} */
   const progress = [['Entries behind', 'desktop number'], ['Last contact', 'desktop number']];
@@ -95,8 +101,8 @@ function nodesTable({members, node_id: self, leader_id: leader}) {
     return [make('span', {}, String(id), id === self && quiet(' (this node)')), member.addr,
       member.voter ? member.role : `${member.role} (catching up)`,
       error ? make('span', {}, stateBadge('bad', 'Down'), quiet(` ${error}`)) :
-        stateBadge('good', 'Up'),
-      ...(isLeader ? [lag === null ? '' : numberText(lag), heard === null ? '' :
+        stateOfNode(member),
+      ...(isLeader ? [lag === null ? '' : numberText(lag), heard === null || id === self ? '' :
         `${heard} ms ago`] :
         [])];
   }));

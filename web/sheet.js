@@ -71,6 +71,8 @@ export class Sheet {
     const observed = discovery?.sectionOf(data, changed);
     this.allocation = data.allocation;
     this.body = data.allocation ? this.holder(data.allocation, data.network) : this.nobody(data);
+    if (observed?.querySelector('.first'))
+      this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
     const controls = () => /** @type {HTMLElement[]} */ (
       [...this.element.querySelectorAll('a, button')]);
     const focused = controls().findIndex((one) => one === document.activeElement);
@@ -153,16 +155,15 @@ export class Sheet {
         why && make('p', {class: 'quiet'}, why),
         canHave && (missing ?
           make('p', {class: 'quiet'}, `You cannot allocate this address. ${missing}`) :
-          this.offer(data.network?.id ?? '', data.ip)));
+          this.offer(data)));
   }
 
   /**
    * Returns the form that allocates the address.
-   * @param {string} networkId
-   * @param {string} ip
+   * @param {Api.AddressInfo} data
    */
-  offer(networkId, ip) {
-    const form = forms.newAllocationForm(networkId, ip, async (result) => {
+  offer({network, ip, observation}) {
+    const form = forms.newAllocationForm(network?.id ?? '', ip, observation, async (result) => {
       this.isEdited = false;
       if (result) await this.actions.changed();
       else this.actions.close();

@@ -6,7 +6,7 @@ import {make} from './elements.js';
 import {prefixOfNetwork} from './network-columns.js';
 import {card} from './widgets.js';
 
-const [{cardLink, quiet, unlessRefused}, {groupOf, scopeOf}] =
+const [{cardLink, quiet, unlessRefused}, {groupOf, scopeOf, vrfNames}] =
   await Promise.all([screenOf('cards'), screenOf('access')]);
 
 const blocksAtOnce = 50; // CIDRs in one request
@@ -55,10 +55,10 @@ function inherit(positions) {
  * @param {'site' | 'tenant'} kind
  * @param {string} name
  * @param {Api.Network[]} blocks
+ * @param {Api.Vrf[]} vrfs
  */
-async function covering(grants, kind, name, blocks) {
-  const [{data: vrfs}, {networks, isCut}] = await Promise.all([
-    /** @type {Promise<{data: Api.Vrf[]}>} */ (read('vrfs')), readSurroundings(blocks)]);
+async function covering(grants, kind, name, blocks, vrfs) {
+  const {networks, isCut} = await readSurroundings(blocks);
   const scopes = grants.map((grant) => ({grant, block: parsePrefix(grant.within ?? ''),
     names: vrfs.filter(({id}) => grant.vrfs.length === 0 || grant.vrfs.includes(id))
         .map((vrf) => vrf.name)}));
@@ -66,7 +66,8 @@ async function covering(grants, kind, name, blocks) {
     ...networks.map((one) => ({vrf: one.vrf, prefix: prefixOfNetwork(one),
       site: one.metadata?.site, tenant: one.metadata?.tenant})),
     ...scopes.flatMap(({grant, block, names}) => (block && grant.role === 'editor' ?
-      names.map((vrf) => ({vrf, prefix: block, grant})) : []))]).filter((one) => one[kind] === name);
+      names.map((vrf) => ({vrf, prefix: block, grant})) : []))])
+      .filter((one) => one[kind] === name);
   return {isCut, found: scopes.filter(({grant, block, names}) => positions.some((one) =>
     (one.grant ?? grant) === grant && names.includes(one.vrf) &&
       (!block || contains(block, one.prefix)) && (!grant.site || grant.site === one.site) &&
@@ -90,8 +91,9 @@ export async function grantsCard(kind, name, blocks, hasAll) {
     grant[kind === 'site' ? 'tenant' : 'site'] ||
     (grant[kind] ? grant[kind] !== name : grant.vrfs.length > 0));
   const possible = open.filter((grant) => (grant[kind] || name) === name);
+  const vrfs = possible.length > 0 ? (await read('vrfs')).data : [];
   const {found = [], isCut = false} =
-    possible.length > 0 ? await covering(possible, kind, name, blocks) : {};
+    possible.length > 0 ? await covering(possible, kind, name, blocks, vrfs) : {};
   const grants = writing.filter((grant) => !open.includes(grant) || found.includes(grant));
   return card('Who can make changes', [cardLink('Grants', {view: 'system', cidr: 'grants'})],
       grants.length === 0 ? make('p', {class: 'quiet'},
@@ -99,7 +101,7 @@ export async function grantsCard(kind, name, blocks, hasAll) {
         make('div', {role: 'list'}, ...grants.map((grant) =>
           make('div', {class: 'item grant', role: 'listitem'},
               make('span', {}, groupOf(grant), quiet(` · ${grant.role}`)),
-              make('span', {class: 'push'}, scopeOf(grant))))),
+              make('span', {class: 'push'}, scopeOf(grant, vrfNames(vrfs)))))),
       (isCut || !hasAll) && found.length < possible.length &&
         make('div', {class: 'card-foot quiet'}, `This ${kind} has too many networks to examine ` +
           'them all, so grants for a part of it may be missing.'));

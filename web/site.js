@@ -4,7 +4,7 @@ import {contains, shortNumber} from './addresses.js';
 import {read, screenOf} from './api.js';
 import {fill, make} from './elements.js';
 import {mapOfNetwork} from './map.js';
-import {prefixOfNetwork, usageOf, vlanOf} from './network-columns.js';
+import {prefixOfNetwork, readVlans, usageOf, vlanOf} from './network-columns.js';
 import {go, linkTo} from './place.js';
 import {labelOf} from './table-layout.js';
 import {card, networkLink, pageHeader, pairs, siteLink, tenantLink, vlanLink, withLinks}
@@ -23,7 +23,7 @@ const blocksMax = 4; // outermost networks that can be chosen for the map
  * @typedef {Api.Label['kind']} Kind
  * @typedef {import('./screens.js').Context} Context
  * @typedef {{label?: Api.Label, alike: Api.Label[], networks: Api.Network[], count: number,
- *   vlans: Api.Vlan[], totals?: Api.Totals}} Data
+ *   vlans: Api.Vlan[], byNetwork: Map<string, Api.Vlan>, totals?: Api.Totals}} Data
  */
 
 /** @param {Kind} kind @param {string} name @returns {Promise<Data>} */
@@ -44,8 +44,12 @@ async function readData(kind, name) {
     return a.vrf.localeCompare(b.vrf) ||
       (x && y ? x.family - y.family || Number(x.value - y.value) || x.length - y.length : 0);
   };
-  return {label: alike?.find((one) => one.name === name), alike: alike ?? [],
-    networks: list.sort(order), count: networks.total ?? list.length, vlans: vlans?.data ?? [],
+  list.sort(order);
+  // The VLAN of a network need not have the label itself.
+  const vid = [...new Set(list.slice(0, rowsMax).flatMap(({metadata}) => metadata?.vlan ?? []))];
+  return {byNetwork: vid.length > 0 ? await readVlans({vid}) : new Map(),
+    label: alike?.find((one) => one.name === name), alike: alike ?? [],
+    networks: list, count: networks.total ?? list.length, vlans: vlans?.data ?? [],
     totals: totals?.data[0]};
 }
 
@@ -62,9 +66,7 @@ function outermost(networks) {
 }
 
 /** @param {Kind} kind @param {string} name @param {Data} data @param {string} vrf */
-function networksCard(kind, name, {networks, count, vlans}, vrf) {
-  const byNetwork = new Map(vlans.flatMap((vlan) => vlan.networks?.map(({id}) => [id,
-    vlan]) ?? []));
+function networksCard(kind, name, {networks, count, vlans, byNetwork}, vrf) {
   const isTenants = kind === 'site';
   const none = () => quiet('–');
   const row = (/** @type {Api.Network} */ network) => [

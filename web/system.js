@@ -90,7 +90,8 @@ class SystemScreen {
     const state = await checkHealth();
     const {health, cluster, services} = state;
     const up = cluster?.members.filter((member) => !member.connection_error).length;
-    redraw(this.head, pageHeader({title: 'System', note: cluster ?
+    redraw(this.head, pageHeader({title: 'System', note: cluster?.has_leader === false ?
+      'The cluster has no leader' : cluster ?
       `${up} of ${cluster.members.length} nodes ${up === 1 ? 'is' : 'are'} up` :
       health?.cluster_mode === false && 'Standalone server'}));
     redraw(this.parts.services, servicesCard(services, this.showState));

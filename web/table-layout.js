@@ -18,7 +18,7 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   width?: number, widthMin?: number, widthMax?: number, extraWidth?: number, grows?: boolean,
  *   isMono?: boolean, isNumber?: boolean, isBar?: boolean, isStandard?: boolean,
  *   isOptional?: boolean, isKept?: boolean, isDerived?: boolean, metadata?: string,
- *   isExact?: boolean, phone?: 'below' | 'end'}} Column
+ *   isExact?: boolean, phone?: 'below' | 'end', phoneWidth?: number}} Column
  *   `value` is filtered and exported. `cell` and `order` replace it for display and for sorting.
  *   A standard column appears if it fits, an optional one if it is chosen, and any other if it fits
  *   and has a value in the sample. A kept column also appears beside chosen columns, unless the
@@ -172,7 +172,8 @@ export class Layout {
       const {column, width} = one;
       if (medium === 'paper') return `minmax(${column.isMono ? width * 0.8 : 0}px, ${width}fr)`;
       if (isNarrow && i > 0) return column.isBar ? 'max-content' : '1fr';
-      if (isNarrow) return medium === 'side' ? 'minmax(0, max-content)' : `min(${width}px, 50%)`;
+      if (isNarrow) return medium === 'side' ? 'minmax(0, max-content)' :
+        `min(${column.phoneWidth ?? width}px, 50%)`;
       const grows = (hasGrowing ? column.grows : i === shown.length - 1) &&
         !this.widths[column.key];
       return grows ? `minmax(${this.leastOf(one)}px, ${width}fr)` : `${this.leastOf(one)}px`;

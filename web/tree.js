@@ -1,6 +1,6 @@
 // The tables of networks: the expandable tree of a VRF, and the subnets of one network. A level
 // holds the children of one network, or the top-level networks of a VRF, and is loaded in pages.
-import {blocksOf, contains, formatPrefix, formatRange, lastOf, parsePrefix, shortNumber,
+import {blocksOf, contains, formatAddress, formatPrefix, lastOf, parsePrefix, shortNumber,
   subnetUnitOf} from './addresses.js';
 import {canWrite, isPast, read, readNext} from './api.js';
 import {networkColumns, prefixOfNetwork, readVlans} from './network-columns.js';
@@ -225,7 +225,7 @@ export class NetworkTable {
 
   get dependsOnUsage() {
     const {filter, sort} = this.table.state;
-    return /\b(used|free)\b/i.test(`${filter} ${sort}`);
+    return /\b(used|usage|free)\b/i.test(`${filter} ${sort}`);
   }
 
   /**
@@ -324,9 +324,12 @@ export class NetworkTable {
       const length = Math.max(block.length, whole.length + 1);
       if (canWrite('editor')) this.actions.makeNetwork(formatPrefix({...block, length}));
     };
-    return {key: `gap ${depth} ${first}`, kind: 'gap', depth, open, head: formatRange(start, last),
+    const end = unit > 1n ? formatPrefix({...start, value: last + 1n - unit, length: 64}) :
+      formatAddress({...start, value: last});
+    return {key: `gap ${depth} ${first}`, kind: 'gap', depth, open, head: formatAddress(start),
       text: `${hasHosts ? 'No subnet' : 'Free'}, ${shortNumber(size / unit)} ` +
-        (unit > 1n ? '/64s' : size > 1n ? 'addresses' : 'address')};
+        (unit > 1n ? '/64' : 'address') +
+        (size > unit ? `${unit > 1n ? '' : 'e'}s, up to ${end}` : '')};
   }
 }
 

@@ -1,6 +1,7 @@
 // What goes wrong: a leader that dies between click and answer, code that does not come.
 import {spawn} from 'node:child_process';
 import {api, check, flow, heading, way} from './browser.mjs';
+import {dialog, press} from './steps.mjs';
 
 const {nodes} = way;
 const restarted = [];
@@ -13,7 +14,7 @@ const allocate = async (page, ip, name, beforeSending = () => {}) => {
   await page.getByRole('button', {name: `Allocate ${ip}`}).click();
   await page.getByLabel('Hostname').fill(name);
   beforeSending();
-  return page.getByRole('button', {name: 'Allocate', exact: true}).click();
+  return press(dialog(page), 'Allocate');
 };
 const checkOnce = async (name) => {
   const found = await api(`allocations?hostname=${name}&all=true`);

@@ -1,7 +1,7 @@
 // By mouse, with as few clicks as promised.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, heading, row, until} from './browser.mjs';
-import {pick, visit} from './steps.mjs';
+import {dialog, pick, press, visit} from './steps.mjs';
 
 await api('networks', {cidr: '10.2.0.0/16', description: 'Berlin', metadata: {site: 'BER-1'}});
 for (let i = 0; i < 5; ++i)
@@ -11,7 +11,7 @@ const allocated = async (ip) => (await api(`addresses/${ip}`)).allocation;
 
 await flow('two clicks for the next free address', async (page) => {
   await page.getByRole('button', {name: 'Allocate 10.2.1.1'}).click();
-  await page.getByRole('button', {name: 'Allocate', exact: true}).click();
+  await press(dialog(page), 'Allocate');
   await heading(page, '10.2.1.1');
   check(await allocated('10.2.1.1'), 'it was not allocated');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
@@ -27,7 +27,7 @@ await flow('two clicks for a certain one, on the map', async (page) => {
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
 
 await flow('a gap unfolds into its addresses', async (page) => {
-  await page.getByRole('row', {name: '10.2.1.2 – .80'}).click();
+  await page.getByRole('row', {name: '10.2.1.2–80'}).click();
   await page.getByRole('row', {name: '10.2.1.7 free'}).click();
   await heading(page, '10.2.1.7');
 }, {hash: '#/vrf/default/net/10.2.1.0/24'});
@@ -38,7 +38,7 @@ await flow('the map of a /16 opens down to one address, and leads out again', as
   const {width, height} = await canvas.boundingBox();
   await canvas.click({position: {x: width - 4, y: height - 6}}); // the last cell is a /24
   await page.getByRole('button', {name: '10.2.255.0/24'}).waitFor();
-  await page.getByRole('row', {name: '10.2.255.0 – .254'}).waitFor(); // the table goes along
+  await page.getByRole('row', {name: '10.2.255.0–254'}).waitFor(); // the table goes along
   await page.getByRole('button', {name: '10.2.0.0/16'}).click();
   await page.getByRole('button', {name: '10.2.255.0/24'}).waitFor({state: 'detached'});
   await page.getByText('10.2.192.0', {exact: true}).waitFor();
@@ -49,9 +49,9 @@ await flow('the map of a /16 opens down to one address, and leads out again', as
 await flow('free space between networks becomes one', async (page) => {
   await page.getByRole('button', {name: 'Columns'}).click();
   await page.getByLabel('Show free space').check();
-  await row(page, '10.3.0.0 – 10.255.255.255').getByText('Free').waitFor(); // without a parent
+  await row(page, '10.3.0.0 Free').getByText('up to 10.255.255.255').waitFor(); // without a parent
   await page.keyboard.press('Escape');
-  await row(page, '10.2.5.0 – 10.2.255.255').getByText('Free, 64.3 k addresses').click();
+  await row(page, '10.2.5.0').getByText('Free, 64.3 k addresses, up to 10.2.255.255').click();
   await page.getByRole('button', {name: 'Create', exact: true}).click();
   await heading(page, '10.2.128.0/17');
 }, {hash: '#/vrf/default/networks'});

@@ -1,6 +1,6 @@
 // What others do at the same time.
 import {api, check, flow, heading, live, newPage, row, until, url, watchTasks} from './browser.mjs';
-import {openMore} from './steps.mjs';
+import {dialog, openMore, press} from './steps.mjs';
 
 const {id} = await api('networks', {cidr: '10.5.0.0/24', description: 'Shared'});
 const hash = '#/vrf/default/net/10.5.0.0/24';
@@ -17,7 +17,7 @@ await flow('two pages show each other what is done, within a second', async (pag
     await live(to);
     await from.getByRole('button', {name: `Allocate ${ip}`}).click();
     const seen = to.locator(`.object[data-key="${ip}"]`).waitFor().then(() => Date.now());
-    await from.getByRole('button', {name: 'Allocate', exact: true}).click();
+    await press(dialog(from), 'Allocate');
     await from.getByRole('heading', {name: ip, exact: true}).waitFor();
     times.push(await seen - Date.parse((await api(`addresses/${ip}`)).allocation.allocated_at));
   }

@@ -1,6 +1,6 @@
 // Who somebody is, on servers that want to know it.
 import {api, check, flow, heading, live, row, servers, signInBy, way} from './browser.mjs';
-import {checkEqual, offers, pick, visit} from './steps.mjs';
+import {checkEqual, dialog, offers, pick, press, visit} from './steps.mjs';
 
 const hash = '#/vrf/default/net/10.13.0.0/24';
 await signInBy('token');
@@ -53,7 +53,7 @@ if (servers.ways.proxy) {
   await flow('whom a proxy has signed in needs no token, and is named', async (page) => {
     await page.getByRole('banner').getByText('alice').waitFor();
     await page.getByRole('button', {name: 'Allocate 10.13.0.1'}).click();
-    await page.getByRole('button', {name: 'Allocate', exact: true}).click();
+    await press(dialog(page), 'Allocate');
     await heading(page, '10.13.0.1');
     const {allocation} = await api('addresses/10.13.0.1');
     const [{user}] = await api(`audit?action=ip_allocated&resource=${allocation.id}`);
@@ -79,7 +79,7 @@ if (servers.ways.proxy) {
     await visit(page, 'Activity');
     await page.getByText('This screen could not be loaded. Reload the page').waitFor();
     await allocate.click();
-    await page.getByRole('button', {name: 'Allocate', exact: true}).click();
+    await press(dialog(page), 'Allocate');
     await page.getByRole('alert').getByText('Reload the page to sign in').waitFor();
     noise.length = 0; // where the proxy wanted to lead
     await page.context().addCookies(cookies);

@@ -103,7 +103,7 @@ await flow('filters and sorting', async (page) => {
   await filter('')();
   await row(page, wide).waitFor();
   await timed('sort them by utilization', 3000,
-      () => page.getByRole('treegrid').getByRole('button', {name: 'Used'}).click(),
+      () => page.getByRole('treegrid').getByRole('button', {name: 'Usage'}).click(),
       /^Only the first 10,000 and the \d+ fullest/);
   note('elements of the sorted table', await elements(page), '', 3000);
 }, {hash: '#/vrf/default/networks'});

@@ -2,7 +2,10 @@
 import {readFileSync} from 'node:fs';
 import {check, servers} from './browser.mjs';
 
-export const press = (scope, name) => scope.getByRole('button', {name, exact: true}).click();
+/** The button of the Allocate dialog also names the address. */
+export const allocateName = /^Allocate( [\da-f.:]+)?$/;
+export const press = (scope, name) =>
+  scope.getByRole('button', {name: name === 'Allocate' ? allocateName : name, exact: true}).click();
 export const dialog = (page) => page.getByRole('dialog');
 export const pane = (page) => page.locator('#network');
 

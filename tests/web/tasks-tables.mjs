@@ -269,7 +269,7 @@ await flow('task: use a phone', async (page) => {
   await address(page, '10.10.20.2').getByText('desk-002').waitFor();
   check(await page.evaluate(() => document.documentElement.scrollWidth) <= 360, 'it is too wide');
   await page.getByRole('button', {name: 'Allocate', exact: true}).tap();
-  await page.getByRole('dialog').getByRole('button', {name: 'Allocate', exact: true}).tap();
+  await page.getByRole('dialog').getByRole('button', {name: /^Allocate 10\./}).tap();
   await heading(page, '10.10.20.42');
   check((await api(`addresses/10.10.20.42?vrf=${vrf}`)).allocation, 'it was not allocated');
 }, {hash: users, viewport: {width: 360, height: 740}, hasTouch: true});
@@ -345,7 +345,7 @@ await flow('task: print a subnet', async (page) => {
   await page.emulateMedia({media: 'print'});
   await listed(addresses(page), (await api(`allocations?network_id=${usersId}`)).map(({ip}) => ip));
   await address(page, '10.10.20.41').getByText('lon-sw1').waitFor();
-  await page.getByRole('row', {name: '10.10.20.100 – .200 Reserved: DHCP pool'}).waitFor();
+  await page.getByRole('row', {name: '10.10.20.100–200 Reserved: DHCP pool'}).waitFor();
   check(!await tree(page).isVisible(), 'the tree is printed');
 }, {hash: users, isAlone: true});
 
@@ -422,7 +422,7 @@ await flow('forms complete a short address with the prefix of the network', asyn
   await page.goto(page.url().replace(office.cidr, ipv6.cidr));
   await click(page, 'Allocate 2001:db8:40::1');
   await page.getByRole('dialog').getByLabel('Address', {exact: true}).fill('::11');
-  await click(page, 'Allocate');
+  await press(dialog(page), 'Allocate');
   await heading(page, '2001:db8:40::11');
 }, {hash: `${moves}/net/10.40.1.0/24`});
 
