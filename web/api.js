@@ -18,7 +18,7 @@ export class Refusal extends Error {
    * @param {number} status 0 where there was no answer
    * @param {string} reason
    * @param {string} detail
-   * @param {any} problem all members of the error response
+   * @param {Record<string, any>} problem all members of the error response
    */
   constructor(status, reason, detail, problem = {}) {
     super(detail);
@@ -448,8 +448,8 @@ async function readEvents(body, changed) {
 
 /** How often each screen's module has failed to load. @type {Map<string, number>} */
 const losses = new Map();
-/** @type {Map<string, any>} */
-const loaded = new Map();
+/** @type {Partial<Modules>} */
+const loaded = {};
 const styleNames = ['screens.css', 'forms.css', 'start.css', 'panel.css'];
 /** @type {Map<string, Promise<unknown>>} */
 const styles = new Map();
@@ -476,12 +476,13 @@ function loadStyle(/** @type {string} */ name) {
  * @returns {Promise<Modules[Name]>}
  */
 export async function screenOf(name) {
-  if (styles.size === styleNames.length && loaded.has(name)) return loaded.get(name);
+  const known = /** @type {Modules[Name] | undefined} */ (loaded[name]);
+  if (styles.size === styleNames.length && known) return known;
   const lost = losses.get(name) ?? 0;
   try {
     const [code] = await Promise.all([import(`./${name}.js${lost ? `?${lost}` : ''}`),
       ...styleNames.map(loadStyle)]);
-    loaded.set(name, code);
+    loaded[name] = code;
     return code;
   } catch (error) {
     losses.set(name, lost + 1);

@@ -13,8 +13,8 @@ const unchanged = 'Unchanged';
 /**
  * @typedef {import('./fields.js').Type} Type
  * @typedef {import('./elements.js').Child} Child
- * @typedef {Record<string, any>} Item a network, an allocation, a reservation or a VLAN
- * @typedef {{set?: Item, add_tags?: string[], remove_tags?: string[]}} Change
+ * @typedef {import('./table.js').Stored} Item
+ * @typedef {{set?: Pick<Item, 'metadata'>, add_tags?: string[], remove_tags?: string[]}} Change
  */
 
 /** @param {Type} type @param {Item[]} objects */
@@ -26,7 +26,7 @@ const countOf = (type, {length}) => (type === 'allocation' ?
 function cellsOf(one) {
   const last = one.end_ip ?? (one.end !== one.start && one.end);
   return [make('span', {class: 'mono'}, one.cidr ?? one.ip ?? one.start ?? `VLAN ${one.vid}`,
-      last && ` – ${last}`, one.vid && one.group && ` in ${one.group}`),
+      last && ` – ${last}`, one.group && ` in ${one.group}`),
   one.hostname || one.name || one.description || one.reason || one.owner];
 }
 
@@ -88,7 +88,8 @@ function effectsOn(one, {set: {metadata = {}, ...set} = {}, add_tags = [], remov
       /** @type {unknown} */ after) => (String(before ?? '') === String(after ?? '') ? [] :
     `${name.replaceAll('_', ' ')}: ${before ? `${before} → ` : ''}${after ?? '(removed)'}`);
   return [...Object.entries(set).flatMap(([name, value]) =>
-    effect(name, name === 'vlan' ? one.metadata?.vlan : one[name], value)),
+    effect(name, name === 'vlan' ? one.metadata?.vlan : one[/** @type {keyof Item} */ (name)],
+        value)),
   ...Object.entries(metadata).flatMap(([key, value]) => effect(key, one.metadata?.[key], value)),
   ...add_tags.filter((tag) => !one.tags?.includes(tag)).map((tag) => `add tag ${tag}`),
   ...remove_tags.filter((tag) => one.tags?.includes(tag)).map((tag) => `remove tag ${tag}`)];

@@ -248,7 +248,7 @@ function vidOf(text) {
 
 /**
  * The conversions of values that are not plain strings. For these fields, empty means null.
- * @type {Record<string, (text: string) => any>}
+ * @type {Record<string, (text: string) => unknown>}
  */
 const conversions = {
   tags: tagsOf, add_tags: tagsOf, remove_tags: tagsOf, gateway: String, mac: String,
@@ -260,7 +260,7 @@ const conversions = {
 /**
  * Converts the changed values of a form to the body of a PATCH request.
  * @param {Values} values
- * @param {any} object the object that is being edited
+ * @param {{tags?: string[]}} object the object that is being edited
  * @param {Field[]} fields
  * @returns {Record<string, any>}
  */
@@ -273,7 +273,7 @@ export function patchOf(values, object = {}, fields = []) {
       body.metadata = {...Object.fromEntries(changedPairs(metadataOf(before), metadataOf(text))),
         ...body.metadata};
     } else if (name === 'tags' && before) {
-      body.tags = changeTags(before, text, object.tags);
+      body.tags = changeTags(before, text, object.tags ?? []);
     } else if (name.startsWith('metadata.')) {
       body.metadata = {...body.metadata, [name.slice('metadata.'.length)]: text || null};
     } else {

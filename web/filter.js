@@ -16,6 +16,7 @@ const fieldsMs = 10_000; // how long the keys and values in use are cached
  * @typedef {{objects: any[], all: any[], total?: number, meaning: string, warning: string}} Found
  *   `all` has the objects that were examined. `meaning` shows how words were interpreted, and
  *   `warning` says why the result is incomplete.
+ * @typedef {import('./table.js').Stored & {observation?: Api.Observation | null}} Item
  * @typedef {{column: Column, operator: string, value: string}} Term
  * @typedef {Map<string, string[]>} Fields the most frequent values of each metadata key
  */
@@ -94,7 +95,7 @@ function parse(text, columns, fields) {
   return {terms, words, meaning: isInterpreted ? meaning : ''};
 }
 
-/** @param {Term} term @param {any} object */
+/** @param {Term} term @param {Item} object */
 function hasValue({column, operator, value}, object) {
   const text = textOf(column, object);
   if (!operator.includes('<') && !operator.includes('>')) {
@@ -103,7 +104,7 @@ function hasValue({column, operator, value}, object) {
       (isMac && isInMac(value, text)) ||
       (column.key === 'discovery' && isSame(value, 'silent') && /^(unseen|stale)$/.test(text)) ||
       (column.key === 'tags' &&
-        object.tags.some((/** @type {string} */ tag) => isSame(tag, value)));
+        object.tags?.some((tag) => isSame(tag, value)));
     return isEqual === (operator === '=');
   }
   const numberOf = column.key === 'last_seen' ? Date.parse : Number.parseFloat;
@@ -117,7 +118,7 @@ function hasValue({column, operator, value}, object) {
  * does find the host 10.20.0.120. Any other word matches a part of a value.
  * @param {string} word
  * @param {Column[]} columns
- * @returns {(object: any) => boolean}
+ * @returns {(object: Item) => boolean}
  */
 function wordTest(word, columns) {
   const number = /^\d+$/.test(word) && new RegExp(`(?<!\\d)0*${word}(?!\\d)`);
@@ -203,13 +204,13 @@ export function addressOrder(text) {
 
 /**
  * Numbers within strings are compared by their value, and empty values come last.
- * @param {any[]} objects
+ * @param {Item[]} objects
  * @param {Column} column
  * @param {number} direction 1 or -1
  */
 function sorted(objects, column, direction) {
   const {compare} = new Intl.Collator('en', {numeric: true});
-  const keyOf = (/** @type {any} */ object) => {
+  const keyOf = (/** @type {Item} */ object) => {
     const value = (column.order ?? column.value)(object) ?? '';
     return (column.isMono && typeof value === 'string' && addressOrder(value)) || value;
   };
@@ -223,7 +224,7 @@ function sorted(objects, column, direction) {
 
 /**
  * @param {import('./table.js').List} list
- * @param {Record<string, any>} narrowing further parameters
+ * @param {import('./api.js').Query} narrowing further parameters
  * @param {number} max
  * @param {() => boolean} isObsolete
  * @returns {Promise<{objects: any[], warning: string}>}
@@ -296,7 +297,7 @@ export async function find(table, isObsolete, max = objectsMax) {
   const tests = [...words.map((word) => wordTest(word, columns)), ...terms.map((term) => {
     const options = term.operator !== '=' || term.column.key === 'tags' ? [term] :
       terms.filter(({column, operator}) => column.key === term.column.key && operator === '=');
-    return (/** @type {any} */ object) => options.some((one) => hasValue(one, object));
+    return (/** @type {Item} */ object) => options.some((one) => hasValue(one, object));
   })];
   objects = objects.filter((object) => tests.every((test) => test(object)));
   if (isNarrowed) objects = sorted(objects, columns[0], 1);

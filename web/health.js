@@ -46,7 +46,8 @@ async function readHealth() {
     if (!(error instanceof Refusal)) throw error;
     isSignedOut = error.reason === 'SIGNED_OUT';
     // A node that cannot serve requests responds with status 503 and the usual fields.
-    return error.problem.status === 'unhealthy' ? {...error.problem, warning: error.message} : null;
+    const health = /** @type {Api.Health} */ (error.problem);
+    return health.status === 'unhealthy' ? {...health, warning: error.message} : null;
   }
 }
 

@@ -50,7 +50,7 @@ function menu(label, options, chosen, act) {
   return make('label', {}, make('span', {}, label), select);
 }
 
-const placeOf = (/** @type {Row} */ {source, position}) =>
+const placeOf = (/** @type {Partial<Row>} */ {source, position}) =>
   [source, position].filter(Boolean).join(', ');
 
 /** Returns the lines of a UTF-8 file, or nothing for any other file. @param {Blob} file */
@@ -218,7 +218,10 @@ export class Preview {
     this.columns.children[focused]?.querySelector('select')?.focus();
   }
 
-  /** @param {any} report @param {string[]} lines */
+  /**
+   * @param {Partial<Omit<Api.ImportReport, 'rows'>> & {rows?: Row[], failure?: string}} report
+   * @param {string[]} lines
+   */
   showReport({rows = [], failure, format, warnings = [], ignored = []}, lines) {
     const table = make('div');
     const show = (/** @type {Row[]} */ some) =>
@@ -234,9 +237,9 @@ export class Preview {
         }}, icon('filter'), `${kindsOf(some)} ${text}`);
       return some.length > 0 ? button : null;
     });
-    const notes = [...warnings.map((/** @type {Row} */ one) =>
+    const notes = [...warnings.map((one) =>
       `${one.position ? `Row ${placeOf(one)}: ` : ''}${one.detail}`),
-    ...ignored.map((/** @type {{kind: string, count: number}} */ one) =>
+    ...ignored.map((one) =>
       `Not imported: ${one.kind} (${one.count})`)];
     show(rows);
     fill(this.result, failure ? make('p', {class: 'problem', role: 'alert'}, failure) :

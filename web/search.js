@@ -18,8 +18,7 @@ const networksAtOnce = 6; // as many requests as a browser sends to one host
 
 /**
  * @typedef {import('./screens.js').Actions} Actions
- * @typedef {Partial<Omit<Api.Network, 'status'> & Omit<Api.Allocation, 'status'> &
- *   Omit<Api.Reservation, 'status'> & Omit<Api.Vlan, 'status'>>} Found an object of any type
+ * @typedef {import('./table.js').Stored} Found
  * @typedef {Found & {type: string, isMention: boolean, network?: string, text: string,
  *   title: string, match: string}} Result `isMention` is true if the object only mentions the
  *   address that was searched for.

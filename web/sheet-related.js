@@ -16,7 +16,11 @@ const keptMs = 10_000; // Live updates reuse the data of an unchanged address fo
 /** @param {Api.Allocation} one */
 export const holderName = (one) => hostName(one) || one.description || one.owner || one.id;
 
-/** Returns an empty list if the user may not read it. @param {Promise<{data: any}>} reading */
+/**
+ * Returns an empty list if the user may not read it.
+ * @template Item
+ * @param {Promise<{data: Item[]}>} reading
+ */
 const listOf = (reading) => reading.then(({data}) => data, (error) => {
   if (error instanceof Refusal) return [];
   throw error;

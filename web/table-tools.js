@@ -12,9 +12,10 @@ const columnWidthMin = 40;
 /**
  * @typedef {import('./table.js').Table} Table
  * @typedef {import('./table.js').Column} Column
+ * @typedef {import('./table.js').Stored & {network?: string}} Stored
  */
 
-const keysOf = (/** @type {any[]} */ objects) =>
+const keysOf = (/** @type {Stored[]} */ objects) =>
   objects.flatMap((object) => Object.keys(object?.metadata ?? {}));
 
 /**
@@ -226,12 +227,12 @@ const tagsText = (tags = []) =>
   (tags.some((tag) => /[,;]|^[[\s]|\s$/.test(tag)) ? JSON.stringify(tags) : tags.join(', '));
 
 /** An empty cell means that a key is missing, so keys with empty values are written as JSON. */
-function emptyMetadata(/** @type {any} */ {metadata = {}}) {
+function emptyMetadata(/** @type {Stored} */ {metadata = {}}) {
   const entries = Object.entries(metadata).filter(([, value]) => value === '');
   return entries.length > 0 ? JSON.stringify(Object.fromEntries(entries)) : '';
 }
 
-/** @param {any} object */
+/** @param {Stored} object */
 function typeOf({id, implicit}) {
   if (!id) return 'observation';
   return implicit ? 'implicit vlan' : types[/** @type {keyof types} */ (id.split('-')[0])];
@@ -240,14 +241,15 @@ function typeOf({id, implicit}) {
 /**
  * Returns the stored fields that an import needs, by the names of their columns.
  * @param {Table} table
- * @returns {Record<string, (object: any) => any>}
+ * @returns {Record<string, (object: Stored) => unknown>}
  */
 function storedFields(table) {
   const place = table.options.place?.();
   const hasLease = table.options.columns.some(({key}) => key === 'lease');
   return {
-    ...Object.fromEntries(plainFields.map((key) => [key, (/** @type {any} */ one) =>
-      (one[key] === 'allocated' && key === 'status' ? '' : one[key] || '')])),
+    ...Object.fromEntries(plainFields.map((key) => [key, (/** @type {Stored} */ one) =>
+      (key === 'status' && one.status === 'allocated' ? '' :
+        one[/** @type {keyof Stored} */ (key)] || '')])),
     ip: ({ip, end_ip: end}) => (end ? `${ip} – ${end}` : ip),
     cidr: (one) => one.cidr ?? one.network ?? place?.cidr,
     vrf: (one) => one.vrf ?? place?.vrf,
@@ -263,7 +265,7 @@ function storedFields(table) {
 /**
  * Returns the visible columns, then the other fields that have a value, and then the metadata.
  * @param {Table} table
- * @param {any[]} objects
+ * @param {Stored[]} objects
  */
 function exportedColumns(table, objects) {
   const fields = storedFields(table);
@@ -281,7 +283,7 @@ function exportedColumns(table, objects) {
     const key = isTaken ? `metadata.${name}` : name ?? column.key;
     const stored = name === undefined ? fields[key] : undefined;
     // A host that was only observed has no stored name, so it keeps the one that is shown.
-    const value = (/** @type {any} */ one) =>
+    const value = (/** @type {Stored} */ one) =>
       (stored && (one.id || key !== 'name') ? stored(one) : column.value(one));
     const exported = {key, label: '', value};
     const isWanted = (visible.includes(column) && key !== 'hostname') ||

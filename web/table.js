@@ -22,8 +22,11 @@ const paper = matchMedia('print');
  *   load?: () => unknown}} Row
  *   A row without an object shows `head`, `text` and `action`. `load` is called when the row is
  *   visible. Rows of the kind `gap` are free space, which the user can hide.
+ * @typedef {Partial<Omit<Api.Network, 'status'> & Omit<Api.Allocation, 'status'> &
+ *   Omit<Api.Reservation, 'status'> & Omit<Api.Vlan, 'status'> & {status: string}>} Stored
+ *   a network, an allocation, a reservation or a VLAN
  * @typedef {{filter: string, sort: string, columns: string, free: string}} State
- * @typedef {{path: string, query: Record<string, any>, keep?: (object: any) => boolean,
+ * @typedef {{path: string, query: import('./api.js').Query, keep?: (object: any) => boolean,
  *   fullest?: () => Promise<string[]>, skipsSearch?: boolean,
  *   takesDiscovery?: boolean,
  *   join?: (objects: any[], limits: {within?: string, max: number, status: string}) =>

@@ -34,8 +34,11 @@ await flow("without a quorum, the page shows the node's data and no write", asyn
       await heading(page, name);
       await page.getByRole('main').getByText(text).first().waitFor();
     }
-    await page.goBack();
-    await page.goBack();
+    await visit(page, 'System');
+    const nodes = page.getByRole('table', {name: 'Nodes'});
+    await until('no frozen node is called up',
+        async () => await nodes.getByRole('cell', {name: 'Up', exact: true}).count() === 1);
+    for (let i = 0; i < 3; ++i) await page.goBack();
   } finally {
     signal('SIGCONT', others);
   }

@@ -1,6 +1,6 @@
 // Everyday tasks with the tables, the search and the layout. Each result is compared with the API.
 import {api, check, flow, heading, live, newPage, row, until, way} from './browser.mjs';
-import {exported, pick, press} from './steps.mjs';
+import {dialog, exported, pick, press} from './steps.mjs';
 
 const vrf = 't-main';
 const home = `#/vrf/${vrf}`;

@@ -1,0 +1,106 @@
+// The layout of every screen with the sample data, on a small laptop and on a phone.
+import {api, check, flow, heading, until, url} from './browser.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit} from './steps.mjs';
+
+const office = '10.10.20.0/24';
+const laptop = {viewport: {width: 1366, height: 657}};
+const at = (path) => ({hash: `#/vrf/default/${path}`, ...laptop});
+const button = (scope, name) => scope.getByRole('button', {name, exact: true});
+
+async function open(page, path, sign) {
+  await page.goto(`${url}/${at(path).hash}`);
+  await page.locator(sign).first().waitFor();
+}
+
+async function checkInWindow(locator) {
+  const {y, height} = await locator.boundingBox();
+  check(y + height <= laptop.viewport.height, `${locator} ends at ${y + height}`);
+}
+
+// Each screen has a selector that matches once it is shown.
+const screens = {'': '.overview .entry', 'networks': '[data-table=networks] .object',
+  'addresses': '[data-table=addresses] .object',
+  'net/2001:db8:10::/48': '[data-table=subnets] .gap',
+  [`reservations/${office}`]: '.reservations td', 'plan/10.10.0.0/16': '.planner td',
+  [`history/${office}`]: '.history .entry', 'details/10.10.0.0/16': '.details .pairs',
+  'sites': '[data-table=sites] .object', 'sites/London': '.site .entry',
+  'labels/tag': '[data-table=tags] .object', 'vlans/vlan-2': '.chosen-vlan',
+  'activity': '.activity .entry', 'system': '.files',
+  'search?q=printer': '[data-table=results] .object', 'tokens': 'h1:text-is("Personal tokens")'};
+
+await flow('at 360 pixels, every screen is one pane without sideways scrolling', async (page) => {
+  for (const [path, sign] of Object.entries(screens)) {
+    await open(page, path, sign);
+    check(!await page.locator('#plan').isVisible(), `${path} has the tree`);
+    await until(`"${path}" fits`, () => page.locator('html, #bar, .page, .part, .grid, .tabs')
+        .evaluateAll((all) => all.every((one) => one.scrollWidth <= one.clientWidth)), 3000);
+  }
+}, {viewport: {width: 360, height: 740}, isMobile: true});
+
+await flow('the bar has the mark, a labelled VRF menu and no actions as links', async (page) => {
+  const bar = page.locator('#bar');
+  await bar.locator('.logo').waitFor();
+  await bar.locator('label', {hasText: 'VRF'}).getByRole('combobox').waitFor();
+  checkEqual((await bar.boundingBox()).height, 44);
+  checkEqual(await bar.getByText(/Import|as of/).count(), 0);
+  check((await page.locator('link[rel=icon]').getAttribute('href')).includes('svg'), 'no favicon');
+}, at(''));
+
+await flow('the VLAN screen has its groups to the left of one table', async (page) => {
+  await page.locator('.chosen-vlan').waitFor();
+  await page.getByRole('link', {name: office}).first().waitFor();
+  const groups = await page.getByRole('navigation', {name: 'VLAN groups'}).boundingBox();
+  check(groups.x + groups.width <= (await page.getByRole('grid').boundingBox()).x, 'not beside it');
+  await checkAccessible(page, '#network');
+}, at('vlans/vlan-2'));
+
+await flow('the buttons of the panel and the planner stay in a low window', async (page) => {
+  const panel = page.getByRole('complementary');
+  await checkInWindow(button(panel, 'Allocate this address'));
+  checkEqual(await panel.locator('.first').allTextContents(), ['Adopt this host']);
+  checkEqual(await panel.getByLabel('MAC address').inputValue(), '02:00:00:00:00:02');
+  const long = page.locator('.row.gap', {hasText: '10.10.20.110–149'}).locator('.text');
+  checkEqual((await long.boundingBox()).x,
+      (await page.getByRole('columnheader', {name: 'Hostname'}).boundingBox()).x);
+  await open(page, 'plan/10.10.0.0/16', '.planner td');
+  await checkInWindow(button(page, 'Apply …'));
+}, at(`net/${office}?sel=10.10.20.150`));
+
+await flow('the map of a /64 starts hidden, and that of an earlier time calls nothing free',
+    async (page) => {
+  await page.getByRole('row', {name: 'web-01'}).waitFor();
+  check(!await page.locator('canvas').isVisible(), 'the map is shown');
+  await pick(pane(page), 'Show map');
+  await page.locator('.row-labels').getByText('2001:db8:10:10:4000::').waitFor();
+  await open(page, `net/${office}?at=2999-01-01T00:00`, '.legend :text("Not allocated")');
+  checkEqual(await page.locator('.legend .key').allTextContents(), ['Allocated', 'Not allocated']);
+  checkEqual(await button(page, 'Add a network').count(), 0);
+}, at('net/2001:db8:10:10::/64'));
+
+await flow("a new token's secret is shown completely, without a Cancel button", async (page) => {
+  await press(page, 'New token');
+  await enter(dialog(page), {Name: 'layout'});
+  await press(dialog(page), 'Create');
+  await heading(page, 'Secret for token layout');
+  check(await page.getByRole('textbox', {name: 'Secret'}).evaluate((one) =>
+    one.scrollWidth <= one.clientWidth && one.scrollHeight <= one.clientHeight), 'it is cut');
+  checkEqual(await button(dialog(page), 'Cancel').count(), 0);
+}, at('system'));
+
+await flow('an imported VLAN keeps its one name when another network joins it', async (page) => {
+  await press(pane(page), 'Import');
+  await enter(dialog(page), {Rows: 'Site,VLAN,VLAN Name,Subnet\nLeeds,10,MGMT,10.40.10.0/24\n' +
+    'Leeds,120,VOICE,10.40.12.0/24'});
+  await press(dialog(page), 'Preview');
+  await dialog(page).getByText('2 networks will be created').waitFor();
+  await submit(page, 'Import');
+  await open(page, 'details/10.40.10.0/24', '.details :text("10 · MGMT")');
+  checkEqual(await page.locator('.details').getByText('MGMT').count(), 1);
+  await press(pane(page), 'Edit');
+  await enter(dialog(page), {VLAN: '120'});
+  await press(dialog(page), 'Save');
+  await submit(page, 'Save anyway');
+  await page.locator('.facts').getByRole('link', {name: '120 · VOICE'}).waitFor();
+  checkEqual((await api('vlans?group=Leeds')).map(({vid, name}) => [vid, name]),
+      [[10, 'MGMT'], [120, 'VOICE']]);
+}, at(''));
