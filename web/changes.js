@@ -1,7 +1,7 @@
 // A list of changes, newest first. Each write is one row with its user, its message and a button
 // that undoes it. A write that changed several objects can be expanded.
 import {Refusal, isPast, read, readNext, reload, screenOf, write} from './api.js';
-import {counted, duration, fill, icon, localTime, make} from './elements.js';
+import {counted, duration, fill, icon, localTime, make, unbroken} from './elements.js';
 import {linkTo} from './place.js';
 import {timeAgo, withLinks} from './widgets.js';
 
@@ -15,6 +15,8 @@ const phrasesMax = 3; // The summary of a write counts the rest.
 // The sentence about a new object already gives these fields, or they are internal.
 const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', 'network_id',
   'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug'];
+/** These filters can select a part of a write. */
+const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
 /** The nouns of the actions that change an object, in the order in which a summary names them. */
 const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address'],
   ['allocation', 'address'], ['reservation', 'reservation'], ['vlan', 'VLAN'], ['label', 'label']]);
@@ -38,10 +40,14 @@ function textOf(field, value) {
   return Array.isArray(value) ? value.join(', ') : String(value);
 }
 
-/** Shows the old and new values of an entry. @param {Pick<Item, 'action' | 'changes'>} entry */
-function differences({action, changes}) {
+/**
+ * Shows the old and new values of an entry.
+ * @param {Pick<Item, 'action' | 'changes'> & {details?: string}} entry
+ */
+function differences({action, changes, details}) {
   const isWhole = /_(created|allocated|deleted|released|expired)$/.test(action);
-  return (changes ?? []).filter(({field}) => !isWhole || !obvious.includes(field)).map((change) => {
+  return (changes ?? []).filter((one) => !isWhole || !(obvious.includes(one.field) ||
+    (one.field === 'name' && details?.includes(String(one.new ?? one.old))))).map((change) => {
     const [had, has] = [change.old, change.new].map((value) => value !== null && value !== '');
     return make('span', {class: 'difference'},
         quiet(`${labelOf(change.field)}: `),
@@ -69,8 +75,9 @@ function sentence({action, name, resource, details, changes}, isBrief = false) {
   if (details && action.endsWith('_updated') && changes?.length)
     text = text.replace(/: [a-z_, ]+$/, '');
   const at = name && /^(net|alloc|vlan)-/.test(resource) ? text.indexOf(name) : -1;
-  if (at < 0 || !name) return [text];
-  return [text.slice(0, at), objectLink({resource, name}), text.slice(at + name.length)];
+  if (at < 0 || !name) return unbroken(text);
+  return [text.slice(0, at), objectLink({resource, name}),
+    ...unbroken(text.slice(at + name.length))];
 }
 
 /** Returns the actions of a write that changed objects, with their counts. @param {Item} item */
@@ -138,24 +145,70 @@ function needToUndo(item) {
   return changed.includes('address') ? 'allocator' : 'catalog';
 }
 
+/** Returns the complete write of which a filtered list shows a part. @param {Item} item */
+async function wholeOf(item) {
+  const {data} = await read('history', {revision: item.revision, group: 'write'});
+  return /** @type {Item} */ (data[0] ?? item);
+}
+
+const originOf = (/** @type {Item} */ {user, timestamp, message}) =>
+  [user, localTime(timestamp), message].filter(Boolean).join(' · ');
+
 /**
- * Lists everything that the undo of a write would change, and asks for confirmation. The count
- * comes from the dry run, because a filtered list may show only a part of the write.
- * @param {Item} item
+ * Rewrites the server's reasons against an undo. Objects get their names instead of their IDs, and
+ * those that the same later write has changed share one line, which describes that write.
+ * @param {string[]} conflicts
+ */
+async function explainConflicts(conflicts) {
+  /** @type {Map<string, string[]>} */
+  const names = new Map();
+  for (const conflict of conflicts) {
+    const [, name = '', reason = conflict] = /^[a-z]+-\d+ \((.+?)\) (.+)$/.exec(conflict) ?? [];
+    names.set(reason, [...names.get(reason) ?? [], name]);
+  }
+  return Promise.all([...names].map(async ([reason, objects]) => {
+    const [, revision, fields] =
+      /^was changed again in revision (\d+)(?: or earlier: (.+))?$/.exec(reason) ?? [];
+    const [later] = revision ? (await read('history', {revision, limit: 1})).data : [];
+    if (!later) return objects.map((name) => [`${name} ${reason}`.trim()]);
+    return [[`${objects.join(', ')} ${objects.length > 1 ? 'were' : 'was'} changed again` +
+      (fields ? ` (${fields}).` : '.'), quiet(`Last change: ${originOf(later)}`)]];
+  })).then((lines) => lines.flat());
+}
+
+/** Says what an undo does to each object, with the values that it restores. */
+async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revision: revision}) {
+  /** @type {Item[]} */
+  const entries = objects.slice(0, objectsMax).some(({action}) => action === 'reverted') ?
+    (await read('history', {revision, limit: entriesPageSize})).data : [];
+  const entryOf = (/** @type {string} */ id) => entries.find(({resource}) => resource === id);
+  // Only the first lines are shown, so the objects whose values were read come first.
+  return objects.toSorted((a, b) => Number(!entryOf(a.id)) - Number(!entryOf(b.id))).map(
+      ({action, kind, name, id}) => {
+    const changes = action === 'reverted' ? entryOf(id)?.changes ?? [] : [];
+    return [`${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`,
+      ...differences({action,
+        changes: changes.map((one) => ({...one, old: one.new, new: one.old}))})];
+  });
+}
+
+/**
+ * Lists everything that the undo of a write would change, and asks for confirmation.
+ * @param {Item} shown the row, which may be only a part of the write
  * @param {string} verb
  */
-async function undo(item, verb) {
-  const path = `revisions/${item.revision}/undo`;
-  const subtitle =
-    [item.user, localTime(item.timestamp), item.message].filter(Boolean).join(' · ');
-  /** @type {(title: string, lines: string[], ...details: Node[]) => Node} */
-  const text = (title, lines, ...details) =>
+async function undo(shown, verb) {
+  const path = `revisions/${shown.revision}/undo`;
+  const item = await withMainEntry(await wholeOf(shown), {});
+  const subtitle = originOf(item);
+  /** @type {(title: string, lines: import('./elements.js').Child[][]) => Node} */
+  const text = (title, lines) =>
     make('div', {class: 'undone'}, make('p', {}, make('b', {}, ...summary(item))),
         title && make('p', {}, title),
-        make('ul', {}, ...lines.slice(0, objectsMax).map((line) => make('li', {}, line)),
-            lines.length > objectsMax &&
-              make('li', {}, `and ${numberText(lines.length - objectsMax)} more`)),
-        details.length > 0 && make('p', {class: 'what'}, ...details));
+        make('ul', {}, ...lines.slice(0, objectsMax).map(([first, ...details]) => make('li', {},
+            make('div', {class: 'what'}, make('span', {}, first), ...details))),
+        lines.length > objectsMax &&
+          make('li', {}, `and ${numberText(lines.length - objectsMax)} more`)));
   /** @type {Api.UndoReport} */
   let report;
   try {
@@ -164,34 +217,32 @@ async function undo(item, verb) {
     if (!(error instanceof Refusal)) throw error;
     const {conflicts} = error.problem;
     await ask('This change cannot be undone', 'OK', [], async () => null, {subtitle,
-      hasCancel: false, text: conflicts ?
-        text('Undo these later changes first, or make the change manually:', conflicts) :
-        text('', [error.message])});
+      hasCancel: false, text: !conflicts ? text('', [[error.message]]) :
+        text('Undo these later changes first, or make the change manually:',
+            await explainConflicts(conflicts))});
     return;
   }
   const count = report.objects.length;
-  const reversed = count === 1 && report.objects[0].action === 'reverted' ?
-    differences({action: item.action,
-      changes: (item.changes ?? []).map((one) => ({...one, old: one.new, new: one.old}))}) : [];
   const title = count > 1 ? `Undo ${counted(count, 'change')}` : 'Undo this change';
   const done = await ask(title, count > 1 ? title : verb, [],
       (_, once) => write('POST', path, undefined, once), {subtitle,
         said: () => (count > 1 ? `${counted(count, 'change')} were undone.` :
-          'The change was undone.'),
-        text: text('', report.objects.map(({action, kind, name}) =>
-          `${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`), ...reversed)});
+          'The change was undone.'), text: text('', await explainUndo(report))});
   if (done) await reload();
 }
 
-/** @param {Item} item */
-function undoButton(item) {
+/** @param {Item} item @param {boolean} isWhole whether the item counts all of its write */
+function undoButton(item, isWhole) {
   const actions = objectActions(item);
   const isRemoval = actions.length > 0 &&
     actions.every(({verb}) => ['released', 'deleted'].includes(verb));
   const [verb, count] = [isRemoval ? 'Restore' : 'Undo', sumOf(actions)];
-  return make('button', {class: 'plain revert', 'data-writes': needToUndo(item),
-    onclick: () => undo(item, verb)}, icon('undo'), count > 1 ? `${verb} ${numberText(count)}` :
-      verb);
+  const button = make('button', {class: 'plain revert', 'data-writes': needToUndo(item),
+    onclick: () => undo(item, verb)}, icon('undo'),
+  count > 1 && isWhole ? `${verb} ${numberText(count)}` : verb);
+  if (count > 1 && !isWhole)
+    void wholeOf(item).then((whole) => button.replaceWith(undoButton(whole, true)));
+  return button;
 }
 
 /**
@@ -254,7 +305,8 @@ function row(item, query, isBrief) {
       cell('what', text, ...(isGroup || (isBrief && !isUpdate) ? [] : differences(item)), button,
           entries),
       cell('why', message && withLinks(message)),
-      cell('end', item.undoable && !isPast() && undoButton(item)));
+      cell('end', item.undoable && !isPast() &&
+        undoButton(item, !partialFilters.some((name) => query[name]))));
 }
 
 /**

@@ -170,6 +170,10 @@ export async function editNetwork(version) {
 export function deleteNetwork({id, cidr, description, parent_id: parent, children_count: count,
   stats}) {
   const isEmpty = stats && Number(stats.allocated_ips) + Number(stats.reserved_ips) === 0;
+  const hosts = Number(stats?.allocated_ips ?? 0);
+  const fate = `It has ${hosts.toLocaleString('en')} allocated address${hosts > 1 ? 'es' : ''}. ` +
+    `${parent ? 'Unless you move them to the parent network, you' : 'You'} will be asked to ` +
+    'release them. ';
   return ask(`Delete ${cidr}`, 'Delete',
       parent && !isEmpty ? [{name: 'keep', label: 'Move its addresses to the parent network',
         type: 'checkbox'}] : [], async ({keep}, once) => {
@@ -189,6 +193,7 @@ export function deleteNetwork({id, cidr, description, parent_id: parent, childre
         return true;
       }, {said: () => `Deleted ${cidr}.`, isDanger: true,
         text: `Delete ${description || cidr}${isEmpty ? '' : ' and its reservations'}? ` +
+          (hosts > 0 ? fate : '') +
           (count ? `Its ${counted(count, 'subnet')} will be kept.` : '')});
 }
 

@@ -195,7 +195,7 @@ await flow('without a quorum, a form keeps its entries and says why it waits', a
   try {
     for (const {pid} of others) process.kill(pid, 'SIGSTOP');
     await dialog(page).getByText('Your entries are kept while you wait.').waitFor();
-    const button = dialog(page).getByRole('button', {name: /^Allocate 10\.60\./});
+    const button = dialog(page).getByRole('button', {name: 'Allocate', exact: true});
     check(await button.isDisabled() && await button.getAttribute('title'), 'it does not say why');
     await checkAccessible(page, 'dialog');
   } finally {

@@ -104,3 +104,21 @@ await flow('an imported VLAN keeps its one name when another network joins it', 
   checkEqual((await api('vlans?group=Leeds')).map(({vid, name}) => [vid, name]),
       [[10, 'MGMT'], [120, 'VOICE']]);
 }, at(''));
+
+await flow('a deletion counts the hosts, and an undo describes its whole write', async (page) => {
+  await pick(pane(page), 'Delete');
+  await dialog(page).getByText('It has 71 allocated addresses.').waitFor();
+  await submit(page, 'Cancel');
+  const ids = (await api('networks?site=London')).map(({id}) => id);
+  await api('bulk', {op: 'network.update', ids, set: {metadata: {tenant: 'Acme'}}});
+  await press(page.getByRole('row', {name: 'tenant: Acme'}), 'Undo');
+  await heading(page, 'Undo 10 changes');
+  checkEqual(await dialog(page).getByText('tenant: Acme → (empty)').count(), 10);
+  await submit(page, 'Cancel');
+  // The row shows one network and its reservation, but the write created all of London.
+  await page.getByRole('row', {name: 'Created network'}).getByRole('button', {name: /^Undo \d\d$/})
+      .click();
+  await dialog(page).getByText(/^10\.10\.0\.0\/16, .* were changed again\.$/).waitFor();
+  await dialog(page).getByText(/^Last change: system · \d{4}-/).waitFor();
+  checkEqual(await dialog(page).getByText(/net-\d|revision/).count(), 0);
+}, at(`history/${office}`));
