@@ -85,9 +85,16 @@ TEST_CASE("delegates change only what their grants cover under random requests")
   };
   api_test::for_each_seed(unit::rounds(delegation_seeds), run,
                           "build/tests/unit/hosts/test_hosts -tc='delegates*'");
-  for (const auto& [kind, count] : writes) MESSAGE(kind, " ", count);
   if (seeds < delegation_seeds) return;
-  // A server that refuses everything would satisfy the oracle.
+  // A server that refuses everything would satisfy the oracle, so delegates must also succeed.
+  for (const std::string kind :
+       {"allocator person", "allocator token", "allocator POST /api/v1/allocations",
+        "allocator POST /api/v1/allocations/{id}/release", "editor person", "editor token",
+        "editor POST /api/v1/networks", "editor PATCH /api/v1/networks/{id}",
+        "editor POST /api/v1/import", "editor POST /api/v1/transactions",
+        "editor POST /api/v1/revisions/{id}/undo",
+        "editor POST /api/ipam/prefixes/{id}/available-ips"})
+    CHECK_MESSAGE(writes[kind] > 0, "no delegate succeeded with: ", kind);
 }
 
 TEST_CASE("the model finds the faults of a server that checks no grants") {
