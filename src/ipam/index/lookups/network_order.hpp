@@ -16,7 +16,7 @@ inline NetworkRank rank_of(const Network& network) { return {network.prefix, net
 struct ByNetworkRank {
   using is_transparent = void;
 
-  static const NetworkRank& rank(const NetworkRank& given) { return given; }
+  static NetworkRank rank(const NetworkRank& given) { return given; }
   static NetworkRank rank(const auto* state) { return rank_of(state->network); }
   bool operator()(const auto& one, const auto& other) const { return rank(one) < rank(other); }
 };
