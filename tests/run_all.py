@@ -161,6 +161,8 @@ def speed(run):
     run.side_by_side([
         Step('speed guard', guard),
         Step('speed canary', [*guard, '--burden', '200'], passed_under_a_burden),
+        Step('speed of each route', ['python3', 'tools/bench/route_costs/run.py',
+                                     'build/src/server/ipam', '--networks', '10000']),
     ], jobs=1)
 
 

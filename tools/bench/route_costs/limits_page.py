@@ -17,6 +17,8 @@ class Listed(NamedTuple):
         fields = re.findall(r'"(\w+)":', typical.body)
         pairs = typical.path.partition('?')[2].split('&')
         given = {*fields, *pairs, *(re.split('[=.]', pair)[0] for pair in pairs)}
+        if not any(re.fullmatch(r'q=\$(ip|\w+_cidr)', pair) for pair in pairs) and 'q' in given:
+            given.add('q=TEXT')  # The search is not for an address or a prefix.
         return route == self.route and given.issuperset(self.parameters)
 
 
