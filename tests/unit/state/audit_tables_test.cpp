@@ -203,6 +203,33 @@ TEST_CASE("the index finds the entries of an actor, an action or a site, and com
   CHECK(matching > 50);
 }
 
+TEST_CASE("a search for two values that rarely meet continues where its step has ended") {
+  Store store(6);
+  store.store.reset();
+  sqlite::Connection file(store.directory.path() / "state.db", sqlite::OpenMode::existing);
+  file.execute("BEGIN");
+  state::AuditPlaces places(file);
+  const auto alice = state::Place::of_value(ipam::AuditField::actor, "alice");
+  const auto oslo = state::Place::of_value(ipam::AuditField::site, "Oslo");
+  // Both have an entry in each block, and they share only entry 65.
+  constexpr std::uint64_t end = std::uint64_t{64} * 3000;
+  places.add(ipam::AuditId(65), oslo);
+  for (std::uint64_t first = 64; first < end; first += 64) {
+    places.add(ipam::AuditId(first + 1), alice);
+    places.add(ipam::AuditId(first + 2), oslo);
+  }
+  places.add(ipam::AuditId(3), state::Place());
+  places.flush();
+  state::NewestIds first_step(1, end, 10);
+  places.find(state::Place(), first_step);
+  places.find_in_all({{alice}, {oslo}}, first_step);
+  REQUIRE(first_step.ids().size() == 1);
+  REQUIRE(*first_step.ids().begin() > 65);
+  state::NewestIds second_step(1, *first_step.ids().begin(), 10);
+  places.find_in_all({{alice}, {oslo}}, second_step);
+  CHECK(second_step.ids() == std::set<std::uint64_t>{65});
+}
+
 TEST_CASE("the index finds every entry of an address, a prefix, a network or a VRF") {
   for (const std::uint64_t seed : {1, 2, 3}) {
     CAPTURE(seed);
