@@ -12,6 +12,7 @@ class Listed(NamedTuple):
     text: str
     route: str
     parameters: list[str]
+    is_for_limited_callers: bool
 
     def covers(self, route: str, typical: Typical) -> bool:
         fields = re.findall(r'"(\w+)":', typical.body)
@@ -30,5 +31,6 @@ def listed_requests(page: str) -> list[Listed]:
         for text, method, path, query in re.findall(r'`(([A-Z]+) ([^?`]+)\??([^`]*))`', requests):
             assert reason.strip(), f'docs/limits.md gives no reason for {text}'
             route = f'{method} {path if path.startswith("/api/") else "/api/v1" + path}'
-            listed.append(Listed(text, route, query.split('&') if query else []))
+            listed.append(Listed(text, route, query.split('&') if query else [],
+                                 'by a limited caller' in requests))
     return listed

@@ -103,8 +103,10 @@ def check_requests(small: MeasuredServer, large: MeasuredServer, listed: list[Li
         yield f'NO REQUEST: typical.py has none for {missing}'
     print('small ms  large ms  ratio  turn ms  verdict  caller   request')
     for typical in typical_requests():
-        is_listed = any(entry.covers(route_of(typical, routes), typical) for entry in listed)
+        route = route_of(typical, routes)
+        entries = [entry for entry in listed if entry.covers(route, typical)]
         for caller in typical.callers() if re.search(only, str(typical)) else ():
+            is_listed = any(caller != 'admin' or not one.is_for_limited_callers for one in entries)
             try:
                 result = compare(small, large, typical, caller, is_listed)
             except UnexpectedResponse as error:

@@ -53,7 +53,7 @@ class Subjects:
             'name': f'name-{number}', 'other_name': f'other-{number}', 'cidr': cidr,
             'first_ip': plan.address(cidr, 10), 'last_ip': plan.address(cidr, 19),
             'previous_revision': str(revision - 1),
-            'late_network_cursor': f'{revision}.{existing["late_network"]}'}
+            'late_network_cursor': f'{revision - 1}.{existing["late_network"]}'}
         self.session: Any = None
 
     def fill(self, template: str) -> str:

@@ -54,7 +54,7 @@ GET /networks?role=role-3-$site
 GET /networks?tag=tag-3-$site
 GET /networks?tag=office&limit=100
 GET /networks?vlan_id=$vlan
-GET /networks?vlan=3&vlan_group=$site
+GET /networks?vlan=3&site=$site
 GET /networks?metadata.room=3-$site
 GET /networks?status=deprecated => nothing
 GET /networks?q=$site&limit=100
@@ -135,8 +135,8 @@ GET /addresses/$pool_ip
 GET /search?q=$ip
 GET /search?q=$ip&broad=true
 GET /search?q=$subnet_cidr
-GET /search?q=$mac
-GET /search?q=host-0-$site
+GET /search?mac=$mac
+GET /search?q=Floor+3+of+site-0000
 GET /search?hostname=host-0-$site
 GET /search?site=$site&limit=20
 GET /export?format=csv
