@@ -61,17 +61,23 @@ class Candidates {
   void visit(const ipam::StateMachine& state, const Plan& plan, std::uint64_t from,
              const std::function<bool(const Object&)>& take) const {
     if (!is_selective()) return visit_by_id<Object>(plan, from, take);
-    for (from = next(state, from); from < ipam::number_max;)
+    for (from = next(state, from); from < ipam::number_max;) {
+      // A lookup costs more than a visit, so a run of consecutive candidates gets fewer lookups.
+      std::size_t run = 0;
       visit_by_id<Object>(plan, std::exchange(from, ipam::number_max), [&](const Object& object) {
         if (!take(object)) return false;
+        if (++run > run_looked_up_max && run % run_looked_up_max != 0) return true;
         const std::uint64_t following = next(state, object.id.value() + 1);
         if (following == object.id.value() + 1) return true;
         from = following;
         return false;
       });
+    }
   }
 
  private:
+  static constexpr std::size_t run_looked_up_max = 16;
+
   // The ids that can meet one condition of the filter.
   struct Group {
     enum class Stage : std::uint8_t { gathering, complete, abandoned };
