@@ -106,7 +106,9 @@ def limits():
 
 def check_manual():
     complete = read(DOCUMENT).replace('](../docs/', '](')
-    rows = [line for line in read(MANUAL).split('\n') if line.startswith('| ')]
+    # The rows of this section are requests, which tools/bench/route_costs checks.
+    manual = re.sub(r'(?s)\n## Requests that take longer.*?(?=\n## )', '', read(MANUAL))
+    rows = [line for line in manual.split('\n') if line.startswith('| ')]
     if len(rows) < 30:
         yield f'{MANUAL} has only {len(rows)} rows'
     for row in rows:

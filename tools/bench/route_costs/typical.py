@@ -276,6 +276,7 @@ POST /allocations {"network_id": "$pool", "hostname": "$name", "unique_hostname"
 POST /allocations {"network_id": "$pool", "count": 4, "contiguous": true, "align": 4}
 POST /allocations {"network_id": "$pool", "ttl": 3600, "dry_run": true}
 POST /allocations {"where": {"site": "$site"}}
+POST /allocations {"where": {"description": "Floor 3 of $site"}}
 POST /allocations {"where": {"tag": "office"}}
 PATCH /allocations/$new_allocation {"hostname": "$name", "tags": ["$name"]}
 POST /allocations/$new_allocation/renew {"ttl": 7200}
