@@ -25,6 +25,8 @@ bool add_vlan_terms(const Condition& condition, const FilterValue& value, Field*
       condition.field == object_fields::metadata || condition.field == object_fields::inherited;
   if (condition.field == object_fields::name) {
     terms.push_back(ipam::Term::vlan_name(*text));
+  } else if (condition.comparison == Comparison::same_mac) {
+    terms.push_back(ipam::Term::metadata(ipam::mac_key, *text).value());
   } else if (condition.field == object_fields::tags) {
     terms.push_back(ipam::Term::tag(*text));
   } else if (condition.field == object_fields::vlan_group || condition.field == group_field) {
@@ -86,9 +88,9 @@ std::optional<std::set<ipam::VlanId>> few_vlans(const ipam::StateMachine& state,
   };
   std::vector<VlanTerms> lists;
   for (const Condition& condition : filter.conditions()) {
-    if (condition.field == nullptr || condition.is_negated ||
-        condition.comparison != Comparison::equal)
-      continue;
+    const bool is_exact =
+        condition.comparison == Comparison::equal || condition.comparison == Comparison::same_mac;
+    if (condition.field == nullptr || condition.is_negated || !is_exact) continue;
     VlanTerms terms;
     const auto is_indexed = [&](const FilterValue& value) {
       return add_vlan_terms(condition, value, group_field, terms);

@@ -279,7 +279,8 @@ ListReader::Step Search::step(const ipam::PinnedView& plan) {
     terms_.resolve(plan.current());
     if (const auto prefix = ipam::parse_prefix(wanted_.text))
       wanted_.filter.require_overlap(*prefix);
-    if (wanted_.filter.has(object_fields::hostname))
+    // No VLAN has these two fields.
+    if (wanted_.filter.has(object_fields::hostname) || wanted_.filter.has(object_fields::owner))
       vlans_.emplace();
     else
       vlans_ = few_vlans(plan.current(), wanted_.caller, wanted_.filter);

@@ -136,6 +136,7 @@ GET /search?q=$ip
 GET /search?q=$ip&broad=true
 GET /search?q=$subnet_cidr
 GET /search?mac=$mac
+GET /search?owner=owner-3-$site
 GET /search?q=Floor+3+of+site-0000
 GET /search?hostname=host-0-$site
 GET /search?site=$site&limit=20
