@@ -14,8 +14,9 @@ bool is_temporary(const http::Response& response) {
   return response.status == 503 || is_in_doubt(response);
 }
 
-// Returns whether the response to a repeated write also holds for the earlier attempts. The other
-// responses come from a proxy, or from a node that did not look at the idempotency key.
+// Returns whether the response to a repeated write also reveals the outcome of the earlier
+// attempts. That is not so if the response comes from a proxy, or from a node that rejected the
+// request before it checked the idempotency key.
 bool reports_outcome(const http::Response& response) {
   if (response.status < 300) return true;
   return response.status < 500 && response.status != 408 && response.status != 413 &&
@@ -33,7 +34,7 @@ Attempts::Attempts(const http::Request& request, std::size_t node_count, RetryPo
 Attempts::Next Attempts::note(std::size_t node, const std::string& name, Duration began,
                               const base::Result<http::Response, ConnectionError>& result) {
   ASSERT(node < failures_.size());
-  // A second attempt could apply such a write twice.
+  // A write that may have been applied is repeated only if it cannot be applied twice.
   ASSERT(!is_in_doubt_ || is_safe_to_resend(request_));
   if (result && is_accepted(*result)) return Next::accept;
   if (result || result.error().kind != ConnectionError::Kind::not_reachable) {
@@ -49,7 +50,7 @@ Attempts::Next Attempts::note(std::size_t node, const std::string& name, Duratio
 }
 
 bool Attempts::is_accepted(const http::Response& response) const {
-  // Each node keeps its own recent events, so another one may still have them.
+  // Each node keeps its own recent events, so another node may still have the requested events.
   if (response.status == 410 && request_.path == "/api/v1/watch") return false;
   // Another node may have the disk space for a backup.
   if (response.status == 507 && is_read_only(request_)) return false;
@@ -70,7 +71,8 @@ Attempts::Next Attempts::note_refusal(const http::Response& response) {
   lacks_leader_ = lacks_leader_ || is_unconfirmed_read(response);
   can_recover_ = can_recover_ || is_temporary(response) || is_held_up(response);
   if (is_in_doubt(response)) return note_unknown_outcome();
-  // Repeating a rejected token would lock the client out.
+  // Give up if the credentials were rejected, because repeating a wrong token would lock the client
+  // out.
   return is_about_sender(response) && !is_held_up(response) ? Next::give_up : Next::other_node;
 }
 
@@ -86,8 +88,8 @@ bool Attempts::end_round(Duration now) {
   count_ += std::max(received_count, 1);
   const bool waits_for_node = policy_.is_patient && received_count == 0;
   if (!can_recover && !is_in_doubt_ && !waits_for_node) return false;
-  // One attempt that times out takes longer than the policy's time. A write in doubt is sent again
-  // even then, because only another attempt can find out what happened.
+  // A write that may have been applied gets a second attempt even if the first attempt used up the
+  // policy's time, because only another attempt can find out what happened.
   if (count_ < std::max(policy_.attempts_min, is_in_doubt_ ? 2 : 1)) return true;
   return first_received_ && now + policy_.pause < *first_received_ + policy_.time;
 }

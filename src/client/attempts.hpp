@@ -1,6 +1,6 @@
 // Records the attempts to send one request to the nodes of a cluster, and decides what follows each
-// of them. It is the only code that decides whether a write is in doubt. It is pure, and
-// FailoverConnection performs its decisions.
+// attempt. This is the only code that decides whether a write is in doubt. The class does no I/O;
+// FailoverConnection carries out its decisions.
 #pragma once
 
 #include <chrono>
@@ -19,15 +19,17 @@ class Attempts {
   using Duration = std::chrono::nanoseconds;
   enum class Next : unsigned char { accept, other_node, give_up };
 
-  // `request` outlives this object, and it already has its Idempotency-Key if it gets one.
+  // `request` must outlive this object. If the request needs an Idempotency-Key, the caller must
+  // have added the key already.
   Attempts(const http::Request& request, std::size_t node_count, RetryPolicy policy);
 
-  // Notes the result of an attempt. All times count from the same moment, such as the first
-  // attempt. `began` is the time at which this attempt began.
+  // Records the result of an attempt, and returns what to do next. `began` is the time at which
+  // this attempt began. All times count from the same moment, such as the first attempt.
   Next note(std::size_t node, const std::string& name, Duration began,
             const base::Result<http::Response, ConnectionError>& result);
 
-  // Ends a round, and returns whether another one should begin after the policy's pause.
+  // Ends a round of attempts, one at each node. Returns whether another round should begin after
+  // the retry policy's pause.
   bool end_round(Duration now);
 
   // Describes the failure of the request as a whole.
@@ -41,14 +43,16 @@ class Attempts {
 
   const http::Request& request_;
   const RetryPolicy policy_;
-  std::vector<std::optional<NodeFailure>> failures_;  // This has the latest failure of each node.
-  std::optional<Duration> first_received_;            // It is set once a node was reachable.
-  // The attempts are counted as RetryPolicy describes.
+  std::vector<std::optional<NodeFailure>> failures_;  // The latest failure of each node.
+  // The start time of the first attempt that reached a node.
+  std::optional<Duration> first_received_;
+  // The number of failed attempts, counted as described at RetryPolicy::attempts_min.
   int count_ = 0;
-  bool is_in_doubt_ = false;  // A write may have been applied.
+  bool is_in_doubt_ = false;  // True if an attempt may have applied the write.
   bool lacks_leader_ = false;
 
-  // These two describe the current round.
+  // In the current round: how many nodes received the request, and whether a failure was of a kind
+  // that is worth retrying.
   int received_count_ = 0;
   bool can_recover_ = false;
 };

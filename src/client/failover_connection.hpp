@@ -24,7 +24,7 @@ namespace client {
 struct RetryClock {
   using TimePoint = WaitLimits::Clock::time_point;
   std::function<TimePoint()> now = [] { return WaitLimits::Clock::now(); };
-  // It returns false if the limits ended the wait.
+  // Sleeps until the given time. Returns false if the WaitLimits ended the sleep early.
   std::function<bool(const WaitLimits&, TimePoint)> wait_until = &WaitLimits::sleep_until;
 };
 
@@ -71,7 +71,7 @@ class FailoverConnection : public Connection {
   FailoverOptions options_;
   WaitLimits limits_;
   std::size_t current_ = 0;
-  std::size_t streaming_ = 0;  // The node that was last asked for a stream.
+  std::size_t streaming_ = 0;  // The index of the node that received the latest stream request.
 };
 
 }  // namespace client

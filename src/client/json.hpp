@@ -1,6 +1,6 @@
 // Reads JSON whose form is not known in advance, such as the response of another version or of
 // another program. A missing member or a value of the wrong type gives an empty result, so no
-// function throws. References and views point into the argument. These functions are pure.
+// function throws. References and views point into the argument. These functions do no I/O.
 #pragma once
 
 #include <boost/json.hpp>

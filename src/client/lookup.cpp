@@ -20,7 +20,7 @@ namespace {
 constexpr int lookup_threads_max = 64;
 std::atomic<int> running_lookups = 0;
 
-// The caller and the thread share this, because either may end first.
+// The state that the caller and the lookup thread share. Either may finish first.
 struct BackgroundLookup {
   BackgroundLookup() { ++running_lookups; }
   ~BackgroundLookup() { --running_lookups; }

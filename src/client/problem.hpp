@@ -1,5 +1,5 @@
 // Reads the problem documents (RFC 9457) in which ipam explains an error. This is the only parser
-// for them. It accepts any body, because a proxy may respond in ipam's place. It is pure.
+// for them. It accepts any body, because a proxy may respond in ipam's place. It does no I/O.
 #pragma once
 
 #include <string>
@@ -9,14 +9,14 @@
 
 namespace client {
 
-// A string is empty if the document does not have it.
+// The fields of a problem document. A string is empty if the document lacks that field.
 struct Problem {
   int status = 0;
-  std::string reason = {};  // Programs may depend on it. NETWORK_FULL is an example.
-  std::string detail = {};  // This is the explanation for people. It may have control characters.
+  std::string reason = {};  // A stable error code for programs, such as NETWORK_FULL.
+  std::string detail = {};  // The explanation for people. It may contain control characters.
   // This is the body field or query parameter that was refused. Older servers do not send it.
   std::string field = {};
-  // The error concerns one operation of a transaction or one row of an import.
+  // True if the error concerns one operation of a transaction or one row of an import.
   bool is_about_item = false;
 };
 

@@ -1,4 +1,5 @@
-// Chooses the HTTP proxy through which a TLS connection is tunneled (RFC 9110 §9.3.6). Pure.
+// Chooses the HTTP proxy through which a TLS connection is tunneled (RFC 9110 §9.3.6). This code
+// does no I/O.
 #pragma once
 
 #include <optional>
@@ -16,7 +17,7 @@ struct Proxy {
 };
 
 // Takes the values of HTTPS_PROXY and NO_PROXY, and returns nothing for a direct connection.
-// The first has the form [http://][user:password@]host:port. The second lists domains, which
+// `https_proxy` has the form [http://][user:password@]host:port. `no_proxy` lists domains, which
 // include their subdomains, addresses, networks, host:port pairs or "*". An error does not quote
 // the values, because they may contain a password.
 base::Result<std::optional<Proxy>, std::string> choose_proxy(std::string_view https_proxy,

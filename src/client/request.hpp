@@ -1,4 +1,4 @@
-// Builds requests for ipam's API. These functions are pure.
+// Builds requests for ipam's API. These functions do no I/O.
 #pragma once
 
 #include <string>
@@ -10,18 +10,19 @@
 
 namespace client {
 
-// The names and values are not encoded yet. A name may occur several times.
+// Query parameters as pairs of name and value, not yet percent-encoded. A name may occur several
+// times.
 using Query = std::vector<std::pair<std::string, std::string>>;
 
 // Returns the pairs as a query string, which is also a valid body of a form.
 std::string encode_query(const Query& query);
 
-// `path` is the decoded part that follows /api/v1.
+// Builds an API request. `path` is the part after /api/v1, without percent-encoding.
 http::Request api_request(http::Method method, std::string_view path, const Query& query = {});
 
 http::Request with_body(http::Request request, std::string_view content_type, std::string body);
 
-// An empty token adds nothing.
+// Adds the Authorization header for the token. Does nothing if the token is empty.
 void add_token(http::Request& request, std::string_view token);
 // Adds the message that the history records for a write. An empty message adds nothing.
 void add_message(http::Request& request, std::string_view message);

@@ -10,12 +10,13 @@ struct RetryPolicy {
   // New rounds begin for this long after a node first received the request, so that an election
   // or a restart can finish.
   std::chrono::milliseconds time{15000};
-  std::chrono::milliseconds pause{250};  // This is the time between two rounds.
+  std::chrono::milliseconds pause{250};  // The time between two rounds.
   // Rounds also continue until this many attempts have failed, however long they take. A round in
   // which no node was reachable counts as one attempt.
   int attempts_min = 1;
-  // The request is also repeated if no node is reachable or if it exceeded the rate limit.
-  // Otherwise these failures are reported at once, unless a write is in doubt.
+  // If true, the request is also repeated if no node is reachable or if the client exceeded the
+  // rate limit. If false, these failures are reported at once, unless a write may have been
+  // applied.
   bool is_patient = false;
 };
 

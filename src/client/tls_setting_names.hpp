@@ -1,19 +1,20 @@
-// The names by which a program's users configure TLS. An error uses them to say what to change.
+// The names of a program's TLS options, which error messages use to tell the user what to change.
 #pragma once
 
 #include <string_view>
 
 namespace client {
 
-// The views refer to string literals.
+// Phrases that are inserted into TLS error messages. Each view must refer to a string literal.
 struct TlsSettingNames {
-  // This completes "pass the certificate of its CA with".
+  // The phrase that completes the message "pass the certificate of its CA with".
   std::string_view authority = "the setting for trusted CAs";
-  // This completes "the server requires a client certificate; pass one with".
+  // The phrase that completes the message "the server requires a client certificate; pass one
+  // with".
   std::string_view certificate_and_key = "the settings for a certificate and its key";
-  // This completes "the server does not trust the certificate of".
+  // The phrase that completes the message "the server does not trust the certificate of".
   std::string_view certificate = "this client";
-  // This follows "the server does not use TLS on this port".
+  // The advice that follows the message "the server does not use TLS on this port".
   std::string_view plain_port_advice = "use http:// in the URL";
 };
 

@@ -11,7 +11,8 @@ namespace client {
 
 std::optional<std::string> WaitLimits::wait(int descriptor, short events,
                                             Clock::time_point until) const {
-  constexpr std::chrono::hours poll_time_max{1};  // poll(2) takes its milliseconds as an int.
+  // Limits one call of poll(2), whose timeout in milliseconds must fit in an int.
+  constexpr std::chrono::hours poll_time_max{1};
   while (true) {
     const auto now = Clock::now();
     if (now >= deadline) return std::string(deadline_passed);

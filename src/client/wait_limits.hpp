@@ -8,7 +8,8 @@
 
 namespace client {
 
-// The reason that WaitLimits::wait() returns if only its own time has run out.
+// WaitLimits::wait() returns this reason if its `until` argument has passed, but neither the
+// deadline nor an interrupt ended the wait.
 inline constexpr std::string_view wait_timed_out = "timed out";
 inline constexpr std::string_view deadline_passed = "the deadline for the request has passed";
 
@@ -16,7 +17,7 @@ struct WaitLimits {
   using Clock = std::chrono::steady_clock;
 
   Clock::time_point deadline = Clock::time_point::max();
-  // Every wait ends while this descriptor is readable. It is -1 if there is none.
+  // A file descriptor that interrupts every wait for as long as it is readable, or -1 for none.
   int interrupt = -1;
   // After an interrupt, each wait for a descriptor may still take this long, so that a request in
   // flight can finish.

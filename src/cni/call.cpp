@@ -66,12 +66,14 @@ CniArguments split_arguments(std::string_view text) {
   return arguments;
 }
 
-// A prefix length is ignored, because the network determines it.
+// Parses an IP address. A prefix length after it is ignored, because the network determines the
+// length.
 std::optional<ipam::Address> parse_host(std::string_view text) {
   return ipam::parse_address(text.substr(0, text.find('/')));
 }
 
-// The first of the three sources that has an address wins.
+// Reads the requested addresses from runtimeConfig.ips, args.cni.ips or CNI_ARGS. The first of
+// these sources that has an address is used.
 Done read_requested(const json::value& input, const std::string& of_arguments, Call& call) {
   for (const json::value* const list : {&member(member(input, "runtimeConfig"), "ips"),
                                         &member(member(member(input, "args"), "cni"), "ips")}) {
@@ -95,7 +97,8 @@ Done read_requested(const json::value& input, const std::string& of_arguments, C
   return base::Ok{};
 }
 
-// A description must never fail an ADD, so whatever the API would refuse is left out.
+// Builds the metadata of the allocation. Values that the API would refuse are omitted, because
+// metadata must never make an ADD fail.
 json::object read_metadata(const json::value& input, CniArguments& arguments) {
   const auto fits = [](std::string_view value) {
     return !value.empty() && value.size() <= ipam::metadata_value_bytes_max && is_plain_text(value);
@@ -137,7 +140,8 @@ Done read_add(const cli::Environment& environment, const json::value& input, Cal
   return read_requested(input, arguments["IP"], call);
 }
 
-// A list that cannot be read is an error, because an overlooked entry would lose its address.
+// Reads the list of attachments that GC must keep. A malformed list is an error, because GC would
+// release the address of any entry that was skipped.
 Done read_valid(const json::object& input, Call& call) {
   for (const char* const key : {"cni.dev/valid-attachments", "cni.dev/attachments"}) {
     const json::value* const list = input.if_contains(key);

@@ -1,4 +1,4 @@
-// Reads one call of the plugin from its environment and its standard input. Pure.
+// Reads one call of the plugin from its environment and its standard input. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -13,7 +13,8 @@
 
 namespace cni {
 
-// They are in ascending order, and compare correctly as strings.
+// The supported versions of the CNI specification, in ascending order. They compare correctly as
+// strings.
 inline constexpr std::array<std::string_view, 7> versions = {"0.1.0", "0.2.0", "0.3.0", "0.3.1",
                                                              "0.4.0", "1.0.0", "1.1.0"};
 
@@ -23,24 +24,27 @@ struct Call {
   Verb verb = Verb::add;
   std::string version;
   Config config;
-  Attachment attachment;  // STATUS and GC have none.
+  Attachment attachment;  // Empty for STATUS and GC.
 
-  // These are for ADD.
+  // The members from here on to `dns` are used by ADD.
   std::vector<ipam::Address> requested;
   std::string pod;
   json::object metadata;
-  bool needs_gateway = false;  // The interface plugin would otherwise take an address for itself.
+  // True if the network must have a gateway, because the interface plugin would otherwise take an
+  // address that ipam may give to a container.
+  bool needs_gateway = false;
   json::value dns;
 
-  std::vector<ipam::Address> previous;  // These are the addresses of prevResult.
-  // This is for GC, and is absent if the runtime did not say what is in use.
+  std::vector<ipam::Address> previous;  // The addresses of prevResult.
+  // For GC, the attachments that are still in use. Unset if the runtime did not send that list.
   std::optional<std::vector<Attachment>> valid;
 };
 
 // Returns the addresses in a result of any version.
 std::vector<ipam::Address> addresses_of(const json::value& result);
 
-// Returns the version for the output, which is the latest one if the input's is not supported.
+// Returns the CNI version to use for the output: the version of the input if that is supported, and
+// otherwise the latest version.
 std::string version_of(const json::value& input);
 
 Result<Call> read_call(const cli::Environment& environment, const json::value& input,

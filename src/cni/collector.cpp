@@ -20,7 +20,8 @@ struct Setup {
   Config config;
   bool is_in_file = false;
 };
-// These setups have the same network name, node, servers and credentials. Files come first.
+// Setups with the same network name, node, servers and credentials. The setups from configuration
+// files come before those from cache entries.
 using Group = std::vector<const Setup*>;
 
 bool has_same_owners(const Config& a, const Config& b) {
@@ -47,14 +48,17 @@ struct Container {
 // What the caches say about one owner of allocations.
 struct Use {
   Liveness liveness = Liveness::gone;
-  std::optional<std::uint64_t> ttl_seconds;  // It is that of the ADD.
+  // The TTL in the configuration that the container's ADD used.
+  std::optional<std::uint64_t> ttl_seconds;
 };
 
 struct Findings {
-  bool has_entry = false;  // An entry is certainly of this network.
+  // True if at least one cache entry certainly belongs to this CNI network.
+  bool has_entry = false;
   std::map<std::string, Use> uses;
-  std::vector<Container> containers;  // Their addresses must be allocated.
-  std::size_t doubtful_count = 0;     // They may be stale, and their owners hold nothing.
+  std::vector<Container> containers;  // The containers whose addresses must be allocated in ipam.
+  // The number of cache entries that may be stale and whose owners have no allocation.
+  std::size_t doubtful_count = 0;
 };
 
 CacheEntry read_entry(const std::filesystem::path& file) {
@@ -76,8 +80,9 @@ class Collector {
       else
         failures.emplace_back(group, done.error());
     }
-    // A cached configuration may name servers or files that have been replaced since. That does
-    // not matter if another configuration found all addresses of its containers.
+    // Reports the groups that failed. A cached configuration may name servers or files that have
+    // been replaced since, so its failure is not an error if another configuration found all
+    // addresses of its containers.
     for (const auto& [group, error] : failures) {
       const Setup& first = *group.front();
       if (first.is_in_file || !checked_prefixes.contains(first.config.owner_prefix()) ||
@@ -90,7 +95,8 @@ class Collector {
  private:
   // ---- configurations ----
 
-  // Multus keeps its networks in Kubernetes, so the caches are the only copy on the node.
+  // Collects the configurations from the files and from the caches. Multus keeps its network
+  // configurations in Kubernetes, so the caches have the only copy of them on the node.
   Done find_setups(const std::vector<PluginSection>& in_files) {
     std::vector<PluginSection> sections = in_files;
     const Done listed = for_each_entry([&](const std::filesystem::path&, const CacheEntry& entry) {
@@ -158,7 +164,7 @@ class Collector {
     const Config& config = group.front()->config;
     Findings findings;
     for (const Allocation& allocation : held) findings.uses[allocation.owner] = {};
-    // Returns whether the owner holds anything.
+    // Records what a cache entry says about an owner. Returns whether the owner has an allocation.
     const auto note_use = [&findings](const std::string& owner, const Use& use) {
       const auto known = findings.uses.find(owner);
       if (known == findings.uses.end()) return false;
@@ -199,7 +205,8 @@ class Collector {
     return findings && findings->containers.empty();
   }
 
-  // A DEL releases the address before the runtime removes the entry and the namespace.
+  // Reads the cache entry again, and returns whether the container still exists. This is needed
+  // because a DEL releases the address before the runtime removes the entry and the namespace.
   bool is_still_there(const Container& container) const {
     const auto cached = attachment_of(read_entry(container.file));
     return cached && cached->addresses == container.cached.addresses &&
@@ -208,7 +215,8 @@ class Collector {
 
   // ---- one group ----
 
-  // It fails if nothing could be checked. A failure with one address goes into the report.
+  // Collects the garbage of one group. Returns an error only if nothing could be checked. A failure
+  // that concerns one address goes into the report.
   Done collect_group(const Group& group) {
     const Config& config = group.front()->config;
     auto token = options_.token ? Result<std::string>(*options_.token) : read_token(config);
@@ -228,7 +236,8 @@ class Collector {
                             "released (it holds {})",
                             config.node, held->size()),
                 "Check --cache-dir. If no container on this node uses the network, add --force."});
-    // Renewals come first, because they must not depend on what the configuration says today.
+    // Leases are renewed before the networks are looked up, so that renewal works even if the
+    // current configuration names a network that no longer exists.
     const std::vector<Allocation> unused = keep_used(*group.front(), *held, *findings, client);
     const auto networks = find_networks(group, !held->empty(), client);
     if (!networks) return base::fail(networks.error());
@@ -246,7 +255,7 @@ class Collector {
     return base::Ok{};
   }
 
-  // Returns the allocations that no container uses.
+  // Renews the allocations that are in use, and returns those that no container uses.
   std::vector<Allocation> keep_used(const Setup& first, const std::vector<Allocation>& held,
                                     const Findings& findings, PlanClient& client) {
     std::vector<Allocation> unused;
@@ -260,7 +269,8 @@ class Collector {
         if (is_new) unused.push_back(allocation);
       } else if (!options_.is_dry_run) {
         const Done done = keep(allocation, ttl_seconds, client);
-        if (!done && has_ended(done.error())) continue;  // It is reclaimed like any lost address.
+        // An allocation that has just ended is reclaimed later, like any other lost address.
+        if (!done && has_ended(done.error())) continue;
         if (!done) note_error(first.config.name, done.error());
       }
       if (is_new && use.liveness == Liveness::unknown) in_doubt.push_back(allocation.address);
@@ -290,7 +300,8 @@ class Collector {
                         fmt::format("{} does not exist in ipam, or the token may not use its VRF",
                                     own->missing.front().name),
                         "New containers get no address until you correct ipam.networks."};
-      // Without any allocation, nothing shows that these are the right servers and token.
+      // A missing network is only a warning if the node has allocations. Otherwise it is an error,
+      // because the servers or the token may be wrong.
       if (holds_any)
         note_warning(setup->config.name, error.message + ". " + error.details);
       else
@@ -306,11 +317,13 @@ class Collector {
     std::string_view action = options_.is_dry_run ? "would release" : "released";
     if (!*is_own) {
       action = "other VRF";
-      found_.erase({allocation.owner, allocation.address});  // Another group may name that VRF.
+      // The allocation is in another VRF, which the configuration of another group may name.
+      found_.erase({allocation.owner, allocation.address});
     } else if (allocation.age_ms < options_.min_age_ms) {
       action = "too recent";
     } else if (!options_.is_dry_run) {
-      // A repeated ADD may have returned the address since it was read.
+      // The allocation is released only if it is unchanged, because a repeated ADD may have given
+      // the address to a container since the allocation was read.
       const auto is_released = client.release_unchanged(allocation);
       if (!is_released) return base::fail(is_released.error());
       if (!*is_released) action = "too recent";
@@ -353,12 +366,14 @@ class Collector {
     const auto holder = client.holder_of(address, network->vrf);
     if (!holder) return base::fail(holder.error());
     if (const std::optional<Allocation>& other = *holder) {
-      if (other->owner == owner) return base::Ok{};  // Its ADD finished a moment ago.
+      // The container's ADD finished a moment ago, so the address is not lost.
+      if (other->owner == owner) return base::Ok{};
       return base::fail(
           Error{Code::address_unavailable,
                 fmt::format("it now belongs to {} with the owner {:?}", other->id, other->owner)});
     }
-    // Reclaiming the addresses of stale entries could fill the network.
+    // Only running containers get their addresses back, because reclaiming the addresses of stale
+    // cache entries could fill the network.
     if (container.liveness != Liveness::running)
       return base::fail(Error{Code::check_failed, "it is unknown whether the container runs"});
     json::object request = allocation_request(*call, *network, address);
@@ -380,7 +395,8 @@ class Collector {
     return base::Ok{};
   }
 
-  // Returns the container's ADD, so that the new allocation is described like the lost one.
+  // Reconstructs the container's ADD call from its cache entry, so that the new allocation gets the
+  // same hostname and metadata as the lost allocation.
   Result<Call> repeat_call(const Container& container) const {
     const CachedAttachment& cached = container.cached;
     std::map<std::string, std::string> variables = {
@@ -397,8 +413,9 @@ class Collector {
     return read_call(environment, input, hostname());
   }
 
-  // The networks of the container's own configuration come first, because the others may be in
-  // another VRF. Those are used only if they leave no choice, for example after a resize.
+  // Finds the network in which to reclaim an address. The networks of the container's own
+  // configuration are preferred, because the other configured networks may be in another VRF. Those
+  // are used only if the choice is unambiguous, for example after a resize.
   static Result<Network> network_for(const Config& config, const ipam::Address& address,
                                      const ConfiguredNetworks& all, PlanClient& client) {
     const auto own = look_up(config.networks, client);
@@ -435,7 +452,8 @@ class Collector {
 
   void note_error(const std::string& network, Error error) {
     error.message = fmt::format("network {}: {}", network, error.message);
-    // During an outage, every address fails in the same way.
+    // An error that repeats the previous error is dropped, because during an outage every address
+    // fails in the same way.
     if (report_.errors.empty() || report_.errors.back().message != error.message)
       report_.errors.push_back(std::move(error));
   }

@@ -13,29 +13,34 @@
 
 namespace cni {
 
-// Stale entries that cannot be recognized as such must not fill the memory or the log.
+// The maximum number of cache entries that are checked although their containers may be gone and
+// their owners have no allocation. The limit keeps stale entries from filling the memory or the
+// log.
 inline constexpr std::size_t doubtful_entries_max = 100;
 
 struct CollectOptions {
   std::vector<std::string> caches;
   bool caches_may_be_missing = false;
-  json::object replaced_fields;      // They replace the fields of every `ipam` section.
-  std::optional<std::string> token;  // It replaces the token files.
-  std::string message;               // The history records it with each write.
+  json::object replaced_fields;  // Values that override the same fields in every `ipam` section.
+  std::optional<std::string> token;  // If set, this token is used instead of the token files.
+  std::string message;               // The message that the history records for each write.
   std::int64_t min_age_ms = 0;
-  bool is_only_for_files = false;  // Networks and nodes that only the caches name are skipped.
+  // If true, networks and node names that appear only in the caches, and in no configuration file,
+  // are skipped.
+  bool is_only_for_files = false;
   bool is_dry_run = false;
   bool is_forced = false;
 };
 
 struct CollectReport {
-  json::array rows;  // Each has the fields network, action, ip, hostname and owner.
+  json::array rows;  // Each row has the fields network, action, ip, hostname and owner.
   std::vector<std::string> warnings;
   std::vector<Error> errors;
 };
 
-// `in_files` are the sections of the configuration files. It fails without having changed anything
-// if a cache cannot be listed. All other failures are in the report.
+// Runs the garbage collection. `in_files` are the `ipam` sections of the configuration files. If a
+// cache cannot be listed, this returns an error and changes nothing. All other failures are in the
+// report.
 Result<CollectReport> collect(const std::vector<PluginSection>& in_files,
                               const CollectOptions& options);
 

@@ -134,7 +134,8 @@ json::array read_routes(const json::value& value, std::optional<Error>& error) {
   return routes;
 }
 
-// Nodes that share a name would release each other's addresses.
+// Returns the node name, which defaults to the hostname. "localhost" is refused as a default,
+// because nodes with the same name would release each other's addresses.
 std::string read_node(SectionReader& reader, std::string_view hostname) {
   std::string node = reader.text("node");
   if (node.empty() && (hostname.empty() || hostname.substr(0, hostname.find('.')) == "localhost"))

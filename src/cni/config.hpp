@@ -1,4 +1,5 @@
-// The `ipam` section of a network configuration, and the owners of allocations. Pure.
+// Reads the `ipam` section of a CNI network configuration, and builds the owner strings of
+// allocations. This code does no I/O.
 #pragma once
 
 #include <chrono>
@@ -25,8 +26,8 @@ inline constexpr std::string_view plugin_name = "ipam-cni";
 inline constexpr std::size_t networks_max = 16;
 
 struct NetworkConfig {
-  std::string name;  // It is an id or a CIDR.
-  std::string vrf;   // It is empty unless it chooses among networks with the same CIDR.
+  std::string name;  // The ID or the CIDR of the network.
+  std::string vrf;   // Selects among networks with the same CIDR. May be empty.
   std::optional<ipam::Address> gateway;
 };
 
@@ -37,7 +38,7 @@ struct Attachment {
 };
 
 struct Config {
-  std::string name;  // This is the name of the CNI network.
+  std::string name;  // The name of the CNI network.
   std::string node;
   std::vector<client::ServerUrl> servers;
   std::string token_file, ca_file, certificate_file, key_file;
@@ -50,14 +51,15 @@ struct Config {
 
   // Every allocation of this node in this CNI network has an owner with this prefix.
   std::string owner_prefix() const;
-  // The result can be longer than an owner may be, if the node and the network have long names.
+  // Returns the owner string for the attachment's allocations. The result can exceed the API's
+  // length limit for owners if the node and the network have long names.
   std::string owner_of(const Attachment& attachment) const;
 };
 
 // Returns whether the text is a valid container id or network name.
 bool is_identifier(std::string_view text);
 
-// `hostname` is the default for `node`.
+// Parses an `ipam` section. `hostname` is the default for its field `node`.
 Result<Config> read_config(std::string_view name, const json::value& section,
                            std::string_view hostname);
 

@@ -26,8 +26,8 @@ enum class Code : int {
 struct Error {
   Code code = Code::internal;
   std::string message;
-  std::string details = {};  // It says what to do.
-  std::string reason = {};   // It is the `reason` of the API if the server refused a request.
+  std::string details = {};  // Tells the user what to do.
+  std::string reason = {};   // The API's `reason` code, if the server refused a request.
 };
 
 template <class Value>

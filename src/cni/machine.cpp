@@ -87,7 +87,8 @@ Result<std::unique_ptr<client::Connection>> connect(const Config& config,
                               "Check ipam.ca_cert, ipam.client_cert and ipam.client_key."});
     tls = *std::move(made);
   }
-  // A server that does not respond must leave time for the others.
+  // Each attempt gets only a part of the timeout, so that a server that does not respond leaves
+  // time for the other servers.
   const auto attempt =
       std::min(attempt_timeout_max, timeout / static_cast<int>(config.servers.size()));
   const client::FailoverOptions options{

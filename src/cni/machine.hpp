@@ -1,4 +1,5 @@
-// What the plugin and `ipam cni gc` need from the node: files, its name, and a connection.
+// Gives the plugin and `ipam cni gc` access to the node's files and hostname, and connects them to
+// the ipam servers.
 #pragma once
 
 #include <chrono>
@@ -14,24 +15,26 @@
 
 namespace cni {
 
-// The limit applies to the standard input, configuration files and cache entries.
+// The maximum size of the standard input, of a configuration file and of a cache entry.
 inline constexpr std::size_t input_bytes_max = 8 << 20;
-// Garbage collection sends a request for each address, so it may take this long.
+// The time limit for garbage collection. It is long because each address needs a request.
 inline constexpr std::chrono::seconds gc_timeout{120};
 
 std::string hostname();
 
-// `name` is how an error calls the input.
+// Reads the stream to its end. `name` identifies the input in error messages.
 Result<std::string> read_input(std::istream& in, const std::string& name);
 Result<std::string> read_file(const std::string& path);
 // Visits the files of a directory in any order, without keeping their names in memory.
 Done for_each_file(const std::filesystem::path& directory, bool may_be_missing,
                    const std::function<void(const std::filesystem::path&)>& visit);
 
-// Returns an empty string if the configuration names no token file.
+// Reads the API token from the configured token file. Returns an empty string if no file is
+// configured.
 Result<std::string> read_token(const Config& config);
 
-// The connection tries all servers. Its requests fail once `timeout` has passed.
+// Returns a connection that fails over among all configured servers. Its requests fail once
+// `timeout` has passed.
 Result<std::unique_ptr<client::Connection>> connect(const Config& config,
                                                     std::chrono::milliseconds timeout);
 

@@ -9,13 +9,14 @@
 namespace cni {
 namespace {
 
-// Returns an empty path if the directory does not exist.
+// Returns the canonical path of the file's directory, or an empty path if it does not exist.
 std::filesystem::path directory_of(const std::filesystem::path& file) {
   std::error_code ignored;
   return std::filesystem::canonical(file.parent_path(), ignored);
 }
 
-// Returns false if a later mount hides this one, or if the kernel is too old to tell.
+// Returns whether the mount with this ID is the visible mount at `mount_point`. Returns false if a
+// later mount hides it, or if the kernel is too old to report mount IDs.
 bool is_on_top(const std::string& mount_point, std::uint64_t mount_id) {
   struct statx status {};
   return ::statx(AT_FDCWD, mount_point.c_str(), AT_NO_AUTOMOUNT, STATX_MNT_ID, &status) == 0 &&
@@ -24,9 +25,10 @@ bool is_on_top(const std::string& mount_point, std::uint64_t mount_id) {
 
 }  // namespace
 
-// After the last container has ended, no file is left to prove anything. But Podman and `ip netns`
-// bind the directory onto itself, and a container's volume of that directory looks the same. The
-// source of such a mount ends like its mount point, which is not so for a private directory.
+// An empty namespace directory has no file that shows whether it is the host's directory, so the
+// mount table is used. Podman and `ip netns` bind-mount the directory onto itself, and a
+// container's volume of that directory looks the same. In both cases, the mount's source path has
+// the same ending as its mount point, which is not true of a container's private directory.
 Namespaces::Namespaces() {
   std::ifstream mounts("/proc/self/mountinfo");
   for (std::string line; std::getline(mounts, line);) {

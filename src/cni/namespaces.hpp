@@ -14,16 +14,19 @@ enum class Liveness : std::uint8_t { gone, unknown, running };
 
 class Namespaces {
  public:
-  // Finds the directories that are known to be the host's although they are empty.
+  // Reads the mount table to find namespace directories that this process shares with the host.
+  // This works even for an empty directory.
   Namespaces();
 
-  // Takes a path from a cache entry. If that file exists, its directory is the one of the runtime.
+  // Takes the namespace path of a cache entry. If that file exists, its directory is recorded as a
+  // directory that this process shares with the runtime.
   void learn_from(const std::string& netns);
   // Returns `gone` only if the file is missing from a directory that is known to be the host's.
   Liveness liveness_of(const std::string& netns) const;
 
  private:
-  std::set<std::filesystem::path> host_directories_;  // They contain no symbolic links.
+  // Directories that this process shares with the host, as paths without symbolic links.
+  std::set<std::filesystem::path> host_directories_;
 };
 
 }  // namespace cni

@@ -75,8 +75,9 @@ Result<std::vector<std::optional<ipam::Address>>> match_requested(
   return matched;
 }
 
-// Protects the addresses of an earlier ADD from garbage collection, and returns them. One that has
-// just been released or has just expired is left out.
+// Returns the allocations that an earlier ADD made for this attachment, and updates them so that
+// garbage collection does not release them. An allocation that has just been released or has just
+// expired is omitted.
 Result<std::vector<Allocation>> take_again(const Call& call, const std::vector<Network>& networks,
                                            PlanClient& client) {
   const auto found = client.allocations_in(networks, call.config.owner_of(call.attachment));
@@ -134,7 +135,7 @@ Result<std::string> add(const Call& call, PlanClient& client) {
 
 // ---- DEL and GC ----
 
-// Performs every step, and returns the first error.
+// Calls `step` for every allocation, even after a failure, and returns the first error.
 Done for_all(const std::vector<Allocation>& allocations, const auto& step) {
   Done result = base::Ok{};
   for (const Allocation& allocation : allocations)

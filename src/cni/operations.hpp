@@ -1,5 +1,5 @@
 // Performs ADD, DEL, CHECK, STATUS and GC. The plugin keeps no state on the node. An attachment's
-// addresses are the active allocations that have its owner.
+// addresses are the active allocations whose owner string identifies that attachment.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace cni {
 
-// Returns the text for standard output, which only ADD has.
+// Performs the call and returns the text for standard output, which is empty except for ADD.
 Result<std::string> perform(const Call& call, PlanClient& client);
 
 }  // namespace cni

@@ -59,11 +59,12 @@ std::string version_json() {
 }
 
 std::string error_json(std::string_view command, std::string_view version, Error error) {
-  // A node that cannot serve an ADD has one code, whatever is wrong with its configuration.
+  // STATUS reports every problem that would make an ADD fail with the same code, `not_available`.
   if (command == "STATUS" && error.code != Code::incompatible_version &&
       error.code != Code::invalid_json)
     error.code = Code::not_available;
-  // containerd takes a DEL with one of these phrases for a success, and the address would leak.
+  // These phrases are reworded, because containerd treats a failed DEL whose message contains one
+  // of them as a success, and the address would leak.
   if (command == "DEL") {
     for (std::string* const text : {&error.message, &error.details}) {
       replace_phrase(*text, "not found", "unknown");

@@ -1,4 +1,5 @@
-// Writes what the plugin prints, in the form of each version of the specification. Pure.
+// Writes what the plugin prints, in the form of each version of the specification. This code does
+// no I/O.
 #pragma once
 
 #include <optional>
@@ -18,7 +19,7 @@ struct Assignment {
 
 std::string result_json(const Call& call, const std::vector<Assignment>& assignments);
 std::string version_json();
-// `command` is the value of CNI_COMMAND.
+// Returns the JSON text of a CNI error. `command` is the value of CNI_COMMAND.
 std::string error_json(std::string_view command, std::string_view version, Error error);
 
 }  // namespace cni

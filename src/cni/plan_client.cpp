@@ -20,7 +20,8 @@ Error unexpected_response() {
           "Check the URLs in ipam.server."};
 }
 
-// Removes advice about fields, parameters and headers, because a runtime cannot follow it.
+// Returns the problem's detail without its advice about API fields, parameters and headers, because
+// a container runtime cannot follow that advice.
 std::string without_api_advice(const client::Problem& problem) {
   const std::string& detail = problem.detail;
   const std::size_t advice =
@@ -61,7 +62,8 @@ Error refusal_of(const client::Problem& problem) {
   return error;
 }
 
-// Returns 0 if the response has no valid Date header.
+// Returns the time in the Date header, in milliseconds since 1970, or 0 if it is missing or
+// invalid.
 std::int64_t time_of(const http::Response& response) {
   const std::string* const date = response.header("Date");
   std::tm utc{};
@@ -119,7 +121,8 @@ bool is_missing(const Error& error) {
   return error.reason == "NETWORK_NOT_FOUND" || error.reason == "VRF_NOT_FOUND";
 }
 
-// A token that is limited to a VRF cannot see an allocation that has ended.
+// ALLOCATION_NOT_FOUND also counts, because a token that is limited to a VRF cannot see an
+// allocation that has ended.
 bool has_ended(const Error& error) {
   return error.reason == "ALREADY_RELEASED" || error.reason == "ALLOCATION_NOT_FOUND";
 }
@@ -171,7 +174,8 @@ Result<std::vector<Allocation>> PlanClient::allocations_in(const std::vector<Net
   return read_allocations(*reply, server_time_ms_);
 }
 
-// Unlike GET /allocations, a search needs no network even if the token is limited to VRFs.
+// This uses the search route because, unlike GET /allocations, it does not require a network from a
+// token that is limited to VRFs.
 Result<std::vector<Allocation>> PlanClient::search(const std::string& filter,
                                                    const std::string& value) {
   json::array found;
@@ -200,7 +204,8 @@ Result<std::vector<Allocation>> PlanClient::allocations_of(const std::string& ow
 Result<std::vector<Allocation>> PlanClient::allocations_with_prefix(
     const std::string& owner_prefix) {
   auto found = search("owner_prefix", owner_prefix);
-  // The search of a server before version 1.2.0 lacks that filter, and has to scan for the string.
+  // Servers before version 1.2.0 lack the filter for an owner prefix, so a text search is the
+  // fallback.
   if (!found && found.error().reason == "UNKNOWN_PARAMETER") found = search("q", owner_prefix);
   if (found)
     std::erase_if(*found,

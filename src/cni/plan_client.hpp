@@ -1,5 +1,5 @@
-// Sends the plugin's requests to ipam, and turns each failure into a CNI error. Every request is
-// one that a token limited to one VRF may send. The connection retries and fails over.
+// Sends the plugin's requests to ipam, and turns each failure into a CNI error. All requests work
+// with a token that is limited to one VRF. The connection retries and fails over.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,8 @@ struct Network {
   std::string vrf;
   std::string vrf_id;
   ipam::Prefix prefix;
-  std::optional<ipam::Address> gateway;  // The gateway in the configuration takes precedence.
+  // The gateway from the CNI configuration, or else the network's gateway in ipam.
+  std::optional<ipam::Address> gateway;
 };
 
 struct Allocation {
@@ -47,9 +48,11 @@ class PlanClient {
       : connection_(connection), token_(std::move(token)), message_(std::move(message)) {}
 
   Result<Network> network(const NetworkConfig& config);
-  // Any node may respond from its own data.
+  // Returns whether the network has no free address. This is a stale read, which any node may serve
+  // from its local data.
   Result<bool> is_full(const NetworkConfig& config);
-  // These return active allocations. The last two search every network that the token can see.
+  // These three functions return active allocations. The first searches the given networks, and the
+  // other two search every network that the token can see.
   Result<std::vector<Allocation>> allocations_in(const std::vector<Network>& networks,
                                                  const std::string& owner);
   Result<std::vector<Allocation>> allocations_of(const std::string& owner);
@@ -63,7 +66,7 @@ class PlanClient {
   Done release(const Allocation& allocation);
   // Returns false and keeps the allocation if it has changed since it was read.
   Result<bool> release_unchanged(const Allocation& allocation);
-  // Without a ttl, the allocation no longer expires.
+  // Renews the lease. If `ttl_seconds` is unset, the allocation becomes permanent.
   Done renew(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds);
   // Records a repeated ADD, which resets the allocation's age and changes its revision.
   Done mark_added(const Allocation& allocation);
@@ -76,7 +79,8 @@ class PlanClient {
   client::Connection& connection_;
   const std::string token_;
   const std::string message_;
-  std::int64_t server_time_ms_ = 0;  // It is that of the latest response, or 0 if it had none.
+  // The server's time in the latest response, or 0 if that response had no Date header.
+  std::int64_t server_time_ms_ = 0;
 };
 
 }  // namespace cni

@@ -10,7 +10,7 @@
 namespace cni {
 namespace {
 
-// containerd waits for STATUS without a limit, every few seconds.
+// STATUS has a short timeout, because containerd calls it every few seconds and sets no time limit.
 constexpr std::chrono::seconds status_timeout{1};
 
 Result<std::string> serve_call(const cli::Environment& environment, const json::value& input) {

@@ -7,7 +7,8 @@
 namespace cni {
 namespace {
 
-// Returns an empty string for invalid input. The input is JSON, so it does not end in zero bytes.
+// Decodes Base64, and returns an empty string for invalid input. The result is cut at the first
+// zero byte to remove the padding, which is safe because the decoded text is JSON.
 std::string decode_base64(const std::string& text) {
   std::string bytes(text.size(), '\0');
   if (EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
@@ -17,8 +18,8 @@ std::string decode_base64(const std::string& text) {
   return bytes.substr(0, bytes.find('\0'));
 }
 
-// Older versions of libcni, such as the one in Debian 12's Podman, do not write `netns`. The
-// interface plugin names the same path in its result.
+// Returns the path of the entry's network namespace. Older versions of libcni, such as the one in
+// Debian 12's Podman, do not write `netns`, so the `sandbox` path in the result is the fallback.
 std::string netns_of(const json::value& entry) {
   std::string netns = string_of(member(entry, "netns"));
   for (const json::value& interface : elements_of(member(member(entry, "result"), "interfaces")))

@@ -1,5 +1,5 @@
 // Reads configuration files and the caches in which container runtimes record their attachments.
-// The caller supplies the contents of the files. Pure.
+// The caller supplies the contents of the files. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -10,22 +10,24 @@
 
 namespace cni {
 
-// libcni names the file NETWORK-CONTAINER-IFNAME. Each of the three parts can contain hyphens.
+// One file in a runtime's cache. libcni names the file NETWORK-CONTAINER-IFNAME. Each of the three
+// parts can contain hyphens.
 struct CacheEntry {
   std::string file_name;
-  json::value content;  // It is null if the file is being written or is damaged.
+  json::value content;  // Null if the file is being written or is damaged.
 };
 
 struct CachedAttachment {
   std::string network;
   Attachment attachment;
-  std::string netns;      // It is empty if the entry does not name the network namespace.
-  std::string arguments;  // This is CNI_ARGS of the ADD.
+  std::string netns;      // The path of the network namespace, or empty if the entry has none.
+  std::string arguments;  // The value of CNI_ARGS in the ADD call.
   std::vector<ipam::Address> addresses;
 };
-// Returns nothing if the entry does not say what it belongs to.
+// Returns the attachment that the entry describes, or nullopt if its content does not identify one.
 std::optional<CachedAttachment> attachment_of(const CacheEntry& entry);
-// Returns the owner for every reading of the file name of such an entry.
+// Returns every owner string that an unreadable cache entry could belong to. There can be several,
+// because the hyphens in the file name can be split in more than one way.
 std::vector<std::string> possible_owners(const Config& config, const std::string& file_name);
 
 struct PluginSection {

@@ -15,7 +15,8 @@
 namespace oidc {
 
 inline constexpr std::chrono::seconds refetch_pause_seconds{10};
-// A refresh must leave time for the sign-in that happens to perform it.
+// The time limit for refreshing an old value. It is short because the refresh delays the sign-in
+// that triggers it.
 inline constexpr std::chrono::seconds refresh_seconds_max{3};
 
 template <class T>
@@ -41,9 +42,9 @@ class Cached {
     return value_;
   }
 
-  // Returns a newer value for a caller who has found that the one from get() is outdated. `now` is
-  // the time that it passed to get(). Within `refetch_pause_seconds` of the previous renewal, this
-  // returns the result of that renewal.
+  // Fetches the value again, for a caller that has found the value from get() to be outdated. `now`
+  // is the time that the caller passed to get(). Within `refetch_pause_seconds` of the previous
+  // renewal, this returns the result of that renewal instead.
   Outcome<Value> renew(Time now, Time deadline, std::string_view source, const Fetch& fetch) {
     std::unique_lock lock(mutex_);
     if (!idle_.wait_until(lock, deadline, [this] { return !is_fetching_; }))
@@ -104,7 +105,7 @@ class Cached {
   Time fetched_at_;
   Time refresh_at_;
   Time renewable_at_ = Time::min();
-  std::optional<Failure> failure_;  // It is set if the latest renewal failed.
+  std::optional<Failure> failure_;  // Set if the latest renewal failed.
 };
 
 }  // namespace oidc

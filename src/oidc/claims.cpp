@@ -14,8 +14,9 @@ namespace oidc {
 namespace {
 
 constexpr int clock_skew_seconds_max = 60;
-constexpr std::size_t identifier_bytes_max = 255;  // Core §2 sets this limit for `sub`.
-constexpr std::size_t name_bytes_max = 253;        // The audit log has this limit.
+// OpenID Connect Core §2 limits the `sub` claim to this size.
+constexpr std::size_t identifier_bytes_max = 255;
+constexpr std::size_t name_bytes_max = 253;  // The audit log limits user names to this size.
 
 std::string_view string_claim(const Claims& claims, std::string_view name) {
   return client::view_of(client::member(claims, name));
@@ -51,8 +52,9 @@ std::vector<std::string> groups_claims_of(const Settings& settings) {
   return settings.groups_claims;
 }
 
-// Returns null unless the claim is a string or a list. An address and its verification must come
-// from the same source, because the two sources may have different addresses.
+// Returns the claim that lists groups, or null unless it is a string or an array. The `email` claim
+// counts only if `email_verified` is true in the same set of claims, because the ID token and
+// UserInfo may have different email addresses.
 const boost::json::value* find_groups_claim(const Claims& claims, std::string_view name) {
   if (name == "email" && client::member(claims, "email_verified") != boost::json::value(true))
     return nullptr;
@@ -60,7 +62,8 @@ const boost::json::value* find_groups_claim(const Claims& claims, std::string_vi
   return value.is_string() || value.is_array() ? &value : nullptr;
 }
 
-// Microsoft Entra ID sends one of these instead of the groups if there are too many.
+// Returns whether the provider omitted the groups because there are too many. Microsoft Entra ID
+// then sends `_claim_names` or `hasgroups` instead.
 bool announces_overage(const Claims& claims, std::string_view name) {
   return !client::member(client::member(claims, "_claim_names"), name).is_null() ||
          (name == "groups" && claims.contains("hasgroups"));

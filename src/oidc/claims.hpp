@@ -1,5 +1,5 @@
 // Checks the claims of an ID token (OpenID Connect Core §3.1.3.7) and of UserInfo (§5.3.2), and
-// finds the person's name and groups in them. Pure.
+// finds the person's name and groups in them. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,8 @@ namespace oidc {
 
 using Claims = boost::json::object;
 
-// `now` is in seconds since 1970.
+// Checks that the ID token is meant for this client and this sign-in, and has not expired. `now` is
+// in seconds since 1970.
 Outcome<base::Ok> check_id_claims(const Claims& claims, const Settings& settings,
                                   std::string_view nonce, std::int64_t now, const Secrets& secrets);
 
@@ -21,8 +22,8 @@ bool needs_user_info(const Claims& id_claims, const Settings& settings);
 
 Outcome<base::Ok> check_user_info(const Claims& user_info, const Claims& id_claims);
 
-// A claim of the ID token takes precedence over the same claim of UserInfo, which may be empty.
-// REQUIRES: both have passed their checks.
+// Builds the Person from the claims. A claim of the ID token takes precedence over the same claim
+// in `user_info`, which may be empty. REQUIRES: both sets of claims have passed their checks.
 Person person_of(const Claims& id_claims, const Claims& user_info, const Settings& settings);
 
 }  // namespace oidc

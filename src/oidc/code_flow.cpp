@@ -67,7 +67,8 @@ http::Request token_request(const Settings& settings, const Discovery& discovery
     form.emplace_back("client_id", settings.client_id);
     form.emplace_back("client_secret", grant.client_secret);
   } else {
-    // RFC 6749 §2.3.1 requires form encoding inside the Base64.
+    // RFC 6749 §2.3.1 requires the client ID and the secret to be form-encoded before Base64
+    // encoding.
     const std::string credentials =
         net::encode_base64(client::percent_encode(settings.client_id) + ":" +
                            client::percent_encode(grant.client_secret));

@@ -1,5 +1,6 @@
-// The messages of the authorization code flow (OpenID Connect Core §3.1) with PKCE (RFC 7636).
-// A request has no path, because the Url to which it is sent has one. Pure.
+// The messages of the authorization code flow (OpenID Connect Core §3.1) with PKCE (RFC 7636). The
+// requests are built without a path, because the path comes from the Url to which they are sent.
+// This code does no I/O.
 #pragma once
 
 #include <string>
@@ -23,7 +24,8 @@ struct CodeGrant {
   std::string client_secret;
 };
 
-// Adds everything confidential in the request to `secrets`.
+// Builds the request that exchanges the code for tokens, and adds every confidential value in that
+// request to `secrets`.
 http::Request token_request(const Settings& settings, const Discovery& discovery,
                             const CodeGrant& grant, Secrets& secrets);
 
@@ -32,7 +34,7 @@ struct Tokens {
   std::string access_token;
 };
 
-// Adds the tokens to `secrets`.
+// Reads the tokens from the provider's response, and adds them to `secrets`.
 Outcome<Tokens> read_tokens(const boost::json::object& response, const Url& source,
                             Secrets& secrets);
 

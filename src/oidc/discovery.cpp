@@ -8,7 +8,7 @@ namespace oidc {
 
 namespace {
 
-// `what` is how an error refers to the URL.
+// Parses a URL that must use HTTPS. `what` names the URL in error messages.
 Outcome<Url> parse_https_url(std::string_view text, std::string_view what) {
   if (text.empty()) return provider_failed(fmt::format("{} is missing", what));
   auto url = parse_url(text);

@@ -1,4 +1,4 @@
-// Reads a provider's discovery document (OpenID Connect Discovery 1.0). Pure.
+// Reads a provider's discovery document (OpenID Connect Discovery 1.0). This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace oidc {
 
-// All URLs use HTTPS.
+// The settings from a provider's discovery document. All URLs use HTTPS.
 struct Discovery {
   Url authorization;
   Url token;

@@ -14,7 +14,8 @@ struct Person {
   std::string name;
   std::vector<std::string> groups;       // Each group occurs once, in the provider's order.
   std::vector<std::string> claim_names;  // The sorted names of all claims that arrived.
-  bool has_group_overage = false;        // The provider omitted the groups because of their number.
+  // True if the provider omitted the groups because there are too many.
+  bool has_group_overage = false;
 };
 
 struct Failure {
@@ -23,10 +24,10 @@ struct Failure {
     refused,          // The provider refused the code, or a check of its claims failed.
   };
   Kind kind = Kind::provider_failed;
-  std::string detail;  // It never contains a code, a secret or a token.
+  std::string detail;  // The explanation, which never contains a code, a secret or a token.
 };
 
-// The browser keeps `state` and `verifier`, and opens `url`.
+// The result of starting a sign-in. The browser stores `state` and `verifier`, and opens `url`.
 struct Start {
   std::string state;
   std::string verifier;

@@ -21,7 +21,7 @@ namespace {
 constexpr std::chrono::minutes document_lifetime{60};
 constexpr std::size_t client_secret_bytes_max = 4096;
 constexpr std::size_t code_bytes_max = 8192;
-// RFC 7636 §4.1 sets these limits.
+// RFC 7636 §4.1 sets these limits for the length of a PKCE code verifier.
 constexpr std::size_t verifier_bytes_min = 43;
 constexpr std::size_t verifier_bytes_max = 128;
 
@@ -87,7 +87,8 @@ class Provider::Flow {
     if (!discovery.user_info || !needs_user_info(*claims, settings_))
       return person_of(*claims, {}, settings_);
 
-    // A failure here ends the sign-in. To continue would remove the person's groups.
+    // If the UserInfo request fails, the sign-in fails. Continuing without UserInfo would sign the
+    // person in without their groups.
     const auto request = user_info_request(discovery, *tokens);
     if (!request) return base::fail(request.error());
     const auto info = fetch(*discovery.user_info, *request, Resource::personal, secrets, deadline);
@@ -141,7 +142,8 @@ class Provider::Flow {
     auto keys = keys_.get(now, deadline, discovery.keys.text, fetch_keys);
     if (!keys) return base::fail(keys.error());
     Verdict verdict = verify_signature(*token, **keys);
-    // A provider may replace a key and keep its ID, so any failure can mean outdated keys.
+    // The keys are fetched again after any failed verification, because a provider may replace a
+    // key without changing the key's ID.
     if (verdict != Verdict::valid) {
       keys = keys_.renew(now, deadline, discovery.keys.text, fetch_keys);
       if (!keys) return base::fail(keys.error());

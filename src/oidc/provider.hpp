@@ -17,7 +17,7 @@ class Provider {
  public:
   using Deadline = std::chrono::steady_clock::time_point;
 
-  // This uses neither the network nor a file.
+  // The constructor neither uses the network nor reads a file.
   explicit Provider(Settings settings);
   Provider(const Provider&) = delete;
   Provider& operator=(const Provider&) = delete;
@@ -25,7 +25,8 @@ class Provider {
   ~Provider();
 
   base::Result<Start, Failure> start(Deadline deadline);
-  // Exchanges the code for an ID token, and verifies it. Both texts may come from anyone.
+  // Exchanges the code for an ID token, and verifies the token. `code` and `verifier` are untrusted
+  // input.
   base::Result<Person, Failure> finish(const std::string& code, const std::string& verifier,
                                        Deadline deadline);
   // Makes running and later calls fail at once. It does not block.

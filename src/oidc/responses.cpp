@@ -12,12 +12,13 @@ namespace oidc {
 
 namespace {
 
-// RFC 6749 §5.2 and RFC 6750 §3.1 define these, so they reveal nothing.
+// The standard error codes of RFC 6749 §5.2 and RFC 6750 §3.1. They cannot contain a secret, so
+// they are safe to quote.
 constexpr std::array<std::string_view, 8> standard_errors = {
     "invalid_request", "invalid_client",         "invalid_grant", "unauthorized_client",
     "invalid_scope",   "unsupported_grant_type", "invalid_token", "insufficient_scope"};
 
-// Returns an empty string if the body is not an OAuth error.
+// Describes the OAuth error in the body. Returns an empty string if the body is not such an error.
 std::string describe_oauth_error(const boost::json::value& body, const Secrets& secrets) {
   const std::string_view error = client::view_of(client::member(body, "error"));
   if (error.empty()) return {};

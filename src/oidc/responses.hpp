@@ -1,4 +1,4 @@
-// Reads the JSON object or the error in a provider's response. Pure.
+// Reads the JSON object or the error in a provider's response. This code does no I/O.
 #pragma once
 
 #include <boost/json.hpp>
@@ -20,7 +20,9 @@ using Outcome = base::Result<T, Failure>;
 base::Failure<Failure> provider_failed(std::string detail);
 base::Failure<Failure> refused(std::string detail);
 
-// A provider can refuse a request about a person. Any error for a public document is its failure.
+// What a request asked for. An error response for `personal` data can mean that the provider
+// refuses the sign-in. An error response for a public `document` always counts as a provider
+// failure.
 enum class Resource : std::uint8_t { document, personal };
 
 Outcome<boost::json::object> read_object(const http::Response& response, const Url& url,

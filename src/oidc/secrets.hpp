@@ -1,5 +1,5 @@
 // Quotes a provider's text in error messages without revealing a code, a secret or a token, which
-// some providers repeat in their errors. Each sign-in has its own object. Pure.
+// some providers repeat in their errors. Each sign-in has its own object. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -12,8 +12,9 @@ class Secrets {
  public:
   void add(std::string_view secret);
 
-  // Returns the beginning of `text` as printable ASCII in quotes. If it contains a part of a secret
-  // or of a JWT, all of it is omitted, because the words around a gap could reveal the gap.
+  // Returns the beginning of `text` as printable ASCII in quotes. If the text contains a part of a
+  // secret or of a JWT, the entire text is omitted, because the surrounding words could reveal what
+  // was removed.
   std::string quote(std::string_view text) const;
 
  private:

@@ -1,4 +1,4 @@
-// What an operator tells ipam about its OpenID Connect provider.
+// The settings with which an operator configures the OpenID Connect provider.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace oidc {
 
-// An empty list selects the default.
+// If one of the lists in these settings is empty, its default is used.
 struct Settings {
   std::string issuer;  // Sign-in is off if this is empty.
   std::string client_id;

@@ -20,8 +20,8 @@ namespace oidc {
 namespace {
 
 constexpr std::size_t signing_keys_max = 100;
-constexpr int rsa_bits_min = 2048;            // RFC 7518 §3.3 requires this.
-constexpr std::size_t coordinate_bytes = 32;  // This is the size of a number of P-256.
+constexpr int rsa_bits_min = 2048;  // RFC 7518 §3.3 requires RSA keys of at least this size.
+constexpr std::size_t coordinate_bytes = 32;  // The size of one coordinate of a P-256 point.
 
 template <auto release>
 struct OpenSslDeleter {
@@ -59,7 +59,7 @@ std::optional<PublicKey> read_public_key(const boost::json::value& jwk) {
   std::string point = "\x04";
   for (const std::string& coordinate : {bytes("x"), bytes("y")}) {
     if (coordinate.empty() || coordinate.size() > coordinate_bytes) return std::nullopt;
-    // Some providers omit leading zeros.
+    // The coordinate is padded, because some providers omit leading zeros.
     point += std::string(coordinate_bytes - coordinate.size(), '\0') + coordinate;
   }
   return PublicKey{text("kid"), text("alg"), "", "", point};
@@ -90,8 +90,8 @@ OwnedKey import_public_key(const PublicKey& key) {
   return OwnedKey(imported);
 }
 
-// A token has the two numbers of an ECDSA signature side by side, and OpenSSL expects them in DER.
-// The result is empty if the signature has the wrong size.
+// Converts an ECDSA signature from the token's format, in which the two numbers are concatenated,
+// to the DER format that OpenSSL expects. The result is empty if the signature has the wrong size.
 std::string ecdsa_signature_as_der(std::string_view signature) {
   if (signature.size() != 2 * coordinate_bytes) return {};
   const Owned<ECDSA_SIG, ECDSA_SIG_free> pair(ECDSA_SIG_new());
@@ -112,7 +112,7 @@ Verdict verify_with_key(const SignedToken& token, const PublicKey& public_key) {
   const OwnedKey key = import_public_key(public_key);
   if (!key || (!is_ecdsa && EVP_PKEY_get_bits(key.get()) < rsa_bits_min)) return Verdict::weak_key;
   const Owned<EVP_MD_CTX, EVP_MD_CTX_free> digest(EVP_MD_CTX_new());
-  EVP_PKEY_CTX* options = nullptr;  // `digest` owns it.
+  EVP_PKEY_CTX* options = nullptr;  // Owned by `digest`.
   if (!digest ||
       EVP_DigestVerifyInit(digest.get(), &options, EVP_sha256(), nullptr, key.get()) != 1)
     return Verdict::weak_key;
@@ -146,7 +146,8 @@ Outcome<KeySet> read_key_set(const boost::json::object& document, const Url& sou
   if (keys.size() > signing_keys_max)
     return provider_failed(
         fmt::format("{} lists more than {} signing keys", source.text, signing_keys_max));
-  // An empty list is valid, because it must replace the keys that the provider has withdrawn.
+  // An empty list of keys is valid, because it must replace cached keys that the provider has
+  // withdrawn.
   if (!client::member(document, "keys").is_array())
     return provider_failed(fmt::format("the response of {} has no list of keys", source.text));
   return keys;
@@ -180,9 +181,12 @@ Verdict verify_signature(const SignedToken& token, const KeySet& keys) {
   for (const PublicKey& key : keys) {
     if (!key_fits_token(key, token)) continue;
     const Verdict of_key = verify_with_key(token, key);
-    ERR_clear_error();  // TLS on this thread would otherwise report these errors as its own.
+    // Clears OpenSSL's error queue, so that a later TLS call on this thread does not report these
+    // errors.
+    ERR_clear_error();
     if (of_key == Verdict::valid) return of_key;
-    // Without IDs, a failure may mean that the provider has a new key.
+    // A wrong signature is reported only if the token names this key by ID. Otherwise the verdict
+    // stays `unknown_key`, because the provider may have a new key.
     const bool is_named = !key.id.empty() && key.id == token.key_id;
     if (is_named || of_key == Verdict::weak_key) verdict = of_key;
   }

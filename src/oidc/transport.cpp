@@ -16,7 +16,8 @@ namespace {
 constexpr std::size_t response_bytes_max = 1 << 20;
 // The trusted certificates are read again after this time, so a new CA needs no restart.
 constexpr std::chrono::seconds trust_lifetime{10};
-// This leaves time for the next address of a host whose first address is unreachable.
+// The connect timeout is short, so that a host's next IP address can be tried if its first address
+// is unreachable.
 constexpr std::chrono::seconds provider_connect_seconds{4};
 constexpr client::TlsSettingNames provider_tls_names{
     .authority = "--oidc-ca-file",

@@ -19,7 +19,7 @@ class Transport {
   // Reads the proxy's environment variables.
   explicit Transport(std::string ca_file);
 
-  // Returns a response of any status, and follows no redirect.
+  // Sends the request and returns the response, whatever its status. Redirects are not followed.
   Outcome<http::Response> send(const Url& url, http::Request request, Deadline deadline);
 
   // Makes running and later requests fail.

@@ -1,4 +1,4 @@
-// The absolute URLs of the provider and of the web UI. Pure.
+// The absolute URLs of the provider and of the web UI. This code does no I/O.
 #pragma once
 
 #include <string>

@@ -20,7 +20,8 @@ constexpr std::string_view clear_line = "\r\x1b[K";
 struct ScanRequest {
   std::vector<ipam::Prefix> networks;
   std::string vrf;
-  Options options;  // It has no networks yet, because their ranges depend on the address plan.
+  // The networks are filled in later, because their address ranges come from the server.
+  Options options;
   std::optional<client::Endpoint> name_server;
 };
 
@@ -97,7 +98,8 @@ base::Result<Range, cli::CommandError> find_range(cli::Client& client, const ipa
       "network add {0}{1}`", cidr, vrf == "default" ? "" : " --vrf " + vrf)));
 }
 
-// A scan can take minutes, so a server that would refuse its report must do so beforehand.
+// Checks with a dry run that the server will accept the scan's report. A scan can take minutes, so
+// a missing permission must be found before the scan starts.
 cli::CommandResult check_permission(cli::Client& client, const std::string& vrf) {
   boost::json::object report;
   report["vrf"] = vrf;
@@ -161,7 +163,7 @@ Names find_names(cli::Io& io, const ScanRequest& request, Findings& findings) {
   return names;
 }
 
-// Adds its counts and warnings to `status`.
+// Scans the networks and reports the hosts to the server. Adds the counts and warnings to `status`.
 cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& request,
                                    cli::ServiceStatus& status) {
   auto findings = find_hosts(context, request);

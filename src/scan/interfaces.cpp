@@ -16,7 +16,7 @@
 namespace scan {
 namespace {
 
-// This is IFF_LOWER_UP of <linux/if.h>, which conflicts with <net/if.h>.
+// The value of IFF_LOWER_UP. Its header, <linux/if.h>, cannot be included together with <net/if.h>.
 constexpr unsigned carrier_flag = 1U << 16;
 
 bool has_family(const ifaddrs& entry, int family) {

@@ -10,7 +10,8 @@
 namespace scan {
 
 // Returns the IPv4 addresses of the named interface, or of all interfaces that are up if the name
-// is empty, and one entry 0.0.0.0 for each of them. The error is a message for the user.
+// is empty. Each interface also gets an entry with the address 0.0.0.0. The error is a message for
+// the user.
 base::Result<std::vector<LocalAddress>, std::string> local_addresses(const std::string& interface);
 
 }  // namespace scan

@@ -1,5 +1,6 @@
-// The schedule of the name lookups of one scan. Pure; the caller supplies the time, sends the
-// queries and reports how each one ended. Hosts and name servers are identified by their indexes.
+// The schedule of the name lookups of one scan. This code does no I/O. The caller supplies the
+// time, sends the queries and reports how each query ended. Hosts and name servers are identified
+// by their indexes.
 #pragma once
 
 #include <chrono>
@@ -15,7 +16,8 @@ namespace scan {
 
 inline constexpr std::size_t queries_in_flight_max = 16;
 inline constexpr Time query_timeout = std::chrono::seconds(2);
-// The manual promises a delay of at most 30 seconds, which has to hold on a busy machine too.
+// The time limit for all name lookups. The manual promises at most 30 seconds, and the spare second
+// allows for a busy machine.
 inline constexpr Time lookups_time_max = std::chrono::seconds(29);
 
 class Lookups {
@@ -27,13 +29,15 @@ class Lookups {
     std::size_t host = 0;
     std::size_t server = 0;
   };
-  // Returns a query that must be sent now, if there is one. It is in flight from then on.
+  // Returns a query that must be sent now, if there is one. The query counts as in flight from then
+  // on.
   std::optional<Query> start(Time now);
   // Returns the hosts whose queries have timed out. The caller must call fail() for each.
   std::vector<std::size_t> overdue(Time now) const;
-  // Both REQUIRE that the host has a query in flight. After a failure, the host is tried with the
-  // next server, until it has been tried with each. New hosts begin with the server that last
-  // succeeded, so a dead server costs only one timeout.
+  // These two functions report how a host's query ended. After a failure, the lookup is repeated
+  // with the next server until all servers have been tried. New lookups begin with the server that
+  // last succeeded, so a dead server costs only one timeout. REQUIRES: the host has a query in
+  // flight.
   void succeed(std::size_t host);
   void fail(std::size_t host);
 
@@ -53,7 +57,7 @@ class Lookups {
   std::size_t next_host_ = 0;
   std::size_t preferred_server_ = 0;
   std::deque<Attempt> retries_;
-  std::map<std::size_t, Attempt> in_flight_;  // by host
+  std::map<std::size_t, Attempt> in_flight_;  // The key is the index of the host.
 };
 
 }  // namespace scan

@@ -48,7 +48,8 @@ std::optional<ArpReply> parse_arp_reply(std::string_view packet) {
 }
 
 std::string echo_request(Ipv4 target, std::uint32_t token) {
-  // NAT devices use the identifier, and some firewalls drop a repeated sequence number.
+  // The identifier is constant within a scan, because NAT devices match replies by it. The sequence
+  // number depends on the target, because some firewalls drop a repeated sequence number.
   const std::uint32_t identifier_and_sequence = (token & 0xffff'0000) | (target & 0xffff);
   std::string message = std::string("\x08\x00\x00\x00"sv) + big_endian(identifier_and_sequence) +
                         big_endian(token) + big_endian(target);

@@ -19,7 +19,8 @@ namespace {
 
 constexpr Time progress_interval = std::chrono::milliseconds(100);
 
-// Older kernels report a full neighbor table as EINVAL.
+// Returns whether a send that failed with this errno value is worth retrying. EINVAL is included
+// because older kernels use it to report a full neighbor table.
 bool is_temporary(int error) {
   return error == EAGAIN || error == ENOBUFS || error == ENOMEM || error == EINTR ||
          error == EINVAL;
@@ -48,7 +49,7 @@ std::string unreachable_reason(const Unreachable& address) {
                      ipv4_text(address.ip));
 }
 
-// Returns the entries of a range. REQUIRES: they are in ascending order.
+// Returns the entries whose addresses are in the range. REQUIRES: `entries` is sorted by address.
 template <typename Entry>
 std::span<const Entry> entries_in(const std::vector<Entry>& entries, const Range& range) {
   return {std::ranges::lower_bound(entries, range.first, {}, &Entry::ip),
@@ -63,7 +64,8 @@ void explain_unreachable(const Network& network, const Targets& targets, Finding
                                           network.cidr, unreachable_reason(missed.front())));
 }
 
-// If this machine has no address in a network, only a reply proves that the probes arrived there.
+// Adds a message to `findings` if no host in the network replied and this machine has no address
+// there. In that case, it is unknown whether the probes reached the network.
 void explain_silence(const Network& network, const Targets& targets,
                      const std::vector<Host>& replies, Findings& findings) {
   const auto probed = entries_in(targets.probed, network.range);
@@ -82,7 +84,8 @@ void explain_silence(const Network& network, const Targets& targets,
         network.cidr, first.source->interface));
 }
 
-// A second interface of this machine on the same link also replies for this machine's addresses.
+// Returns whether the reply comes from this machine. That happens if a second interface of this
+// machine is on the same link.
 bool is_own_reply(const Host& reply, const Targets& targets,
                   const std::vector<LocalAddress>& locals) {
   return !entries_in(targets.own, {reply.ip, reply.ip}).empty() &&
@@ -95,7 +98,8 @@ base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
   Time next_progress = {};
   for (;;) {
     const auto now = std::chrono::duration_cast<Time>(std::chrono::steady_clock::now() - start);
-    // The sockets are read after the clock, so that a stalled process loses no reply at the end.
+    // The sockets are read after `now` was taken. If the process was stalled until the end of the
+    // scan, the waiting replies are therefore still received.
     sockets.receive(Time(0), sweep);
     const Sweep::Step step = sweep.next(now);
     if (step.is_done) return base::Ok{};

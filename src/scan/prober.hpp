@@ -12,26 +12,29 @@ namespace scan {
 
 struct Network {
   std::string cidr;
-  Range range;  // the usable addresses
+  Range range;  // The usable addresses of the network.
 };
 
 struct Options {
   std::vector<Network> networks;
-  std::string interface;  // If it is empty, all interfaces are used.
+  std::string interface;  // If empty, all interfaces are used.
   int rate = rate_default;
 };
 
 struct Findings {
   std::vector<Host> hosts;
-  bool lacked_arp = false;  // An attached network was probed with ICMP for lack of privileges.
+  // True if a directly attached network was probed with ICMP, because the process lacks the
+  // privileges for ARP.
+  bool lacked_arp = false;
   // Each of these messages names addresses about which the scan can say nothing.
   std::vector<std::string> failures = {};
-  // Each of these messages names a network that was silent, but that may not be empty.
+  // Each of these messages names a network from which no reply came, but which may still have
+  // hosts.
   std::vector<std::string> warnings = {};
 };
 
-// Calls `show` about ten times per second. The error is a message for the user, and it means that
-// there is no result at all.
+// Runs the scan, and calls `show` about ten times per second. An error is a message for the user,
+// and means that the scan has no result at all.
 base::Result<Findings, std::string> probe(const Options& options,
                                           const std::function<void(const Progress&)>& show);
 

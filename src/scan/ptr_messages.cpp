@@ -21,11 +21,13 @@ namespace {
 
 using DnsPacket = std::unique_ptr<ldns_pkt, void (*)(ldns_pkt*)>;
 
-// A response of this size has room for many names and is not fragmented on common links.
+// The maximum size of a DNS response over UDP. This size has room for many names and is not
+// fragmented on common links.
 constexpr std::uint16_t dns_response_bytes_max = 1232;
 constexpr int cname_chain_max = 8;  // A longer chain is probably a loop.
 
-// ldns escapes unusual bytes with a backslash, so they cannot pass as a hostname.
+// Returns the domain name in lower case. ldns escapes unusual bytes with a backslash, so a name
+// with such bytes is never accepted as a hostname.
 std::string domain_name_of(const ldns_rdf* field) {
   const std::unique_ptr<char, void (*)(void*)> text(ldns_rdf2str(field), std::free);
   std::string name = text ? text.get() : "";
@@ -47,7 +49,8 @@ std::vector<std::string> answer_values(const ldns_pkt* packet, const std::string
   return values;
 }
 
-// Some servers omit the question when they refuse a query.
+// Returns whether the packet is the response to the question. Some servers omit the question when
+// they refuse a query.
 bool responds_to(const ldns_pkt* packet, const PtrQuestion& question) {
   if (ldns_pkt_id(packet) != question.id || !ldns_pkt_qr(packet)) return false;
   const ldns_rr_list* const questions = ldns_pkt_question(packet);
@@ -62,7 +65,8 @@ PtrResult names_in_response(const ldns_pkt* packet, std::string owner) {
     const ldns_lookup_table* const known = ldns_lookup_by_id(ldns_rcodes, rcode);
     return base::fail(fmt::format("it returned {}", known != nullptr ? known->name : "an error"));
   }
-  // Networks smaller than a /24 are delegated with CNAME records (RFC 2317).
+  // CNAME records are followed, because the reverse zones of networks smaller than a /24 are
+  // delegated with them (RFC 2317).
   for (int step = 0; step < cname_chain_max; ++step) {
     std::vector<std::string> aliases = answer_values(packet, owner, LDNS_RR_TYPE_CNAME);
     if (aliases.empty()) break;

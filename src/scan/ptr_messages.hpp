@@ -1,4 +1,4 @@
-// Builds DNS queries for PTR records and parses the responses, with ldns. Pure.
+// Builds DNS queries for PTR records and parses the responses, with ldns. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +13,15 @@ namespace scan {
 
 struct PtrQuestion {
   std::uint16_t id = 0;
-  std::string name;  // such as 1.2.0.192.in-addr.arpa
+  std::string name;  // For example, 1.2.0.192.in-addr.arpa.
 };
 
-// REQUIRES: the name is a valid domain name.
+// Builds the DNS query message. REQUIRES: the name is a valid domain name.
 std::string ptr_query(const PtrQuestion& question);
 
-// The value lists the names in lower case, sorted and without the final dot, and it is empty if the
-// address has no name. The names are not validated. The error says why the lookup failed.
+// On success, the result lists the names in lower case, sorted and without the final dot. The list
+// is empty if the address has no name. The names are not validated. An error says why the lookup
+// failed.
 using PtrResult = base::Result<std::vector<std::string>, std::string>;
 
 // Returns nullopt if the message is not a response to the question.

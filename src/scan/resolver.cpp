@@ -25,16 +25,17 @@ namespace scan {
 namespace {
 
 constexpr std::uint16_t name_server_port = 53;
-constexpr std::size_t system_name_servers_max = 3;  // The C library ignores further servers too.
+// Only this many servers of /etc/resolv.conf are used, as in the C library.
+constexpr std::size_t system_name_servers_max = 3;
 constexpr std::size_t resolv_conf_bytes_max = 1 << 20;
 
-// An IPv6 address can have a zone, as in fe80::1%eth0.
+// Returns whether the host is an IP address. An IPv6 address may have a zone, as in fe80::1%eth0.
 bool is_numeric_host(std::string_view host) {
   return ipam::parse_address(host.substr(0, host.find('%'))).has_value();
 }
 
-// Each query has a socket of its own. Its port is therefore unpredictable, and the kernel reports
-// an unreachable server for exactly that query.
+// Sends a query from a new socket and returns that socket. A separate socket for each query makes
+// the source port unpredictable, and lets the kernel report an unreachable server for that query.
 base::Result<client::Socket, std::string> send_datagram(const client::Endpoint& server,
                                                         const std::string& message) {
   addrinfo hints{};
@@ -141,7 +142,7 @@ class Resolver {
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   std::random_device random_;
   Lookups lookups_;
-  std::map<std::size_t, Pending> pending_;  // by host
+  std::map<std::size_t, Pending> pending_;  // The key is the index of the host.
   Names names_;
 };
 

@@ -16,17 +16,21 @@ namespace scan {
 // Parses ADDRESS or ADDRESS:PORT. Names are refused, because their lookup has no time limit.
 std::optional<client::Endpoint> parse_name_server(const std::string& text);
 
-// Returns the servers of /etc/resolv.conf, or else this machine, as resolv.conf(5) specifies.
+// Returns the name servers in /etc/resolv.conf. If there are none, returns this machine, as
+// resolv.conf(5) specifies.
 std::vector<client::Endpoint> system_name_servers();
 
 struct Names {
   std::map<Ipv4, std::string> found;
-  std::size_t unnamed = 0;  // These addresses have no PTR record with a valid hostname.
-  std::size_t failed = 0;   // This includes the addresses for which no time was left.
-  std::string failure;      // It explains why lookups failed, and is empty if none did.
+  // The number of addresses without a PTR record that has a valid hostname.
+  std::size_t unnamed = 0;
+  // The number of failed lookups, including those for which no time was left.
+  std::size_t failed = 0;
+  std::string failure;  // Explains why lookups failed, or is empty if none failed.
 };
 
-// REQUIRES: the addresses are distinct, and there is at least one server.
+// Looks up the hostname of each address. REQUIRES: the addresses are distinct, and there is at
+// least one server.
 Names resolve_names(const std::vector<Ipv4>& addresses,
                     const std::vector<client::Endpoint>& servers);
 

@@ -15,7 +15,8 @@
 namespace scan {
 namespace {
 
-// The layout is that of rtnetlink(7). All members are multiples of four bytes, so it has no gaps.
+// A route request in the layout of rtnetlink(7). The size of every member is a multiple of four
+// bytes, so the struct has no padding.
 struct RouteRequest {
   nlmsghdr header;
   rtmsg route;
@@ -25,7 +26,8 @@ struct RouteRequest {
   std::uint32_t interface_index;
 };
 
-// Bytes that are missing at the end of the message are read as zeros.
+// Reads a struct from the message at offset `at`. Bytes that are missing at the end of the message
+// are read as zeros.
 template <typename Part>
 Part netlink_part(std::string_view message, std::size_t at) {
   Part part{};
@@ -73,7 +75,7 @@ Route RoutingTable::find(Ipv4 ip) const {
   request.interface_header = {attribute_bytes, RTA_OIF};
   request.interface_index = interface_index_;
   if (::send(socket_.get(), &request, sizeof request, 0) < 0) return {.error = errno};
-  // The kernel has queued its response when send() returns.
+  // There is no need to wait, because the kernel queues its response before send() returns.
   std::array<char, 1024> buffer{};
   const ssize_t size = ::recv(socket_.get(), buffer.data(), buffer.size(), MSG_DONTWAIT);
   if (size < 0) return {.error = errno};

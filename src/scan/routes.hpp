@@ -11,12 +11,12 @@ namespace scan {
 
 class RoutingTable {
  public:
-  // Considers only routes through the interface, unless its name is empty. The error is a message
-  // for the user.
+  // Opens the routing table. If `interface` is not empty, only routes through that interface are
+  // considered. An error is a message for the user.
   static base::Result<RoutingTable, std::string> open(const std::string& interface);
 
-  // If an interface was named and it has no route to the address, the kernel assumes that the
-  // address is on its link.
+  // Returns the route to the address. If open() was given an interface that has no route to the
+  // address, the kernel assumes that the address is on that interface's link.
   Route find(Ipv4 ip) const;
 
  private:
@@ -24,7 +24,7 @@ class RoutingTable {
       : socket_(std::move(socket)), interface_index_(interface_index) {}
 
   client::Socket socket_;
-  unsigned interface_index_;  // 0 for any interface
+  unsigned interface_index_;  // 0 means any interface.
 };
 
 }  // namespace scan

@@ -16,14 +16,17 @@
 namespace scan {
 namespace {
 
-// An echo request that waits for ARP occupies its socket's send buffer for three seconds. At
-// attached_echo_rate_max, these requests would fill the buffer of a single socket.
+// Echo requests are spread over this many sockets. A request that waits for ARP resolution stays in
+// its socket's send buffer for three seconds, so at attached_echo_rate_max the requests would fill
+// the buffer of a single socket.
 constexpr std::size_t echo_socket_count = 8;
-// This keeps a flood of packets from delaying the probes indefinitely.
+// One call of receive() reads at most this many packets from a socket, so that a flood of packets
+// cannot delay the probes indefinitely.
 constexpr int packets_per_receive_max = 256;
 constexpr int socket_flags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-using PacketBuffer = std::array<char, 128>;  // Longer packets are not replies and are truncated.
+// A packet that exceeds this buffer is truncated, which is harmless because replies are shorter.
+using PacketBuffer = std::array<char, 128>;
 
 template <typename Address>
 int send_packet(int socket, const std::string& packet, const Address& to) {

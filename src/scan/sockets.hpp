@@ -19,12 +19,14 @@ class Sockets {
   Sockets(const Sockets&) = delete;
   Sockets& operator=(const Sockets&) = delete;
 
-  // Returns false if the process may not send ARP requests.
+  // Opens the ARP socket. Returns false if the process may not send ARP requests.
   bool open_arp();
-  // Binds the sockets to the interface unless its name is empty. The error is for the user.
+  // Opens the ICMP sockets, and binds them to `interface` unless it is empty. An error is a message
+  // for the user.
   base::Result<base::Ok, std::string> open_echo(const std::string& interface);
 
-  // Returns 0 or the errno value. REQUIRES: the sockets for the target's method are open.
+  // Sends one probe, and returns 0 or the errno value. REQUIRES: the sockets for the target's
+  // method are open.
   int send(const Target& target);
   // Waits for packets until the timeout ends, and passes the replies among them to the sweep.
   void receive(Time timeout, Sweep& sweep);

@@ -18,7 +18,8 @@ Sweep::Step Sweep::next(Time now) {
   }
   while (position_ < targets_.size() && answers_.contains(targets_[position_].ip)) ++position_;
   if (position_ == targets_.size()) {
-    // The scan waits even if every address has answered, because a second host may use one of them.
+    // The scan waits even if every address has answered, because a second host may reply for one of
+    // the addresses.
     const Time end = last_sent_ + final_wait;
     return {.wait_until = end, .is_done = now >= end};
   }
@@ -29,7 +30,8 @@ Sweep::Step Sweep::next(Time now) {
 void Sweep::sent(Time now) {
   const bool is_limited = targets_[position_].method == Method::attached_echo;
   const int rate = is_limited ? std::min(rate_, attached_echo_rate_max) : rate_;
-  const Time interval = (Time(std::chrono::seconds(1)) + Time(rate - 1)) / rate;  // rounded up
+  // The interval is rounded up.
+  const Time interval = (Time(std::chrono::seconds(1)) + Time(rate - 1)) / rate;
   due_ = std::max(due_, now - catch_up_max) + interval;
   last_sent_ = now;
   failing_since_.reset();

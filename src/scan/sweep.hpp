@@ -1,5 +1,6 @@
-// The schedule and the results of one scan: two paced passes, of which the second probes only the
-// silent addresses. Pure; the caller supplies the time, sends the probes and passes the replies in.
+// The schedule and the results of one scan. A scan makes two rate-limited passes, and the second
+// pass probes only the addresses that have not replied. This code does no I/O. The caller supplies
+// the time, sends the probes and passes in the replies.
 #pragma once
 
 #include <chrono>
@@ -13,27 +14,30 @@
 
 namespace scan {
 
-using Time = std::chrono::microseconds;  // since the start of the scan
+using Time = std::chrono::microseconds;  // The time since the start of the scan.
 
 // All rates are probes per second.
 inline constexpr int rate_default = 200;
 inline constexpr int rate_max = 2000;
-// Each of these probes occupies a kernel neighbor entry for several seconds.
+// The rate limit for echo requests to directly attached networks. Each such request occupies an
+// entry in the kernel's neighbor table for several seconds.
 inline constexpr int attached_echo_rate_max = 100;
 // The pause can be short, because replies to the first pass count until the scan ends.
 inline constexpr Time pause_between_passes = std::chrono::milliseconds(100);
-// Wi-Fi clients that save power can take most of a second to reply.
+// The scan waits this long after its last probe, because Wi-Fi clients that save power can take
+// most of a second to reply.
 inline constexpr Time final_wait = std::chrono::seconds(1);
 // After a delay, the scan catches up by at most this much, so that it never sends a long burst.
 inline constexpr Time catch_up_max = std::chrono::milliseconds(10);
 inline constexpr Time send_retry_pause = std::chrono::milliseconds(20);
 inline constexpr Time send_retry_time_max = std::chrono::seconds(10);
-// This bounds the memory that a flood of forged replies can take.
+// At most this many MAC addresses are recorded for one IP address, which bounds the memory that a
+// flood of forged replies can take.
 inline constexpr std::size_t macs_per_address_max = 64;
 
 struct Progress {
   int pass = 1;
-  std::size_t position = 0;  // the number of addresses that this pass has dealt with
+  std::size_t position = 0;  // The number of addresses that the current pass has handled.
   std::size_t total = 0;
   std::size_t answered = 0;
 };
@@ -53,12 +57,14 @@ class Sweep {
   // Schedules the same probe again. Returns false if it has been failing for too long.
   bool retry(Time now);
 
-  // Both ignore an address that has not been probed with that protocol on that interface.
+  // These two functions record a reply. They ignore a reply from an address that has not been
+  // probed with that protocol on that interface.
   void on_arp_reply(const ArpReply& reply, int interface_index);
   void on_echo_reply(Ipv4 sender);
 
   Progress progress() const { return {pass_, position_, targets_.size(), answers_.size()}; }
-  // Has one entry for each distinct MAC address of an IP address, in ascending order.
+  // Returns the hosts that replied, in ascending order. An IP address has one entry for each
+  // distinct MAC address.
   std::vector<Host> hosts() const;
 
  private:

@@ -6,7 +6,8 @@
 namespace scan {
 namespace {
 
-// Prefers the address itself, then the longest prefix, then an interface with a carrier.
+// Returns the local address whose subnet contains `ip`, or null. If several match, it prefers a
+// local address equal to `ip`, then the longest prefix, then an interface with a carrier.
 const LocalAddress* subnet_of(Ipv4 ip, const std::vector<LocalAddress>& locals) {
   const LocalAddress* best = nullptr;
   for (const LocalAddress& local : locals) {
@@ -20,13 +21,15 @@ const LocalAddress* subnet_of(Ipv4 ip, const std::vector<LocalAddress>& locals) 
   return best;
 }
 
-// A network of the address plan can be larger than the subnet of the interface.
+// Returns whether `ip` is the network or broadcast address of an interface's subnet. A scan can
+// include such an address, because the scanned network can be larger than that subnet.
 bool is_network_or_broadcast(Ipv4 ip, Ipv4 mask) {
   const Ipv4 host_bits = ~mask;
   return host_bits > 1 && ((ip & host_bits) == 0 || (ip & host_bits) == host_bits);
 }
 
-// Returns the entry 0.0.0.0 of an interface that uses ARP, or else nullptr.
+// Returns the interface's entry with the address 0.0.0.0, or null if the interface does not use
+// ARP.
 const LocalAddress* arp_link(int interface_index, const std::vector<LocalAddress>& locals) {
   const auto found = std::ranges::find_if(locals, [interface_index](const LocalAddress& local) {
     return local.ip == 0 && local.interface_index == interface_index && local.mac;

@@ -1,4 +1,4 @@
-// Decides which addresses a scan probes, and with which protocol. Pure.
+// Decides which addresses a scan probes, and with which protocol. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -17,35 +17,36 @@ struct LocalAddress {
   int interface_index = 0;
   Ipv4 ip = 0;
   Ipv4 mask = 0;
-  std::optional<Mac> mac = {};  // It is missing if the interface does not use ARP, as in a tunnel.
+  std::optional<Mac> mac = {};  // Unset if the interface does not use ARP, as with a tunnel.
   bool has_carrier = true;
 };
 
 // The kernel's route to one address.
 struct Route {
-  int error = 0;  // It is an errno value if the address is unreachable.
+  int error = 0;  // An errno value if the address is unreachable, and otherwise 0.
   int interface_index = 0;
-  bool is_on_link = false;  // No router lies between this machine and the address.
+  bool is_on_link = false;  // True if no router lies between this machine and the address.
 };
 using FindRoute = std::function<Route(Ipv4)>;
 
 struct Range {
   Ipv4 first = 0;
-  Ipv4 last = 0;  // inclusive
+  Ipv4 last = 0;  // The range includes this address.
 };
 
 enum class Method : std::uint8_t {
   arp,
   echo,
-  attached_echo,  // The kernel has to resolve the address with ARP before it sends the request.
+  // An echo request to a directly attached address, which the kernel must first resolve with ARP.
+  attached_echo,
 };
 
 struct Target {
   Ipv4 ip = 0;
   Method method = Method::echo;
-  const LocalAddress* source = nullptr;  // It is null for Method::echo.
-  // The second pass uses Method::attached_echo instead of ARP. An ARP proxy ignores probes from
-  // 0.0.0.0, so only an echo request reaches the hosts behind it.
+  const LocalAddress* source = nullptr;  // Null for Method::echo.
+  // If true, the second pass uses Method::attached_echo instead of ARP. An ARP proxy ignores probes
+  // from 0.0.0.0, so only an echo request reaches the hosts behind it.
   bool retries_with_echo = false;
 };
 
@@ -54,8 +55,8 @@ struct Unreachable {
   enum class Cause : std::uint8_t { no_route, no_carrier, no_source_address };
   Ipv4 ip = 0;
   Cause cause = Cause::no_route;
-  int error = 0;                       // the errno value for Cause::no_route
-  const LocalAddress* link = nullptr;  // It is null for Cause::no_route.
+  int error = 0;                       // The errno value for Cause::no_route.
+  const LocalAddress* link = nullptr;  // Null for Cause::no_route.
 };
 
 struct Host {
@@ -66,13 +67,15 @@ struct Host {
 };
 
 struct Targets {
-  std::vector<Target> probed;  // in ascending order, without duplicates
-  // The addresses of this machine are in use. They are probed too, to find a second user.
+  std::vector<Target> probed;  // Sorted by address, without duplicates.
+  // This machine's own addresses, which count as in use. They are also probed, to detect another
+  // host that uses the same address.
   std::vector<Host> own;
-  std::vector<Unreachable> unreachable;  // in ascending order
+  std::vector<Unreachable> unreachable;  // Sorted by address.
 };
 
-// The ranges may overlap. The result points into `locals`, which must outlive it.
+// Chooses how to probe each address in the ranges. The ranges may overlap. The result points into
+// `locals`, which must outlive it.
 Targets choose_targets(const std::vector<Range>& ranges, const std::vector<LocalAddress>& locals,
                        bool can_send_arp, const FindRoute& find_route);
 

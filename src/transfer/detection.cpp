@@ -48,7 +48,8 @@ bool has_part(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
 
-// The directory of a compound file lists its streams in UTF-16.
+// Returns whether a Microsoft compound file has a stream with this name. The file's directory
+// stores the names in UTF-16.
 bool has_stream(std::string_view bytes, std::string_view name) {
   std::string wide;
   for (const char c : name) wide += {c, '\0'};
@@ -76,7 +77,8 @@ Candidates best_of(std::string_view head, FormatTable table, bool is_binary, Mat
   return candidates;
 }
 
-// The first bytes in lower case, if the text begins with a tag.
+// Returns the first bytes in lower case if the text begins with a tag, and otherwise an empty
+// string.
 std::string markup_start(std::string_view text) {
   constexpr std::size_t start_bytes = 2048;
   text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
@@ -112,7 +114,8 @@ Candidates binary_candidates(std::string_view bytes, FormatTable table) {
 }
 
 Candidates text_candidates(std::string_view text, FormatTable table) {
-  // Single lines of any XML or HTML document can resemble a table or a configuration.
+  // XML and HTML documents need a stronger match, because single lines in them can resemble a table
+  // or a configuration.
   const std::string start = markup_start(text);
   const bool is_document =
       start.starts_with("<?xml") || start.starts_with("<!doctype") || start.starts_with("<html");
@@ -180,7 +183,9 @@ std::string undecided_format(std::string_view text, const Candidates& candidates
 bool looks_binary(std::string_view bytes) {
   const bool may_be_utf16 = bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff") ||
                             has_part(bytes.substr(0, 2), std::string_view("\0", 1));
-  // Random bytes have one such character in 13. Terminal output has backspaces and escapes.
+  // Data counts as binary if more than one byte in this many is a control character. In random
+  // data, one byte in 13 is. Backspaces and escapes are not counted, because terminal output
+  // contains them.
   constexpr std::size_t bytes_per_control = 32;
   const auto controls = std::ranges::count_if(
       bytes, [](char c) { return (c >= 1 && c < '\a') || (c > '\r' && c < '\x1a'); });
@@ -194,7 +199,8 @@ bool has_content(std::string_view text) {
   };
   while (!text.empty()) {
     const std::string_view line = base::trim(base::take_until(text, '\n'));
-    // A semicolon that is followed by others begins a table row with an empty first cell.
+    // A line that begins with a semicolon is a comment only if it has no further semicolons.
+    // Otherwise it is a table row with an empty first cell.
     const bool is_comment = line.starts_with('#') || line.starts_with("//") ||
                             (line.starts_with(';') && line.rfind(';') == 0);
     if (!is_comment && std::ranges::any_of(line, is_letter_or_digit)) return true;

@@ -27,7 +27,8 @@ const auto format_table = std::to_array<FormatEntry>({
 
     // Tables.
     {Format::csv, "csv", TableReader::match, make_default<TableReader>},
-    // The CSV reader recognizes phpIPAM's columns, so this format only has to be named.
+    // This format is never detected, because the csv format already recognizes phpIPAM's columns.
+    // Users can still select it by name.
     {Format::phpipam, "phpipam", [](std::string_view) { return Match::none; },
      [](std::string_view) -> std::unique_ptr<FormatReader> {
        return std::make_unique<TableReader>(TableDialect::phpipam);

@@ -1,5 +1,5 @@
 // The formats that can be imported, and their detection. Each format is one row of the table in
-// formats.cpp. Pure.
+// formats.cpp. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -37,16 +37,16 @@ enum class Format : std::uint8_t {
   openwrt,
   neighbors,
   nmap,
-  automatic,  // detected from the beginning of the file
+  automatic,  // The format is detected from the beginning of the file.
 };
 
 struct FormatEntry {
   Format format;
   std::string_view name;  // the value of --format
-  // Both take the first FormatReader::head_bytes of the file.
+  // Both functions take the first FormatReader::head_bytes of the file.
   Match (*match)(std::string_view head);
   std::unique_ptr<FormatReader> (*make)(std::string_view head);
-  // The functions and the reader get the file's bytes instead of decoded text.
+  // If true, `match`, `make` and the reader get the file's raw bytes instead of decoded text.
   bool is_binary = false;
 };
 

@@ -18,7 +18,8 @@ constexpr std::size_t sampled_json_keys = 200;
 constexpr auto netbox_only_keys = std::to_array<std::string_view>(
     {"results", "fields", "prefix", "start_address", "dns_name", "nat_inside"});
 
-// A network with host bits counts too, so that the reader can report the mistake.
+// Returns whether the line begins with a network. A prefix with host bits also counts, so that the
+// reader can report the mistake.
 bool begins_with_network(std::string_view line) {
   const std::string_view word = line.substr(0, line.find_first_of(" \t,;"));
   const std::size_t slash = word.find('/');
@@ -26,7 +27,7 @@ bool begins_with_network(std::string_view line) {
   return read_address(word.substr(0, slash)).ok();
 }
 
-// "#cidr,description"
+// Returns whether the line is a table header written as a comment, such as "#cidr,description".
 bool is_commented_header(std::string_view line) {
   constexpr std::string_view separators = ",;\t|";
   if (line.find_first_of(separators) == std::string_view::npos) return false;
@@ -38,7 +39,7 @@ bool is_commented_header(std::string_view line) {
   return false;
 }
 
-// The text from its first bracket on, or an empty string if it does not begin like JSON.
+// Returns the text from its first bracket on, or an empty string if it does not begin like JSON.
 std::string_view json_after_comments(std::string_view head) {
   while (true) {
     head.remove_prefix(std::min(head.find_first_not_of(" \t\n"), head.size()));
@@ -57,10 +58,11 @@ std::string_view json_after_comments(std::string_view head) {
 
 struct SampledMember {
   std::string_view key;
-  std::string_view value;  // empty unless it is a string
+  std::string_view value;  // Empty unless the value is a string.
 };
 
-// The members of the first object, without those of nested objects. The text may be cut off.
+// Returns the members of the first JSON object, without those of nested objects. The text may be
+// truncated.
 std::vector<SampledMember> first_members(std::string_view text) {
   std::vector<SampledMember> members;
   int depth = 0;

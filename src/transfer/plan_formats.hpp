@@ -1,4 +1,5 @@
-// Detection of prefix lists, ipam's own JSON and NetBox's JSON, for the table in formats.cpp. Pure.
+// Detection of prefix lists, ipam's own JSON and NetBox's JSON, for the table in formats.cpp. This
+// code does no I/O.
 #pragma once
 
 #include <memory>
@@ -12,7 +13,7 @@ Match match_prefix_list(std::string_view head);
 Match match_own_json(std::string_view head);
 Match match_netbox_json(std::string_view head);
 
-// NetBox exports both JSON and CSV.
+// Creates the JSON reader or the CSV reader, because NetBox exports both formats.
 std::unique_ptr<FormatReader> make_netbox_reader(std::string_view head);
 
 }  // namespace transfer

@@ -1,5 +1,5 @@
 // Reads a scan, a neighbor table or a lease file into the hosts that it shows to be on the network.
-// Encodings and line endings are handled as for any other imported file. Pure.
+// Encodings and line endings are handled as for any other imported file. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -12,11 +12,13 @@
 
 namespace transfer::sightings {
 
-inline constexpr std::size_t input_bytes_max = 256 << 20;  // The file is held in memory.
+// The size is limited because the file is held in memory.
+inline constexpr std::size_t input_bytes_max = 256 << 20;
 
 struct SeenFile {
-  std::string_view format = {};      // It is empty if the file is empty or was not recognized.
-  std::vector<SeenHost> hosts = {};  // It is empty if there are errors.
+  // The name of the format, or empty if the file is empty or was not recognized.
+  std::string_view format = {};
+  std::vector<SeenHost> hosts = {};  // Empty if there are errors.
   std::vector<ReadError> errors = {}, warnings = {};
   std::vector<Ignored> ignored = {};
 };
@@ -24,8 +26,9 @@ struct SeenFile {
 // Returns "auto" and the name of each format.
 std::vector<std::string> seen_formats();
 
-// `format` is one of seen_formats(), and `now` decides which leases have expired. `encoding` is
-// nullptr unless the user named one. An empty file is valid, because an empty table prints nothing.
+// Reads the hosts from a file. `format` is one of seen_formats(), and `now` decides which leases
+// have expired. `encoding` is nullptr unless the user named one. An empty file is valid, because
+// tools print nothing for an empty neighbor table.
 SeenFile read_seen_file(std::string_view bytes, std::string_view format, ipam::TimeMs now,
                         const Encoding* encoding = nullptr);
 

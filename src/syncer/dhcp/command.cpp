@@ -22,9 +22,10 @@ namespace syncer::dhcp {
 namespace {
 
 constexpr std::uint64_t reload_interval_seconds_max = 86'400;
-// While a reload is postponed, Kea is asked for its state this often.
+// While a reload is postponed, Kea's state is polled at this interval.
 constexpr std::chrono::milliseconds pair_poll_interval{500};
-// Each event causes an export, so a busy cluster is asked for at most one event per second.
+// The minimum interval between change events that is requested from the server. Each event causes
+// an export, so the interval limits the load on a busy cluster.
 constexpr const char* event_interval_ms = "1000";
 
 base::Result<std::uint64_t, cli::UsageError> reload_interval_of(const cli::Arguments& arguments) {
@@ -118,7 +119,8 @@ class Synchronizer {
                             .target = server_.file,
                             .is_single_run = arguments_.has("once")}) {}
 
-  // A single run waits for its turn, because no later run would know that the turn has come.
+  // Synchronizes once. If this member of a Kea high-availability pair must let its partner reload
+  // first, the function waits, because a later run would not know how long the member has waited.
   cli::CommandResult run_once() {
     auto result = round();
     while (result && result->kind == Installed::Kind::awaiting_turn) {
@@ -221,8 +223,9 @@ class Synchronizer {
     return check_subnets(present, wanted, plan_.questions());
   }
 
-  // The bookmark also advances while the file stays the same, so that it stays within the history.
-  // After a failure, the previous bookmark remains until the next round.
+  // Saves the bookmark, which records the revision of the last export. It is saved even if the DHCP
+  // file did not change, so that the revision stays within the server's retained history. After a
+  // failure, the previous bookmark remains until the next round.
   void record_bookmark(std::uint64_t revision) {
     const auto bookmark = plan_.bookmark_at(revision);
     std::string problem = bookmark ? "" : bookmark.error().message;
@@ -235,7 +238,8 @@ class Synchronizer {
       warn("the revision was not recorded, so a restore may go unnoticed: " + problem);
   }
 
-  // A state that lasts is logged only once.
+  // Runs one round of synchronization and logs its result. A state that is the same as in the
+  // previous round is not logged again.
   Schedule::Round logged_round() {
     using Kind = Installed::Kind;
     const auto result = round();
@@ -252,7 +256,7 @@ class Synchronizer {
                : Schedule::Round::attempted;
   }
 
-  // Gives the result of a round to the ipam server and to the metrics file.
+  // Reports the result of a round to the ipam server and to the metrics file.
   cli::CommandResult publish(const Outcome& result) {
     const std::size_t hosts = count_hosts();
     cli::ServiceStatus status{.state = cli::ServiceState::ok, .counts = {{"hosts", hosts}}};
@@ -307,7 +311,8 @@ class Synchronizer {
                        "setting", server_.configuration));
   }
 
-  // After a failure, the time of the last success comes from the file, so it survives a restart.
+  // Writes the metrics file. After a failed round, the time of the last success is read from the
+  // existing file, so that it survives a restart.
   cli::CommandResult write_metrics(bool is_in_sync, std::size_t hosts) const {
     const auto path = arguments_.get("metrics-file");
     if (!path) return base::Ok{};
@@ -328,14 +333,18 @@ class Synchronizer {
   Installer installer_;
   PlanReader plan_;
   cli::ServiceReporter reporter_;
-  std::optional<std::uint64_t> revision_;  // It is set if the last round received an export.
-  std::vector<std::string> omissions_;     // The sorted warnings of the last file.
-  std::optional<std::string> problem_;     // It is empty after a success, and unset at the start.
+  // The revision of the export that the last round received, if it received one.
+  std::optional<std::uint64_t> revision_;
+  // The sorted warnings about addresses that the last export left out.
+  std::vector<std::string> omissions_;
+  // The problem of the last round. It is empty after a success, and unset before the first round.
+  std::optional<std::string> problem_;
   // The reason why the last round postponed a reload.
   std::optional<std::string> postponement_;
   std::string stream_problem_;
   std::string bookmark_problem_;
-  bool forgets_leases_ = false;  // The last round found this in Kea's configuration.
+  // True if the last round found that Kea's configuration does not keep leases across a reload.
+  bool forgets_leases_ = false;
 };
 
 cli::CommandResult perform_sync(cli::Context& context) {

@@ -20,8 +20,8 @@ std::size_t string_bytes(std::string_view text) {
   return std::min(end + 1, text.size());
 }
 
-// Visits each word, quoted string and punctuation mark outside comments. Kea's comments include
-// those of the other two servers.
+// Visits each word, quoted string and punctuation mark outside comments. Kea's comment syntax is
+// used, because it also covers the comments of dhcpd and dnsmasq.
 void visit_tokens(std::string_view text, const std::function<void(std::string_view)>& visit) {
   while (!text.empty()) {
     std::size_t bytes = transfer::dhcp::kea_blank_bytes(text);

@@ -1,4 +1,5 @@
-// Reads and edits the text of DHCP configuration files, without parsing their grammars. Pure.
+// Reads and edits the text of DHCP configuration files, without parsing their grammars. This code
+// does no I/O.
 #pragma once
 
 #include <compare>
@@ -12,20 +13,23 @@ namespace syncer::dhcp {
 
 struct FileHost {
   std::string mac;
-  std::string address = {};  // The next IP address in the file, which an export puts after the MAC.
+  // The first IP address after the MAC address in the file. In an export, that is the host's
+  // address.
+  std::string address = {};
 
   friend auto operator<=>(const FileHost&, const FileHost&) = default;
 };
 
-// Returns the sorted hosts, one for each MAC address outside comments. The file may have any of the
-// three formats, and it may have been written by hand.
+// Returns the sorted hosts, one for each MAC address outside comments. The file may have the format
+// of Kea, dhcpd or dnsmasq, and it may have been written by hand.
 std::vector<FileHost> hosts_in(std::string_view text);
 
-// Returns the comments of an export about the addresses that it leaves out, without their marks.
+// Returns the comments in which an export lists the addresses that it leaves out, without the
+// comment markers.
 std::vector<std::string> left_out_in(std::string_view text);
 
-// Returns a configuration of Kea or dhcpd in which each included file is exchanged for the name
-// that `replacement_of` returns for it, if any. Returns nullopt if nothing is exchanged.
+// Returns the Kea or dhcpd configuration with the names of included files replaced by the names
+// that `replacement_of` returns. Returns nullopt if no name is replaced.
 std::optional<std::string> with_includes_replaced(
     std::string_view configuration,
     const std::function<std::optional<std::string>(std::string_view)>& replacement_of);

@@ -1,4 +1,5 @@
-// Decides when the next round of `ipam dhcp sync` starts and what the metrics say. Pure.
+// Decides when the next round of `ipam dhcp sync` starts and what the metrics say. This code does
+// no I/O.
 #pragma once
 
 #include <chrono>
@@ -13,9 +14,10 @@ namespace syncer::dhcp {
 class Schedule {
  public:
   using Time = std::chrono::milliseconds;
-  // Kea drops requests while it reloads, so reloads are spaced out. Retries use the same pause.
+  // The minimum time between reloads, and between retries. Kea drops requests while it reloads, so
+  // reloads must not follow each other closely.
   static constexpr Time pause = std::chrono::seconds(5);
-  // A round without any event notices changes to the local files.
+  // A round also runs at this interval if no event arrives, to detect changes to the local files.
   static constexpr Time interval = std::chrono::seconds(60);
 
   enum class Round : std::uint8_t {
@@ -39,9 +41,9 @@ struct Gauges {
   std::size_t hosts = 0;
   std::int64_t last_success_seconds = 0;  // Seconds since 1970, or 0 before the first success.
 };
-// Returns the Prometheus text format.
+// Returns the metrics in the Prometheus text format.
 std::string metrics_text(const Gauges& gauges);
-// Returns the time of the last success in such a text, or 0.
+// Returns the time of the last success from the output of metrics_text(), or 0 if it has none.
 std::int64_t last_success_in(std::string_view metrics);
 
 }  // namespace syncer::dhcp

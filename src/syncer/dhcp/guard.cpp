@@ -41,11 +41,14 @@ std::optional<ipam::Prefix> enclosing_subnet(const SubnetServices& subnets, ipam
   return std::nullopt;
 }
 
-// Says what happens to the present subnets.
+// Describes how the new file changes the subnets of the present file.
 struct SubnetChanges {
-  std::vector<ipam::Prefix> lost;  // These disappear, or lose their router or all their pools.
-  std::map<ipam::Prefix, std::vector<ipam::Prefix>> swallowed;  // The key is the new subnet.
-  std::map<ipam::Prefix, ipam::Prefix> unrouted;  // The value is a new part without a router.
+  // Subnets that disappear, or lose their router or all their pools.
+  std::vector<ipam::Prefix> lost;
+  // Maps a new, larger subnet to the present subnets that it replaces.
+  std::map<ipam::Prefix, std::vector<ipam::Prefix>> swallowed;
+  // Maps a present subnet to a new, smaller subnet inside it that has no router.
+  std::map<ipam::Prefix, ipam::Prefix> unrouted;
 };
 
 SubnetChanges subnet_changes(const SubnetServices& present, const SubnetServices& wanted) {

@@ -1,5 +1,5 @@
-// Decides whether a new file takes so much from the DHCP clients that a person must confirm it.
-// Pure.
+// Decides whether a new DHCP file removes so many hosts or subnets that a person must confirm the
+// change. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -18,11 +18,12 @@ namespace syncer::dhcp {
 
 // Up to this many hosts can always be removed at once, so that small networks need no --force.
 inline constexpr std::size_t unguarded_removals_max = 10;
-// More subnets than this never lose their service unconfirmed, however many others there are.
+// If more than this many subnets would lose DHCP service, the change always needs confirmation,
+// regardless of the total number of subnets.
 inline constexpr std::size_t unguarded_subnets_max = 10;
 
-// The files alone do not show why something changed. The guard asks these questions only if it
-// would otherwise refuse the file. An error is the reason why the address plan cannot be read.
+// Queries to the address plan that show why the file changed. The checks call them only if they
+// would otherwise refuse the file. An error says why the address plan cannot be read.
 struct PlanQuestions {
   // Returns those of the hosts whose allocation had an expiry time and has ended.
   std::function<base::Result<std::set<FileHost>, std::string>(const std::vector<FileHost>&)>
@@ -32,20 +33,22 @@ struct PlanQuestions {
       networks_within;
 };
 
-// Each check returns the reason for a refusal, with the next step.
+// Each check below compares the `present` file with the `wanted` file. It returns nullopt to accept
+// the change, or else the reason for refusing it and what the user can do.
 
 // Refuses a file that lacks more than half of the present hosts, apart from leases that have ended.
 // A host is identified by its MAC address, so a new IP address is not a removal.
 std::optional<std::string> check_hosts(std::string_view present, std::string_view wanted,
                                        const PlanQuestions& plan);
 
-// Refuses a file for Kea in which a tag replaces subnets with their parent or with children that
-// have no router, or in which many subnets disappear or lose their router or all their pools. A
-// network that was resized, split or merged no longer exists, so such an edit passes.
+// Refuses a Kea file in which a change of tags replaces subnets with their parent, or with children
+// that have no router. Also refuses a file in which many subnets disappear, or lose their router or
+// all their pools. Resizing, splitting or merging a network is accepted, because the old network
+// then no longer exists in the address plan.
 std::optional<std::string> check_subnets(std::string_view present, std::string_view wanted,
                                          const PlanQuestions& plan);
 
-// Completes the reason for a refusal with the way to confirm the change.
+// Appends advice on using --force to the reason for a refusal.
 std::string with_force_advice(std::string_view reason);
 
 }  // namespace syncer::dhcp

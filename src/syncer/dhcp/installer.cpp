@@ -22,7 +22,8 @@ namespace {
 
 using Done = base::Result<base::Ok, std::string>;
 
-// While this file exists, the DHCP server may not have read the present file.
+// Returns the path of the marker file. While the marker exists, the DHCP server may not have loaded
+// the current version of the generated file.
 std::string marker_of(const Server& server) { return server.file + ".reload"; }
 
 bool is_missing(const std::string& path) {
@@ -37,16 +38,18 @@ Done remove_file(const std::string& path) {
   return base::Ok{};
 }
 
-// Holds private copies of the configuration files that include the server's file, directly or
-// through each other. The copies include the draft instead. They are named after the server's file,
-// so that two processes can check the same configuration, and they are removed at the end.
+// Holds temporary copies of the configuration files that include the generated file, directly or
+// indirectly. The copies include the draft of the new file instead, so that the draft can be
+// checked. They are named after the generated file, so that two processes can check the same
+// configuration. The destructor removes them.
 class ConfigurationCopies {
  public:
   ConfigurationCopies(const Server& server, const std::string& draft)
       : file_(server.file), replacements_{{server.file, draft}} {}
 
-  // Returns the name of the copy, or nullopt if the file does not lead to the server's file. The
-  // checker reports an include that cannot be read or that includes itself.
+  // Copies a configuration file and returns the name of the copy. Returns nullopt if the file does
+  // not include the generated file, directly or indirectly. Unreadable and circular includes are
+  // left for the DHCP server's checker to report.
   std::optional<std::string> copy_of(std::string_view path, std::size_t depth) {
     const auto [entry, is_new] = replacements_.try_emplace(resolved_path(path));
     if (!is_new || depth > transfer::dhcp::include_depth_max) return entry->second;
@@ -73,9 +76,9 @@ class ConfigurationCopies {
   std::string error_;
 };
 
-// A failed reload makes Kea stop serving, so the server's own checker first reads a copy of the
-// main configuration that includes the draft. Kea's config-test command would not notice that the
-// main configuration on disk is broken.
+// Checks the draft of the new file. A failed reload makes Kea stop serving, so the server's own
+// checker first reads a copy of the main configuration that includes the draft. Kea's config-test
+// command would not notice that the main configuration on disk is broken.
 Done check_draft(const Server& server, const std::string& draft) {
   if (server.configuration.empty()) return base::Ok{};
   const bool is_kea = server.format == transfer::ExportFormat::kea;
@@ -95,7 +98,8 @@ Done check_draft(const Server& server, const std::string& draft) {
                                 checked.error()));
 }
 
-// Kea puts a socket whose name has no folder into its own folder for sockets.
+// Returns the path of the control socket in Kea's configuration. Kea places a socket with a
+// relative name in its socket directory.
 std::string configured_socket(const KeaSettings& settings) {
   if (settings.socket.empty()) return default_kea_socket;
   const char* const folder = std::getenv("KEA_CONTROL_SOCKET_DIR");
@@ -153,7 +157,8 @@ base::Result<Installed, std::string> Installer::install(const std::string& text,
     return refuse(marked.error());
   if (!draft.finish(true)) return base::fail(draft.error());
 
-  // After an interrupted round, it is unknown which file Kea has, so only a reload is safe.
+  // Kea is updated without a reload only if it is known to have loaded the previous file. After an
+  // interrupted round, that is unknown.
   if (previous && was_in_sync && update_without_reload(*previous, text))
     return Installed{Installed::Kind::updated};
   const auto waiting = reason_to_wait();
@@ -176,7 +181,9 @@ std::string Installer::socket() const {
   return server_.socket.empty() ? configured_socket(settings_) : server_.socket;
 }
 
-// The two names can differ for a good reason, as with a container, so only proof counts.
+// Returns an error if --socket is wrong. Its value may legitimately differ from the socket in Kea's
+// configuration, for example with a container. It counts as wrong only if Kea responds on the
+// configured socket and not on this one.
 std::optional<std::string> Installer::check_socket() const {
   const std::string configured = configured_socket(settings_);
   if (settings_.socket.empty() || socket() == configured || send_to_kea(socket(), "version-get") ||
@@ -186,7 +193,8 @@ std::optional<std::string> Installer::check_socket() const {
                      socket(), configured, server_.configuration);
 }
 
-// The main configuration may have been edited since the file was checked.
+// Performs a pending reload if it is due. The configuration is checked again first, because it may
+// have been edited since the file was installed.
 Installer::Outcome Installer::finish_pending() {
   const auto waiting = reason_to_wait();
   if (!waiting) return base::fail(not_reloaded(server_, still_pending, waiting.error()));
@@ -239,12 +247,13 @@ Installed Installer::not_running() const {
                       socket())};
 }
 
-// Removes the marker if the server has read the file.
+// Reloads the DHCP server, and removes the marker file once the server has loaded the new file.
 Installer::Outcome Installer::reload() {
   if (uses_socket()) {
     const auto reloaded = send_to_kea(socket(), "config-reload");
     if (!reloaded && reloaded.error().kind == KeaError::Kind::not_running) return not_running();
-    // A failed reload also interrupts the service, so it counts for the interval.
+    // A failed reload also interrupts the service, so it also starts the minimum interval between
+    // reloads.
     timing_.reset();
     SyncState state = read_sync_state(server_.file);
     state.reloaded_ms =
@@ -255,13 +264,13 @@ Installer::Outcome Installer::reload() {
   } else if (const auto ran = run_program({"/bin/sh", "-c", server_.reload_command}); !ran) {
     return base::fail(fmt::format("`{}` {}", server_.reload_command, ran.error()));
   }
-  // A marker that stays causes only another reload.
+  // A failure to remove the marker is ignored, because it only causes one more reload.
   static_cast<void>(remove_file(marker_of(server_)));
   return Installed{Installed::Kind::reloaded};
 }
 
-// Returns a sentence about the result. Kea serves nobody after a failed reload, so this never
-// waits.
+// Restores the previous file after a failed reload, and returns a sentence that describes the
+// result. This reload is never postponed, because Kea serves no clients after a failed reload.
 std::string Installer::roll_back(const std::optional<std::string>& previous) {
   const Done restored =
       previous ? replace_file(server_.file, *previous) : remove_file(server_.file);
@@ -279,7 +288,8 @@ base::Result<std::string, std::string> read_file(std::string_view path) {
   std::error_code ec;
   if (!std::filesystem::is_regular_file(path, ec))
     return fail(ec ? ec.message() : "it is not a regular file");
-  // A regular file has an end, and the generated files grow with the address plan.
+  // There is no size limit, because the generated files grow with the address plan. A regular file
+  // cannot be endless.
   auto text = base::read_file(path, std::numeric_limits<std::size_t>::max());
   if (!text) return fail(text.error().message());
   return *std::move(text);

@@ -1,5 +1,6 @@
-// Replaces the file of a DHCP server and makes the server use it, in an order that leaves it
-// working after any failure or crash. It blocks, and it runs on the command's only thread.
+// Replaces the generated file of a DHCP server and makes the server load it. The steps are ordered
+// so that the DHCP server keeps working after any failure or crash. All calls block, and run on the
+// command's only thread.
 #pragma once
 
 #include <chrono>
@@ -22,21 +23,23 @@ inline constexpr const char* default_kea_socket = "/run/kea/kea4-ctrl-socket";
 struct Server {
   transfer::ExportFormat format = transfer::ExportFormat::kea;
   std::string file = {};            // An absolute path without symbolic links.
-  std::string configuration = {};   // The main configuration. It is empty for dnsmasq.
+  std::string configuration = {};   // The path of the main configuration file. Empty for dnsmasq.
   std::string reload_command = {};  // If this is empty, Kea is controlled through its socket.
   std::string socket = {};          // If this is empty, the configuration names the socket.
   std::optional<std::chrono::seconds> reload_interval = {};
-  bool reloads_at_once = false;  // No reload is postponed, even if that interrupts a pair.
+  // If true, reloads are never postponed, even if that interrupts a high-availability pair.
+  bool reloads_at_once = false;
 };
 
 struct Installed {
   enum class Kind : std::uint8_t {
     unchanged,
-    updated,  // Kea took the change without a reload.
+    updated,  // Kea applied the change without a reload.
     reloaded,
-    not_running,    // The file is in place, and Kea is not running.
-    postponed,      // The file is in place, and Kea must not be reloaded yet.
-    awaiting_turn,  // The same, but only because the primary server has a head start.
+    not_running,  // The file is in place, and Kea is not running.
+    postponed,    // The file is in place, and Kea must not be reloaded yet.
+    // Like `postponed`, but only because the primary server of the pair reloads first.
+    awaiting_turn,
   };
   Kind kind = Kind::unchanged;
   std::string reason = {};  // Why the reload is pending.
@@ -48,17 +51,19 @@ struct Installed {
 class Installer {
  public:
   using Warn = std::function<void(const std::string&)>;
-  // Receives the present file, and returns the reason why it must not be replaced.
+  // A Guard receives the content of the present file. It returns the reason why the file must not
+  // be replaced, or nullopt to allow the replacement.
   using Guard = std::function<std::optional<std::string>(const std::string&)>;
 
   Installer(Server server, Warn warn) : server_(std::move(server)), warn_(std::move(warn)) {}
 
-  // `guard` may be null. The error says what failed and in which state the file and the server are.
+  // Installs `text` as the new file and makes the DHCP server use it. `guard` may be null. The
+  // error says what failed and in which state the file and the server are.
   base::Result<Installed, std::string> install(const std::string& text, const Guard& guard);
 
-  // Returns whether the reload that install() has postponed must still wait. This is much cheaper
-  // than install(), and calling it every second lets a member of a pair notice its partner's
-  // reload.
+  // Returns the postponed state if the reload that install() postponed must still wait, and
+  // otherwise nullopt. This is much cheaper than install(). Calling it every second lets a member
+  // of a high-availability pair notice when its partner reloads.
   std::optional<Installed> still_postponed();
 
  private:
@@ -76,13 +81,14 @@ class Installer {
 
   const Server server_;
   const Warn warn_;
-  KeaSettings settings_;  // They are read again before each change.
+  KeaSettings settings_;  // The settings are read again before each change.
   ReloadTiming timing_;
   bool has_warned_of_pair_ = false;
 };
 
 base::Result<std::string, std::string> read_file(std::string_view path);
-// Replaces a file atomically. It keeps its owner and mode, and a new file is readable by everyone.
+// Replaces a file atomically. An existing file keeps its owner and mode, and a new file is readable
+// by everyone.
 base::Result<base::Ok, std::string> replace_file(const std::string& path, std::string_view text);
 // Returns the absolute path without symbolic links. The file need not exist.
 std::string resolved_path(std::string_view path);

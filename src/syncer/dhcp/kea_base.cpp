@@ -15,7 +15,8 @@
 namespace syncer::dhcp {
 namespace {
 
-// The list has one subnet per entry, and each subnet has one pool or host per line.
+// JSON values up to this depth are written on several lines, so that each pool and each host of a
+// subnet gets one line.
 constexpr std::size_t multiline_depth_max = 2;
 
 // Owns the nodes of one parsed list of subnets.
@@ -26,7 +27,7 @@ class SubnetList {
   base::Result<KeaNodes, std::string> parse(std::string_view text, const std::string& name) {
     findings_.set_source(name);
     const KeaNodes& values = parser_.parse(text).children;
-    // The only warning is about an include that cannot be read.
+    // The parser warns only about an include that cannot be read, which is an error here.
     if (!findings_.warnings().empty())
       return base::fail(fmt::format("{}, line {}: the included file cannot be read",
                                     findings_.warnings().front().source,
@@ -52,7 +53,8 @@ std::string json_string(const std::string& text) {
   return boost::json::serialize(boost::json::string_view(text));
 }
 
-// The parser limits the nesting, and thus this recursion.
+// Appends the node to `out` as JSON. The recursion is bounded because the parser limits the
+// nesting.
 void write_node(std::string& out, const KeaNode& node, std::size_t depth) {
   const bool is_map = node.kind == KeaNode::Kind::map;
   if (!is_map && node.kind != KeaNode::Kind::list) {

@@ -1,5 +1,5 @@
 // Reads the administrator's own files for Kea: the list of subnets that is merged with the export
-// (--base), and the lease database of the main configuration. Pure.
+// (--base), and the lease database of the main configuration. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,8 @@ using ReadFile = std::function<base::Result<std::string, std::string>(std::strin
 
 struct MergedSubnets {
   std::string text;
-  // The warnings name differences from the plan, and what the base file adds or loses.
+  // The warnings say where the base file differs from the address plan, which subnets only the base
+  // file has, and which of its settings are lost.
   std::vector<std::string> warnings;
 };
 
@@ -26,8 +27,8 @@ base::Result<MergedSubnets, std::string> merge_with_base(std::string_view export
                                                          const std::string& base_file,
                                                          const ReadFile& read_file);
 
-// Whether Kea keeps its leases only in memory, which a reload clears. Parts of the configuration
-// that cannot be read are passed over, because Kea's checker reports them.
+// Returns whether Kea keeps its leases only in memory, which a reload clears. Parts of the
+// configuration that cannot be read are skipped, because Kea's checker reports them.
 bool forgets_leases_at_reload(const std::string& configuration_file, const ReadFile& read_file);
 
 }  // namespace syncer::dhcp

@@ -31,7 +31,7 @@ const boost::json::array& list_at(const value& object, std::string_view key) {
   return client::elements_of(client::member(object, key));
 }
 
-// Returns false if a subnet has no id of its own.
+// Adds the subnets to `index` by ID. Returns false if a subnet's ID is missing or not unique.
 bool index_subnets(const boost::json::array& subnets, SubnetsById& index) {
   bool is_complete = true;
   for (const value& subnet : subnets) {
@@ -41,7 +41,8 @@ bool index_subnets(const boost::json::array& subnets, SubnetsById& index) {
   return is_complete;
 }
 
-// Returns false if a host has no MAC address of its own, which is possible in the base file.
+// Adds the subnet's hosts to `index` by MAC address. Returns false if a MAC address is missing or
+// not unique, which is possible in the base file.
 bool index_hosts(const value& subnet, HostsByMac& index) {
   return std::ranges::all_of(list_at(subnet, "reservations"), [&index](const value& host) {
     const std::string_view mac = string_at(host, "hw-address");
@@ -49,8 +50,9 @@ bool index_hosts(const value& subnet, HostsByMac& index) {
   });
 }
 
-// The id comes from the network address, so a resized subnet can keep it. Kea cannot update a
-// prefix, so that is a different subnet.
+// Returns the subnet in `subnets` with the same ID and prefix, or null. The ID is derived from the
+// network address, so a resized subnet can keep its ID. It still counts as a different subnet,
+// because Kea cannot update a prefix.
 const value* counterpart_in(const SubnetsById& subnets, std::uint64_t id, const value& subnet) {
   const auto found = subnets.find(id);
   const bool is_same =
@@ -63,12 +65,13 @@ boost::json::object without_member(boost::json::object object, std::string_view 
   return object;
 }
 
-// Collects commands in any order, and returns them in the order of their steps.
+// Collects commands in any order, and returns them in the order in which Kea must run them.
 class CommandList {
  public:
   void delete_subnet(std::uint64_t id) { add(Step::subnet_del, "subnet4-del", {{"id", id}}); }
 
-  // `present` is null for a new subnet. Returns false if a host cannot be identified.
+  // Adds the commands that turn the subnet `present` into `wanted`. `present` is null for a new
+  // subnet. Returns false if a host cannot be identified.
   bool change_subnet(std::uint64_t id, const value* present, const value& wanted) {
     const boost::json::object settings = without_member(wanted.get_object(), "reservations");
     const boost::json::object before = present != nullptr
@@ -145,14 +148,16 @@ class CommandList {
   std::array<std::vector<KeaCommand>, static_cast<std::size_t>(Step::subnet_update) + 1> steps_;
 };
 
-// Kea prints its own notation, so both sides are compared without blanks and in lower case.
+// Returns the text in lower case and without spaces. Values are compared in this form, because Kea
+// prints them in its own notation.
 std::string compact_text(std::string_view text) {
   std::string compact = base::lower_case(text);
   std::erase(compact, ' ');
   return compact;
 }
 
-// Kea prints a pool as a prefix if it can.
+// Returns the subnet's pools as ranges in one notation, because Kea prints a pool as a prefix if it
+// can.
 std::multiset<std::string> pool_ranges_of(const value& subnet) {
   std::multiset<std::string> ranges;
   for (const value& pool : list_at(subnet, "pools")) {
@@ -176,7 +181,8 @@ std::multiset<std::string> host_summaries_of(const value& subnet) {
   return hosts;
 }
 
-// Kea adds the name or code that the file omits, and it reformats binary data.
+// Compares an option of the running Kea with an option of the file. The comparison allows for Kea
+// adding a name or code that the file omits, and for Kea reformatting binary data.
 bool is_same_option(const value& running, const value& wanted) {
   for (const std::string_view key : {"name", "code", "space"}) {
     const value& expected = client::member(wanted, key);

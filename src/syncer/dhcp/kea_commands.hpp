@@ -1,5 +1,6 @@
 // Turns the difference between two lists of subnets into the commands of Kea's hooks
-// libdhcp_host_cmds and libdhcp_subnet_cmds, and compares the result with the list. Pure.
+// libdhcp_host_cmds and libdhcp_subnet_cmds, and checks that Kea's running configuration then
+// matches the new list. This code does no I/O.
 #pragma once
 
 #include <boost/json/array.hpp>

@@ -15,7 +15,7 @@ constexpr std::uint64_t heartbeat_ms_max = 65'535;
 // This value takes the place of the synchronized file while the main configuration is read.
 constexpr std::string_view file_placeholder = R"("ipam")";
 
-// The parser limits the nesting, and thus this recursion.
+// Converts a parsed node to JSON. The recursion is bounded because the parser limits the nesting.
 boost::json::value json_of_node(const transfer::dhcp::KeaNode& node) {
   using Kind = transfer::dhcp::KeaNode::Kind;
   if (node.kind == Kind::string) return boost::json::string(node.text);
@@ -32,7 +32,8 @@ boost::json::value json_of_node(const transfer::dhcp::KeaNode& node) {
   return map;
 }
 
-// Returns null unless the text, with all its includes, is one valid value.
+// Parses Kea's JSON dialect. Returns null unless the text, with all its includes, is one valid
+// value.
 boost::json::value parse_kea_value(std::string_view text, const ReadFile& read_include) {
   transfer::Findings findings(0);
   findings.options().read_include = read_include;
@@ -44,7 +45,8 @@ boost::json::value parse_kea_value(std::string_view text, const ReadFile& read_i
   return json_of_node(*values.front());
 }
 
-// Kea 3 has the list "control-sockets", which replaces "control-socket".
+// Returns the name of the Unix control socket. Kea 3 has the list "control-sockets", and earlier
+// versions have "control-socket".
 std::string unix_socket_in(const boost::json::value& server) {
   boost::json::array sockets = client::elements_of(client::member(server, "control-sockets"));
   sockets.push_back(client::member(server, "control-socket"));

@@ -1,4 +1,5 @@
-// Reads the parts of Kea's configuration that the synchronization depends on. Pure.
+// Reads the parts of Kea's configuration that the synchronization depends on. This code does no
+// I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -18,7 +19,7 @@ namespace syncer::dhcp {
 // text is anything else, or if it includes another file.
 std::optional<boost::json::array> parse_kea_subnets(std::string_view text);
 
-// Kea also accepts a subnet with host bits, such as 10.0.0.1/24.
+// Parses the prefix of a subnet. Like Kea, it accepts host bits, as in 10.0.0.1/24.
 std::optional<ipam::Prefix> parse_kea_prefix(std::string_view text);
 
 // Returns whether an entry of "option-data" names the routers.
@@ -26,12 +27,15 @@ bool names_routers(const boost::json::value& option);
 
 struct KeaSettings {
   std::string socket = {};  // The name of the Unix control socket. It may be empty or relative.
-  std::chrono::milliseconds heartbeat{10'000};  // This is Kea's default.
-  bool is_top_level = false;  // The synchronized file is the global "subnet4" list.
+  // The heartbeat interval of a high-availability pair. The initial value is Kea's default.
+  std::chrono::milliseconds heartbeat{10'000};
+  // True if the synchronized file is included as the global "subnet4" list.
+  bool is_top_level = false;
 };
 
-// Returns the defaults if the configuration cannot be read, because Kea's checker reports that.
-// `is_file` recognizes the synchronized file, which is not read.
+// Reads the settings from Kea's main configuration. Returns the defaults if that file cannot be
+// read, because Kea's checker reports the error. `is_file` returns true for the path of the
+// synchronized file, which is not read.
 KeaSettings read_kea_settings(const std::string& configuration_file,
                               const std::function<bool(std::string_view)>& is_file,
                               const ReadFile& read_file);

@@ -16,7 +16,8 @@ ReloadNeeded reload_because(const KeaError& error) {
   return {error.message, error.kind == KeaError::Kind::not_running};
 }
 
-// Nothing is sent unless Kea can take the complete change.
+// Returns why Kea cannot apply these commands, or nullopt if it can apply all of them. This is
+// checked before the first command is sent.
 std::optional<ReloadNeeded> check_commands(const std::string& socket,
                                            const std::vector<KeaCommand>& commands,
                                            bool is_top_level) {
@@ -57,7 +58,7 @@ base::Result<base::Ok, ReloadNeeded> update_kea(const std::string& socket, std::
 base::Result<std::optional<PairStatus>, KeaError> read_pair_status(const std::string& socket) {
   const auto status = send_to_kea(socket, "status-get");
   if (status) return pair_status_in(*status);
-  // Old versions of Kea lack this command.
+  // Old versions of Kea lack the command status-get.
   if (status.error().kind == KeaError::Kind::unsupported) return std::optional<PairStatus>();
   return base::fail(status.error());
 }

@@ -13,16 +13,18 @@ namespace syncer::dhcp {
 
 struct ReloadNeeded {
   std::string reason;
-  bool is_expected = false;  // Kea is not running or lacks the hooks, so nothing has gone wrong.
+  // True if Kea is not running or lacks the hook libraries, so that the need for a reload is not a
+  // fault.
+  bool is_expected = false;
 };
 
-// Makes Kea, which has the file `present`, serve the file `wanted` without a reload, and verifies
-// the result. After an error, Kea may have a part of the change. `is_top_level` is false if the
-// file is included in a shared network.
+// Changes a running Kea from the file content `present` to `wanted` without a reload, and verifies
+// the result. After an error, Kea may have applied a part of the change. `is_top_level` is false if
+// the file is included in a shared network.
 base::Result<base::Ok, ReloadNeeded> update_kea(const std::string& socket, std::string_view present,
                                                 std::string_view wanted, bool is_top_level);
 
-// Returns nullopt if Kea has no partner.
+// Returns the state of Kea's high-availability pair, or nullopt if Kea has no partner.
 base::Result<std::optional<PairStatus>, KeaError> read_pair_status(const std::string& socket);
 
 }  // namespace syncer::dhcp

@@ -11,7 +11,8 @@
 namespace syncer::dhcp {
 namespace {
 
-// This many MAC addresses keep a request line short enough for any proxy.
+// One request filters by at most this many MAC addresses, which keeps the request line short enough
+// for any proxy.
 constexpr std::size_t macs_per_request = 50;
 constexpr int history_gone_status = 410;
 
@@ -55,8 +56,9 @@ base::Result<boost::json::array, cli::CommandError> PlanReader::list(std::string
   return client_.list(*body);
 }
 
-// An ended allocation keeps its last expiry time, so this is also right for a lease that was made
-// permanent, or the reverse, while no synchronization was running.
+// A host counts as an ended lease if its ended allocation has an expiry time. The server keeps the
+// last expiry time, so the result is correct even if a lease was made permanent, or the reverse,
+// while no synchronization was running.
 base::Result<std::set<FileHost>, std::string> PlanReader::ended_leases(
     const std::vector<FileHost>& hosts) {
   using client::member;

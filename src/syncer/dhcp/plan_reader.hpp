@@ -1,4 +1,5 @@
-// Reads from the ipam server what the guard needs in addition to the export. Every call blocks.
+// Reads from the ipam server the data that the checks of guard.hpp need in addition to the export.
+// Every call blocks.
 #pragma once
 
 #include <cstdint>
@@ -19,13 +20,14 @@ class PlanReader {
   // `client` outlives the reader. `vrf` is a name or an id.
   PlanReader(cli::Client& client, std::string vrf) : client_(client), vrf_(std::move(vrf)) {}
 
-  // The result must not outlive the reader.
+  // Returns the queries for the checks of guard.hpp. The result must not outlive the reader.
   PlanQuestions questions();
 
   base::Result<PlanBookmark, cli::CommandError> bookmark_at(std::uint64_t revision);
 
-  // Returns the reason for a refusal unless the history of the address plan contains the bookmark.
-  // A restore loses the revisions after the backup. `revision` is that of the export.
+  // Checks that the server's history still contains the state that the bookmark identifies, and
+  // returns the reason for refusing the export if it does not. That happens after a restore, which
+  // loses the revisions after the backup. `revision` is the revision of the export.
   std::optional<std::string> check_history(const PlanBookmark& bookmark, std::uint64_t revision);
 
  private:

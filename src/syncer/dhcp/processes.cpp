@@ -15,15 +15,18 @@
 namespace syncer::dhcp {
 namespace {
 
-// The response to config-get has about 250 bytes for each host.
+// The size limit for Kea's responses. It is large because the response to config-get has about 250
+// bytes for each host.
 constexpr std::size_t kea_response_bytes_max = std::size_t{512} << 20;
 constexpr std::uint64_t kea_result_unsupported = 2;
-// The PATH of cron and of ordinary users lacks the folders in which the checkers are installed.
+// A shell command that runs its arguments with the sbin directories added to PATH. The
+// configuration checkers are installed there, but the PATH of cron and of ordinary users lacks
+// them.
 constexpr const char* with_sbin = R"(PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"; exec "$@")";
 
 std::string error_text(int error) { return std::generic_category().message(error); }
 
-// Returns 0 or an errno.
+// Writes the complete request to the socket. Returns 0 or an errno value.
 int send_request(int socket, std::string_view request) {
   while (!request.empty()) {
     const ssize_t count = ::send(socket, request.data(), request.size(), MSG_NOSIGNAL);
@@ -33,7 +36,7 @@ int send_request(int socket, std::string_view request) {
   return 0;
 }
 
-// Kea closes the connection after its response.
+// Reads until the end of the stream, because Kea closes the connection after its response.
 base::Result<std::string, std::string> receive_response(int socket) {
   std::string response;
   std::array<char, 4096> buffer{};

@@ -14,8 +14,9 @@
 
 namespace syncer::dhcp {
 
-// Runs a program, which is also sought in the sbin folders. The error continues a sentence about
-// the program, as in "exited with code 1", and the end of its output follows on further lines.
+// Runs a program, which is looked up in PATH and in the sbin directories. An error is a phrase that
+// follows the program's name, such as "exited with code 1", and then the last lines of the
+// program's output.
 base::Result<base::Ok, std::string> run_program(std::vector<std::string> words);
 
 struct KeaError {

@@ -6,7 +6,8 @@
 
 namespace syncer::dhcp {
 
-// A server can be in several relationships, and a reload interrupts all of them.
+// All high-availability relationships of the server are examined, because a reload interrupts all
+// of them.
 std::optional<PairStatus> pair_status_in(const boost::json::value& status) {
   using client::member;
   std::optional<PairStatus> pair;
@@ -16,7 +17,7 @@ std::optional<PairStatus> pair_status_in(const boost::json::value& status) {
     if (!remote.is_object()) continue;
     if (!pair) pair = PairStatus{.is_primary = true};
     if (client::view_of(member(local, "role")) != "primary") pair->is_primary = false;
-    // The normal state has the name of the mode.
+    // Kea names the normal state after the high-availability mode, such as "hot-standby".
     const std::string_view normal = client::view_of(member(relationship, "ha-mode"));
     const std::string_view own = client::view_of(member(local, "state"));
     std::string_view partner = client::view_of(member(remote, "last-state"));
@@ -33,7 +34,8 @@ std::optional<PairStatus> pair_status_in(const boost::json::value& status) {
 std::optional<Postponement> ReloadTiming::postponement(const Situation& situation, Time now) {
   const auto& pair = situation.pair;
   if (pair && !pair->problem.empty()) {
-    // The head start begins again, or both members would reload as soon as the pair has recovered.
+    // The wait for the primary starts again after the pair has recovered. Otherwise both members
+    // would reload at that moment.
     if (normal_since_) has_seen_interruption_ = true;
     normal_since_.reset();
     return Postponement{pair->problem};
@@ -42,13 +44,15 @@ std::optional<Postponement> ReloadTiming::postponement(const Situation& situatio
   const Time interval = situation.interval.value_or(pair ? Time(pair_reload_interval) : Time(0));
   // A negative time means that the clock was changed, which must not block reloads.
   if (const auto since = situation.since_reload; since && *since >= Time(0) && *since < interval) {
-    // If the primary has not reloaded yet, its interval may end at the same moment as this one.
+    // If the primary has not reloaded yet, its reload interval may end at the same moment as this
+    // server's. The wait for the primary therefore starts only when the interval ends.
     if (!has_seen_interruption_) normal_since_ = now;
     return Postponement{
         fmt::format("reloads are at least {} seconds apart (--reload-interval)",
                     std::chrono::duration_cast<std::chrono::seconds>(interval).count())};
   }
-  // After two heartbeats, this server has noticed a reload of the primary.
+  // A member that is not the primary waits for two heartbeats, which is long enough to notice a
+  // reload of the primary.
   if (pair && !pair->is_primary &&
       now < *normal_since_ + 2 * situation.heartbeat + std::chrono::seconds(1))
     return Postponement{"the primary server reloads first", true};

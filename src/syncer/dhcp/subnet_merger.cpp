@@ -23,7 +23,7 @@ using transfer::dhcp::kea_settings_of;
 using transfer::dhcp::KeaSetting;
 using transfer::dhcp::restricts_clients;
 
-// A pool is "FIRST - LAST" or a prefix.
+// Returns the address range of a pool, which Kea writes as "FIRST - LAST" or as a prefix.
 std::optional<transfer::Range> range_of_kea_pool(const KeaNode& pool) {
   const std::string text = pool.text_of("pool");
   if (const auto block = parse_kea_prefix(text)) return transfer::Range{block->base, block->last()};
@@ -31,7 +31,7 @@ std::optional<transfer::Range> range_of_kea_pool(const KeaNode& pool) {
   return std::nullopt;
 }
 
-// Returns the elements of the list that is the member with this key.
+// Returns the elements of the list that `owner` has under this key.
 KeaNodes kea_elements(const KeaNode& owner, std::string_view key) {
   KeaNodes elements;
   for (const KeaNode* const member : owner.children)
@@ -40,7 +40,7 @@ KeaNodes kea_elements(const KeaNode& owner, std::string_view key) {
   return elements;
 }
 
-// A member keeps the position of the one that it replaces.
+// Adds a member to the map `owner`. If a member with the same key exists, it is replaced in place.
 void put_kea_member(KeaNode& owner, const KeaNode* member) {
   const auto same = std::ranges::find(owner.children, member->key, &KeaNode::key);
   if (same == owner.children.end())
@@ -71,7 +71,7 @@ std::set<std::string> admitted_classes(const KeaNode& owner) {
 
 bool is_restricted(const KeaNode* owner) { return !admitted_classes(*owner).empty(); }
 
-// Kea ignores all requests of a host in the class DROP.
+// Returns whether the host is in the class DROP, for which Kea ignores all requests.
 bool is_blocked_host(const KeaNode* host) { return admitted_classes(*host).contains("DROP"); }
 
 bool limits_access(const KeaNode& entry) {
@@ -101,7 +101,7 @@ bool is_lost_host_setting(const KeaNode& member, const KeaNode& host, const KeaN
   return !member.children.empty() || member.text != source.text_of(member.key);
 }
 
-// The planned subnets by prefix, each with the entry that belongs to it, or with nullptr.
+// Maps the prefix of each subnet of the address plan to its entry in the base file, or to nullptr.
 using EntryByPrefix = std::map<ipam::Prefix, const KeaNode*>;
 
 std::vector<ipam::Prefix> planned_overlaps(const EntryByPrefix& planned, const KeaNode& entry) {
@@ -116,7 +116,8 @@ std::vector<ipam::Prefix> planned_overlaps(const EntryByPrefix& planned, const K
   return found;
 }
 
-// An entry belongs to one subnet at most, because its id must stay unique.
+// Matches the entries of the base file with the planned subnets, first by equal prefix and then by
+// overlap. Each entry is matched at most once, because its subnet ID must stay unique.
 void assign_entries(EntryByPrefix& planned, const KeaNodes& entries) {
   for (const bool is_exact : {true, false}) {
     for (const KeaNode* const entry : entries) {
@@ -194,7 +195,8 @@ SubnetMerger::Merged SubnetMerger::merge_subnet(const KeaNode& entry, const KeaN
   return make(std::move(subnet));
 }
 
-// Clients could not work with the mask of the former prefix, or with a router outside the new one.
+// Removes the options that are wrong after the subnet's prefix has changed: the old subnet mask,
+// and a router outside the new prefix.
 void SubnetMerger::drop_outdated_options(KeaNode& subnet, const ipam::Prefix& prefix) {
   const auto has_foreign_router = [&prefix](const KeaNode* option) {
     return std::ranges::any_of(kea_option_values(*option, true), [&prefix](const auto& text) {
@@ -250,8 +252,9 @@ void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned)
     put_kea_member(subnet, make_list("option-data", std::move(options)));
 }
 
-// A planned pool gets the classes of the entry's pools that it overlaps. If it overlaps none, all
-// of them decide, so that moving or splitting a restricted pool never opens it.
+// Gives each planned pool the client classes of the base file's pools that it overlaps. If it
+// overlaps none, all pools of the entry are considered, so that moving or splitting a restricted
+// pool never opens it to all clients.
 SubnetMerger::Merged SubnetMerger::merge_pools(const KeaNode& entry, const KeaNode& planned) {
   const KeaNodes own_pools = kea_elements(entry, "pools");
   std::set<std::string> lost;
@@ -289,8 +292,9 @@ SubnetMerger::Merged SubnetMerger::merge_pools(const KeaNode& entry, const KeaNo
   return make_list("pools", std::move(pools));
 }
 
-// A host keeps its classes, which can deny or grant access. An address of the entry never stays,
-// because the plan may have given it to another host.
+// Merges the hosts of a base file entry into the planned hosts. A host keeps its client classes,
+// which can deny or grant access. An address from the base file is never kept, because the address
+// plan may have given it to another host.
 const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned) {
   KeaNodes hosts = kea_elements(planned, "reservations");
   std::map<std::string, std::size_t> index_by_mac;
@@ -303,7 +307,8 @@ const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& pl
     const bool has_address = !is_one_of(own->text_of("ip-address"), {"", "0.0.0.0"});
     const bool is_planned = match != index_by_mac.end();
     if (!is_planned && !is_blocked_host(own) && (has_address || !is_restricted(own))) {
-      // An ordinary host that is not in the plan was released, which needs no warning.
+      // A host with a MAC address, a fixed address and no classes that is missing from the address
+      // plan was released, so it is dropped without a warning.
       if (!mac || !has_address || is_restricted(own)) ++unserved_count;
       continue;
     }

@@ -1,4 +1,5 @@
-// Combines the subnets of the address plan with the entries of the administrator's base file. Pure.
+// Combines the subnets of the address plan with the entries of the administrator's base file. This
+// code does no I/O.
 //
 // - An entry belongs to the planned subnet with the same prefix, or else to one that it overlaps.
 //   It keeps its id, options and other settings, and gets the plan's prefix, pools and hosts, as
@@ -25,11 +26,12 @@ using KeaNodes = std::vector<const KeaNode*>;
 
 class SubnetMerger {
  public:
-  // The name of the file appears in the messages.
+  // `base_file` is the file name to use in messages.
   explicit SubnetMerger(std::string base_file) : base_file_(std::move(base_file)) {}
 
-  // The result points to the given nodes and to nodes that this object owns.
-  // REQUIRES: the planned subnets do not overlap each other.
+  // Merges the subnets of the address plan (`planned`) with the subnets of the base file
+  // (`entries`). The result points to the given nodes and to nodes that this object owns. REQUIRES:
+  // the planned subnets do not overlap each other.
   base::Result<KeaNodes, std::string> merge(const KeaNodes& planned, const KeaNodes& entries);
   const std::vector<std::string>& warnings() const { return warnings_; }
 
@@ -43,7 +45,7 @@ class SubnetMerger {
   const KeaNode* merge_hosts(const KeaNode& entry, const KeaNode& planned);
   const KeaNode* make(KeaNode node) { return &made_.emplace_back(std::move(node)); }
   const KeaNode* make_list(std::string_view key, KeaNodes elements);
-  // Returns a sentence whose subject is the entry.
+  // Returns a message that names the entry of the base file and continues with `predicate`.
   std::string about(const KeaNode& entry, std::string_view predicate) const;
   void warn(const KeaNode& entry, std::string_view predicate);
 

@@ -20,7 +20,8 @@ SyncState read_sync_state(const std::string& file) {
   return state;
 }
 
-// The line is a comment, because dnsmasq can be told to read every file in the folder.
+// The state is written as a comment line, because dnsmasq can be configured to read every file in
+// the directory.
 base::Result<base::Ok, std::string> write_sync_state(const std::string& file,
                                                      const SyncState& state) {
   boost::json::object json;

@@ -1,5 +1,6 @@
-// FILE.state holds what a later process must know about the file: the state of the address plan
-// that it came from, and when Kea was last reloaded. Without it, the next round makes a new one.
+// FILE.state stores what a later process must know about the generated DHCP file: the state of the
+// address plan that it was exported from, and when Kea was last reloaded. If FILE.state is missing,
+// the next round creates it.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@ namespace syncer::dhcp {
 // newest allocation at that revision is also recorded.
 struct PlanBookmark {
   std::uint64_t revision = 0;
-  std::string newest_allocation = {};  // Its id and creation time.
+  std::string newest_allocation = {};  // The ID and the creation time of the newest allocation.
 
   friend bool operator==(const PlanBookmark&, const PlanBookmark&) = default;
 };
@@ -24,7 +25,8 @@ struct SyncState {
   std::optional<std::uint64_t> reloaded_ms = {};  // Milliseconds since 1970.
 };
 
-// Both take the name of the DHCP server's file. A missing or damaged state is empty.
+// These two functions take the name of the generated DHCP file. Reading a missing or damaged state
+// file returns an empty state.
 SyncState read_sync_state(const std::string& file);
 base::Result<base::Ok, std::string> write_sync_state(const std::string& file,
                                                      const SyncState& state);

@@ -9,7 +9,7 @@
 namespace syncer::dns {
 namespace {
 
-// The JSON tree of a page then takes a few megabytes.
+// The number of objects per page. At this size, the parsed JSON of a page takes a few megabytes.
 constexpr std::string_view page_objects = "5000";
 
 SourceError malformed_response() {
@@ -59,7 +59,9 @@ std::optional<SourceError> ApiSource::read_list(
     cli::Query query = {{"vrf", fmt::format("vrf-{}", plan.vrf())},
                         {"limit", std::string(page_objects)}};
     if (!cursor.empty()) query.emplace_back("cursor", cursor);
-    // The server reads the current state from memory, which is several times faster than history.
+    // The page is first requested without `at`, and is used if the server is still at the plan's
+    // revision. The server reads the current state from memory, which is several times faster than
+    // reading history.
     std::optional<base::Result<Page, SourceError>> current;
     if (may_be_current) current = get(path, query);
     may_be_current = current && (!*current || (*current)->revision == plan.revision());

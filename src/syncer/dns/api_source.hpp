@@ -28,11 +28,11 @@ class ApiSource : public PlanSource {
   struct Page {
     boost::json::value body;
     std::uint64_t revision = 0;
-    std::string cursor = {};  // It is empty on the last page.
+    std::string cursor = {};  // The cursor of the next page, or empty on the last page.
   };
   base::Result<Page, SourceError> get(std::string_view path, const cli::Query& query);
-  // `take` returns false for a malformed object. `may_be_current` is cleared once the server has
-  // moved past the plan's revision.
+  // Reads all pages of a list and passes each object to `take`, which returns false for a malformed
+  // object. `may_be_current` is cleared once the server has moved past the plan's revision.
   std::optional<SourceError> read_list(std::string_view path, const Plan& plan,
                                        bool& may_be_current,
                                        const std::function<bool(const boost::json::value&)>& take);

@@ -11,7 +11,8 @@ namespace syncer::dns {
 namespace {
 
 constexpr std::size_t sum_digits = 16;
-// The time is incremented with every message, so it must be far from overflowing.
+// The largest time that is accepted in a bookmark. Every update increments the time, so it must be
+// far from overflowing.
 constexpr std::int64_t bookmark_time_max = std::int64_t{1} << 62;
 
 // Removes the first word from `text`, and returns what follows `key` in that word.

@@ -1,6 +1,6 @@
 // The bookmark is the TXT record that says which revision of the address plan a zone follows:
 //   _ipam-vrf-1.example.com. 0 TXT "v=1 revision=71204 sum=9f2c41d07ab3e655 time=1798262400000"
-// Pure.
+// This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,19 +12,21 @@ namespace syncer::dns {
 
 struct Bookmark {
   std::uint64_t revision = 0;
-  std::string sum;           // It covers the records that the plan implied at that revision.
-  std::int64_t time_ms = 0;  // It increases with every message.
+  std::string sum;  // A checksum of the records that the address plan required at that revision.
+  std::int64_t time_ms = 0;  // A timestamp that increases with every update message.
 
   friend bool operator==(const Bookmark&, const Bookmark&) = default;
 };
 
 std::string bookmark_name(std::uint64_t vrf, std::string_view zone);
 
-// Both use the wire format of a TXT record, in which a length byte precedes the string.
+// These two functions use the wire format of a TXT record, in which a length byte precedes the
+// string.
 std::string to_rdata(const Bookmark& bookmark);
 std::optional<Bookmark> parse_bookmark(std::string_view rdata);
 
-// REQUIRES: `lines` holds the sorted lines "name type value\n".
+// Returns the checksum for Bookmark::sum. REQUIRES: `lines` holds the sorted lines "name type
+// value\n".
 std::string sum_of(std::string_view lines);
 
 }  // namespace syncer::dns

@@ -16,7 +16,8 @@ namespace {
 
 constexpr std::size_t key_file_bytes_max = 64 * 1024;
 constexpr std::uint64_t ttl_seconds_max = 0x7fff'ffff;  // RFC 2181 §8
-// The bookmark is refreshed by a comparison, and it should not become much older than a day.
+// The interval between comparisons is at most a day, because a comparison refreshes the zone's
+// bookmark, which should not become much older than that.
 constexpr std::uint64_t interval_seconds_max = 86'400;
 
 base::Result<Key, cli::CommandError> read_key_file(const std::string& file) {
@@ -66,7 +67,8 @@ base::Result<Options, cli::CommandError> read_sync_options(const cli::Arguments&
   return options;
 }
 
-// Reads everything except the key, whose file may be a pipe that can be read only once.
+// Reads all settings except the TSIG key, because the key file may be a pipe that can be read only
+// once.
 base::Result<Configuration, cli::CommandError> read_configuration(const cli::Arguments& arguments) {
   auto options = read_sync_options(arguments);
   if (!options) return base::fail(options.error());
@@ -99,7 +101,8 @@ cli::CommandResult check_dns_sync(const cli::Arguments& arguments) {
   return base::Ok{};
 }
 
-// Some providers name a classless zone after its first address, which hides the size of the zone.
+// Warns if the zone's name is the reverse name of a single IPv4 address. Some providers name a
+// classless zone after its first address, but such a name does not give the size of the zone.
 void warn_if_single(cli::Io& io, const std::string& zone) {
   const auto address = transfer::pointer_address(zone);
   if (!address || address->family != ipam::Family::ipv4) return;

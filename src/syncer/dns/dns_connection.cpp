@@ -19,14 +19,15 @@ using Field = std::unique_ptr<ldns_rdf, void (*)(ldns_rdf*)>;
 
 constexpr std::chrono::seconds dns_connect_timeout(3);
 constexpr std::chrono::seconds dns_silence_timeout(15);
-// An older connection is not reused, because a firewall may have forgotten it.
+// A connection that has been idle for longer than this is not reused, because a firewall may have
+// dropped its state.
 constexpr std::chrono::seconds dns_idle_max(5);
 
 ldns_rr_type wire_type(Type type) { return static_cast<ldns_rr_type>(type_number(type)); }
 
 // ---- requests ----
 
-// Returns nullptr if the name is too long.
+// Converts a name to an ldns field. Returns nullptr if the name is too long.
 ldns_rdf* name_field(const std::string& name) {
   return ldns_dname_new_frm_str((name + ".").c_str());
 }
@@ -39,7 +40,7 @@ ldns_rdf* value_field(Type type, const std::string& value) {
                               value.c_str());
 }
 
-// Takes ownership of `value`, which may be null.
+// Adds a record to a section of the packet. Takes ownership of `value`, which may be null.
 void push_record(ldns_pkt* packet, ldns_pkt_section section, const ldns_rdf* owner,
                  ldns_rr_type type, ldns_rr_class record_class, ldns_rdf* value = nullptr,
                  std::uint32_t ttl = 0) {
@@ -54,7 +55,8 @@ void push_record(ldns_pkt* packet, ldns_pkt_section section, const ldns_rdf* own
   ldns_pkt_push_rr(packet, section, record);
 }
 
-// The answer section holds the prerequisites, and the authority section the updates (RFC 2136 §2).
+// Adds the change of one RRset to an update message. The answer section holds the prerequisites,
+// and the authority section the updates (RFC 2136 §2).
 bool push_change(ldns_pkt* packet, const RRsetChange& change) {
   const Field owner(name_field(change.name), ldns_rdf_deep_free);
   if (!owner) return false;
@@ -80,7 +82,7 @@ bool push_change(ldns_pkt* packet, const RRsetChange& change) {
   return true;
 }
 
-// Returns nullptr if a name is too long for DNS.
+// Builds the DNS message for a request. Returns nullptr if a name is too long for DNS.
 Packet request_packet(const Request& request) {
   Packet packet(ldns_pkt_new(), ldns_pkt_free);
   ASSERT(packet != nullptr);
@@ -100,7 +102,7 @@ Packet request_packet(const Request& request) {
 
 // ---- responses ----
 
-// RFC 8945 §3.
+// Describes a TSIG error code (RFC 8945 §3).
 std::string tsig_problem(unsigned error) {
   constexpr unsigned bad_signature = 16;
   constexpr unsigned bad_key = 17;
@@ -182,7 +184,8 @@ void DnsConnection::send() {
   if (const auto reason = channel_->send(output_, dns_connect_timeout)) fail_transport(*reason);
 }
 
-// Sending an update twice is safe, because its prerequisites include the bookmark.
+// Sends the request again if it failed on a reused connection, and otherwise reports the failure.
+// An update cannot be applied twice, because it requires the previous bookmark as a prerequisite.
 void DnsConnection::fail_transport(const std::string& reason) {
   channel_.reset();
   if (may_resend_) return send();

@@ -22,7 +22,8 @@ class DnsConnection {
       : server_(std::move(server)), key_(std::move(key)) {}
 
   void start(const Request& request);
-  // Returns nothing if the response is still incomplete after `patience`. REQUIRES: start().
+  // Waits for the response to the request in flight. Returns nothing if the response is still
+  // incomplete after `patience`. REQUIRES: start() has been called.
   std::optional<Response> poll(std::chrono::milliseconds patience);
 
  private:
@@ -39,13 +40,15 @@ class DnsConnection {
   std::optional<client::Channel> channel_;
   Time active_at_;
 
-  // These describe the request in flight.
+  // The following members describe the request in flight.
   Request::Kind kind_ = Request::Kind::transfer;
   std::uint16_t id_ = 0;
   std::string output_;
   std::string input_;
   SignatureChain chain_;
-  bool may_resend_ = false;  // The connection is reused, and the server may have closed it.
+  // True if the request uses an existing connection, which the server may have closed. The request
+  // is then sent again after a transport error.
+  bool may_resend_ = false;
   bool is_complete_ = false;
   int soa_count_ = 0;
   Response response_;

@@ -44,7 +44,7 @@ std::optional<Key> key_of_line(std::string_view line) {
              std::string(line.substr(last + 1))};
 }
 
-// The statement is: key NAME { algorithm ALGORITHM ; secret SECRET ; } ;
+// Parses this statement: key NAME { algorithm ALGORITHM ; secret SECRET ; } ;
 std::optional<Key> key_of_statement(const std::vector<std::string_view>& tokens) {
   constexpr std::size_t statement_tokens = 11;
   if (tokens.size() != statement_tokens || tokens[0] != "key" || tokens[2] != "{" ||

@@ -1,4 +1,5 @@
-// Reads a TSIG key from the output of tsig-keygen, or from one line ALGORITHM:NAME:SECRET. Pure.
+// Reads a TSIG key from the output of tsig-keygen, or from one line ALGORITHM:NAME:SECRET. This
+// code does no I/O.
 #pragma once
 
 #include <string>
@@ -9,12 +10,13 @@
 namespace syncer::dns {
 
 struct Key {
-  std::string algorithm;  // It is hmac-sha256 or hmac-sha512.
+  std::string algorithm;  // Either hmac-sha256 or hmac-sha512.
   std::string name;
-  std::string secret;  // It is encoded in Base64.
+  std::string secret;  // Encoded in Base64.
 };
 
-// The error never quotes the file, because any part of a damaged file can be the secret.
+// Parses the key file. An error never quotes the file, because any part of a damaged file can be
+// the secret.
 base::Result<Key, std::string> parse_key_file(std::string_view text);
 
 }  // namespace syncer::dns

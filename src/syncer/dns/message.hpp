@@ -1,6 +1,6 @@
 // Defines what the decision logic exchanges with a DNS server, independently of the wire format.
-// Names have no final dot. They are in lower case, except that the values of transferred and of
-// deleted PTR records are spelled as the server has them.
+// Names have no final dot. They are in lower case, except that a PTR value from a zone transfer, or
+// one that is being deleted, keeps the letter case that it has on the server.
 #pragma once
 
 #include <array>
@@ -29,20 +29,21 @@ inline std::uint16_t type_number(Type type) {
 struct Record {
   std::string name;
   Type type = Type::a;
-  std::string value;  // This is an address, a name, or the RDATA of a TXT record in wire format.
+  std::string value;  // An address, a name, or the RDATA of a TXT record in wire format.
   std::uint32_t ttl = 0;
 };
 
 struct RRsetChange {
   std::string name;
   Type type = Type::a;
-  std::uint32_t ttl = 0;  // It applies to the additions.
-  // The RRset must have exactly these values. If there are none, the name must have no CNAME.
+  std::uint32_t ttl = 0;  // The TTL of the added records.
+  // The prerequisite of the update: the RRset must have exactly these values. If the list is empty,
+  // neither the RRset nor a CNAME may exist at the name.
   std::vector<std::string> before = {};
   std::vector<std::string> deletions = {};
   std::vector<std::string> additions = {};
-  // The name must have no record of any type, which takes a single prerequisite. Otherwise, it must
-  // also have no DHCID record.
+  // If true, the update requires that the name has no record of any type, which takes a single
+  // prerequisite. If false, it requires `before`, and that the name has no DHCID record.
   bool is_name_unused = false;
 
   bool deletes_rrset() const { return !before.empty() && deletions.size() == before.size(); }
@@ -52,8 +53,9 @@ struct Request {
   enum class Kind : std::uint8_t { transfer, update, query };
   Kind kind = Kind::transfer;
   std::string zone;
-  std::string name = {};                  // A query requests the TXT records of this name.
-  std::vector<RRsetChange> changes = {};  // An update has these. The last one is the bookmark.
+  std::string name = {};  // For a query, the name whose TXT records are requested.
+  // For an update, the changes to make. The last change replaces the bookmark.
+  std::vector<RRsetChange> changes = {};
 };
 
 struct Response {
@@ -61,7 +63,7 @@ struct Response {
     ok,
     prerequisite_failed,
     rejected,  // The server returned REFUSED or SERVFAIL with a valid signature.
-    failed,    // The outcome of an update is unknown.
+    failed,    // Any other failure. It is unknown whether an update was applied.
   };
   Kind kind = Kind::ok;
   std::string error = {};

@@ -1,4 +1,4 @@
-// Defines what the user chooses, what the synchronization reports, and how it measures time.
+// Defines the options of the DNS synchronization, the reports that it produces, and its clocks.
 #pragma once
 
 #include <algorithm>
@@ -25,18 +25,21 @@ struct Options {
   std::uint32_t ttl_seconds = 300;
   std::int64_t interval_ms = 300'000;
   std::uint64_t deletions_percent_max = 50;
-  // The server writes its journal once for each message, so large messages make a pass faster.
+  // The maximum number of RRsets in one update message. The server writes its journal once for each
+  // message, so large messages make a pass faster.
   std::size_t message_rrsets_max = 500;
 };
 
-// The action is add, delete, adopt, keep, conflict, skip, shared or unknown.
+// One line of the report, about one record. The action is add, delete, adopt, keep, conflict, skip,
+// shared or unknown.
 struct Row {
   std::string_view action;
   Record record;
   std::string reason = {};
 };
 
-// Lets a lasting problem be reported when it appears, and not by every comparison.
+// Remembers the reported rows, so that a lasting problem is reported once and not again by every
+// comparison of the zone with the address plan.
 class SeenRows {
  public:
   // Rows that do not recur between these two calls are forgotten.
@@ -57,7 +60,7 @@ class SeenRows {
 struct Summary {
   std::uint64_t revision = 0;
   std::uint64_t planned = 0;
-  std::uint64_t found = 0;  // The zone had this many A, AAAA, PTR and CNAME records.
+  std::uint64_t found = 0;  // The number of A, AAAA, PTR and CNAME records that the zone had.
   std::uint64_t added = 0;
   std::uint64_t deleted = 0;
   std::uint64_t adopted = 0;
@@ -88,7 +91,8 @@ struct Now {
 
 inline constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
 
-// The delay doubles from one second to 30 seconds. The jitter separates two competing processes.
+// Computes retry delays, which double from one second up to 30 seconds. Random jitter keeps two
+// competing processes from retrying at the same time.
 class Backoff {
  public:
   explicit Backoff(std::uint64_t seed) : random_(seed) {}

@@ -18,7 +18,8 @@ bool is_word_for_on(std::string_view value) {
   });
 }
 
-// A misspelled word must neither publish a host nor delete its records.
+// Interprets the value of dns.sync. An unknown word has its own result, because a typo must neither
+// publish a host nor delete its records.
 Publication publication_of(std::string_view sync) {
   if (sync.empty() || is_word_for_on(sync)) return Publication::on;
   if (transfer::means_off(sync)) return Publication::off;
@@ -26,7 +27,8 @@ Publication publication_of(std::string_view sync) {
                                                              : Publication::unknown_word;
 }
 
-// Returns the key of a name in Plan::by_name_. The key of a zone begins the keys of its names.
+// Returns the key of a name in Plan::by_name_. The key of a zone is a prefix of the keys of all
+// names in that zone.
 std::string backwards(std::string_view name) {
   return std::string(name.rbegin(), name.rend()) + '.';
 }
@@ -123,7 +125,8 @@ void Plan::refresh(const ipam::Prefix& prefix, std::vector<HostChange>& changes)
 Settings Plan::settings_of(const Allocation& allocation) const {
   Settings settings = allocation.settings;
   if (configured_.empty()) return settings;
-  // The network of an ended allocation may be gone, but the enclosing networks still apply.
+  // The network of an ended allocation may have been deleted, but the settings of the enclosing
+  // networks still apply.
   const auto network = networks_.find(allocation.network);
   const int own_length = network != networks_.end() ? network->second.prefix.length
                                                     : ipam::bits_of(allocation.address.family);

@@ -1,5 +1,5 @@
 // Holds the part of one VRF's address plan that DNS depends on. Applying an event takes time in
-// proportion to the hosts that it affects. Pure.
+// proportion to the hosts that it affects. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,8 @@
 
 namespace syncer::dns {
 
-// Holds the metadata dns.domain, dns.sync and dns.shared of one object. Empty values are inherited.
+// Holds the metadata dns.domain, dns.sync and dns.shared of one object. If a value is empty, the
+// value of the enclosing network applies.
 struct Settings {
   std::string domain = {};
   std::string sync = {};
@@ -28,7 +29,7 @@ struct Settings {
 
 struct Network {
   std::uint64_t id = 0;
-  std::uint64_t vrf = 0;  // It is 0 if the network was deleted.
+  std::uint64_t vrf = 0;  // The ID of the VRF, or 0 if the network was deleted.
   ipam::Prefix prefix = {};
   Settings settings = {};
 };
@@ -37,11 +38,12 @@ struct Allocation {
   std::uint64_t id = 0;
   std::uint64_t network = 0;
   ipam::Address address = {};
-  std::string hostname = {};  // It is empty if the allocation has ended.
+  std::string hostname = {};  // Empty if the allocation was released or has expired.
   bool is_lease = false;
   Settings settings = {};
-  std::string aliases = {};                       // This is the metadata dns.aliases.
-  std::optional<std::string> pod_namespace = {};  // It is set for a pod, and can be empty.
+  std::string aliases = {};  // The value of the metadata key dns.aliases.
+  // Set only for a Kubernetes pod. The string can be empty.
+  std::optional<std::string> pod_namespace = {};
 };
 
 // Holds the new state of the objects that one revision changed, in any VRF.
@@ -51,17 +53,19 @@ struct Event {
   std::vector<Allocation> allocations = {};
 };
 
-// The records of a host with `keep` or `unknown_word` are neither added nor deleted.
+// Says whether a host is published in DNS. The records of a host with `keep` or `unknown_word` (an
+// invalid value of dns.sync) are neither added nor deleted.
 enum class Publication : std::uint8_t { on, off, keep, unknown_word, incomplete_pod };
 
 // A host is an active allocation that has a hostname.
 struct Host {
   ipam::Address address = {};
-  std::string name = {};  // It includes the domain if one is known. It may be invalid.
+  // The hostname, with the domain if one is known. It has not been validated.
+  std::string name = {};
   std::vector<std::string> aliases = {};
   std::uint64_t allocation = 0;
   std::uint64_t network = 0;
-  ipam::Prefix prefix = {};  // This is the prefix of the network.
+  ipam::Prefix prefix = {};  // The prefix of the host's network.
   Publication publication = Publication::on;
   bool is_lease = false;
   bool is_shared = false;
@@ -70,16 +74,19 @@ struct Host {
   friend bool operator==(const Host&, const Host&) = default;
 };
 
-// Decides how a record is removed. It follows from the latest state of the allocation, and not from
-// the state in which the record was added, because a lease can become permanent and vice versa.
+// Says how a record is treated once its host no longer needs it. This depends on the latest state
+// of the allocation, and not on its state when the record was added, because a lease can become
+// permanent and vice versa.
 struct Ending {
-  bool is_lease = false;  // The guard against mass deletions ignores the record.
-  bool is_kept = false;   // The record stays in DNS and is no longer managed.
+  // If true, the deletion does not count toward the limit on mass deletions.
+  bool is_lease = false;
+  bool is_kept = false;  // If true, the record stays in DNS and ipam no longer manages it.
 };
 
 struct HostChange {
   Host host;
-  std::optional<Ending> ending = {};  // It is set if the host was removed. An edit also adds it.
+  // Set if the host was removed. An edit is reported as a removal and an addition.
+  std::optional<Ending> ending = {};
 };
 
 inline ipam::Prefix prefix_around(const ipam::Address& address, int length) {
@@ -90,19 +97,21 @@ inline ipam::Prefix prefix_around(const ipam::Address& address, int length) {
 
 class Plan {
  public:
-  // `network_id_max` is the highest id of a network in any VRF at that revision.
+  // `network_id_max` is the highest network ID in any VRF at `revision`.
   Plan(std::uint64_t vrf, std::string domain, std::uint64_t revision, std::uint64_t network_id_max)
       : vrf_(vrf),
         domain_(std::move(domain)),
         revision_(revision),
         network_id_max_(network_id_max) {}
 
-  // These fill a new plan. REQUIRES: all networks are loaded before the first allocation.
+  // These two functions fill a new plan. REQUIRES: all networks are loaded before the first
+  // allocation.
   void load(const Network& network);
   void load(const Allocation& allocation) { put(allocation, nullptr); }
 
-  // Returns nothing if an existing network has entered the VRF, because no event lists its
-  // allocations. The plan is then unusable and must be read again.
+  // Applies an event and returns the hosts that it changed. Returns nothing if an existing network
+  // was moved into the VRF, because no event lists that network's allocations. The plan is then
+  // unusable and must be read again.
   std::optional<std::vector<HostChange>> apply(const Event& event);
 
   std::uint64_t vrf() const { return vrf_; }
@@ -114,14 +123,16 @@ class Plan {
   using HostVisitor = std::function<void(const Host&)>;
   void for_each_host(const HostVisitor& visit) const;
   void for_each_host_in(const ipam::Prefix& prefix, const HostVisitor& visit) const;
-  // Visits the hosts whose name or alias lies in the zone. Before index_names(), it visits all.
+  // Visits the hosts whose name or alias lies in the zone. Until index_names() has been called, it
+  // visits all hosts.
   void for_each_host_below(std::string_view zone, const HostVisitor& visit) const;
   void index_names();
 
-  // Returns the host as version 1.1.0 saw it, whose bookmarks must remain usable. It had no aliases
-  // and no rule for pods, and every value of dns.sync except "off" published a host.
+  // Returns the host according to the rules of ipam 1.1.0, so that bookmarks written by that
+  // version remain usable. That version had no aliases and no rule for pods, and it published a
+  // host for every value of dns.sync except "off".
   Host by_former_rules(const Host& host) const;
-  // Returns nullptr unless the allocation is a host.
+  // Returns the allocation with this ID, or nullptr unless it is active and has a hostname.
   const Allocation* find(std::uint64_t id) const;
   Ending ending_of(const Allocation& latest) const;
 
@@ -144,10 +155,12 @@ class Plan {
   std::uint64_t network_id_max_;
   std::map<std::uint64_t, Network> networks_;
   std::multiset<ipam::Prefix> prefixes_;
-  std::map<ipam::Prefix, std::uint64_t> configured_;  // Lists the networks that have settings.
-  std::map<std::uint64_t, Entry> allocations_;        // Lists those that have a hostname.
+  // The IDs of the networks that have DNS settings, by prefix.
+  std::map<ipam::Prefix, std::uint64_t> configured_;
+  std::map<std::uint64_t, Entry> allocations_;  // The allocations that have a hostname, by ID.
   std::set<std::pair<ipam::Address, std::uint64_t>> by_address_;
-  // The names and aliases are spelled backwards, so that those of a zone are adjacent.
+  // An index of hostnames and aliases with their allocation IDs. The names are reversed, so that
+  // the names of one zone are adjacent.
   std::set<std::pair<std::string, std::uint64_t>> by_name_;
   bool has_name_index_ = false;
 };
@@ -166,7 +179,8 @@ class PlanSource {
   virtual base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) = 0;
   // Returns the latest state of an allocation, which may have ended, or nothing if it is unknown.
   virtual base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) = 0;
-  // Returns the current revision, or `revision` if it is given and at() could read it.
+  // Without `revision`, returns the current revision. With `revision`, checks that at() can read
+  // it, and returns it.
   virtual base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) = 0;
 };
 

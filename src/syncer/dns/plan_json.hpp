@@ -1,4 +1,5 @@
-// Reads the objects and events of the API. Each function returns nothing for malformed input. Pure.
+// Parses the networks, allocations and events in the API's JSON. Each function returns nothing for
+// malformed input. This code does no I/O.
 #pragma once
 
 #include <boost/json.hpp>
@@ -10,9 +11,9 @@
 
 namespace syncer::dns {
 
-// Returns the number of an id such as "net-7".
+// Returns the numeric part of an ID such as "net-7".
 std::optional<std::uint64_t> read_id(const boost::json::value& object, std::string_view key);
-// The result has the VRF 0 if the object has no vrf_id, as in a list.
+// Parses a network. Its `vrf` is 0 if the JSON object has no vrf_id, as in a list response.
 std::optional<Network> read_network(const boost::json::value& object);
 std::optional<Allocation> read_allocation(const boost::json::value& object);
 std::optional<Event> read_event(std::string_view json);

@@ -1,5 +1,5 @@
 // Formats the rows and the metrics of `ipam dns sync`. The rows never become a JSON tree, because a
-// first pass can have hundreds of thousands of them. Pure.
+// first pass can have hundreds of thousands of them. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -21,7 +21,8 @@ class Report {
   // Makes the columns wide enough for usual rows, so that a running log stays aligned.
   void reserve_widths(const std::vector<std::string>& zones);
   bool has_rows() const { return !rows_.empty(); }
-  // Prints the rows since the last call. JSON is one array. Only the first call prints titles.
+  // Prints the rows that were added since the last call. In the JSON format, they form one array.
+  // Column titles are printed only by the first call.
   void print();
 
  private:
@@ -29,8 +30,10 @@ class Report {
 
   std::ostream& out_;
   const cli::OutputFormat format_;
-  std::string rows_;  // It has the final format, except that a tab ends each cell of a table.
-  std::array<std::size_t, 6> widths_ = {};  // A column never becomes narrower.
+  // The rows that are not printed yet, already formatted. In the table format, a tab ends each cell
+  // until print() aligns the columns.
+  std::string rows_;
+  std::array<std::size_t, 6> widths_ = {};  // The column widths, which only grow.
   bool has_titles_ = false;
 };
 

@@ -23,9 +23,11 @@ namespace {
 // continues in the background, and the other zones use another connection.
 constexpr std::chrono::milliseconds foreground_patience(200);
 constexpr std::chrono::milliseconds background_patience(5);
-// BIND allows ten concurrent transfers by default, and the secondaries need some of them.
+// The limit on simultaneous connections to the DNS server. BIND allows ten concurrent zone
+// transfers by default, and the secondary servers need some of them.
 constexpr std::size_t dns_connections_max = 4;
-constexpr std::size_t recent_errors_max = 10;  // A status report holds this many messages.
+// A status report includes at most this many error messages.
+constexpr std::size_t recent_errors_max = 10;
 constexpr std::int64_t wait_max_ms = 60'000;
 
 Now read_clocks() {
@@ -35,7 +37,8 @@ Now read_clocks() {
   return {milliseconds(Clock::now()), milliseconds(std::chrono::system_clock::now())};
 }
 
-// The file is not synced to disk, because it is rewritten after every change.
+// Replaces the metrics file, or returns an error message. The file is not synced to disk, because
+// it is rewritten after every change.
 std::optional<std::string> replace_metrics(const std::string& file, const std::string& text) {
   const std::error_code error = base::replace_file(file, text, base::Durability::unsynced);
   if (!error) return std::nullopt;
@@ -91,7 +94,7 @@ class Runner {
   struct Slot {
     Slot(const client::Endpoint& server, const Key& key) : connection(server, key) {}
     DnsConnection connection;
-    std::optional<std::size_t> zone;  // It is set while a request is in flight.
+    std::optional<std::size_t> zone;  // The index of the zone whose request is in flight, if any.
   };
 
   std::size_t in_flight() const {
@@ -103,7 +106,7 @@ class Runner {
       synchronizer_.take(*std::exchange(slot.zone, {}), *std::move(response), read_clocks());
   }
 
-  // Continues the slow requests, and sends at most one new request.
+  // Polls the requests that continue in the background, and sends at most one new request.
   void exchange() {
     for (Slot& slot : slots_)
       if (slot.zone) collect(slot, background_patience);
@@ -121,7 +124,8 @@ class Runner {
   }
 
   void wait() {
-    // With a request in flight, exchange() does the waiting.
+    // There is no pause here while a request is in flight, because exchange() waits for the
+    // response.
     const std::int64_t now_ms = read_clocks().steady_ms;
     const std::int64_t due_ms = in_flight() > 0 ? now_ms : synchronizer_.due_ms();
     const std::int64_t pause_ms = std::clamp<std::int64_t>(due_ms - now_ms, 0, wait_max_ms);
@@ -137,14 +141,16 @@ class Runner {
     synchronizer_.apply({wakeup.revision});
   }
 
-  // Standard output has only rows, so that programs can read it.
+  // Summaries go to standard error, so that standard output has only rows that programs can parse.
   void print_summaries() {
     if (!summaries_.empty()) io_.err << std::exchange(summaries_, {}) << std::flush;
   }
 
-  // A single pass keeps its last error, which becomes the result of the command.
+  // Logs an error. In a single pass, the latest error is held back, because it becomes the result
+  // of the command.
   void note_error(const std::string& message) {
-    if (follower_.is_stopping()) return;  // A signal interrupts the requests to ipam.
+    // Errors during shutdown are ignored, because the stop signal interrupts the requests to ipam.
+    if (follower_.is_stopping()) return;
     const std::string line = follows_ ? message : std::exchange(last_error_, message);
     if (!line.empty()) io_.err << "Error: " << line << '\n' << std::flush;
     has_new_error_ = has_unreported_error_ = true;
@@ -195,7 +201,7 @@ class Runner {
   std::string summaries_;
   std::string last_error_;
   std::vector<ZoneStatus> written_ = synchronizer_.statuses();
-  std::deque<std::string> recent_errors_;  // The newest comes first.
+  std::deque<std::string> recent_errors_;  // The newest error comes first.
   bool has_unreported_error_ = false;
   bool has_new_error_ = false;
   bool has_metrics_error_ = false;

@@ -15,11 +15,11 @@ struct Configuration {
   client::Endpoint dns_server;
   Key key;
   std::string vrf;
-  std::string domain;        // It may be empty.
-  std::string metrics_file;  // It may be empty.
+  std::string domain;        // The default domain for hostnames, or empty.
+  std::string metrics_file;  // Empty if no metrics are written.
 };
 
-// Returns after one pass, or after SIGTERM or SIGINT in Mode::follow.
+// Runs the synchronization. It returns after one pass or, in Mode::follow, after SIGTERM or SIGINT.
 cli::CommandResult run(cli::Context& context, const Configuration& configuration);
 
 }  // namespace syncer::dns

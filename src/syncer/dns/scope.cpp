@@ -98,7 +98,7 @@ std::vector<Row> ZoneList::omissions_of(const Host& host, bool is_thorough) cons
     if (is_thorough || !is_intended)
       rows.push_back(skipped_address(host, exclusion_reason(host.publication)));
   } else if (forward_.empty()) {
-    // The user has chosen to synchronize only PTR records.
+    // No forward zone is listed, so the user synchronizes only PTR records.
     if (is_thorough && !innermost_length(host.address))
       rows.push_back(skipped_address(host, "no listed zone contains the address"));
   } else {

@@ -1,5 +1,5 @@
-// Finds the listed zones that a host belongs to, and the records that it has in each. No lookup
-// takes time in proportion to the number of zones. Pure.
+// Finds which of the zones that the user listed a host belongs to, and which records the host needs
+// in each zone. No lookup takes time in proportion to the number of zones. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@
 
 namespace syncer::dns {
 
-// A zone is identified by its position in the list.
+// The zones that the user listed. A zone is identified by its index in the list.
 class ZoneList {
  public:
   explicit ZoneList(const std::vector<std::string>& zones);
@@ -24,23 +24,25 @@ class ZoneList {
   std::size_t forward_count() const { return forward_.size(); }
   // Returns every zone that contains the name, an alias or the address of the host.
   std::set<std::size_t> zones_of(const Host& host) const;
-  // These return the name or the length of the most specific zone, or nothing.
+  // These two functions find the most specific listed zone that contains the name or the address.
+  // They return the zone's name or its prefix length, or nothing if no zone matches.
   std::optional<std::string_view> innermost_zone(std::string_view name) const;
   std::optional<int> innermost_length(const ipam::Address& address) const;
-  // Returns whether a more specific zone is listed within this one.
+  // Returns whether a more specific zone is listed within `zone`.
   bool has_inner_zones(std::string_view zone) const { return outer_.contains(zone); }
-  // Returns the rows that say why names of the host get no record in any zone. Names that were
-  // excluded on purpose are listed only if `is_thorough` is set.
+  // Returns report rows that explain why a name of the host gets no record in any zone. Names that
+  // the user excluded on purpose are listed only if `is_thorough` is set.
   std::vector<Row> omissions_of(const Host& host, bool is_thorough) const;
 
  private:
   std::map<std::string, std::size_t, std::less<>> forward_;
   std::multimap<ipam::Prefix, std::size_t> reverse_;
   std::set<int, std::greater<>> reverse_lengths_;
-  std::set<std::string, std::less<>> outer_;  // These zones contain another listed zone.
+  std::set<std::string, std::less<>> outer_;  // The zones that contain another listed zone.
 };
 
-// Knows which records belong to one zone, and which of them a more specific listed zone covers.
+// Determines which records belong to one zone, and which of them belong to a more specific listed
+// zone instead.
 class Scope {
  public:
   // `listed` outlives the scope.
@@ -48,7 +50,7 @@ class Scope {
 
   const std::string& zone() const { return zone_; }
   bool is_reverse() const { return reverse_.has_value(); }
-  // Visits at least the hosts that have a record in the zone.
+  // Visits every host that has a record in the zone. It may also visit other hosts.
   void for_each_host(const Plan& plan, const std::function<void(const Host&)>& visit) const;
   // Replaces `rows` with the records of the host and its aliases, whether or not it is published.
   // A row has the action "skip" if its name is unusable, and "add" otherwise.

@@ -19,8 +19,10 @@
 namespace syncer::dns {
 namespace {
 
-constexpr std::uint16_t tsig_fudge_seconds = 300;  // RFC 8945 §10
-// This leaves room for the signature within the 65,535 bytes of a TCP message.
+// The permitted clock difference, as RFC 8945 §10 recommends.
+constexpr std::uint16_t tsig_fudge_seconds = 300;
+// The maximum size of a message before it is signed. This leaves room for the signature within the
+// 65,535 bytes of a TCP message.
 constexpr std::size_t unsigned_bytes_max = 64'000;
 constexpr std::size_t additional_count_offset = 10;
 
@@ -42,7 +44,8 @@ std::string unsigned_wire(const ldns_pkt* packet, bool compresses) {
           ldns_buffer_position(buffer.get())};
 }
 
-// Returns an empty string if the text is not valid for that type.
+// Converts the text to the wire format of this field type. Returns an empty string if the text is
+// invalid.
 std::string parsed_field(ldns_rdf_type type, const std::string& text) {
   const std::unique_ptr<ldns_rdf, void (*)(ldns_rdf*)> field(
       ldns_rdf_new_frm_str(type, text.c_str()), ldns_rdf_deep_free);
@@ -84,7 +87,8 @@ class WireReader {
     return value;
   }
 
-  // Unusual bytes become \DDD, so that a name has no spaces and its dots always separate labels.
+  // Reads a domain name. Unusual bytes are escaped as \DDD, so that the name has no spaces and its
+  // dots always separate labels.
   std::string name() {
     ldns_rdf* parsed = nullptr;
     const auto* const data = reinterpret_cast<const std::uint8_t*>(message_.data());
@@ -122,7 +126,8 @@ Type type_of_number(std::uint32_t number) {
   return Type::other;
 }
 
-// `data` ends with the RDATA, which has `size` bytes. Malformed data makes the type unknown.
+// Decodes a record's value from the last `size` bytes of `data`, which are its RDATA. If they are
+// malformed, the record's type becomes Type::other.
 void decode_value(Record& record, WireReader data, std::size_t size) {
   if (record.type == Type::a || record.type == Type::aaaa) {
     ipam::Address address{record.type == Type::a ? ipam::Family::ipv4 : ipam::Family::ipv6};
@@ -139,7 +144,8 @@ void decode_value(Record& record, WireReader data, std::size_t size) {
   if (!data.is_valid()) record = {record.name, Type::other, {}, record.ttl};
 }
 
-// RFC 8945 §4.2. `wire` ends with the record, whose RDATA begins at `start`.
+// Decodes a TSIG record (RFC 8945 §4.2). `wire` ends with the record, whose RDATA begins at
+// `start`.
 std::optional<Signature> decode_signature(std::string_view wire, std::size_t offset,
                                           std::size_t start) {
   constexpr std::size_t timers_bytes = 8;
@@ -163,7 +169,7 @@ std::optional<SignedMessage> sign_message(const ldns_pkt* packet, const Key& key
   std::string wire = unsigned_wire(packet, false);
   if (wire.size() > unsigned_bytes_max) wire = unsigned_wire(packet, true);
   if (wire.size() > unsigned_bytes_max) return std::nullopt;
-  // The fields are those of RFC 8945 §4.2, and §4.3.3 lists the ones that are signed.
+  // RFC 8945 §4.2 defines the fields of the TSIG record, and §4.3.3 says which of them are signed.
   const std::string name = parsed_field(LDNS_RDF_TYPE_DNAME, base::lower_case(key.name));
   const std::string class_and_ttl = big_endian(LDNS_RR_CLASS_ANY, 2) + big_endian(0, 4);
   const std::string algorithm_and_time = parsed_field(LDNS_RDF_TYPE_DNAME, key.algorithm) +

@@ -1,4 +1,5 @@
-// Signs DNS requests with TSIG (RFC 8945), and reads and verifies the responses. Pure.
+// Signs DNS requests with TSIG (RFC 8945), and reads and verifies the responses. This code does no
+// I/O.
 //
 // ldns_pkt_tsig_sign() is not used, because it always compresses names, which took more than half
 // of the CPU time of a first pass. ldns_wire2pkt() is not used, because it rejects a whole message
@@ -21,36 +22,38 @@ namespace syncer::dns {
 
 struct SignedMessage {
   std::string wire;
-  std::string mac;  // It begins with its length. The signature of the response covers it.
+  // The MAC, preceded by its length. The signature of the response also covers this MAC.
+  std::string mac;
 };
 
-// Names are compressed only if the message would otherwise be too long. Returns nothing if it is
-// too long even then. REQUIRES: the key is from parse_key_file(), and the packet has no additional
-// records.
+// Serializes and signs the packet. Names are compressed only if the message would otherwise be too
+// long. Returns nothing if it is too long even then. REQUIRES: the key is from parse_key_file(),
+// and the packet has no additional records.
 std::optional<SignedMessage> sign_message(const ldns_struct_pkt* packet, const Key& key,
                                           std::uint64_t unix_seconds);
 
-// The views refer to the message.
+// The fields of a TSIG record. The string views point into the received message.
 struct Signature {
-  std::size_t offset = 0;   // The TSIG record begins here.
-  std::string_view timers;  // These are the fields "time signed" and "fudge".
-  std::string_view mac;     // It begins with its length.
+  std::size_t offset = 0;   // The position in the message at which the TSIG record begins.
+  std::string_view timers;  // The fields "time signed" and "fudge".
+  std::string_view mac;     // The MAC, preceded by its length.
   std::string_view original_id;
-  std::string_view trailer;  // These are the fields "error", "other length" and "other data".
+  std::string_view trailer;  // The fields "error", "other length" and "other data".
   unsigned error = 0;
 };
 
 struct ParsedResponse {
   std::uint16_t id = 0;
   unsigned rcode = 0;
-  // Only the name is kept of an unknown type (RFC 3597). RRSIG and NSEC records are dropped,
-  // because the server maintains them, and they can share a name with a CNAME.
+  // The records of the answer section. For a record of an unknown type (RFC 3597), only the name is
+  // kept. RRSIG and NSEC records are dropped, because the server maintains them, and they can share
+  // a name with a CNAME.
   std::vector<Record> answers = {};
   int soa_count = 0;
   std::optional<Signature> signature = {};
 };
 
-// Returns nothing if the bytes are not a DNS response.
+// Parses a DNS response. Returns nothing if the bytes are not one.
 std::optional<ParsedResponse> parse_response(std::string_view wire);
 
 // RFC 8945 §5.3.1 lets a transfer have this many unsigned messages in a row.
@@ -61,13 +64,15 @@ class SignatureChain {
  public:
   explicit SignatureChain(std::string request_mac = {}) : covered_(std::move(request_mac)) {}
 
-  // Returns false if the signature is wrong, or if it is required and missing.
+  // Takes the next message of the response. Returns false if its signature is wrong, or if a
+  // required signature is missing.
   bool take(std::string_view wire, const std::optional<Signature>& signature, const Key& key);
-  // The messages can be trusted only if this is true after the last one.
+  // The response can be trusted only if this returns true after its last message.
   bool is_verified() const { return !is_first_ && unsigned_count_ == 0; }
 
  private:
-  std::string covered_;  // It holds the previous MAC and the unsigned messages after it.
+  // The bytes that the next signature must cover: the previous MAC and the unsigned messages since.
+  std::string covered_;
   bool is_first_ = true;
   int unsigned_count_ = 0;
 };

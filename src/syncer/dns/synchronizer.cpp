@@ -5,7 +5,7 @@
 namespace syncer::dns {
 namespace {
 
-// A stream that ends sooner than this counts as a failed attempt, so that retries slow down.
+// A change stream that ends sooner than this counts as a failed attempt, so that retries slow down.
 constexpr std::int64_t healthy_stream_ms = 5000;
 
 }  // namespace
@@ -31,7 +31,8 @@ std::optional<Task> Synchronizer::next(Now now) {
   }
   if (has_all_results()) {
     past_.reset();
-    // The interval starts after a comparison, so that a slow one is not interrupted by the next.
+    // The interval starts only when a comparison has finished, so that the next comparison cannot
+    // interrupt a slow one.
     if (load_ms_ == never && options_.mode == Mode::follow)
       load_ms_ = now.steady_ms + options_.interval_ms;
   }
@@ -41,7 +42,8 @@ std::optional<Task> Synchronizer::next(Now now) {
 void Synchronizer::take(std::size_t zone, Response response, Now now) {
   ZoneSync& sync = zones_.at(zone);
   if (!sync.take(response, now) || !plan_) return;
-  // Another process may have seen a newer plan, and the bookmark must never move backwards.
+  // The address plan is read again if the zone's bookmark is newer. Another process may have
+  // written that bookmark, and it must never move backwards.
   const std::uint64_t revision = sync.revision_in(response.records, plan_->vrf()).value_or(0);
   if (revision > plan_->revision()) {
     const auto latest = source_.probe(std::nullopt);
@@ -102,7 +104,8 @@ void Synchronizer::apply(const Event& event) {
   }
 }
 
-// The next node may have another database, so nothing is written before a new comparison.
+// After the change stream is lost, all zones are compared again before anything is written, because
+// the next node may have a different database.
 void Synchronizer::lose_stream(const std::string& reason, Now now) {
   if (!plan_) return;
   observer_.on_error("the change stream was lost, so all zones will be compared again: " + reason);
@@ -148,7 +151,8 @@ void Synchronizer::fail_plan(const SourceError& error, Now now) {
 
 std::int64_t Synchronizer::due_ms() const {
   if (!plan_) return load_ms_;
-  if (load_ms_ == never && has_all_results()) return 0;  // next() starts the interval.
+  // next() must be called at once, so that it starts the interval until the next comparison.
+  if (load_ms_ == never && has_all_results()) return 0;
   std::int64_t due = load_ms_;
   for (const ZoneSync& zone : zones_) due = std::min(due, zone.due_ms());
   return due;

@@ -1,5 +1,5 @@
 // Coordinates the zones, which share one copy of the address plan. The caller sends the requests
-// that next() returns, passes in the change stream, and supplies the time. Pure.
+// that next() returns, passes in the change stream, and supplies the time. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -27,17 +27,20 @@ class Synchronizer {
   Synchronizer(const Synchronizer&) = delete;
   Synchronizer& operator=(const Synchronizer&) = delete;
 
-  // Returns the next request. The zones take turns, and each has at most one request in flight.
+  // Returns the next request. The zones are served in rotation, and each zone has at most one
+  // request in flight.
   std::optional<Task> next(Now now);
   void work_ahead(std::size_t zone) { zones_.at(zone).work_ahead(); }
   void take(std::size_t zone, Response response, Now now);
 
-  // Returns a revision after the plan has been read. The change stream must restart after it.
+  // After each reading of the address plan, returns its revision once. The caller must then restart
+  // the change stream after that revision.
   std::optional<std::uint64_t> take_stream_start() { return std::exchange(stream_start_, {}); }
   void apply(const Event& event);
   void lose_stream(const std::string& reason, Now now);
 
-  // Returns when next() has something to do, unless a response or an event arrives earlier.
+  // Returns the time at which next() should be called again, unless a response or an event arrives
+  // earlier.
   std::int64_t due_ms() const;
   // Returns whether a single pass is over. It is never true in Mode::follow.
   bool is_finished() const;
@@ -61,8 +64,11 @@ class Synchronizer {
   std::deque<ZoneSync> zones_;
   std::size_t turn_ = 0;
   std::optional<Plan> plan_;
-  std::optional<Plan> past_;  // It is kept during a comparison, because bookmarks often agree.
-  // It caches PlanSource::latest(), because a zone that the guard stops is compared repeatedly.
+  // The address plan at a bookmark's revision. It is cached during a comparison, because the
+  // bookmarks of several zones often have the same revision.
+  std::optional<Plan> past_;
+  // A cache of the results of PlanSource::latest(). It helps if a zone exceeds the limit on mass
+  // deletions, because such a zone is compared repeatedly.
   std::map<std::uint64_t, std::optional<Allocation>> ended_;
   SeenRows seen_;
   std::int64_t load_ms_ = 0;  // The plan is read again at this time.

@@ -12,7 +12,8 @@
 namespace syncer::dns {
 namespace {
 
-// This leaves room for the header, the bookmark and the signature, even with the longest names.
+// The maximum size of the records in one update message. This leaves room for the header, the
+// bookmark and the signature, even with the longest names.
 constexpr std::size_t batch_bytes_max = message_bytes_max - 3 * 1024;
 
 std::string line_of(const Record& record) {
@@ -23,7 +24,8 @@ std::string line_of(const Record& record) {
   return line;
 }
 
-// Names and values contain no spaces, because a transfer escapes them.
+// These functions split a key of the form "name type value". Names and values contain no spaces,
+// because spaces are escaped when a zone transfer is parsed.
 std::string_view name_in(std::string_view line) { return line.substr(0, line.find(' ')); }
 std::string_view owner_in(std::string_view line) { return line.substr(0, line.find(' ') + 1); }
 std::string_view rrset_in(std::string_view line) { return line.substr(0, line.rfind(' ') + 1); }
@@ -45,7 +47,8 @@ std::size_t wire_bytes(const RRsetChange& change, std::string_view value) {
 
 Zone::Zone(const Scope& scope, std::vector<Record> present) : scope_(scope) {
   for (Record& each : present) {
-    Record record = std::move(each);  // This frees the transfer while the zone grows.
+    // Moving each record frees the memory of the zone transfer while the zone is built.
+    Record record = std::move(each);
     if (record.type > Type::cname) otherwise_used_.insert(record.name);
     if (record.type == Type::dhcid) {
       dhcp_names_.insert(record.name);
@@ -96,7 +99,8 @@ void Zone::own(const Record& record, const Host& host, Ending ending) {
   State& state = touch(record);
   if (state.implied == 0 && (!state.is_owned || host.allocation < state.allocation))
     state.allocation = host.allocation;
-  // If two hosts had the same alias, the more careful ending applies.
+  // If two hosts had the same alias, the more cautious treatment applies: the record is kept if
+  // either host keeps it, and it counts as a lease only if both are leases.
   if (std::exchange(state.is_owned, true))
     ending = {ending.is_lease && state.ending.is_lease, ending.is_kept || state.ending.is_kept};
   state.ending = ending;
@@ -159,7 +163,8 @@ Zone::Verdict Zone::verdict_on_name(std::string_view name, Type type, Usage alia
     return aliases.is_present ? Verdict::add_later : Verdict::add;
   }
   if (name == scope_.zone()) return Verdict::apex;
-  // A hostname wins against an alias unless the alias is already there.
+  // A hostname takes precedence over an alias of the same name, unless the alias already exists in
+  // DNS.
   if (others.stays || (others.is_implied && !aliases.stays) || otherwise_used_.contains(name))
     return Verdict::name_in_use;
   return others.is_present ? Verdict::add_later : Verdict::add;
@@ -208,8 +213,8 @@ void Zone::review_name(Records::iterator& next) {
   }
 }
 
-// Returns the allocation whose alias at this name only gets a new target. It keeps the name even if
-// a hostname or an older alias is waiting for it.
+// Returns the allocation whose alias at this name only gets a new target, because its host was
+// renamed. That allocation keeps the name even if a hostname or an older alias also needs it.
 std::optional<std::uint64_t> Zone::renamed_holder(Records::iterator first, Records::iterator end) {
   const auto old = std::find_if(first, end, [](const Entry& entry) {
     return entry.second.type == Type::cname && entry.second.is_leaving();
@@ -223,7 +228,8 @@ std::optional<std::uint64_t> Zone::renamed_holder(Records::iterator first, Recor
   return has_successor ? std::optional(holder) : std::nullopt;
 }
 
-// Decides about the missing records of one RRset. `verdict` is the one for its name.
+// Decides whether to add the missing records of one RRset. `verdict` is the result of
+// verdict_on_name() for the RRset's name.
 void Zone::review_additions(Records::iterator first, Records::iterator end, Verdict verdict,
                             std::optional<std::uint64_t> preferred) {
   const auto is_missing = [](const State& state) {
@@ -234,7 +240,7 @@ void Zone::review_additions(Records::iterator first, Records::iterator end, Verd
     return;
   }
   const Type type = first->second.type;
-  std::vector<const Entry*> members;  // These are the records that the RRset will have.
+  std::vector<const Entry*> members;  // The records that the RRset will have.
   std::vector<Entry*> missing;
   for (auto next = first; next != end; ++next) {
     if (is_missing(next->second)) missing.push_back(&*next);
@@ -246,7 +252,8 @@ void Zone::review_additions(Records::iterator first, Records::iterator end, Verd
   const bool has_foreign =
       std::ranges::any_of(members, [](const Entry* one) { return one->second.implied == 0; });
   if (has_foreign && is_addition(verdict) && type != Type::cname) verdict = Verdict::foreign;
-  // The oldest allocation comes first, so that it gets an RRset that is still empty.
+  // The `preferred` allocation comes first and then the oldest, because the first one gets an RRset
+  // that is still empty.
   std::ranges::sort(missing, {}, [preferred](const Entry* one) {
     return std::pair(one->second.allocation != preferred, one->second.allocation);
   });
@@ -338,7 +345,8 @@ Summary Zone::count() const {
   return summary;
 }
 
-// The records of a name are adjacent, so `member` can be any one of them.
+// Returns whether the name has no records on the server. `member` can point to any record of the
+// name, because the records of a name are adjacent.
 bool Zone::is_unused(Records::const_iterator member) const {
   const std::string_view name = name_in(member->first);
   while (member != records_.begin() && name_in(std::prev(member)->first) == name) --member;
@@ -347,7 +355,8 @@ bool Zone::is_unused(Records::const_iterator member) const {
   return !otherwise_used_.contains(name);
 }
 
-// Returns a change that only states what the RRset of `line` holds. An existing TTL is kept.
+// Returns a change without additions or deletions, whose prerequisite is the current content of the
+// RRset of `line`. The TTL of an existing RRset is kept.
 RRsetChange Zone::unchanged(std::string_view line, std::uint32_t ttl) const {
   const std::string_view rrset = rrset_in(line);
   auto next = records_.lower_bound(rrset);
@@ -375,7 +384,8 @@ Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
     }
     RRsetChange& change = batch.changes[position->second];
     bytes += wire_bytes(change, value_in(line));
-    // A single RRset is never split by size, because name compression makes it fit.
+    // The size limit does not apply to a batch with a single RRset, because name compression makes
+    // one RRset fit.
     if (batch.changes.size() > options.message_rrsets_max ||
         (bytes > batch_bytes_max && batch.changes.size() > 1)) {
       if (is_new) batch.changes.pop_back();

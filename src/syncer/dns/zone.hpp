@@ -1,6 +1,6 @@
 // Holds the records of one zone and decides what happens to each. A record can be *present* on the
 // DNS server, *implied* by the current plan, and *owned*, which means that the plan implied it at
-// the bookmark's revision. Pure.
+// the bookmark's revision. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -22,24 +22,28 @@
 namespace syncer::dns {
 
 inline constexpr std::size_t message_bytes_max = 62 * 1024;
-// A message must be able to list an RRset twice, as a prerequisite and as deletions.
+// The maximum number of records in one RRset. An update message must have room to list an RRset
+// twice, as a prerequisite and as deletions.
 inline constexpr std::size_t rrset_records_max = 500;
 
 // Holds the records of one update message, without the bookmark.
 struct Batch {
   std::vector<RRsetChange> changes = {};
   std::size_t records = 0;
-  bool moves_revision = false;  // No deletion remains after this message.
+  // True if no deletion remains after this message, so that it advances the bookmark's revision.
+  bool moves_revision = false;
 };
 
 class Zone {
  public:
-  // `scope` outlives the zone. A new zone owns nothing.
+  // `scope` must outlive the zone. `present` holds the records on the DNS server. Initially, none
+  // of them is owned.
   Zone(const Scope& scope, std::vector<Record> present);
   Zone(const Zone&) = delete;
   Zone& operator=(const Zone&) = delete;
 
-  // review() must be called after any series of calls of these five functions.
+  // These five functions change which records are implied or owned. Call review() after any series
+  // of such calls.
   void imply(const Record& record, const Host& host);
   void withdraw(const Record& record, Ending ending);
   void own(const Record& record, const Host& host, Ending ending);
@@ -47,7 +51,7 @@ class Zone {
   void own_nothing();
   // Returns whether the record is present although the current plan does not imply it.
   bool is_leftover(const Record& record) const;
-  // Decides about the names that have changed.
+  // Decides what to do with the records of each name that has changed since the last review.
   void review();
 
   // Returns the next message: deletions first, and additions only together with the last deletion
@@ -56,17 +60,18 @@ class Zone {
   void accept(const Batch& batch);
   // Undoes accept(). REQUIRES: the batch only adds, and owns_exactly_implied() held before it.
   void retract(const Batch& batch);
-  // Stops assuming that a name is unused because the transfer did not have it. Others may add
-  // records of any type later, which must not fail an update.
+  // Stops assuming that a name is unused just because the zone transfer had no record for it. Other
+  // DNS clients may since have added records of any type, which must not make an update fail.
   void mark_stale() { is_fresh_ = false; }
-  // Turns an addition into a conflict.
+  // Marks a record that the DNS server refused to add as a conflict.
   void reject(const Record& record, const std::string& reason);
 
   // Returns the conflicts and the protected records that were found since the last call.
   std::vector<Row> take_notes();
   // Visits the records that become owned when the bookmark's revision moves.
   void for_each_adoption(const std::function<void(const Row&)>& visit) const;
-  // Visits the outstanding changes, the RRsets that span networks, and the foreign records.
+  // Visits the rows of a dry run: the pending changes, the RRsets with addresses in several
+  // networks, and the records that ipam does not own.
   void preview(const std::function<void(const Row&)>& visit) const;
 
   std::string implied_sum() const;
@@ -77,9 +82,11 @@ class Zone {
   bool is_redirected(const std::string& name) const;
   // Returns the numbers of planned and of present records. It takes time in proportion to the zone.
   Summary count() const;
-  std::size_t owned_count() const { return owned_count_; }  // It counts only present records.
+  // Counts the owned records that are present on the server.
+  std::size_t owned_count() const { return owned_count_; }
   std::size_t conflict_count() const { return conflict_count_; }
-  std::size_t guarded_deletions() const { return guarded_deletions_; }  // It excludes leases.
+  // Counts the pending deletions, except those of leases.
+  std::size_t guarded_deletions() const { return guarded_deletions_; }
 
  private:
   enum class Verdict : std::uint8_t {
@@ -88,15 +95,15 @@ class Zone {
     adopt,
     remove,
     remove_lease,
-    // A CNAME and another record cannot replace each other within one message, because the server
-    // checks the prerequisites first.
+    // The record is added in a later message. A CNAME and another record cannot replace each other
+    // within one message, because the server checks the prerequisites first.
     add_later,
-    // From here on, the verdicts are reported.
+    // This verdict and all later ones are reported to the user.
     hand_back,
     keep_name_server,
     keep_delegated,
     keep_dhcp,
-    // The others are conflicts.
+    // This verdict and all later ones are conflicts.
     foreign,
     other_network,
     aliased,
@@ -109,18 +116,20 @@ class Zone {
     rejected,
   };
   struct State {
-    std::uint64_t allocation = 0;  // This and the next field describe the host that implies it.
+    // `allocation` and `network` identify the host that implies the record.
+    std::uint64_t allocation = 0;
     std::uint64_t network = 0;
     std::uint32_t ttl = 0;
-    // It counts hosts: two can imply one alias, or any record while an event is applied.
+    // The number of hosts that imply the record. It can exceed 1 if two hosts have the same alias,
+    // or briefly while an event is applied.
     std::int32_t implied = 0;
     Type type = Type::a;
     Verdict verdict = Verdict::none;
-    Ending ending = {};  // It is relevant once the record is no longer implied.
+    Ending ending = {};  // Says how to treat the record once it is no longer implied.
     bool is_shared = false;
     bool is_present = false;
     bool is_owned = false;
-    bool is_counted = false;  // It is included in owned_count_.
+    bool is_counted = false;  // True if the record is included in owned_count_.
 
     bool is_leaving() const {
       return verdict == Verdict::remove || verdict == Verdict::remove_lease;
@@ -131,10 +140,12 @@ class Zone {
   using Entry = Records::value_type;
   using Names = std::set<std::string, std::less<>>;
 
-  // Describes the CNAME records, or all other records, that one name has.
+  // Summarizes one group of the records at a name: either its CNAME records or all its other
+  // records.
   struct Usage {
     bool is_present = false;
-    bool stays = false;  // A present record is not being deleted, or it follows a rename.
+    // True if a present record is not being deleted, or is an alias that only gets a new target.
+    bool stays = false;
     bool is_implied = false;
   };
 
@@ -160,17 +171,23 @@ class Zone {
   Names name_servers_;
   Names dhcp_names_;      // These names have a DHCID record (RFC 4701).
   Names otherwise_used_;  // These names have a type that the synchronization does not manage.
-  // PowerDNS deletes a single PTR value only if its letter case matches. The key is the line.
+  // The original letter case of PTR values, by the key of records_. PowerDNS deletes a single PTR
+  // value only if the letter case matches.
   std::map<std::string, std::string, std::less<>> spellings_;
-  std::map<std::uint64_t, ipam::Prefix> prefixes_;  // A conflict names the network by its prefix.
-  bool is_fresh_ = true;                            // It is cleared by mark_stale().
-  bool is_reviewed_ = false;  // The first review covers every name, so nothing is tracked before.
-  Names touched_;             // Each is the beginning "name " of the lines that need a review.
-  // These refer to the keys of records_.
+  // The prefix of each network by ID, for use in conflict messages.
+  std::map<std::uint64_t, ipam::Prefix> prefixes_;
+  bool is_fresh_ = true;  // True until mark_stale() is called.
+  // True after the first review. That review covers every name, so no changes are tracked before
+  // it.
+  bool is_reviewed_ = false;
+  // The names that need a review. Each has a trailing space, so it is a prefix of keys in records_.
+  Names touched_;
+  // The views in the following sets point to the keys of records_.
   std::set<std::string_view> deletions_;
   std::set<std::string_view> additions_;
   std::set<std::string_view> adoptions_;
-  std::set<std::string_view> unsettled_;  // Each is either owned or implied, but not both.
+  // The records that are either owned or implied, but not both.
+  std::set<std::string_view> unsettled_;
   std::vector<Row> notes_;
   std::size_t owned_count_ = 0;
   std::size_t conflict_count_ = 0;

@@ -12,7 +12,8 @@
 namespace syncer::dns {
 namespace {
 
-// No message holds this many records, so it limits nothing until a rejection halves it.
+// The initial limit on the records in a batch. No message can hold this many, so the limit has an
+// effect only after rejections have halved it.
 constexpr std::size_t batch_records_max = message_bytes_max;
 constexpr std::int64_t query_pause_max_ms = 200;
 
@@ -55,7 +56,8 @@ std::optional<Request> ZoneSync::next(const Plan& plan, Now now) {
 
 void ZoneSync::work_ahead() {
   if (in_flight_ != Request::Kind::update || !zone_ || ahead_ || batch_.records == 0) return;
-  // Without a difference between owned and implied records, the batch only adds.
+  // Working ahead requires a batch that only adds records, which is the case if the owned and the
+  // implied records are the same.
   if (records_max_ < batch_records_max || !zone_->owns_exactly_implied()) return;
   zone_->accept(batch_);
   ahead_ = zone_->next_batch(records_max_, options_);
@@ -176,7 +178,8 @@ std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const Past& pa
   const std::uint64_t revision = bookmark_->revision;
   if (revision > plan.revision())
     return unusable(fmt::format("has revision {}, which this database has not reached", revision));
-  // An equal sum proves that the plan implied the same records then as it does now.
+  // If the checksums are equal, the plan implied the same records at the bookmark's revision as it
+  // does now.
   const bool is_unchanged = bookmark_->sum == zone_->implied_sum();
   const auto earlier = past.plan_at(revision, !is_unchanged);
   if (!earlier && earlier.error().kind != SourceError::Kind::no_such_revision)
@@ -220,7 +223,8 @@ std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& 
     scope_.for_each_host(earlier, own);
     return error;
   }
-  // A pod whose name has a dot may formerly have been in another forward zone.
+  // For a forward zone, all hosts are visited, because the rules of version 1.1.0 may have put a
+  // pod whose name has a dot into a different zone.
   const auto own_former = [&](const Host& host) { own(earlier.by_former_rules(host)); };
   if (scope_.is_reverse())
     scope_.for_each_host(earlier, own_former);
@@ -230,7 +234,8 @@ std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& 
 }
 
 void ZoneSync::preview(const Plan& plan, Now now) {
-  // The records of kept hosts are foreign, but they are not unknown.
+  // ipam does not manage the records of hosts with dns.sync=keep, but it must not report them as
+  // unknown.
   std::set<std::pair<std::string, std::string>> kept;
   std::vector<Row> rows;
   scope_.for_each_host(plan, [&](const Host& host) {
@@ -323,8 +328,9 @@ void ZoneSync::take_accepted(Now now) {
   if (batch_.records > 0) records_max_ = std::min(2 * records_max_, batch_records_max);
 }
 
-// The bookmark alone is sent before and after a series of rejections. If the server accepts it, the
-// rejections are about single records and not about the key or the zone.
+// Handles a rejected update. An update that changes only the bookmark is sent before and after a
+// series of rejections. If the server accepts that update, the rejections are caused by individual
+// records and not by the key or the zone.
 void ZoneSync::take_rejected(const Response& response, Now now) {
   if (batch_.records == 0)
     return fail(response.error + ". Check the server's log, and check that the key may update A, "
@@ -348,7 +354,8 @@ void ZoneSync::take_rejected(const Response& response, Now now) {
 void ZoneSync::take_served(const std::vector<Record>& records, Now now) {
   const bool is_served = std::ranges::any_of(records, [this](const Record& record) {
     const auto served = record.type == Type::txt ? parse_bookmark(record.value) : std::nullopt;
-    return served && served->time_ms >= sent_.time_ms;  // Another process may have followed.
+    // A later time also counts, because another process may have written a newer bookmark.
+    return served && served->time_ms >= sent_.time_ms;
   });
   const std::int64_t waited_ms = now.steady_ms - *awaited_since_ms_;
   if (!is_served && waited_ms < served_timeout_ms) {
@@ -361,7 +368,8 @@ void ZoneSync::take_served(const std::vector<Record>& records, Now now) {
                             "seconds. Check that --dns-server is the primary, and check its log",
                             served_timeout_ms / 1000),
                 now);
-  // With inline signing, BIND can hold an update back until the next one arrives.
+  // If the update is not served, the bookmark is sent once more. With inline signing, BIND can hold
+  // an update back until the next update arrives.
   was_unserved_ = !is_served;
   needs_bookmark_ = needs_bookmark_ || !is_served;
 }
@@ -398,7 +406,7 @@ void ZoneSync::succeed(Now now) {
 }
 
 void ZoneSync::fail(const std::string& message, Now now) {
-  // A failed comparison has counted nothing, so the earlier figures stay.
+  // A failed comparison has no counts, so the status keeps the earlier numbers.
   if (zone_ && zone_->owned_count() + zone_->conflict_count() > 0) {
     status_.records = zone_->owned_count();
     status_.conflicts = zone_->conflict_count();

@@ -1,5 +1,6 @@
-// Decides which request one zone needs next: a transfer, an update, or a query that waits for an
-// update to be served. At most one request is in flight. The caller supplies the time. Pure.
+// Decides which request one zone needs next: a transfer, an update, or a query that checks whether
+// the server already serves the last update. At most one request is in flight. The caller supplies
+// the time. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -18,20 +19,23 @@
 
 namespace syncer::dns {
 
-// The guard against mass deletions ignores changes up to this size.
+// Up to this many records can always be deleted at once, regardless of the limit on mass deletions.
 inline constexpr std::size_t unguarded_deletions_max = 20;
 inline constexpr std::int64_t served_timeout_ms = 10'000;
-// A fresh bookmark keeps its revision within the history that the server retains.
+// A bookmark is refreshed at this age, so that its revision stays within the history that the ipam
+// server retains.
 inline constexpr std::int64_t bookmark_age_max_ms = 86'400'000;
 inline constexpr int once_attempts_max = 3;
 
-// Gives a comparison access to what the current plan does not contain.
+// Gives the comparison of a zone access to earlier revisions of the address plan and to allocations
+// that have ended.
 struct Past {
   // Returns the plan at a bookmark's revision. If `is_needed` is false, it may return nullptr after
   // it has checked that the revision can be read.
   std::function<base::Result<const Plan*, SourceError>(std::uint64_t revision, bool is_needed)>
       plan_at;
-  // Returns how the records of a host in that plan are removed once the host no longer has them.
+  // For a host of that earlier plan, returns how to treat the records that the host no longer
+  // needs.
   std::function<base::Result<Ending, SourceError>(const Host& host)> ending_of;
 };
 
@@ -43,10 +47,11 @@ class ZoneSync {
   ZoneSync(const ZoneSync&) = delete;
   ZoneSync& operator=(const ZoneSync&) = delete;
 
-  // REQUIRES: note() has received every change of `plan` since the comparison.
+  // Returns the next request for this zone, if one is due. REQUIRES: note() has received every
+  // change of `plan` since the comparison.
   std::optional<Request> next(const Plan& plan, Now now);
-  // Uses the time in which the server applies an update to prepare the next one. It is optional,
-  // and does not change which records are sent.
+  // Prepares the next update while the DNS server applies the current one. Calling this is
+  // optional, and does not change which records are sent.
   void work_ahead();
   // Takes the response to the request in flight. It returns true after a successful transfer,
   // whose records the caller then passes to compare().
@@ -54,7 +59,8 @@ class ZoneSync {
   // Returns the revision of the bookmark in a transfer, if the comparison will use it.
   std::optional<std::uint64_t> revision_in(const std::vector<Record>& records,
                                            std::uint64_t vrf) const;
-  // Returns the error if ipam could not be read. The zone has failed in that case.
+  // Compares the transferred records with the address plan. If ipam cannot be read, this marks the
+  // zone as failed and returns the error.
   std::optional<SourceError> compare(std::vector<Record> records, const Plan& plan,
                                      const Past& past, Now now);
 
@@ -63,7 +69,7 @@ class ZoneSync {
   void invalidate();
   void mark_out_of_sync() { status_.is_in_sync = false; }
 
-  // Returns when next() has something to do.
+  // Returns the time at which next() should be called again.
   std::int64_t due_ms() const;
   // Returns whether a pass has succeeded or failed since the last invalidate().
   bool has_result() const { return has_result_; }
@@ -97,26 +103,32 @@ class ZoneSync {
   bool has_result_ = false;
   std::optional<Request::Kind> in_flight_;
   SeenRows seen_;
-  std::optional<Summary> summary_ = Summary();  // It is reported once, and then cleared.
+  std::optional<Summary> summary_ = Summary();  // The summary is reported once, and then cleared.
 
-  // These describe the zone as it was last seen. zone_ is null until it has been compared.
+  // The following members describe the zone as it was last seen. zone_ is null until the zone has
+  // been compared.
   std::unique_ptr<Zone> zone_;
   std::string bookmark_name_;
   std::vector<std::string> bookmark_rdata_;
   std::optional<Bookmark> bookmark_;
-  std::vector<HostChange> pending_;  // These wait while an update is in flight.
-  bool is_passing_ = false;          // A pass has begun and has no result yet.
+  // Host changes that wait until the update in flight has finished.
+  std::vector<HostChange> pending_;
+  bool is_passing_ = false;  // True if a pass has begun and has no result yet.
   bool needs_bookmark_ = false;
 
-  // These describe the last update.
+  // The following members describe the last update.
   Batch batch_;
-  // It is set if work_ahead() has already entered batch_ into zone_, and holds the next batch.
+  // The next batch. It is set only if work_ahead() has already applied batch_ to zone_.
   std::optional<Batch> ahead_;
   Bookmark sent_;
-  std::size_t records_max_ = 0;  // It is halved after a rejection and doubled after a success.
-  bool is_probed_ = false;       // The bookmark alone has been sent during this pass.
+  // The maximum number of records in a batch. It is halved after a rejection and doubled after a
+  // success.
+  std::size_t records_max_ = 0;
+  // True once a rejection in this pass has triggered a test update that changes only the bookmark.
+  bool is_probed_ = false;
   bool is_probe_due_ = false;
-  std::optional<std::int64_t> awaited_since_ms_;  // The update is accepted but not yet served.
+  // Set while the server has accepted the update but does not serve it yet.
+  std::optional<std::int64_t> awaited_since_ms_;
   bool was_unserved_ = false;
 };
 

@@ -35,7 +35,9 @@ struct Follower::State {
     while (auto event = parser.next()) {
       if (event->type == "error")
         return lose(cli::printable(client::reason_of_error_event(event->data)));
-      // With view=touched, the opening id is ahead of the event that reports the missed changes.
+      // The ID of the empty event that opens the stream is ignored. With view=touched, that ID
+      // arrives before the event that reports the missed changes, so it would advance the revision
+      // too early.
       const bool is_opening = std::exchange(is_new, false) && event->data.empty();
       if (is_opening) opening_id = event->id;
       if (event->data.empty() && event->id == opening_id) continue;
@@ -63,11 +65,11 @@ struct Follower::State {
   cli::Client& client;
   const StopSignals signals;
   const client::WaitLimits limits{.interrupt = signals.descriptor()};
-  std::unique_ptr<client::BodyReader> body;  // It is null if there is no stream.
+  std::unique_ptr<client::BodyReader> body;  // Null if there is no stream.
   client::EventStream parser;
-  bool is_new = false;  // The stream has not had an event yet.
+  bool is_new = false;  // True until the stream's first event arrives.
   std::string opening_id;
-  std::optional<std::string> failure;  // It has not been reported yet.
+  std::optional<std::string> failure;  // A failure that wait() has not reported yet.
   std::uint64_t revision = 0;
 };
 

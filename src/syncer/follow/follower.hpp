@@ -14,7 +14,7 @@ namespace syncer {
 
 using Clock = std::chrono::steady_clock;
 
-// Why wait() returned.
+// Describes why Follower::wait() returned.
 struct Wakeup {
   enum class Kind : std::uint8_t {
     changes,   // `events` holds everything that has arrived.
@@ -36,15 +36,16 @@ class Follower {
   Follower& operator=(const Follower&) = delete;
   ~Follower();
 
-  // Follows /watch after `revision`, with the further parameters in `query`, and replaces any
+  // Follows /watch after `revision`, with the additional parameters in `query`, and replaces any
   // earlier stream. A failure is reported by the next wait().
   void follow(std::uint64_t revision, const cli::Query& query = {});
 
-  // Returns as soon as something happens. Without a stream, it waits for the deadline or a signal.
-  // After `lost` there is no stream, and the client prefers the next node.
+  // Waits until events arrive, the stream is lost, a stop signal arrives or the deadline passes.
+  // After `lost`, there is no stream until follow() is called again, and the client prefers the
+  // next node.
   Wakeup wait(Clock::time_point deadline);
 
-  // Long work checks this between its steps.
+  // Returns whether SIGTERM or SIGINT has arrived. Long operations check this between their steps.
   bool is_stopping() const;
 
  private:

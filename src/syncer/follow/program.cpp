@@ -28,8 +28,9 @@ constexpr off_t shown_output_bytes_max = 4000;
 
 std::string errno_text(int error) { return std::generic_category().message(error); }
 
-// The child gets its own process group, so that a timeout also ends what it has started. It does
-// not inherit the signals that this process blocks or ignores. The error is an errno.
+// Starts the program in its own process group, so that a timeout also kills the processes that it
+// has started. The child does not inherit this process's blocked or ignored signals. An error is an
+// errno value.
 base::Result<pid_t, int> spawn(Program& program, int input, int output) {
   std::vector<char*> arguments;
   arguments.reserve(program.words.size() + 1);
@@ -74,7 +75,7 @@ void discard_old_output(int output) {
                 file.st_size - shown_output_bytes_max);
 }
 
-// Returns an empty string if the child succeeds.
+// Waits for the child and describes how it failed. Returns an empty string if it succeeded.
 std::string failure_of(pid_t child, int output, const client::WaitLimits& limits) {
   using Steady = std::chrono::steady_clock;
   const Steady::time_point timeout = Steady::now() + command_time_max;
@@ -109,9 +110,9 @@ std::string indented_tail(int output) {
 
 }  // namespace
 
-// The input and the output are files in memory and not pipes. A program that does not read would
-// block a pipe, and a daemon that it starts would keep one open. The seal stops such a daemon from
-// filling the memory.
+// The input and the output are in-memory files, not pipes. Writing to a pipe would block if the
+// program does not read, and a daemon that the program starts would keep a pipe open. The output
+// file is sealed against growth at the end, so that such a daemon cannot fill the memory.
 base::Result<std::string, std::string> run_to_end(Program program) {
   ASSERT(!program.words.empty());
   const auto not_started = [](int error) {

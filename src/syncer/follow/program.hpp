@@ -1,4 +1,4 @@
-// Runs another program and waits for its end. It blocks for at most `command_time_max`.
+// Runs another program and waits for it to exit. It blocks for at most `command_time_max`.
 #pragma once
 
 #include <chrono>
@@ -14,16 +14,18 @@ namespace syncer {
 inline constexpr std::chrono::seconds command_time_max{60};
 
 struct Program {
-  std::vector<std::string> words;  // The first word is sought in PATH. No shell is involved.
-  std::string_view input = {};     // The program reads this from its standard input.
-  std::string_view withheld_variable = {};  // The program does not inherit this variable.
+  // The command line. The first word is looked up in PATH, and no shell is involved.
+  std::vector<std::string> words;
+  std::string_view input = {};  // The program reads this from its standard input.
+  // The name of an environment variable that the program must not inherit.
+  std::string_view withheld_variable = {};
   // After an interrupt and its grace period, the program is killed.
   client::WaitLimits limits = {};
 };
 
-// Returns the end of the program's output, with a line break and an indentation before each line.
-// The error continues a sentence about the program, as in "exited with code 1", and it ends with
-// the output in the same form. REQUIRES: at least one word.
+// Runs the program and returns the last part of its output, with a line break and an indentation
+// before each line. An error is a phrase that follows the program's name, such as "exited with code
+// 1", and then the output in the same form. REQUIRES: `words` is not empty.
 base::Result<std::string, std::string> run_to_end(Program program);
 
 }  // namespace syncer

@@ -14,7 +14,8 @@ namespace syncer {
 
 namespace {
 
-// A signal handler can reach only global state.
+// The descriptor that the signal handler writes to. It is global because a handler can reach only
+// global state.
 std::atomic<int> stop_descriptor{-1};
 
 void note_stop_signal(int /*number*/) {

@@ -1,4 +1,5 @@
-// Catches SIGTERM and SIGINT for as long as it lives. A process has at most one at a time.
+// Catches SIGTERM and SIGINT while the object exists. A process may have only one such object at a
+// time.
 #pragma once
 
 #include <csignal>

@@ -19,7 +19,8 @@ std::string_view item_text(const Event& event, std::string_view key) {
   return client::view_of(client::member(event.item, key));
 }
 
-// A token that is limited to VRFs gets no details, so the object's name describes the event.
+// Returns the event's details, or else the name of its object. A token that is limited to VRFs
+// receives no details.
 std::string description_of(const Event& event) {
   std::string text;
   for (const std::string_view key : {"details", "name", "resource"})
@@ -32,9 +33,10 @@ std::string description_of(const Event& event) {
       fmt::format("{} by {}: {}", item_text(event, "action"), item_text(event, "user"), text));
 }
 
-// Chat programs turn "@name", "#name", "<...>", "[...](...)", URLs and bare domain names into
-// mentions and links. A zero-width space after one character of each pattern prevents that. The
-// dots and colons of IP addresses are left unchanged, so that addresses can be copied.
+// Returns whether the character begins a pattern that a chat program would interpret. Chat programs
+// turn "@name", "#name", "<...>", "[...](...)", URLs and bare domain names into mentions and links.
+// A zero-width space after one character of each pattern prevents that. The dots and colons of IP
+// addresses are left unchanged, so that addresses can be copied.
 bool begins_markup(char32_t c, std::string_view rest) {
   if (rest.empty() || rest.front() == ' ') return false;
   if (c == '.') return !base::is_digit(rest.front()) && rest.front() != '.';
@@ -44,7 +46,7 @@ bool begins_markup(char32_t c, std::string_view rest) {
 
 std::string escape_for_chat(std::string_view text, Format format) {
   std::string escaped;
-  std::size_t backslash_count = 0;  // JSON adds these bytes later.
+  std::size_t backslash_count = 0;  // Counts the escape characters that JSON encoding adds later.
   while (!text.empty() && escaped.size() + backslash_count < chat_line_bytes_max) {
     const char32_t c = base::take_code_point(text);
     if (format == Format::slack && (c == '&' || c == '<' || c == '>'))
@@ -68,7 +70,8 @@ std::string line_of(const Event& event, Format format) {
                      boost::json::serialize(event.item));
 }
 
-// A TextRun is used because, unlike a TextBlock, it does not interpret Markdown.
+// Builds a message for Microsoft Teams. A TextRun is used because, unlike a TextBlock, it does not
+// interpret Markdown.
 boost::json::object adaptive_card_message(const std::vector<std::string>& lines) {
   const auto list_of = [](boost::json::object element) {
     boost::json::array list;

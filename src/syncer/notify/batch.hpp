@@ -1,4 +1,5 @@
-// Collects the events of one delivery, and writes its body in one of the four formats. Pure.
+// Collects the events of one delivery, and writes its body in one of the four formats. This code
+// does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -17,14 +18,16 @@ enum class Format : std::uint8_t { json, text, slack, teams };
 constexpr bool is_chat(Format format) { return format == Format::slack || format == Format::teams; }
 
 inline constexpr std::size_t chat_lines_max = 20;
-// A message with 20 such lines stays below the 28 KB that Teams accepts.
+// The maximum size of one line of a chat message. A message with 20 such lines stays below the 28
+// KB that Teams accepts.
 inline constexpr std::size_t chat_line_bytes_max = 1000;
 
 // Returns valid UTF-8 in which line breaks, control characters and the characters that change the
 // direction of text are replaced with spaces.
 std::string as_one_line(std::string_view text);
 
-// A chat message counts the events that it does not show, so its memory does not grow with them.
+// The events of one delivery. For a chat message, the events beyond those shown are only counted,
+// so the memory use is bounded.
 class Batch {
  public:
   explicit Batch(Format format) : format_(format) {}
@@ -53,7 +56,8 @@ class Batch {
   std::string last_cursor_;
   ipam::TimeMs first_time_ = 0;
   std::vector<std::string> lines_;
-  std::map<std::string, std::size_t> hidden_counts_;  // The keys are actions.
+  // The number of events that a chat message does not show, by action.
+  std::map<std::string, std::size_t> hidden_counts_;
 };
 
 }  // namespace syncer::notify

@@ -17,7 +17,7 @@
 namespace syncer::notify {
 namespace {
 
-// The order is that of the enumeration Format.
+// The names must be in the order of the enumeration Format.
 constexpr std::array<std::string_view, 4> format_names = {"json", "text", "slack", "teams"};
 
 cli::CommandSpec notify_spec() {
@@ -77,8 +77,10 @@ std::string shell_word(const std::string& text) {
   return word + "'";
 }
 
-// A command that lacked the receiver would print the waiting events instead of delivering them. One
-// with a placeholder fails until the operator has completed it.
+// Returns the options for a command that an error message suggests. Secret values are replaced with
+// placeholders instead of being omitted. Without its receiver, the command would print the waiting
+// events instead of delivering them, whereas a placeholder makes it fail until the operator fills
+// in the value.
 std::string repeated_options(const cli::Arguments& arguments) {
   constexpr std::array<std::string_view, 3> replaced = {"since", "reset", "once"};
   std::vector<std::string> words;
@@ -141,7 +143,8 @@ base::Result<client::Query, std::string> read_filters(const cli::Arguments& argu
 }
 
 base::Result<Options, std::string> read_notify_options(const cli::Arguments& arguments) {
-  // An unset variable in a script must not remove a filter or redirect the events.
+  // Empty values are refused, so that an unset variable in a script cannot remove a filter or
+  // redirect the events.
   for (const cli::OptionSpec& option : notify_spec().options)
     if (!option.value_name.empty() && arguments.get(option.name) == "")
       return base::fail(fmt::format("--{} must not be empty", option.name));
@@ -205,8 +208,9 @@ cli::CommandResult perform_notify(cli::Context& context) {
   return run(context, *read_notify_options(context.arguments));
 }
 
-// A single run opens a data directory only if it is named. Otherwise a run during an outage of the
-// server would find an empty database, and report that its position belongs to another one.
+// With --once, a local database is opened only if --db names it. Otherwise, a run during a server
+// outage would open an empty database, and report that the saved position belongs to a different
+// database.
 bool needs_running_server(const cli::Arguments& arguments) {
   return !arguments.has("once") || !arguments.has("db");
 }

@@ -15,7 +15,8 @@ namespace {
 constexpr std::uint64_t state_version = 1;
 constexpr std::size_t cursor_bytes_max = 200;
 
-// Cursors and event IDs are copied into headers, logs and commands without any escaping.
+// Returns whether the text is a valid cursor or event ID. Only safe characters are allowed, because
+// these values are copied into headers, logs and commands without escaping.
 bool is_cursor(std::string_view text) {
   const auto is_allowed = [](char c) {
     return base::is_digit(c) || (c >= 'a' && c <= 'z') || c == '-';
@@ -85,7 +86,8 @@ std::optional<Page> read_page(const http::Response& response, const Position& po
     if (!event) return std::nullopt;
     page.events.push_back(*std::move(event));
   }
-  // The time must not remain a filter, because the cluster's clock can move backwards.
+  // `since` is kept only until the first event has been found. As a permanent filter, it would skip
+  // events if the cluster's clock moves backwards.
   if (page.has_more && page.events.empty() && position.since != "now")
     page.next.since = position.since;
   page.start = page.next;

@@ -1,4 +1,4 @@
-// The checked options of `ipam notify`. They are plain data.
+// The validated options of `ipam notify`.
 #pragma once
 
 #include <string>
@@ -28,11 +28,13 @@ struct Options {
   client::Query filters = {};
   std::string state_file = {};
   std::string metrics_file = {};
-  Position start = {};  // It applies if there is no state file, or with --reset.
+  // The position at which to start if there is no state file, or with --reset.
+  Position start = {};
   bool resets = false;
   bool is_single_run = false;
-  // This is the command line without --since, --reset and --once, and with placeholders for
-  // everything that may be secret. It has neither the word "ipam" nor "notify".
+  // The options for commands that error messages suggest. They omit --since, --reset and --once,
+  // and have placeholders for everything that may be secret. The words "ipam notify" are not
+  // included.
   std::string repeated_options = {};
 };
 

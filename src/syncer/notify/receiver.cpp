@@ -49,8 +49,8 @@ class SettingFile {
  private:
   std::string_view option_;
   std::string path_;
-  std::optional<std::string> text_;  // This is the content that was parsed last.
-  bool is_pipe_ = false;             // A pipe can be read only once.
+  std::optional<std::string> text_;  // The content that was parsed last.
+  bool is_pipe_ = false;             // True if the file is a pipe, which can be read only once.
 };
 
 class UrlReceiver : public Receiver {
@@ -100,7 +100,8 @@ class UrlReceiver : public Receiver {
     limits.deadline = client::WaitLimits::Clock::now() + delivery_time_max;
     auto response = connection_->perform(webhook_request(webhook_, batch, wall_time_ms()), limits);
     if (response) return attempt_of(*std::move(response));
-    connection_.reset();  // The next attempt reads the trusted certificates again.
+    // Closing the connection makes the next attempt read the trusted certificates again.
+    connection_.reset();
     const bool is_late = client::WaitLimits::Clock::now() >= limits.deadline;
     return {.text = is_late
                         ? fmt::format("no response within {} seconds", delivery_time_max.count())
@@ -154,10 +155,12 @@ class ProgramReceiver : public Receiver {
   const std::vector<std::string> words_;
 };
 
-// It writes to the descriptor directly, because a stream would ignore signals while a pipe is full.
+// Delivers events to standard output. It writes to the descriptor directly, because a C++ stream
+// would ignore stop signals while a pipe is full.
 class OutputReceiver : public Receiver {
  public:
-  OutputReceiver() { (void)std::signal(SIGPIPE, SIG_IGN); }  // The position is saved before exit.
+  // SIGPIPE is ignored, so that the process can still save its position if the reader exits.
+  OutputReceiver() { (void)std::signal(SIGPIPE, SIG_IGN); }
 
   std::string name() const override { return "standard output"; }
 
@@ -180,7 +183,8 @@ class OutputReceiver : public Receiver {
   }
 
  private:
-  bool is_inside_line_ = false;  // A full disk may have truncated the last line.
+  // True if the last write ended inside a line, for example because the disk was full.
+  bool is_inside_line_ = false;
 };
 
 bool can_execute(const std::string& program, const cli::Environment& environment) {

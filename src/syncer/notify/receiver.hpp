@@ -18,11 +18,13 @@ inline constexpr std::chrono::seconds delivery_time_max{30};
 
 ipam::TimeMs wall_time_ms();
 
-// No string of an attempt contains the URL's path, a header or a secret.
+// The result of one delivery attempt. Its strings never contain the URL's path, a header or a
+// secret.
 struct Attempt {
   bool is_delivered = false;
-  std::string text = {};     // It describes the response or the failure in one line.
-  bool is_rejected = false;  // The receiver was reached, so the events may be the cause.
+  std::string text = {};  // Describes the response or the failure in one line.
+  // True if the receiver was reached but refused the delivery, so the events may be the cause.
+  bool is_rejected = false;
   std::chrono::seconds retry_after{0};
   // If this is not `ok`, another attempt cannot succeed, and the process ends with this code.
   cli::ExitCode exit_code = cli::ExitCode::ok;
@@ -30,14 +32,16 @@ struct Attempt {
 
 class Receiver {
  public:
-  // Checks the files and the program. Every error is one that a restart cannot fix.
+  // Creates the receiver, after checking the configured files and the program. An error is
+  // permanent, so a restart cannot fix it.
   static base::Result<std::unique_ptr<Receiver>, cli::CommandError> open(
       const ReceiverOptions& options, const cli::Environment& environment);
 
   virtual ~Receiver() = default;
-  // Returns the host, the program or "standard output".
+  // Returns the receiver's name for messages: a host, a program or "standard output".
   virtual std::string name() const = 0;
-  // Returns how many events one delivery may have, unless it is a chat message.
+  // Returns the maximum number of events in one delivery. The limit does not apply to chat
+  // messages.
   virtual std::size_t events_max() const { return 1; }
   virtual Attempt deliver(const Batch& batch, client::WaitLimits limits) = 0;
 };

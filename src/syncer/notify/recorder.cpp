@@ -32,7 +32,8 @@ base::Result<StateFile, std::string> StateFile::lock(const std::string& name) {
   if (const fs::file_status status = fs::status(path, error);
       fs::exists(status) && !fs::is_regular_file(status))
     return unusable("it is not a regular file");
-  // Reading is enough for a lock, so a lock file that root has created does not stop a service.
+  // The lock file is opened read-only, which is enough for flock(). A service can therefore lock a
+  // file that root has created.
   client::Socket descriptor(::open((path + ".lock").c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0644));
   if (descriptor.get() >= 0 && ::flock(descriptor.get(), LOCK_EX | LOCK_NB) == 0)
     return StateFile{path, std::move(descriptor)};
@@ -95,7 +96,9 @@ void Recorder::run() {
   std::unique_lock lock(mutex_);
   while (!wakeup_.wait_for(lock, save_interval, [this] { return is_stopping_; })) {
     lock.unlock();
-    save();  // The main thread reports a failure before its next delivery.
+    // The result is ignored here, because the main thread reports a failure before its next
+    // delivery.
+    save();
     lock.lock();
   }
 }
@@ -138,7 +141,8 @@ void Recorder::write_metrics(const Progress& progress) {
   if (text == written_metrics_) return;
   const std::error_code error = base::replace_file(metrics_.path, text, base::Durability::unsynced);
   if (!error) written_metrics_ = std::move(text);
-  // One insertion writes the complete line, so that it cannot mix with the other thread's output.
+  // The complete line is written with a single <<, so that it cannot mix with the other thread's
+  // output.
   if (error && !has_metrics_error_)
     log_ << fmt::format("Warning: cannot write {}: {}. Check --metrics-file\n", metrics_.path,
                         error.message());

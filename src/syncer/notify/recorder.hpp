@@ -1,6 +1,6 @@
 // Owns the state file and the metrics file. The command's main thread notes its progress here, and
-// a second thread writes the files. They therefore stay current while a receiver hangs, and a slow
-// disk does not delay each event.
+// a second thread writes the files. The files therefore stay current while a receiver hangs, and a
+// slow disk does not delay each event.
 #pragma once
 
 #include <chrono>
@@ -23,16 +23,17 @@ inline constexpr std::chrono::milliseconds save_interval{250};
 // The lock on a state file. It is held on FILE.lock, because each save replaces the file itself.
 struct StateFile {
   static base::Result<StateFile, std::string> lock(const std::string& name);
-  // Returns nothing if the file does not exist. An error names --reset if the file is damaged.
+  // Reads the saved position. Returns nothing if the file does not exist. If the file is damaged,
+  // the error suggests --reset.
   base::Result<std::optional<Position>, std::string> read() const;
 
-  std::string path;  // It is absolute and contains no symbolic link.
+  std::string path;  // An absolute path without symbolic links.
   client::Socket lock_descriptor;
 };
 
 struct MetricsFile {
-  std::string path;  // If it is empty, no metrics are written.
-  std::string name;  // If it is not empty, it is the label `name` of the gauges.
+  std::string path;  // If empty, no metrics are written.
+  std::string name;  // If not empty, the gauges get the label `name` with this value.
 };
 
 class Recorder {
@@ -51,7 +52,7 @@ class Recorder {
   // Notes the time of the oldest undelivered event, or that there is none.
   void note_waiting(std::optional<ipam::TimeMs> time);
 
-  // Writes what has changed, and returns why the state file could not be written.
+  // Writes whatever has changed. Returns an error message if the state file could not be written.
   std::optional<std::string> save();
   // Returns whether the latest attempt to write the state file has failed.
   bool is_failing() const;
@@ -70,12 +71,13 @@ class Recorder {
   const MetricsFile metrics_;
   std::ostream& log_;
 
-  std::mutex files_mutex_;  // It guards the files and these members, and it is locked first.
+  // Guards the files and the members below, up to mutex_. Lock it before mutex_.
+  std::mutex files_mutex_;
   std::optional<Position> saved_;
   std::string written_metrics_;
   bool has_metrics_error_ = false;
 
-  mutable std::mutex mutex_;  // It guards these members, and it is never held during a write.
+  mutable std::mutex mutex_;  // Guards the members below. It is never held while a file is written.
   std::condition_variable wakeup_;
   Progress progress_;
   bool is_failing_ = false;

@@ -22,10 +22,12 @@ namespace {
 using Steady = client::WaitLimits::Clock;
 
 constexpr std::chrono::seconds poll_interval{1};
-constexpr std::chrono::seconds chat_interval{1};  // Slack accepts one message per second.
-// A chat message is sent after this many pages even if more events are waiting.
+// The minimum time between chat messages. Slack accepts one message per second.
+constexpr std::chrono::seconds chat_interval{1};
+// A chat message combines at most this many pages of history, even if more events are waiting.
 constexpr std::size_t chat_pages_max = 100;
-// After a signal, the delivery in flight gets this long, so that a restart repeats no event.
+// After a stop signal, the delivery in flight may take this long to finish, so that a restart does
+// not repeat its events.
 constexpr std::chrono::seconds stop_grace{2};
 
 std::string events_text(const Batch& batch) {
@@ -38,7 +40,8 @@ std::string reset_command(const Options& options, std::string_view start) {
   return fmt::format("ipam notify --reset --once --since {} {}", start, options.repeated_options);
 }
 
-// Returns the error for a response that is not a page. Its code is `usage` if it is permanent.
+// Converts an unsuccessful history response to an error. Its exit code is `usage` if a retry cannot
+// help.
 cli::CommandError history_error(const cli::Client& client, const http::Response& response,
                                 const Options& options) {
   const client::Problem problem = client::read_problem(response);
@@ -74,7 +77,8 @@ cli::CommandError history_error(const cli::Client& client, const http::Response&
   return error;
 }
 
-// A status report must name a VRF that the token can read, which the default VRF may not be.
+// Returns the VRF to name in status reports. The token must be able to read that VRF, so the
+// default VRF is not always suitable.
 std::string vrf_of_report(cli::Context& context) {
   if (auto vrf = context.arguments.get("vrf")) return *std::move(vrf);
   const auto body = context.client.get_first("/vrfs", {}, 1);
@@ -84,7 +88,8 @@ std::string vrf_of_report(cli::Context& context) {
   return name == "default" ? "" : name;
 }
 
-// Each step returns false if the process must end. `result_` then holds its error, if there is one.
+// The state and the steps of the delivery loop. Each step returns false if the process must end.
+// `result_` then holds the error, if there is one.
 class Notifier {
  public:
   Notifier(cli::Context& context, const Options& options, Receiver& receiver, StateFile state,
@@ -149,7 +154,8 @@ class Notifier {
     return true;
   }
 
-  // The start is saved once the server has accepted it, so a wrong --reset changes nothing.
+  // The start position is saved only after the server has accepted it, so that --reset with a wrong
+  // position changes nothing.
   bool save_start(const Page& page) {
     recorder_.advance(page.start);
     return save();
@@ -190,14 +196,15 @@ class Notifier {
     if (options_.is_single_run) return end_with(cli::failed(problem + advice));
     const auto delay = std::max<std::chrono::milliseconds>(retry_delay(failure_count, random_),
                                                            attempt.retry_after);
-    logged_problem_.clear();  // Every attempt is logged, because the delay limits their number.
+    // Every failed attempt is logged, because the retry delay keeps their number small.
+    logged_problem_.clear();
     note_failure(problem,
                  fmt::format(". The next attempt is in {} s{}",
                              std::chrono::round<std::chrono::seconds>(delay).count(), advice));
     return wait_until(Steady::now() + delay);
   }
 
-  // Returns when the state file is current.
+  // Saves the state file, and retries until that succeeds. A single run fails instead of retrying.
   bool save() {
     while (const auto error = recorder_.save()) {
       if (options_.is_single_run) return end_with(cli::failed(*error));
@@ -227,7 +234,8 @@ class Notifier {
     if (has_recovered)
       context_.io.err << fmt::format("Delivery to {} has resumed.\n", receiver_.name())
                       << std::flush;
-    // Each update wakes the reporter's thread, which would slow a backlog down.
+    // Status updates are rate-limited, because each one wakes the reporter's thread, which would
+    // slow down the delivery of a backlog.
     if (reports_now || has_recovered || Steady::now() >= reported_at_ + poll_interval)
       report(cli::ServiceState::ok, "");
   }
@@ -249,10 +257,11 @@ class Notifier {
   const StopSignals signals_;
   const client::WaitLimits limits_{.interrupt = signals_.descriptor()};
   Recorder recorder_;
-  std::optional<cli::ServiceReporter> reporter_;  // It exists once the server has responded.
+  std::optional<cli::ServiceReporter> reporter_;  // Created after the server's first response.
   base::Random random_{std::random_device()()};
 
-  // The recorder's position is never ahead of an event in the batch, but this one may be.
+  // The position up to which the history has been read. Unlike the saved position, it can be ahead
+  // of the undelivered events in batch_.
   Position read_position_;
   bool has_start_ = false;
   Batch batch_;
@@ -261,7 +270,7 @@ class Notifier {
 
   std::uint64_t delivered_count_ = 0;
   Steady::time_point reported_at_;
-  std::string logged_problem_;  // It is empty after a success.
+  std::string logged_problem_;  // The problem that was logged last, or empty after a success.
   std::optional<cli::CommandError> result_;
 };
 

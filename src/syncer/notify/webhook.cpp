@@ -20,8 +20,10 @@ namespace {
 constexpr std::string_view secret_prefix = "whsec_";
 constexpr std::size_t key_bytes_min = 24;
 constexpr std::size_t key_bytes_max = 64;
-constexpr std::size_t keys_max = 2;  // These are the old and the new one during a rotation.
-// A shorter part of a URL or a header is not a secret, and removing it would garble the response.
+// Two keys allow the old and the new secret to be used together during a rotation.
+constexpr std::size_t keys_max = 2;
+// Parts of a URL or a header are removed from a logged response only if they have at least this
+// size. A shorter part is not a secret, and removing it would garble the response.
 constexpr std::size_t secret_part_bytes_min = 8;
 
 constexpr std::array<std::string_view, 8> own_headers = {
@@ -115,7 +117,8 @@ base::Result<std::vector<http::Header>, std::string> parse_headers(std::string_v
       return base::fail(fmt::format("has the header {}, which ipam sets itself", field.name));
     headers.push_back({std::string(field.name), std::string(field.value)});
   }
-  // An empty file is probably being rewritten, and the request would lack its credentials.
+  // An empty file is an error, because it is probably being rewritten, and the request would lack
+  // its credentials.
   if (headers.empty()) return base::fail(std::string("has no header"));
   return headers;
 }
@@ -158,7 +161,8 @@ std::chrono::seconds parse_retry_after(std::string_view value, ipam::TimeMs now)
 
 std::chrono::milliseconds retry_delay(std::size_t failure_count, base::Random& random) {
   ASSERT(failure_count > 0);
-  // The jitter adds up to a fifth, so the delay before it is limited to five sixths of the maximum.
+  // The jitter adds up to a fifth, so the delay without jitter is limited to five sixths of the
+  // maximum.
   constexpr std::uint64_t base_ms_max = retry_delay_max.count() * 1000 * 5 / 6;
   const std::size_t doublings = std::min<std::size_t>(failure_count - 1, 20);
   const std::uint64_t base_ms = std::min(std::uint64_t{1000} << doublings, base_ms_max);

@@ -1,5 +1,6 @@
 // Builds the signed request of a webhook (Standard Webhooks 1.0), reads the files that configure
-// it, and decides when a failed delivery is repeated. No error quotes a file's content. Pure.
+// it, and decides when a failed delivery is repeated. No error quotes a file's content. This code
+// does no I/O.
 #pragma once
 
 #include <chrono>
@@ -22,17 +23,18 @@ inline constexpr std::chrono::seconds retry_after_max{3600};
 
 struct Webhook {
   client::Url url;
-  std::vector<std::string> keys = {};  // These are the decoded secrets.
+  std::vector<std::string> keys = {};  // The decoded signing secrets.
   std::vector<http::Header> headers = {};
 };
 
-// Each error continues a sentence about the file or the option, as in "has no secret".
+// These functions parse the webhook's settings. An error is a phrase that follows the name of the
+// file or the option, such as "has no secret".
 base::Result<client::Url, std::string> parse_receiver_url(std::string_view text);
 base::Result<std::vector<std::string>, std::string> parse_secrets(std::string_view text);
 base::Result<std::vector<http::Header>, std::string> parse_headers(std::string_view text);
 
-// The request has no path, because the connection adds that of the URL. Its webhook-id is the ID of
-// the batch's last event.
+// Builds the signed request. It has no path, because the connection adds the path of the URL. Its
+// webhook-id header is the ID of the batch's last event.
 http::Request webhook_request(const Webhook& webhook, const Batch& batch, ipam::TimeMs now);
 
 // Returns the start of a response's body as one line for the log. The URL's path and query and the

@@ -29,7 +29,8 @@ void put_metadata(ipam::Metadata& metadata, std::string_view key, std::string_vi
 
 using Json = boost::json::value;
 
-// Returns a member in any letter case, or null. Azure's REST API has most under "properties".
+// Returns the member with this name in any letter case, or null. It also looks inside "properties",
+// where Azure's REST API puts most members.
 const Json& json_member(const Json& object, std::string_view name) {
   static const Json none;
   if (!object.is_object()) return none;
@@ -61,7 +62,8 @@ std::string path_part(std::string_view path, std::string_view key) {
 struct Vpc {
   std::string id = {};
   std::string name = {};
-  std::string scope = {};  // the resource group or project, which tells equal names apart
+  // The resource group or project, which distinguishes VPCs with the same name.
+  std::string scope = {};
 };
 
 enum class Block : std::uint8_t { subnet, secondary_range, vpc };
@@ -72,14 +74,15 @@ struct Resource {
   Vpc vpc = {};
   std::string description = {};
   ipam::Metadata metadata = {};
-  bool is_described = false;  // Otherwise the identifier of the resource is its description.
+  // If false, the resource has no description, and its identifier is used instead.
+  bool is_described = false;
 };
 
 class CloudReader : public DocumentReader {
  protected:
   explicit CloudReader(std::string_view provider) : provider_(provider) {}
 
-  // Returns false if the object is neither a subnet nor a VPC.
+  // Reads one JSON object. Returns false if it is neither a subnet nor a VPC.
   virtual bool read_resource(const Json& object, Findings& findings) = 0;
 
   // Returns the addresses of a subnet that the provider uses, apart from the IPv4 network and
@@ -99,9 +102,11 @@ class CloudReader : public DocumentReader {
     for (const auto& [key, value] : resource.metadata)
       put_metadata(row.metadata, key, value, findings);
     if (resource.block == Block::vpc) row.status = "container";
-    row.is_pool = resource.block == Block::secondary_range;  // All its addresses are usable.
+    // All addresses of a secondary range are usable.
+    row.is_pool = resource.block == Block::secondary_range;
 
-    // Each prefix repeats the metadata of its resource, so a small file could need much memory.
+    // The memory use is estimated and limited, because each prefix gets a copy of its resource's
+    // metadata, so that a small file could need much memory.
     constexpr std::size_t entry_bytes = 128;
     bytes_ += sizeof(Entry) + row.description.size() + resource.vpc.id.size();
     for (const auto& [key, value] : row.metadata) bytes_ += entry_bytes + key.size() + value.size();
@@ -137,7 +142,8 @@ class CloudReader : public DocumentReader {
     std::set<std::pair<std::string, ipam::Prefix>> added;
     for (Entry& entry : entries_) {
       if (const auto vrf = vrfs.find(entry.vpc); vrf != vrfs.end()) entry.row.vrf = vrf->second;
-      // A subnet can fill its VPC. It is sorted first, and so it takes the place of the container.
+      // A subnet can have the same prefix as its VPC. The subnet is sorted first, so it is imported
+      // and the VPC's container network is not.
       if (added.emplace(entry.row.vrf, entry.row.prefix).second)
         add_rows(entry, findings);
       else
@@ -145,7 +151,8 @@ class CloudReader : public DocumentReader {
     }
   }
 
-  // Finds the resources in pages and wrappers. The JSON parser has limited the depth.
+  // Searches the JSON recursively for subnets and VPCs, which may be nested in pages and wrapper
+  // objects. The JSON parser has limited the depth.
   void walk(const Json& value, Findings& findings) {
     if (findings.is_over()) return;
     if (value.is_array())
@@ -162,7 +169,8 @@ class CloudReader : public DocumentReader {
 
   // Returns a VRF name for each VPC that overlaps another one. REQUIRES: entries_ is sorted.
   std::map<std::string, std::string> separate_vrfs(Findings& findings) const {
-    // Prefixes nest, so all entries inside an outermost one overlap that one.
+    // Two prefixes overlap only if one contains the other, so it is enough to compare each entry
+    // with the outermost entry that contains it.
     std::set<std::string> overlapping;
     const Entry* outer = nullptr;
     for (const Entry& entry : entries_) {
@@ -211,7 +219,7 @@ class CloudReader : public DocumentReader {
   std::uint64_t position_ = 0;  // the number of the current resource, from 1
   std::size_t bytes_ = 0;
   std::vector<Entry> entries_;
-  std::map<std::string, Vpc> vpcs_;  // by ID
+  std::map<std::string, Vpc> vpcs_;  // The key is the ID of the VPC.
 };
 
 class AwsReader final : public CloudReader {
@@ -225,7 +233,8 @@ class AwsReader final : public CloudReader {
     const std::string cidr = json_text(object, "CidrBlock");
     const Json& ipv6_blocks = json_member(object, "Ipv6CidrBlockAssociationSet");
     if ((vpc.empty() && subnet.empty()) || (cidr.empty() && ipv6_blocks.is_null())) return false;
-    // `--query` can drop the ID of a subnet, but only a subnet has a zone.
+    // An availability zone also identifies a subnet, because the AWS option `--query` can remove
+    // the subnet's ID from the output.
     const std::string zone = json_text(object, "AvailabilityZone");
     Resource resource{subnet.empty() && zone.empty() ? Block::vpc : Block::subnet,
                       {vpc, vpc},
@@ -289,7 +298,8 @@ class AzureReader final : public CloudReader {
 
   bool read_resource(const Json& object, Findings& findings) override {
     const Json& space = json_member(object, "addressSpace");
-    // The routes of a route table have an addressPrefix too.
+    // An object with a nextHopType is a route and not a subnet, although it also has an
+    // addressPrefix.
     if (space.is_null())
       return json_member(object, "nextHopType").is_null() &&
              read_subnet(object, vpc_of(object), findings);
@@ -358,7 +368,8 @@ std::size_t json_key_at(std::string_view head, std::string_view name) {
   return head.npos;
 }
 
-// The same names can also be metadata in an export of ipam, or custom fields of NetBox.
+// Scores JSON by whether it has one of a cloud provider's `keys`. An ipam export or a NetBox
+// document must not match, although it can have the same keys as metadata or custom fields.
 Match match_cloud(std::string_view head, std::initializer_list<std::string_view> keys) {
   const std::size_t first = head.find_first_not_of(" \t\n");
   if (first == head.npos || (head[first] != '{' && head[first] != '[')) return Match::none;

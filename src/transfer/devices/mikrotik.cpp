@@ -37,8 +37,8 @@ RouterCommand router_command(std::string_view line) {
   return command;
 }
 
-// RouterOS writes each byte beyond ASCII as \XX, in the encoding of the client that entered it.
-// These escapes are kept as they are unless the bytes are UTF-8.
+// Decodes a RouterOS string. RouterOS writes each non-ASCII byte as \XX, in the encoding of the
+// client that entered it. These escapes are decoded only if the bytes are valid UTF-8.
 std::string router_string(std::string_view text) {
   std::string decoded, escaped;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -62,7 +62,8 @@ std::string router_string(std::string_view text) {
 
 class RouterProperties {
  public:
-  // Returns false if a quote is misplaced. A value could then include another one's password.
+  // Parses key=value pairs. Returns false if a quote is misplaced, because a value could then
+  // include the password of another property.
   bool parse(std::string_view text) {
     while (!(text = base::trim(text)).empty()) {
       const std::string_view key = text.substr(0, text.find_first_of("= \t"));
@@ -94,7 +95,8 @@ class RouterProperties {
   std::map<std::string_view, std::string> values_;
 };
 
-// Messages use these phrases, because they must not quote the file.
+// Returns a fixed description of the menu for use in messages, which must not quote the file
+// because it contains passwords.
 std::string_view router_place(std::string_view menu) {
   if (menu == "interface wireguard peers") return "a WireGuard peer";
   if (menu == "ipv6 pool") return "an IPv6 pool";
@@ -103,8 +105,9 @@ std::string_view router_place(std::string_view menu) {
   return has_text(menu, " dhcp-") ? "a DHCP setting" : "a RouterOS setting";
 }
 
-// Passes the values of any command to the check for addresses that remain free. Unlike
-// RouterProperties, this accepts every syntax, such as "set [ find default=yes ] name=value".
+// Passes the values of any command to the check that warns about addresses which the file mentions
+// but the import leaves free. Unlike RouterProperties, this accepts every syntax, such as "set [
+// find default=yes ] name=value".
 void note_router_values(std::string_view menu, std::string_view text, std::uint64_t line,
                         Findings& findings) {
   const std::string_view place = router_place(menu);
@@ -132,7 +135,8 @@ class RouterExport {
   void statement(std::string_view text, std::uint64_t line) {
     const RouterCommand command = router_command(text);
     if (command.verb.empty()) {
-      // Each command searches the name of its menu, so a long one would cost much time.
+      // The menu name is truncated, because it is searched for every command, which would be slow
+      // for a long name.
       constexpr std::size_t menu_bytes_max = 100;
       menu_ = command.menu.substr(0, menu_bytes_max);
       return;
@@ -151,7 +155,8 @@ class RouterExport {
     (this->*add)(item, line);
   }
 
-  // VLAN interfaces can be defined after their addresses.
+  // VLANs are assigned to networks at the end, because a VLAN interface can be defined after its
+  // addresses.
   void finish() {
     for (const Port& port : ports_)
       if (const auto vid = vids_.find(port.name); vid != vids_.end())
@@ -204,7 +209,8 @@ class RouterExport {
     auto own = inventory_.interface(line, "address", text,
                                     has_text(text, ":") ? "64" : item["netmask"]);
     if (!own) return;
-    // The router derives the host part from its MAC address.
+    // With eui-64, the router derives the host part from its MAC address, so only the network is
+    // known.
     if (item["eui-64"] == "yes" && own->has_network) own->address = own->network.base;
     const std::string name(item["interface"]);
     inventory_.add_interface(line, *own, item["comment"], {{"interface", name}});
@@ -222,17 +228,19 @@ class RouterExport {
   }
 
   void add_pool(const RouterProperties& item, std::uint64_t line) {
-    constexpr std::size_t name_bytes_max = 195;  // Each range of the pool repeats the name.
+    // The name is truncated, because each range of the pool gets a copy of it.
+    constexpr std::size_t name_bytes_max = 195;
     const std::string name = description_from(item["name"]);
     const std::string reason = name.size() > name_bytes_max ? "Pool" : "Pool " + name;
-    // A pool may serve a VPN instead of DHCP.
+    // The pool is not marked as a DHCP pool, because it may serve a VPN instead.
     for (const std::string_view text : base::split_list(item["ranges"], ","))
       if (const auto pool = inventory_.range(line, "ranges", text))
         inventory_.add_pool(line, {.range = *pool, .reason = reason, .is_leased = false});
   }
 
   void add_subnet(const RouterProperties& item, std::uint64_t line) {
-    // The address selects clients, so it can also match all of them or a single one.
+    // This field selects DHCP clients, so it is not always a subnet. It can also match all clients
+    // or a single one.
     const std::string_view text = item["address"].empty() ? "0.0.0.0/0" : item["address"];
     auto block = inventory_.interface(line, "address", text);
     if (!block) return;
@@ -260,13 +268,14 @@ class RouterExport {
   Inventory& inventory_;
   RouterVrfs vrfs_;
   std::string menu_;
-  std::map<std::string, std::uint32_t> vids_;  // by interface
+  std::map<std::string, std::uint32_t> vids_;  // The key is the interface name.
   std::vector<Port> ports_;
 };
 
 }  // namespace
 
-// Any part of an export must be recognized, because other readers quote the lines that they refuse.
+// Even a fragment of a RouterOS export must be recognized. Otherwise another reader would get the
+// file, and could quote a line with a password in an error message.
 Match match_mikrotik(std::string_view head) {
   for (Lines lines(head); lines.next();) {
     const std::string_view line = base::trim(lines.text());
@@ -289,7 +298,8 @@ void read_mikrotik(std::string_view text, Inventory& inventory) {
   Findings& findings = inventory.findings();
   RouterExport router(inventory);
   std::string statement;
-  std::uint64_t first_line = 0;  // 0 between statements
+  // The first line of the current statement, or 0 between statements.
+  std::uint64_t first_line = 0;
   for (Lines lines(text); lines.next(findings);) {
     const std::string_view line = base::trim(lines.text());
     if (first_line == 0 && (line.empty() || line.starts_with('#'))) continue;

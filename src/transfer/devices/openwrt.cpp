@@ -19,7 +19,7 @@ struct UciSection {
   std::uint64_t line = 0;
   std::string type = {};
   std::string name = {};
-  // The values of a list are separated by tabs.
+  // The section's options by name. The values of a list option are joined with tabs.
   std::map<std::string, std::string, std::less<>> options = {};
 
   std::string_view operator[](std::string_view option) const {
@@ -81,7 +81,8 @@ std::vector<std::string_view> uci_path(std::string_view line) {
   return parts;
 }
 
-// Messages use these phrases, because they must not quote the file.
+// Returns a fixed description of the section type for use in messages, which must not quote the
+// file because it contains passwords.
 std::string_view uci_place(std::string_view type) {
   if (type.starts_with("wireguard_")) return "a WireGuard peer";
   if (is_one_of(type, {"redirect", "rule", "nat"})) return "a firewall or routing rule";
@@ -97,7 +98,8 @@ class UciSections {
 
   std::vector<UciSection> read(std::string_view text) {
     UciWords words;
-    std::uint64_t first_line = 0;  // 0 between statements
+    // The first line of the current statement, or 0 between statements.
+    std::uint64_t first_line = 0;
     std::size_t bytes = 0;
     for (Lines lines(text); lines.next(findings_);) {
       if (first_line == 0) first_line = lines.number();
@@ -121,7 +123,8 @@ class UciSections {
     const std::string first = words.front();
     if (first == "package") return;
     if (first == "config" && words.size() > 1) {
-      // An open quote here would hide the options that follow.
+      // A section heading with an unclosed quote is refused, because the quote would hide the
+      // options that follow.
       if (std::ranges::any_of(words, [](const auto& word) { return has_text(word, "\n"); }))
         return refuse_quote(line);
       return begin(words[1], words.size() > 2 ? words[2] : "", line);
@@ -143,7 +146,8 @@ class UciSections {
       const bool is_relevant = path[0] == "network" || path[0] == "dhcp";
       return begin(is_relevant ? words.front() : "", path[1], line);
     }
-    if (key != shown_section_) {  // The output was filtered, so the type of the section is missing.
+    // The line that declares this section is missing, so the output of `uci show` was filtered.
+    if (key != shown_section_) {
       shown_section_ = key;
       begin(type_of_section(path[0], path[1]), path[1], line);
     }
@@ -176,7 +180,8 @@ class UciSections {
                             "limit", "ignore", "dynamicdhcp", "dhcpv4", "dhcp_option", "mac",
                             "duid", "ip", "enable", "type", "ports"}))
       return;
-    // These options have one line, so a longer value has swallowed other options, such as a key.
+    // The known options have single-line values. A line break therefore means that an unclosed
+    // quote has pulled in other options, which may include a secret key.
     if (has_text(value, "\n")) return refuse_quote(line);
     std::string& stored = sections_.back().options[std::string(option)];
     if (!is_list) stored.clear();
@@ -194,9 +199,10 @@ class UciSections {
 
   Findings& findings_;
   std::vector<UciSection> sections_;
-  std::string_view place_ = uci_place({});  // It describes the current section.
-  bool is_wanted_ = false;     // The current section is the last one of sections_.
-  std::string shown_section_;  // the current "package.section" of `uci show`
+  std::string_view place_ = uci_place({});  // Describes the current section in messages.
+  // True if the current section is being collected, as the last element of sections_.
+  bool is_wanted_ = false;
+  std::string shown_section_;  // The current "package.section" in the output of `uci show`.
   std::size_t statement_count_ = 0;
 };
 
@@ -220,7 +226,7 @@ class OpenWrtConfig {
   }
 
  private:
-  // The device of a VRF can have addresses too.
+  // Returns the ports of a VRF and the VRF's own device, which can also have addresses.
   static std::vector<std::string_view> members_of(const UciSection& vrf) {
     std::vector<std::string_view> members = base::split_list(vrf["ports"], base::blanks);
     members.push_back(vrf["name"]);
@@ -272,7 +278,7 @@ class OpenWrtConfig {
           inventory_.add_dhcp_routers(pool.line, option.substr(start.size()), network);
     if (pool.is_off("dynamicdhcp")) return;
 
-    // The start is an offset in the network, and the limit is a number of addresses.
+    // The option `start` is an offset within the network, and `limit` is the number of addresses.
     auto offset = base::parse_integer<std::uint32_t>(pool["start"].empty() ? "100" : pool["start"]);
     if (const auto dotted = ipam::parse_address(pool["start"]))
       offset = static_cast<std::uint32_t>(dotted->value & ~network.mask());
@@ -300,20 +306,22 @@ class OpenWrtConfig {
 
   Inventory& inventory_;
   RouterVrfs vrfs_;
-  std::map<std::string_view, std::string_view> vids_;  // by device
+  std::map<std::string_view, std::string_view> vids_;  // The key is the device name.
   std::map<std::string_view, ipam::Prefix> networks_;  // the first IPv4 network of each interface
 };
 
 }  // namespace
 
-// Any UCI file must be recognized, because other readers quote the lines that they refuse.
+// Every UCI file must be recognized. Otherwise another reader would get the file, and could quote a
+// line with a password in an error message.
 Match match_openwrt(std::string_view head) {
   bool is_after_config = false;
   for (Lines lines(head); lines.next();) {
     const std::string_view line = base::trim(lines.text());
     if (line.empty() || line.starts_with('#')) continue;
     const std::vector<std::string_view> words = base::split_list(line, base::blanks);
-    // The options of dhcpd.conf end with a semicolon, and do not use single quotes.
+    // dhcpd.conf also has "option" lines, but they neither follow a "config" line nor use single
+    // quotes.
     const bool is_option = words.size() > 2 && (words[0] == "option" || words[0] == "list");
     if (is_option && (is_after_config || words[2].starts_with('\''))) return Match::certain;
     is_after_config = words[0] == "config" && (words.size() == 2 || words.size() == 3);

@@ -26,7 +26,7 @@ bool is_firewall_section(std::string_view name) {
 
 bool is_firewall_element(std::string_view parent, std::string_view name) {
   if (parent == "pfsense" || parent == "opnsense") return is_firewall_section(name);
-  // The children of these are named after interfaces.
+  // The children of these elements are named after interfaces, so they can have any name.
   if (is_one_of(parent, {"interfaces", "dhcpd", "dhcpdv6"})) return name != "dhcpddata";
   return is_one_of(
       name, {"if", "descr", "description", "ipaddr", "ipaddrv6", "subnet", "subnetv6", "vlan",
@@ -39,7 +39,8 @@ bool is_firewall_element(std::string_view parent, std::string_view name) {
              "domain", "ip", "server", "hwaddr", "enabled"});
 }
 
-// pfSense escapes its descriptions even inside CDATA sections.
+// Returns the element's description with HTML entities decoded. pfSense escapes descriptions even
+// inside CDATA sections.
 std::string firewall_description(const XmlElement& element) {
   constexpr std::array<std::pair<std::string_view, char>, 6> entities = {
       {{"&amp;", '&'}, {"&lt;", '<'}, {"&gt;", '>'}, {"&quot;", '"'}, {"&#039;", '\''},
@@ -56,7 +57,8 @@ std::string firewall_description(const XmlElement& element) {
   return result;
 }
 
-// Address fields can also hold a keyword, such as "dhcp", "pppoe", "track6" or "none".
+// Returns whether an address field holds an address, and not a keyword such as "dhcp", "pppoe",
+// "track6" or "none".
 bool is_address_literal(std::string_view text) { return text.find_first_of(".:") != text.npos; }
 
 class FirewallConfig {
@@ -131,8 +133,8 @@ class FirewallConfig {
                          .origin = description.empty() ? Origin::made_up : Origin::configured});
   }
 
-  // An IPv6 address such as ::1000 is relative to the network of an interface. Returns nullopt if
-  // that network is assigned dynamically, or after an error.
+  // Parses an address. An IPv6 address such as ::1000 is a suffix within the network of the
+  // interface `port`. Returns nullopt if that network is assigned dynamically, or after an error.
   std::optional<ipam::Address> resolve(const XmlElement& place, std::string_view text,
                                        std::string_view port) {
     auto address = inventory_.address(place.line, "the address", text);
@@ -170,7 +172,8 @@ class FirewallConfig {
                                range_text({*first, *last})));
   }
 
-  // pfSense uses this section for Kea too.
+  // Reads the settings of the ISC DHCP server for one interface. pfSense stores Kea's settings in
+  // the same section.
   void read_isc(const XmlElement& server) {
     std::vector<const XmlElement*> pools = server.all("pool");
     pools.insert(pools.begin(), &server);
@@ -236,7 +239,7 @@ class FirewallConfig {
     for (const XmlElement* host : server.all("hosts")) read_override(*host, "host", "ip");
   }
 
-  // A DNS host override, which for dnsmasq can also be a DHCP reservation.
+  // Reads a DNS host override, which for dnsmasq can also be a DHCP reservation.
   void read_override(const XmlElement& host, std::string_view name_field,
                      std::string_view address_field) {
     if (host["enabled"].text == "0") return inventory_.findings().ignore("disabled entry");
@@ -252,14 +255,15 @@ class FirewallConfig {
 
   const XmlElement& root_;
   Inventory& inventory_;
-  std::map<std::string_view, std::uint32_t> vids_;          // by device
-  std::map<std::string_view, ipam::Address> gateways_;      // by name
-  std::map<std::string_view, ipam::Prefix> ipv6_networks_;  // by interface
+  std::map<std::string_view, std::uint32_t> vids_;          // The key is the device name.
+  std::map<std::string_view, ipam::Address> gateways_;      // The key is the gateway name.
+  std::map<std::string_view, ipam::Prefix> ipv6_networks_;  // The key is the interface name.
 };
 
 }  // namespace
 
-// A damaged file must be recognized too, because other readers quote the lines that they refuse.
+// Even a damaged configuration must be recognized. Otherwise another reader would get the file, and
+// could quote a line with a password in an error message.
 Match match_pfsense(std::string_view head) {
   if (is_one_of(xml_root_name(head), {"pfsense", "opnsense", "dhcpd", "dhcpdv6"}))
     return Match::certain;

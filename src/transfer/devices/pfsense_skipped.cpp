@@ -11,7 +11,8 @@
 namespace transfer::devices {
 namespace {
 
-// Messages use these phrases, because they must not quote the file.
+// Returns a fixed description of where the value is, for use in messages. Messages must not quote
+// the file, because it contains passwords.
 std::string_view firewall_place(const XmlValue& value) {
   constexpr auto places = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"wireguard", "WireGuard"},
@@ -38,8 +39,8 @@ std::string_view firewall_place(const XmlValue& value) {
 
 void FirewallValues::note(const XmlValue& value) {
   const std::string_view name = value.name();
-  // A username records from where a rule was edited. The ends of a dnsmasq range are either
-  // imported, or they only select a network.
+  // These fields are not checked. A `username` only records the address from which a rule was
+  // edited. The ends of a dnsmasq range are either imported, or only select a network.
   if (is_secret_name(name) || value.is_in("rrddata") ||
       is_one_of(name, {"descr", "description", "detail", "username", "start_addr", "end_addr"}))
     return;

@@ -1,5 +1,6 @@
-// Passes the values of a pfSense or OPNsense configuration to the check for addresses that remain
-// free. It also recognizes the networks and pools of VPNs, which are not imported. Pure.
+// Passes the values of a pfSense or OPNsense configuration to the check that warns about addresses
+// which the file mentions but the import leaves free. It also recognizes the networks and pools of
+// VPNs, which are not imported. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -14,15 +15,17 @@ class FirewallValues {
   // The findings outlive this object.
   explicit FirewallValues(Findings& findings) : findings_(findings) {}
 
-  // Takes the values in the order of the file.
+  // Examines one value. Values must be passed in the order of the file.
   void note(const XmlValue& value);
 
  private:
-  // Returns the range that the value states or completes, or an empty string.
+  // Returns the address range of a VPN that this value gives, alone or together with start_.
+  // Returns an empty string for other values.
   std::string range_in_use(const XmlValue& value) const;
 
   Findings& findings_;
-  std::string start_;  // This is the last address whose length or end follows in another element.
+  // The latest address whose prefix length or range end follows in a separate element.
+  std::string start_;
 };
 
 }  // namespace transfer::devices

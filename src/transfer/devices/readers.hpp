@@ -1,5 +1,6 @@
 // The readers for the files of Windows DHCP servers, name servers, clouds and routers. Each format
-// has one source file with a `match` function and a reader, which formats.cpp registers. Pure.
+// has one source file with a `match` function and a reader, which formats.cpp registers. This code
+// does no I/O.
 #pragma once
 
 #include <memory>
@@ -14,7 +15,8 @@ class Inventory;
 
 namespace transfer::devices {
 
-// Real configurations have a few MiB, or some dozens if a pfSense backup includes its graphs.
+// The maximum size of a file. Real configurations have a few MiB, or a few dozen MiB if a pfSense
+// backup includes its graphs.
 inline constexpr std::size_t file_bytes_max = 64 << 20;
 // Limits the entries of a reader's own tables, and the records that $GENERATE creates in a zone.
 inline constexpr std::size_t entries_max = 300'000;
@@ -52,8 +54,8 @@ void read_neighbors(std::string_view text, Inventory& inventory);
 Match match_nmap(std::string_view head);
 void read_nmap(std::string_view text, Inventory& inventory);
 
-// The files of these three contain passwords and keys. Their readers copy only known fields, and
-// no message or kind of ignored data quotes the file.
+// The files of pfSense, MikroTik and OpenWrt contain passwords and keys. Their readers therefore
+// copy only known fields, and never quote the file in a message or in the list of ignored data.
 Match match_pfsense(std::string_view head);
 void read_pfsense(std::string_view text, Inventory& inventory);
 Match match_mikrotik(std::string_view head);

@@ -44,7 +44,8 @@ void RouterVrfs::check() {
   Findings& findings = inventory_.findings();
   base::stable_sort(attached_,
                     [](const Attached& a, const Attached& b) { return a.network < b.network; });
-  // Prefixes nest, so it is enough to compare each one with the outermost one around it.
+  // Two prefixes overlap only if one contains the other, so it is enough to compare each network
+  // with the outermost network that contains it.
   const Attached* outer = nullptr;
   for (const Attached& one : attached_) {
     if (outer == nullptr || !outer->network.contains(one.network)) outer = &one;

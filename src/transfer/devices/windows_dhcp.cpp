@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::uint32_t router_option = 3;  // RFC 2132 §3.5
 
-// An IPv6 scope has no mask. It is always a /64, and the server leases all of its addresses.
+// Adds a DHCP scope as a network. An IPv6 scope has no mask. It is always a /64, and the server
+// leases all of its addresses.
 std::optional<ipam::Prefix> add_scope(std::uint64_t line, std::string_view id,
                                       std::string_view mask, std::string_view name,
                                       const ipam::Metadata& metadata, Inventory& inventory) {
@@ -103,7 +104,7 @@ void read_export_scope(const XmlElement& scope, Inventory& inventory) {
     return inventory.range(element.line, "StartRange to EndRange", element["StartRange"].text,
                            element["EndRange"].text);
   };
-  // A scope without a range has 0.0.0.0 here.
+  // A scope without a range has the StartRange 0.0.0.0.
   if (!is_one_of(scope["StartRange"].text, {"", "0.0.0.0"}))
     if (const auto pool = range_in(scope)) inventory.add_pool(scope.line, {*pool});
   for (const XmlElement& exclusion : scope["ExclusionRanges"].children)
@@ -115,7 +116,8 @@ void read_export_scope(const XmlElement& scope, Inventory& inventory) {
   for (const XmlElement& lease : scope["Leases"].children) read_export_lease(lease, inventory);
 }
 
-// The addresses of old leases and of exclusions are meant to remain free.
+// Passes a value to the check that warns about addresses which the import leaves free. Old leases
+// and exclusions are skipped, because their addresses are meant to remain free.
 void note_export_value(const XmlValue& value, Findings& findings) {
   if (value.is_in("Leases") || is_secret_name(value.name()) ||
       is_one_of(value.name(), {"StartRange", "EndRange", "Name", "Description"}))
@@ -138,7 +140,8 @@ void read_export(std::string_view text, Inventory& inventory) {
 
 // ---- netsh ----
 
-// [netsh] dhcp server [SERVER] [v4|v6] [scope ID] VERB OBJECT ARGUMENT...
+// A parsed command of this form: [netsh] dhcp server [SERVER] [v4|v6] [scope ID] VERB OBJECT
+// ARGUMENT...
 struct NetshCommand {
   std::string action = {};  // the verb and the object in lower case, such as "add scope"
   std::string_view server = {};
@@ -151,7 +154,8 @@ struct NetshCommand {
   }
 };
 
-// netsh has no escapes, so only a quote before a space or the end of the line closes a string.
+// Splits a line into words. netsh has no escapes, so only a quote before a space or the end of the
+// line closes a string.
 std::vector<std::string_view> netsh_words(std::string_view line) {
   std::vector<std::string_view> words;
   while (!(line = base::trim(line)).empty()) {
@@ -206,7 +210,9 @@ class NetshScript {
       if (range && action == "add iprange") inventory_.add_pool(line, {*range});
       if (range && action != "add iprange") inventory_.exclude_from_pools(line, *range);
     } else if (action == "add reservedip" || action == "add reservation") {
-      const std::size_t name = command.is_ipv6 ? 3 : 2;  // An IAID follows the DUID.
+      // In an IPv6 reservation, the name comes one argument later, because an IAID follows the
+      // DUID.
+      const std::size_t name = command.is_ipv6 ? 3 : 2;
       if (const auto address = inventory_.address(line, action, command.argument(0)))
         inventory_.add_host(
             line, *address,
@@ -248,7 +254,7 @@ class NetshScript {
     if (prefix) scopes_.emplace(command.argument(0), *prefix);
   }
 
-  // set optionvalue 3 IPADDRESS [user=CLASS] [vendor=CLASS] ADDRESS...
+  // Reads this command: set optionvalue 3 IPADDRESS [user=CLASS] [vendor=CLASS] ADDRESS...
   void set_routers(const NetshCommand& command, std::uint64_t line) {
     RouterRank rank = command.scope.empty() ? RouterRank::of_server : RouterRank::of_subnet;
     bool has_class = false;
@@ -257,7 +263,8 @@ class NetshScript {
       if (word.starts_with("vendor=")) return skip(command, "DHCP option", line);
       has_class = has_class || word.starts_with("user=");
       if (has_class) rank = RouterRank::never_gateway;
-      // The name of a class can have several words.
+      // After a class, words that are not addresses are skipped, because a class name can have
+      // several words.
       if (!has_class || read_address(word))
         inventory_.add_dhcp_routers(line, word, prefix_of(command), rank);
     }

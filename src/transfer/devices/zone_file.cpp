@@ -24,11 +24,14 @@ namespace {
 
 constexpr std::size_t include_depth_max = 8;
 constexpr std::size_t includes_max = 1000;
-constexpr std::size_t zone_word_bytes_max = 1024;  // a name in which every byte is escaped
+// Enough for a domain name in which every byte is escaped.
+constexpr std::size_t zone_word_bytes_max = 1024;
 
 struct ZoneEntry {
   std::uint64_t line = 0;
-  bool has_owner = false;  // An entry that begins with a space has the previous owner.
+  // False if the entry begins with a space, which means that it has the previous entry's owner
+  // name.
+  bool has_owner = false;
   std::vector<std::string_view> words = {};
 };
 
@@ -80,7 +83,8 @@ class ZoneEntries {
   std::size_t depth_ = 0;
 };
 
-// Returns the index of the type, after the TTL, the class and the timestamp of Windows DNS.
+// Returns the index of the record type in `words`, skipping the TTL, the class and the timestamp
+// that Windows DNS adds.
 std::size_t type_index(const std::vector<std::string_view>& words, std::size_t at) {
   while (at < words.size() && (base::parse_integer<std::uint32_t>(words[at].substr(0, 1)) ||
                                words[at].starts_with("[AGE:") ||
@@ -122,7 +126,8 @@ std::optional<std::string> generated_number(std::string_view modifiers, std::int
   if (digits.empty()) return std::nullopt;
   if (radix != "n" && radix != "N")
     return std::string(*width - std::min<std::size_t>(*width, digits.size()), '0') + digits;
-  std::string nibbles;  // in reverse order, and the width counts the dots
+  // The hexadecimal digits in reverse order, separated by dots. The width includes the dots.
+  std::string nibbles;
   for (std::size_t i = 0; i < digits.size() || nibbles.size() < *width; ++i) {
     if (i > 0) nibbles += '.';
     if (i < digits.size() || nibbles.size() < *width)
@@ -156,7 +161,8 @@ std::optional<std::string> generated(std::string_view pattern, std::uint32_t val
   return result;
 }
 
-// Windows DNS names the zone only in a comment: "Database file a.example.dns for a.example zone."
+// Returns the zone name from a comment such as "Database file a.example.dns for a.example zone."
+// Windows DNS names the zone only there.
 std::string origin_in_comment(std::string_view text) {
   constexpr std::size_t comment_bytes_max = 1024;
   for (Lines lines(text.substr(0, comment_bytes_max)); lines.next();) {
@@ -174,7 +180,8 @@ class ZoneFile {
   explicit ZoneFile(Inventory& inventory)
       : inventory_(inventory), findings_(inventory.findings()) {}
 
-  // Absolute names end with a dot. If the origin is unknown, names stay relative.
+  // Reads the entries of one zone file. Absolute names end with a dot. If the origin is unknown,
+  // names stay relative.
   void read(std::string_view text, std::string origin, std::size_t depth) {
     std::string owner = origin;
     ZoneEntries entries(text);
@@ -182,7 +189,8 @@ class ZoneFile {
       const std::vector<std::string_view>& words = entry->words;
       const std::string first = base::lower_case(words[0]);
       if (first == "$origin" && words.size() == 2) {
-        // Without an earlier origin, a missing final dot can only be an oversight.
+        // If there is no earlier origin, an $ORIGIN without a final dot cannot be relative, so the
+        // dot is added.
         const bool lacks_dot = origin.empty() && !words[1].ends_with('.') && words[1] != "@";
         origin = qualified(words[1], origin) + (lacks_dot ? "." : "");
       } else if (first == "$include" && words.size() > 1) {
@@ -215,7 +223,7 @@ class ZoneFile {
         return add_record(entry.line, owner, type, entry.words.back(), origin);
       return findings_.refuse(entry.line, "an A, AAAA or PTR record needs exactly one value");
     }
-    // Some DNS servers and providers export types of their own.
+    // Nonstandard record types that some DNS servers and providers export are not errors.
     if (type == 0 && !is_one_of(word, {"ALIAS", "ANAME", "WINS", "WINSR", "LUA"}))
       return findings_.refuse(entry.line, "the line is not a DNS record of a known type, such as "
                                           "\"www IN A 192.0.2.1\"");
@@ -248,7 +256,8 @@ class ZoneFile {
                    const std::string& target) {
     if (const auto address = pointer_address(owner))
       return inventory_.add_host(line, *address, {target});
-    const bool is_service = has_text(owner, "_");  // RFC 6763
+    // Service names contain an underscore (RFC 6763).
+    const bool is_service = has_text(owner, "_");
     if (!is_absolute && !is_service)
       return findings_.stop(line, "the file does not name its zone, so the addresses of its PTR "
                                   "records are unknown: begin the file with a line such as "
@@ -259,7 +268,7 @@ class ZoneFile {
     findings_.ignore("DNS record without an address");
   }
 
-  // $GENERATE START-STOP[/STEP] OWNER [TTL] [CLASS] TYPE VALUE
+  // Expands this directive: $GENERATE START-STOP[/STEP] OWNER [TTL] [CLASS] TYPE VALUE
   void generate(const ZoneEntry& entry, const std::string& origin) {
     const std::vector<std::string_view>& words = entry.words;
     const auto refuse = [&] {

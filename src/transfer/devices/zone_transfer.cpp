@@ -20,17 +20,20 @@ bool is_transfer_refusal(std::string_view line) {
          line.starts_with(";; ERROR: ");
 }
 
-// After such an error, dig may still succeed with another address of the server.
+// Returns whether the line reports a connection error. dig may still succeed afterwards with
+// another address of the server.
 bool is_connection_error(std::string_view line) {
   return line.starts_with(";; communications error") ||
          (line.starts_with(";; Connection to ") && has_text(line, " failed")) ||
          (line.starts_with(";; ") && line.ends_with("no servers could be reached"));
 }
 
-// The progress of the transfer whose output is being read. A file can have several.
+// The progress of the transfer whose output is being read. A file can contain several transfers.
 struct ZoneTransfer {
-  std::uint64_t heading_line = 0;  // It is 0 if the output has no heading of a transfer.
-  std::uint64_t error_line = 0;    // No SOA record has followed this connection error.
+  // The line of the transfer's heading, or 0 if the output has none.
+  std::uint64_t heading_line = 0;
+  // The line of a connection error that no SOA record has followed yet, or 0.
+  std::uint64_t error_line = 0;
   std::size_t missing_soa_count = 0;
   bool has_records = false;
 };

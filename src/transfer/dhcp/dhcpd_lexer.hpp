@@ -1,4 +1,4 @@
-// Splits the text of dhcpd.conf or dhcpd.leases into statements. Pure.
+// Splits the text of dhcpd.conf or dhcpd.leases into statements. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,14 +15,15 @@ struct Statement {
     bool is_quoted = false;
   };
   std::vector<Word> words;
-  char end = ';';  // or '{' or '}'
+  char end = ';';  // The character that ended the statement: ';', '{' or '}'.
   std::uint64_t line = 1;
 
-  // Returns "" if there is no such word.
+  // Returns the word at this index, or "" if there is none.
   std::string_view text(std::size_t index) const;
   // Returns the word in lower case, or "" if it is missing or quoted.
   std::string keyword(std::size_t index) const;
-  // Returns the words from this one on without spaces, because "/" may stand apart in a prefix.
+  // Joins the words from `index` on without spaces, because a prefix may have spaces around its
+  // "/".
   std::string joined(std::size_t index) const;
 };
 

@@ -18,7 +18,8 @@
 namespace transfer::dhcp {
 namespace {
 
-// Returns a keyword that can only begin a statement, if it occurs later in this one.
+// Returns a keyword that occurs inside this statement although it can only begin a statement, which
+// suggests a missing semicolon. Returns "" if there is none.
 std::string misplaced_keyword(const Statement& statement) {
   const std::string first = statement.keyword(0);
   if (is_one_of(first, {"if", "elsif", "else", "set", "log", "execute", "match"})) return "";
@@ -36,7 +37,8 @@ std::string misplaced_keyword(const Statement& statement) {
   return "";
 }
 
-// Removes the labels of a switch, and writes "supersede routers" and the like as "option routers".
+// Removes the case labels of a switch statement, and rewrites "supersede routers" and the like as
+// "option routers".
 void normalize(Statement& statement) {
   auto& words = statement.words;
   const auto is_label_end = [](const Statement::Word& word) {
@@ -76,15 +78,17 @@ class DhcpdParser {
     std::optional<ipam::Prefix> subnet = {};
     std::string shared_network = {};
     Lease lease = {};
-    // These describe a host.
+    // The following members are used for a host declaration.
     std::string label = {}, hostname = {}, ddns_hostname = {};
-    std::string hardware = {}, client_ids = {};  // Both are separated by spaces.
+    // Each of these two strings is a list separated by spaces.
+    std::string hardware = {}, client_ids = {};
     std::vector<std::string> addresses = {};
-    bool is_dynamic = false;  // a host that was created through OMAPI
+    bool is_dynamic = false;  // True for a host that was created through OMAPI.
   };
   using Kind = Block::Kind;
 
-  // `depth` is the number of blocks that were open when the file began.
+  // Parses the statements in `text`. `depth` is the number of blocks that were open when the file
+  // began.
   void parse(DhcpdLexer& lexer, std::string_view text, std::size_t depth) {
     while (!findings_.is_over()) {
       auto statement = lexer.next(text);
@@ -204,7 +208,7 @@ class DhcpdParser {
   }
 
   static Host host_of(const Block& block) {
-    // A declaration without a hostname is named by its label.
+    // If a host declaration has no hostname, its label is used as the name.
     const bool has_hostname = !block.hostname.empty();
     Host host{.name = has_hostname ? block.hostname : block.label,
               .identifiers = block.hardware,
@@ -235,7 +239,8 @@ class DhcpdParser {
     }
   }
 
-  // Returns false if the statement does not describe the host itself.
+  // Reads a statement inside a host declaration. Returns false if it does not describe the host
+  // itself.
   bool read_host_statement(const Statement& statement, Block& block) {
     const std::string name = statement.keyword(0);
     const std::string option = name == "option" ? statement.keyword(1) : "";
@@ -377,7 +382,8 @@ Match match_dhcpd(std::string_view head) {
   const std::vector<std::string_view> lines = content_lines(head);
   if (lines.empty())
     return match_comments(head, {"ISC dhcpd", "dhcpd.conf", "dhcpd.leases", "hardware ethernet"});
-  // Other formats may quote a configuration in a comment or in an element.
+  // A file that begins like XML or JSON is not dhcpd.conf, even if it quotes such a configuration
+  // in a comment or an element.
   if (starts_with_any(lines.front(), {"<", "{", "[", "/"})) return Match::none;
   Match best = Match::none;
   DhcpdLexer lexer;

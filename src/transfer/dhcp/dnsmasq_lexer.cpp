@@ -37,7 +37,8 @@ DnsmasqLine split_dnsmasq_line(std::string_view text) {
     } else if (c == ',') {
       end_value();
     } else if (c == '#' && at > 0 && std::string_view(",:/").find(text[at - 1]) == text.npos) {
-      // After those characters, "#" negates a tag or matches any domain.
+      // The rest of the line is a comment. After the characters that are excluded above, "#"
+      // instead negates a tag or matches any domain.
       line.comment = base::trim(text.substr(at + 1));
       break;
     } else {
@@ -61,7 +62,7 @@ bool is_written_as_address(std::string_view value) {
       base::parse_integer<std::uint64_t>(labels[1]))
     return true;
   if (labels.size() > 1 && consists_of(value, "0123456789./- ")) return !dnsmasq_mac(value);
-  // A hardware address of eight bytes is also a valid IPv6 address.
+  // A hardware address of eight bytes is excluded, because it would also parse as an IPv6 address.
   const auto is_byte = [](std::string_view group) { return group.size() == 2; };
   const bool is_hardware =
       value.find("::") == value.npos && std::ranges::all_of(base::split_list(value, ":"), is_byte);

@@ -23,12 +23,13 @@ std::string without_brackets(std::string text) {
   return text;
 }
 
-// Whether the address is only a suffix, such as ::56, for the prefix of an interface.
+// Returns whether the address is only a suffix, such as ::56, for the prefix of an interface.
 bool is_suffix(const ipam::Address& address) {
   return address.family == ipam::Family::ipv6 && address.value >> 64 == 0;
 }
 
-// "net:" and no prefix at all are old ways to write a tag.
+// Returns the name of a tag without its prefix. Old configurations write a tag with "net:" or with
+// no prefix.
 std::string tag_name(std::string_view value) {
   if (starts_with_any(value, {"tag:", "set:", "net:"})) value.remove_prefix(4);
   return std::string(value);
@@ -44,7 +45,7 @@ std::size_t option_index(const std::vector<std::string>& values) {
   return static_cast<std::size_t>(std::ranges::find_if(values, is_option) - values.begin());
 }
 
-// Tells a line of a dhcp-optsfile from a line of a dhcp-hostsfile.
+// Returns whether the values are a line of a dhcp-optsfile rather than of a dhcp-hostsfile.
 bool is_option_line(const std::vector<std::string>& values) {
   const std::size_t index = option_index(values);
   for (std::size_t i = 0; i < index; ++i)
@@ -71,7 +72,8 @@ class DnsmasqParser {
 
  private:
   struct File {
-    std::string implied_setting = {};  // the setting of each line in a file of hosts or options
+    // In a dhcp-hostsfile or dhcp-optsfile, the setting that every line implicitly has.
+    std::string implied_setting = {};
     std::string unfinished = {};
     std::uint64_t line = 1;
   };
@@ -134,7 +136,8 @@ class DnsmasqParser {
     }
   }
 
-  // Reads "00:1c:c4:78:ec:46,set:printers,prt1,10.0.0.9,[2001:db8::9],12h" in any order.
+  // Reads the values of dhcp-host, such as
+  // "00:1c:c4:78:ec:46,set:printers,prt1,10.0.0.9,[2001:db8::9],12h". They may come in any order.
   void read_host(const DnsmasqLine& line, std::uint64_t number) {
     std::vector<std::string> addresses;
     std::string hostname, macs, settings;
@@ -152,7 +155,8 @@ class DnsmasqParser {
         append(settings, ",", value);
     }
     if (addresses.empty()) return findings_.ignore("dhcp-host without an address");
-    // dnsmasq keeps the address of an ignored host out of its pools too.
+    // The address of a host with "ignore" is imported, because dnsmasq also keeps that address out
+    // of its pools.
     if (std::ranges::count(line.values, "ignore") > 0)
       findings_.warn(number, "dnsmasq ignores this host, but its address was imported: release "
                              "the address if it is not in use");
@@ -182,7 +186,7 @@ class DnsmasqParser {
                                        "manually", range_text(range)));
   }
 
-  // Reads "name[,name…],address[,address][,TTL]".
+  // Reads the values of host-record: "name[,name…],address[,address][,TTL]".
   void read_host_record(const DnsmasqLine& line, std::uint64_t number) {
     std::string hostname, aliases;
     for (const std::string& value : line.values) {
@@ -199,7 +203,8 @@ class DnsmasqParser {
     }
   }
 
-  // Reads "[tags,]first[,last][,mode][,netmask[,broadcast] or prefix length][,lease time]".
+  // Reads the values of dhcp-range: "[tags,]first[,last][,mode][,netmask[,broadcast] or prefix
+  // length][,lease time]".
   void read_pool(const DnsmasqLine& line, std::uint64_t number) {
     std::vector<std::string> addresses;
     std::string mask, tag, settings;
@@ -246,7 +251,7 @@ class DnsmasqParser {
                              {.prefix = parsed->network, .is_served = true, .is_implied = true});
   }
 
-  // Reads "[tags,]option[,value…]".
+  // Reads the values of dhcp-option: "[tags,]option[,value…]".
   void read_option(const DnsmasqLine& line, std::uint64_t number) {
     const std::vector<std::string>& values = line.values;
     const std::size_t index = option_index(values);
@@ -290,7 +295,8 @@ class DnsmasqParser {
       read_lines(file, text);
       read_lines(file, "\n");
     };
-    // After the directory, "*.conf" selects a suffix, and ".bak" excludes one.
+    // In conf-dir, a value such as "*.conf" after the directory selects files with that suffix, and
+    // a value such as ".bak" excludes them.
     const auto is_wanted = [&line](std::string_view name) {
       if (name.starts_with('.') || name.ends_with('~') ||
           (name.starts_with('#') && name.ends_with('#')))
@@ -315,11 +321,12 @@ class DnsmasqParser {
   Includes includes_;
   File file_;
   std::vector<RangeWithoutMask> ranges_without_mask_;
-  std::map<std::string, std::string> netmasks_;  // from dhcp-option, by tag
+  std::map<std::string, std::string> netmasks_;  // The netmasks that dhcp-option sets, by tag.
   std::set<std::string> range_tags_;
 };
 
-// Judges a line without a setting, which could also be a row of a table.
+// Scores how likely a line without a setting name is to come from dnsmasq. Such a line could also
+// be a row of a table.
 Match match_values(const std::vector<std::string>& values) {
   if (values.size() < 2) return Match::none;
   if (dnsmasq_mac(values[0]) || starts_with_any(values[0], {"id:", "set:", "tag:", "option:"}))

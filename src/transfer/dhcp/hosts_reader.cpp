@@ -1,4 +1,5 @@
-// Reads hosts(5). An address may have several lines, and becomes one allocation.
+// Reads the format of hosts(5). An address may appear on several lines, which together become one
+// allocation.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,7 +16,8 @@
 namespace transfer::dhcp {
 namespace {
 
-// Whether every machine has this address. Debian and SUSE call fe00:: "ip6-localnet".
+// Returns whether the address is in every machine's hosts file, as the loopback address is. That
+// includes fe00::, which Debian and SUSE call "ip6-localnet".
 bool is_local(const ipam::Address& address) {
   static const std::array prefixes = {
       *ipam::parse_prefix("127.0.0.0/8"),  *ipam::parse_prefix("255.255.255.255/32"),
@@ -25,26 +27,28 @@ bool is_local(const ipam::Address& address) {
   return std::ranges::any_of(prefixes, [&](const auto& one) { return one.contains(address); });
 }
 
-// Blocklists abbreviate 0.0.0.0 as "0", and macOS adds a zone, as in "fe80::1%lo0".
+// Parses the address at the start of a line. Blocklists abbreviate 0.0.0.0 as "0", and macOS adds a
+// zone, as in "fe80::1%lo0".
 base::Result<ipam::Address, std::string> host_address(std::string_view word) {
   return read_address(word == "0" ? "0.0.0.0" : word.substr(0, word.find('%')));
 }
 
-// A pasted list often has a MAC address after the hostname. Twelve digits without separators stay
-// an alias, because Docker names its containers like that.
+// Returns the MAC address in the word, if any. A pasted list often has a MAC address after the
+// hostname. Twelve hexadecimal digits without separators count as an alias instead, because Docker
+// names its containers like that.
 std::optional<std::string> pasted_mac(std::string_view word) {
   return word.find_first_of(":-.") == std::string_view::npos ? std::nullopt : read_mac(word);
 }
 
-// Whether the word is divided like the MAC addresses of common vendors. A hostname can have twelve
-// hexadecimal digits too, such as "db-01.cafe.face".
+// Returns whether the word is divided into groups as in the common notations for MAC addresses. A
+// hostname can have twelve hexadecimal digits too, such as "db-01.cafe.face".
 bool has_mac_groups(std::string_view word) {
   const std::vector<std::string_view> groups = base::split_list(word, ":-.");
   const auto has_first_size = [&groups](auto group) { return group.size() == groups[0].size(); };
   return groups.size() == 6 || (groups.size() > 1 && std::ranges::all_of(groups, has_first_size));
 }
 
-// Whether the address is followed by a mask, a MAC address or the output of `ip neigh`.
+// Returns whether the address is followed by a mask, a MAC address or the output of `ip neigh`.
 bool is_other_list(const std::vector<std::string_view>& words) {
   if (words.size() < 2) return false;
   const bool is_mac = has_mac_groups(words[1]) && read_mac(words[1]);

@@ -1,4 +1,5 @@
-// Follows the includes of a configuration through ReadOptions, within limits. Pure.
+// Reads the files that a configuration includes, through the callbacks in ReadOptions. The number
+// of files and the nesting depth are limited. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,8 @@ namespace transfer::dhcp {
 // keys or options. A cycle or an exceeded limit stops the import.
 class Includes {
  public:
-  // Is called with the text of an included file while that file is the source of the findings.
+  // A callback that parses the text of an included file. While it runs, errors and warnings are
+  // attributed to that file.
   using Parse = std::function<void(std::string_view text)>;
   using Filter = std::function<bool(std::string_view file_name)>;
 
@@ -26,7 +28,8 @@ class Includes {
                       const Parse& parse);
   bool is_directory(const std::string& path) const;
 
-  // Refuses a configuration without content of its own if some of its includes were not read.
+  // Reports an error if some includes could not be read. It is meant for a configuration that has
+  // no content apart from its includes.
   void refuse_if_unread();
 
  private:

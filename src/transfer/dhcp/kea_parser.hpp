@@ -1,6 +1,6 @@
-// Parses Kea's dialect of JSON, which has comments, extra commas, numbers such as .5 and
-// <?include "file"?>. Boost.JSON is not used, because it keeps no line numbers and drops repeated
-// keys. Errors never quote the text, which contains passwords. Pure.
+// Parses Kea's dialect of JSON, which has comments, extra commas, numbers such as .5 and <?include
+// "file"?>. Boost.JSON is not used, because it keeps no line numbers and drops repeated keys.
+// Errors never quote the text, which contains passwords. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,12 +15,12 @@
 namespace transfer::dhcp {
 
 struct KeaNode {
-  // `literal` is a number or a boolean. An include that was not read is null too.
+  // `literal` is a number or a boolean. `null` also stands for an include that was not read.
   enum class Kind : std::uint8_t { null, literal, string, list, map };
   Kind kind = Kind::null;
   std::uint32_t line = 0;
   const std::string* source = nullptr;
-  std::string key = {};  // the key under which its map holds it
+  std::string key = {};  // The node's key, if its parent is a map.
   std::string text = {};
   std::vector<const KeaNode*> children = {};
 
@@ -32,8 +32,8 @@ class KeaParser {
  public:
   KeaParser(Findings& findings, Includes& includes) : findings_(findings), includes_(includes) {}
 
-  // Returns a list of the values in the text, which lives as long as the parser. A syntax error
-  // stops the findings.
+  // Returns a list node with the values in the text. The node lives as long as the parser. A syntax
+  // error is reported to the findings and stops the import.
   const KeaNode& parse(std::string_view text);
 
  private:

@@ -20,7 +20,8 @@
 namespace transfer::dhcp {
 namespace {
 
-// The parser limits the depth of these two recursions.
+// Returns whether the node or a descendant has a key that suggests a secret. The recursion is
+// bounded because the parser limits the nesting.
 bool has_secret(const KeaNode& node) {
   return is_secret_name(node.key) ||
          std::ranges::any_of(node.children, [](const KeaNode* one) { return has_secret(*one); });
@@ -51,8 +52,9 @@ bool has_kea_subnets(const KeaNode& node) {
   });
 }
 
-// Returns the options that the server's client classes set. Kea prefers them to the server's own
-// options but not to those of a subnet, so copying the server's to a subnet would disable them.
+// Returns the options that the server's client classes set. In Kea, class options override global
+// options, but subnet options override class options. Copying a global option to a subnet would
+// therefore disable the class option.
 std::set<Setting> options_of_kea_classes(const KeaNode& server) {
   std::set<Setting> options;
   for (const KeaNode* member : server.children) {
@@ -103,15 +105,16 @@ class KeaConfiguration {
     std::optional<ipam::Prefix> subnet = {};
     std::string shared_network = {};
     bool is_ipv4 = true;
-    Settings settings = {};  // They include those that Kea inherits from the outer levels.
+    Settings settings = {};  // The DHCP settings, including those inherited from the outer levels.
   };
-  // The comment becomes the description, and the members of the user context become metadata.
+  // The comment and the user context of a Kea object. The comment becomes the description, and the
+  // members of the user context become metadata.
   struct Notes {
     std::string comment;
     std::vector<Field> fields = {};
   };
 
-  // Makes the node's file the source of the findings, and returns the node's line.
+  // Attributes later errors and warnings to the node's file, and returns the node's line number.
   std::uint64_t at(const KeaNode& node) {
     if (*node.source != findings_.source()) findings_.set_source(*node.source);
     return node.line;
@@ -129,7 +132,8 @@ class KeaConfiguration {
     return {};
   }
 
-  // A response to config-get has the configuration in "arguments", possibly inside a list.
+  // Finds and reads the Dhcp4 and Dhcp6 sections. A response to config-get has the configuration in
+  // "arguments", possibly inside a list.
   void read_document(const KeaNode& node) {
     for (const KeaNode* child : node.children) {
       if (child->key == "Dhcp4" || child->key == "Dhcp6")
@@ -141,8 +145,9 @@ class KeaConfiguration {
     }
   }
 
-  // Adds the node's own settings to the level, and notes that they are not ignored. A value that
-  // the plan cannot hold still ends the inheritance, because Kea does not use the outer one either.
+  // Adds the node's own DHCP settings to `level`, and records them so that they are not reported as
+  // ignored. A value that ipam cannot represent still overrides the inherited value, because Kea
+  // does not use the inherited value either.
   void take_settings(const KeaNode& node, Level& level) {
     if (!level.is_ipv4) return;
     const std::set<Setting> of_classes = options_of_kea_classes(node);
@@ -215,7 +220,8 @@ class KeaConfiguration {
     note_skipped(member, setting_name(key));
   }
 
-  // The parser limits the depth of this recursion.
+  // Passes the strings of a setting that is not imported to the check for addresses that remain
+  // free. The recursion is bounded because the parser limits the nesting.
   void note_skipped(const KeaNode& node, std::string_view setting) {
     if (is_secret_name(node.key) || node.key == "comment") return;
     if (node.kind == KeaNode::Kind::string) findings_.note_skipped(at(node), setting, node.text);
@@ -243,7 +249,7 @@ class KeaConfiguration {
     read_level(node, level, {"id", "subnet", "comment", "user-context"});
   }
 
-  // A pool is "FIRST - LAST" or a prefix.
+  // Reads a pool, which Kea writes as "FIRST - LAST" or as a prefix.
   void read_pool(const KeaNode& node, const Level& level) {
     const std::string text = node.text_of("pool");
     if (text.find('/') != std::string::npos && text.find('-') == std::string::npos) {
@@ -276,7 +282,9 @@ class KeaConfiguration {
     std::string hostname = node.text_of("hostname"), mac;
     std::vector<std::string> addresses;
     level.rank = RouterRank::of_client;
-    level.settings.clear();  // The host inherits from its network in the plan too.
+    // Inherited settings are not copied to the host, because in ipam a host also inherits them from
+    // its network.
+    level.settings.clear();
     take_settings(node, level);
     for (const KeaNode* member : node.children) {
       const std::string& key = member->key;

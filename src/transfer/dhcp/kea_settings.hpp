@@ -1,5 +1,6 @@
-// Finds the settings of a Kea configuration that the address plan can hold, and those that restrict
-// access. The import and the merge with a base file both use it. Pure.
+// Finds the settings of a Kea configuration that the address plan can hold, and the settings that
+// restrict access. Both the import and `ipam dhcp sync --base` use these functions. This code does
+// no I/O.
 #pragma once
 
 #include <optional>
@@ -20,12 +21,13 @@ std::vector<std::string> kea_option_values(const KeaNode& option, bool has_addre
 
 struct KeaSetting {
   const SettingKind* kind = nullptr;
-  const KeaNode* node = nullptr;  // It is a member, or an entry of option-data.
+  const KeaNode* node = nullptr;  // The member, or the entry of option-data, that has the setting.
   // The canonical value. It is absent if the address plan cannot express what Kea does.
   std::optional<std::string> value;
 };
 
-// Returns the settings that a server, shared network, subnet, class or host has itself.
+// Returns the settings that a server, shared network, subnet, class or host defines directly,
+// without inherited settings.
 std::vector<KeaSetting> kea_settings_of(const KeaNode& owner);
 
 // Returns whether a member with this key admits only some clients to a subnet or a pool.

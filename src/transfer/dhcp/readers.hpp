@@ -1,5 +1,6 @@
 // The readers of hosts files and of DHCP servers on Unix, as formats.cpp registers them. Subnets
-// become networks, dynamic ranges become reservations, and hosts become allocations. Pure.
+// become networks, dynamic ranges become reservations, and hosts become allocations. This code does
+// no I/O.
 #pragma once
 
 #include <memory>
@@ -9,19 +10,19 @@
 
 namespace transfer::dhcp {
 
-// hosts(5).
+// Reads the format of hosts(5).
 Match match_hosts(std::string_view head);
 std::unique_ptr<FormatReader> make_hosts(std::string_view head);
 
-// The configuration of dnsmasq(8), its files of hosts and options, and its lease file.
+// Reads the configuration of dnsmasq(8), its files of hosts and options, and its lease file.
 Match match_dnsmasq(std::string_view head);
 std::unique_ptr<FormatReader> make_dnsmasq(std::string_view head);
 
-// dhcpd.conf(5) and dhcpd.leases(5) of ISC DHCP, for IPv4 and IPv6.
+// Reads dhcpd.conf(5) and dhcpd.leases(5) of ISC DHCP, for IPv4 and IPv6.
 Match match_dhcpd(std::string_view head);
 std::unique_ptr<FormatReader> make_dhcpd(std::string_view head);
 
-// The configuration of kea-dhcp4 or kea-dhcp6, or their response to config-get.
+// Reads the configuration of kea-dhcp4 or kea-dhcp6, or their response to config-get.
 Match match_kea(std::string_view head);
 std::unique_ptr<FormatReader> make_kea(std::string_view head);
 

@@ -1,5 +1,6 @@
-// Reads the values that the statements of all DHCP servers on Unix have in common. Unlike those of
-// the inventory, these messages quote the value, because it stands where an address belongs. Pure.
+// Reads the values that the statements of all DHCP servers on Unix have in common. Unlike the error
+// messages of Inventory, the messages here quote the invalid value. That is safe because the value
+// is in a place meant for an address, not for a secret. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,8 @@
 
 namespace transfer::dhcp {
 
-// Parses the two ends of a range, which may be in either order. It refuses invalid text.
+// Parses the two ends of a range, which may be in either order. Invalid text is reported as an
+// error in `findings`.
 std::optional<Range> read_range_ends(std::uint64_t line, std::string_view first,
                                      std::string_view last, Findings& findings);
 

@@ -21,7 +21,8 @@ void append(std::string& text, std::string_view separator, std::string_view more
 
 bool is_keyword(std::string_view word) {
   constexpr std::size_t keyword_bytes_max = 48;
-  constexpr std::ptrdiff_t digits_max = 4;  // A hexadecimal key has more digits than this.
+  // A word with more digits than this could be a hexadecimal key, so it is not a keyword.
+  constexpr std::ptrdiff_t digits_max = 4;
   return word.size() <= keyword_bytes_max &&
          std::ranges::count_if(word, base::is_digit) <= digits_max &&
          consists_of(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") &&
@@ -33,7 +34,7 @@ std::string setting_name(std::string_view word) {
 }
 
 std::vector<std::string_view> content_lines(std::string_view head) {
-  // The last line of a full head is probably cut off.
+  // If `head` has the maximum size, its last line is probably truncated, so that line is dropped.
   if (head.size() >= FormatReader::head_bytes) head = head.substr(0, head.rfind('\n'));
   std::vector<std::string_view> lines = base::split_list(head, "\n");
   std::erase_if(lines, [](auto line) { return starts_with_any(line, {"#", ";", "//"}); });

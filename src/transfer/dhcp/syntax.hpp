@@ -1,4 +1,4 @@
-// Small pieces of syntax that the readers in this folder share. Pure.
+// Small pieces of syntax that the readers in this folder share. This code does no I/O.
 #pragma once
 
 #include <initializer_list>
@@ -11,23 +11,25 @@
 
 namespace transfer::dhcp {
 
-bool consists_of(std::string_view text, std::string_view characters);  // false if it is empty
+// Returns false for an empty text.
+bool consists_of(std::string_view text, std::string_view characters);
 bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> prefixes);
 // Appends `more`, with the separator if both strings have content.
 void append(std::string& text, std::string_view separator, std::string_view more);
 
-// Whether the word is written like the name of a setting.
+// Returns whether the word is written like the name of a setting.
 bool is_keyword(std::string_view word);
-// Returns the name for a report. Any other word could be part of a secret and is not repeated.
+// Returns the name of a setting for use in a report. A word that does not look like such a name is
+// not returned, because it could be part of a secret.
 std::string setting_name(std::string_view word);
 
 // Returns the trimmed lines of a file's beginning that are neither empty nor comments.
 std::vector<std::string_view> content_lines(std::string_view head);
-// Judges a file that begins with nothing but comments, as stock configurations do, by whether the
-// comments contain one of the examples.
+// Scores a file whose beginning has only comments, as default configuration files do. The file
+// matches if the comments contain one of the `examples`.
 Match match_comments(std::string_view head, std::initializer_list<std::string_view> examples);
 
-// Adapts a parser that keeps a reference to the findings.
+// Wraps a parser, whose constructor needs a reference to the findings, as a FormatReader.
 template <class Parser>
 class ParserReader final : public FormatReader {
  public:

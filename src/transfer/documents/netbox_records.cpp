@@ -101,7 +101,8 @@ void NetboxRecords::add(const json::value& value) {
     record.model = model_of(*object);
     record.fields = object;
     record.number = number_of(find(*object, "id"));
-    // The VLAN that is nested in a prefix lacks its group and site, so it is looked up.
+    // VLANs are indexed by ID, because the copy of a VLAN that is nested in a prefix lacks the
+    // group and the site.
     if (record.number && record.model == "ipam.vlan")
       by_number_.emplace(std::pair(record.model, *record.number), record.fields);
   }
@@ -135,7 +136,8 @@ void NetboxRecords::report_missing_pages(Findings& findings) const {
   }
 }
 
-// An address of Nautobot 2 has no namespace of its own. It only refers to that of its prefix.
+// Warns if addresses of several Nautobot namespaces are imported into one VRF. In Nautobot 2, an
+// address has no namespace field, and only refers to the namespace of its prefix.
 void NetboxRecords::report_merged_namespaces(Findings& findings) const {
   const auto member = [](const json::value* value, std::string_view name) {
     return value != nullptr && value->is_object() ? find(value->get_object(), name) : nullptr;
@@ -163,7 +165,8 @@ void NetboxRecords::note_group(const json::object& group, std::optional<std::uin
     groups_[text_of(*name)].insert(*number);
 }
 
-// A record has the form {"tag": 3, "content_type": ["ipam", "prefix"], "object_id": 7}.
+// Records a tag assignment of the form {"tag": 3, "content_type": ["ipam", "prefix"], "object_id":
+// 7}.
 void NetboxRecords::note_tag(const json::object& tagged) {
   const json::value* type = find(tagged, "content_type");
   const json::value* tag = find(tagged, "tag");
@@ -213,7 +216,8 @@ std::string NetboxRecords::name_of(const json::value& value, std::string_view mo
 std::string NetboxRecords::vrf_name(const json::object& vrf,
                                     std::optional<std::uint64_t> number) const {
   const json::value* name = find(vrf, "name");
-  // A reference without a name must not put its objects into the default VRF.
+  // A VRF without a name is named after its ID, so that its objects do not end up in the default
+  // VRF.
   if (const json::value* id = find(vrf, "id"); name == nullptr && id != nullptr)
     return "#" + text_of(*id);
   if (name == nullptr) return {};
@@ -227,7 +231,8 @@ std::string NetboxRecords::vrf_name(const json::object& vrf,
 
 std::string NetboxRecords::vrf_of(const json::object& fields) const {
   const json::value* vrf = find(fields, "vrf");
-  // Nautobot's namespaces may hold the same prefixes. This is its default namespace.
+  // Nautobot's namespaces become VRFs, because they may hold the same prefixes. "Global" is its
+  // default namespace.
   constexpr std::string_view first_namespace = "Global";
   if (vrf == nullptr) {
     const json::value* space = find(fields, "namespace");
@@ -252,7 +257,7 @@ std::string NetboxRecords::group_name(const json::object& group,
 
 std::string NetboxRecords::group_of(const json::object& vlan) const {
   const json::value* group = find(vlan, "group");
-  if (group == nullptr) group = find(vlan, "vlan_group");  // Nautobot
+  if (group == nullptr) group = find(vlan, "vlan_group");  // This is Nautobot's name for the field.
   if (group == nullptr) {
     const json::value* site = find(vlan, "site");
     return site != nullptr ? name_of(*site, "dcim.site") : "";
@@ -261,7 +266,8 @@ std::string NetboxRecords::group_of(const json::object& vlan) const {
     return group_name(*object, number_of(find(*object, "id")));
   if (const json::object* record = find_record("ipam.vlangroup", *group))
     return group_name(*record, number_of(group));
-  // A site that is missing from the file is called "#2". The group 2 must not share its VIDs.
+  // A group that is known only by its ID gets a longer name than "#2", because that is the name of
+  // a site that is missing from the file. The two must not share their VIDs.
   return group->is_number() ? "VLAN group #" + text_of(*group) : name_of(*group);
 }
 

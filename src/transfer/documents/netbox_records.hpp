@@ -1,5 +1,5 @@
 // Finds the records in a NetBox document of any supported layout, and resolves the references
-// between them. The result points into the document. Pure.
+// between them. The result points into the document. This code does no I/O.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -16,8 +16,8 @@
 namespace transfer {
 
 struct NetboxRecord {
-  std::string model;           // "ipam.prefix"
-  std::uint64_t position = 0;  // its position in the document, counted from 1
+  std::string model;           // The NetBox model, such as "ipam.prefix".
+  std::uint64_t position = 0;  // The position of the record in the document, counted from 1.
   const boost::json::object* fields = nullptr;
   std::optional<std::uint64_t> number;  // the id by which other records refer to it
 };
@@ -37,19 +37,20 @@ class NetboxRecords {
   const std::vector<NetboxRecord>& all() const { return records_; }
 
   // Returns the readable value of a field. A reference gives the name of its target, a list gives
-  // its strings, and an empty value gives "".
+  // its joined strings, and an empty value gives "".
   std::string name_of(const boost::json::value& value, std::string_view model = {}) const;
   // Returns the name of a content type, such as "dcim.interface". The document may give it as a
   // name, as two parts or as a number. The result is "" if the document does not define the number.
   std::string model_named_by(const boost::json::value& type) const;
-  // Returns the record with this number, or nullptr if the document does not have it.
+  // Returns the record of this model with this ID, or nullptr if the document does not have it.
   const boost::json::object* find_record(std::string_view model,
                                          const boost::json::value& number) const;
-  // VRF names need not be unique in NetBox, so a duplicate name gets the route distinguisher
-  // appended.
+  // Returns the name under which a VRF is imported. VRF names need not be unique in NetBox, so a
+  // duplicate name gets the route distinguisher appended.
   std::string vrf_name(const boost::json::object& vrf, std::optional<std::uint64_t> number) const;
   std::string vrf_of(const boost::json::object& fields) const;
-  // VLAN groups in different scopes can have the same name. Their numbers tell them apart.
+  // Returns the name under which a VLAN group is imported. Groups in different NetBox scopes can
+  // have the same name, so their IDs are used to distinguish them.
   std::string group_name(const boost::json::object& group,
                          std::optional<std::uint64_t> number) const;
   // Returns the name of the VLAN's group, or else of its site, or else an empty string.
@@ -59,8 +60,9 @@ class NetboxRecords {
  private:
   // The pages of one list of the REST API.
   struct Pages {
-    std::set<std::string> ids;  // A page that is repeated does not replace a missing one.
-    bool has_next = false;      // The last page so far refers to a further one.
+    // The distinct IDs seen so far, so that a repeated page cannot hide a missing page.
+    std::set<std::string> ids;
+    bool has_next = false;  // True if the latest page links to a next page.
   };
 
   void add(const boost::json::value& value);
@@ -73,8 +75,10 @@ class NetboxRecords {
 
   std::vector<NetboxRecord> records_;
   std::map<std::pair<std::string, std::uint64_t>, const boost::json::object*> by_number_;
-  std::map<std::string, std::set<std::uint64_t>> vrfs_;    // numbers by name
-  std::map<std::string, std::set<std::uint64_t>> groups_;  // VLAN group numbers by name
+  // The NetBox IDs of the VRFs with each name.
+  std::map<std::string, std::set<std::uint64_t>> vrfs_;
+  // The NetBox IDs of the VLAN groups with each name.
+  std::map<std::string, std::set<std::uint64_t>> groups_;
   // The key is the model and the size of the complete list, which is 0 if it is not stated.
   std::map<std::pair<std::string, std::uint64_t>, Pages> pages_;
   std::map<std::pair<std::string, std::uint64_t>, std::vector<std::string>> tags_;

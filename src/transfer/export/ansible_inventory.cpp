@@ -14,10 +14,12 @@
 namespace transfer {
 namespace {
 
-// Sections are written when they reach this size, so a small plan has each group only once.
+// The buffered sections are written once they reach this total size, so each group appears only
+// once in a small inventory.
 constexpr std::size_t pending_sections_bytes_max = 128U << 10U;
 
-// Accepts letters and digits, and leaves out the blocks of Unicode that hold spaces and symbols.
+// Returns whether the character may appear in a group name. Letters and digits may, but the Unicode
+// blocks of spaces and symbols may not.
 bool is_group_letter(char32_t c) {
   if (c < 0x80) return base::is_digit(static_cast<char>(c)) || (c >= 'a' && c <= 'z');
   const bool is_symbol = c < 0xC0 || c == 0xD7 || c == 0xF7 || c == 0x1680 ||
@@ -48,7 +50,8 @@ void AnsibleWriter::write(std::string& out, const Object& object) {
   const auto* const row = std::get_if<AllocationRow>(&object);
   if (row == nullptr || row->first != row->last || !is_domain_name(row->hostname)) return;
   const std::string host = base::lower_case(row->hostname);
-  // A later value of a variable replaces an earlier one, which lets IPv4 win over IPv6.
+  // If a host has both address families, the IPv4 address is used. It can be written after the IPv6
+  // address, because in Ansible a later value replaces an earlier one.
   const bool is_ipv4 = row->first.family == ipam::Family::ipv4;
   const auto [known, is_new] = has_ipv4_.try_emplace(std::hash<std::string>()(host), is_ipv4);
   if (is_new || (is_ipv4 && !known->second)) {

@@ -1,4 +1,5 @@
-// Writes hosts as an Ansible inventory, with a group for each site, tenant, role and tag. Pure.
+// Writes hosts as an Ansible inventory, with a group for each site, tenant, role and tag. This code
+// does no I/O.
 //
 // The format is INI, because only there may a group appear several times. The file can therefore be
 // streamed. It contains no free text, because Ansible would evaluate a variable as a template.
@@ -21,7 +22,7 @@ class AnsibleWriter {
  public:
   void begin(std::string& out) const;
   // Writes an allocation of one address that has a hostname, and ignores all other objects. The
-  // row's metadata must include what the allocation takes from its network.
+  // row's metadata must include what the allocation inherits from its network.
   void write(std::string& out, const Object& object);
   void end(std::string& out);
 

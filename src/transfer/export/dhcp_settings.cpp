@@ -31,7 +31,8 @@ std::optional<std::string> parse_server_list(std::string_view text) {
   return list;
 }
 
-// Kea refuses the broadcast address for a host, and uses 0.0.0.0 for "no server".
+// Parses the address of the boot server. It refuses 255.255.255.255, which Kea rejects for a host.
+// For 0.0.0.0, which means "no server" in Kea, it returns an empty string.
 std::optional<std::string> parse_next_server(std::string_view text) {
   auto list = parse_server_list(text);
   if (!list || list->find(' ') != std::string::npos || *list == "255.255.255.255")
@@ -46,7 +47,7 @@ std::optional<std::string> parse_sync_switch(std::string_view text) {
   return std::nullopt;
 }
 
-// Returns an empty string if the setting has an effect in this scope.
+// Returns why the setting has no effect in this scope, or an empty string if it has an effect.
 std::string_view scope_problem(const SettingKind& kind, SettingScope scope) {
   if (scope == SettingScope::pool) return "a pool has no settings. Set the key on its network";
   if (scope == SettingScope::hosts && !kind.applies_to_hosts)

@@ -1,5 +1,6 @@
 // The DHCP settings of the address plan, which are metadata whose keys begin with "dhcp.". The
-// export, the import of Kea's configuration and the merge with a base file share this table. Pure.
+// export, the import of Kea's configuration and the merge with a base file share this table. This
+// code does no I/O.
 #pragma once
 
 #include <array>
@@ -18,10 +19,11 @@ enum class Setting : std::uint8_t { dns, domain, ntp, lease, next_server, boot_f
 
 struct SettingKind {
   Setting setting;
-  std::string_view key;          // The metadata key.
-  std::string_view kea_name;     // It is empty if Kea has no such setting.
-  std::string_view option_code;  // It is empty unless Kea has the setting in option-data.
-  std::string_view expected;     // It completes the sentence "Its value must be ...".
+  std::string_view key;       // The metadata key.
+  std::string_view kea_name;  // Kea's name for the setting, or empty if Kea has no such setting.
+  // The DHCP option code, or empty unless Kea has the setting in option-data.
+  std::string_view option_code;
+  std::string_view expected;  // The end of the error message "Its value must be ...".
   bool applies_to_hosts;
 };
 
@@ -38,22 +40,23 @@ inline constexpr auto setting_kinds = std::to_array<SettingKind>({
     {Setting::sync, "dhcp.sync", "", "", "on or off", true},
 });
 
-// The values are in canonical form, so they need no escaping. An empty value ends the inheritance,
-// and dhcp.sync is either empty or "off".
+// DHCP settings with their values in canonical form, which needs no escaping. An empty value
+// cancels an inherited setting. The value of dhcp.sync is either empty or "off".
 using Settings = std::map<Setting, std::string>;
 
 // Returns the canonical form of a value, or nullopt if it is invalid. "none" gives an empty string.
 std::optional<std::string> parse_setting(Setting setting, std::string_view text);
 
-// Returns an empty string if the setting is absent.
+// Returns the value of the setting, or an empty string if it is absent.
 std::string_view value_of(const Settings& settings, Setting setting);
 
-// What carries the metadata. A network that lies inside a subnet passes settings only to its hosts.
+// The kind of object that has the metadata. `hosts` means a network inside a DHCP subnet, whose
+// settings apply only to its hosts.
 enum class SettingScope : std::uint8_t { subnet, hosts, pool };
 
 struct OwnSettings {
   Settings values;
-  // Each entry names a key that is not used. It is safe to write into a comment.
+  // A metadata key that is ignored, and the reason. The strings are safe to write into a comment.
   struct Problem {
     std::string key;
     std::string reason;

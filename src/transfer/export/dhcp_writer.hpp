@@ -1,6 +1,7 @@
-// Writes the address plan as a file for Kea, dnsmasq or ISC dhcpd, one subnet after the other.
-// Whatever the plan contains, the server accepts the file: an allocation that it would reject or
-// misread is left out, and a comment says so. Equal plans give equal bytes. Pure.
+// Writes the address plan as a file for Kea, dnsmasq or ISC dhcpd, one subnet after the other. The
+// file is always valid, because an allocation that the DHCP server would reject or misread is left
+// out, and a comment says so. The same address plan always produces the same bytes. This code does
+// no I/O.
 #pragma once
 
 #include <cstdint>
@@ -18,9 +19,11 @@
 
 namespace transfer::dhcp {
 
-// A reservation with this tag is a pool. It is also the default tag of the exported networks.
+// A reservation with this tag is a DHCP pool. By default, the same tag selects the networks to
+// export.
 inline constexpr std::string_view dhcp_tag = ipam::dhcp_pool_tag;
-// Begins a line that names an address or a setting which is not served as the plan says.
+// The prefix of a comment line about an address or a setting that could not be exported as the
+// address plan defines it.
 inline constexpr std::string_view left_out_comment = "# left out: ";
 
 class ExportWriter {
@@ -29,21 +32,24 @@ class ExportWriter {
   explicit ExportWriter(ExportFormat format)
       : format_(format), is_rehearsal_(format == ExportFormat::dnsmasq) {}
 
-  // For dnsmasq, the name of a host depends on the hosts of later subnets. The caller therefore
-  // passes the plan twice, and discards the output of the first time, which is the rehearsal.
+  // Returns true during the first of two passes over the address plan, called the rehearsal, whose
+  // output the caller discards. Only dnsmasq needs it, because there the name of a host depends on
+  // the hosts of later subnets.
   bool is_rehearsal() const { return is_rehearsal_; }
   void end_rehearsal();
 
   void begin(std::string& out) const;
   void end(std::string& out) const;
 
-  // The networks must arrive in the order of their prefixes, so that each one follows those from
-  // which it inherits settings. This function takes a network that is outside all subnets.
+  // Takes a network that is outside all exported subnets, so that its children can inherit its
+  // settings. All networks must arrive in the order of their prefixes, so that parents come before
+  // their children.
   void pass_network(const ipam::Network& network);
-  // REQUIRES: the network is IPv4, and the previous subnet has been written.
+  // Begins the DHCP subnet for this network. REQUIRES: the network is IPv4, and the previous subnet
+  // has been written.
   void open_subnet(std::string& out, const ipam::Network& network);
-  // These take the contents of the subnet and of its children. All pools come first, and each
-  // network comes directly before its allocations.
+  // These functions take the contents of the open subnet and of its child networks. All pools come
+  // first, and each network comes directly before its allocations.
   void add_pool(std::string& out, const ipam::Reservation& reservation);
   void add_network(std::string& out, const ipam::Network& network);
   void add_allocation(std::string& out, const ipam::Allocation& allocation);
@@ -57,12 +63,13 @@ class ExportWriter {
  private:
   // An IPv4 address. It has 64 bits, so that the address after the last one does not wrap around.
   using Number = std::uint64_t;
-  // Addresses that are in use. The key is the first address and the id of the allocation.
+  // A range of addresses that is in use. In UsedMap, its key is the first address and the ID of the
+  // allocation.
   struct Used {
     Number last = 0;
-    std::string mac = {};  // It is empty if this is not a host.
+    std::string mac = {};  // Empty unless the range is a single host.
     std::string hostname = {};
-    std::string problem = {};  // Why it is left out.
+    std::string problem = {};  // The reason why the host is left out of the file, or empty.
     std::string boot = {};     // The JSON members for boot settings that differ from the subnet's.
   };
   using UsedMap = std::map<std::pair<Number, std::uint64_t>, Used>;
@@ -70,16 +77,18 @@ class ExportWriter {
     ipam::AllocationId id;
     Number address = 0;
   };
-  // The oldest host whose name has a certain first label.
+  // Tracks the oldest host among those whose hostnames have the same first label.
   struct LabelHolder {
     Holder oldest;
     std::string hostname;
-    std::size_t host_count = 0;  // The hosts with this label that have not been written yet.
+    // The number of hosts with this label that have not been written yet.
+    std::size_t host_count = 0;
   };
   struct EnclosingNetwork {
     ipam::Prefix prefix;
-    Settings settings;                           // They include the inherited ones.
-    std::vector<OwnSettings::Problem> problems;  // They have not been written yet.
+    Settings settings;  // The network's settings, including the inherited ones.
+    // The problems that have not been written to the file yet.
+    std::vector<OwnSettings::Problem> problems;
   };
   enum class Pass : std::uint8_t { duplicates, pools, hosts, cleanup };
 
@@ -101,21 +110,23 @@ class ExportWriter {
   const ExportFormat format_;
   bool is_rehearsal_;
   bool has_subnets_ = false;
-  std::vector<EnclosingNetwork> networks_;  // The latest network is last, after its ancestors.
+  // The most recently added network, preceded by its ancestors.
+  std::vector<EnclosingNetwork> networks_;
   std::map<std::string, LabelHolder> labels_;
 
-  // These describe the open subnet.
+  // The following members describe the open subnet.
   ipam::UsableRange usable_;
   Settings subnet_settings_;
-  std::map<Number, Number> pools_;  // The first and last addresses of ranges that do not overlap.
+  // Maps the first address of each pool to its last address. The pools do not overlap.
+  std::map<Number, Number> pools_;
   UsedMap used_;
   std::map<std::string, Holder> oldest_by_mac_;
 
-  // These give the position of write_more().
+  // The following members record where write_more() continues.
   Pass pass_ = Pass::duplicates;
   UsedMap::key_type next_;
-  Number cursor_ = 0;  // The current pass has dealt with all lower addresses.
-  bool has_elements_ = false;  // The open JSON list is not empty.
+  Number cursor_ = 0;          // The current pass has handled all addresses below this one.
+  bool has_elements_ = false;  // True if the open JSON list already has an element.
 };
 
 }  // namespace transfer::dhcp

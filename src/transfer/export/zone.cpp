@@ -17,7 +17,8 @@ constexpr std::string_view reverse_ipv4 = "in-addr.arpa";
 constexpr std::string_view reverse_ipv6 = "ip6.arpa";
 constexpr std::size_t name_bytes_max = 253;
 constexpr std::size_t label_bytes_max = 63;
-// This is used if no name server is known. The name exists everywhere, so the zone can be loaded.
+// The name server that is used if none is known. This name exists everywhere, so the zone can be
+// loaded.
 constexpr std::string_view no_name_server = "localhost";
 
 // Returns the name in lower case without a final dot.
@@ -52,7 +53,8 @@ std::optional<std::string_view> without_suffix(std::string_view name, std::strin
   return std::nullopt;
 }
 
-// Each label supplies `bits` bits of the address, beginning with the last label.
+// Converts the labels of a reverse zone name to a prefix. Each label supplies `bits` bits of the
+// address, beginning with the last label.
 std::optional<ipam::Prefix> prefix_of_labels(std::string_view name, ipam::Family family, int bits,
                                              int radix) {
   ipam::Prefix prefix{{family, 0}, 0};
@@ -71,8 +73,8 @@ std::optional<ipam::Prefix> prefix_of_labels(std::string_view name, ipam::Family
   return prefix;
 }
 
-// Returns the part of the /24 that the first label of such a zone names, as in "64/26", "64-26" or
-// "64-127".
+// Returns the part of the /24 that the first label of a classless reverse zone names, as in
+// "64/26", "64-26" or "64-127".
 std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view label) {
   const std::size_t mark = label.find_first_of("/-");
   if (whole.length != 24 || mark == std::string_view::npos) return std::nullopt;
@@ -82,7 +84,8 @@ std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view 
   for (int length = 25; length <= 32; ++length) {
     const unsigned size = 1u << (32 - length);
     const bool is_last = label[mark] == '-' && *second == *first + size - 1;
-    // "0-31" means 32 addresses, because nobody delegates a /31 under that name.
+    // "0-31" is read as a range of 32 addresses and not as a /31, because nobody delegates a /31
+    // under that name.
     const bool is_length =
         *second == static_cast<unsigned>(length) && (label[mark] == '/' || length < 31);
     if (*first % size == 0 && (is_last || is_length))
@@ -170,7 +173,8 @@ ZoneWriter::ZoneWriter(ZoneOptions options)
 
 void ZoneWriter::begin(std::string& out) const {
   const std::string& server = options_.name_server;
-  // The contact address needs a domain with hosts, so it cannot be in a reverse zone.
+  // The contact address of the SOA record needs an ordinary domain, so it cannot be in a reverse
+  // zone.
   std::string mail_domain = server.substr(server.find('.') + 1);
   if (!options_.domain.empty()) mail_domain = options_.domain;
   if (!is_host_name(mail_domain)) mail_domain = no_name_server;
@@ -180,7 +184,7 @@ void ZoneWriter::begin(std::string& out) const {
   if (is_server_named_) out += fmt::format("@ IN NS {}.\n", server);
 }
 
-// For a block, the name belongs to its first address.
+// If the allocation is a block of addresses, only its first address gets a record.
 void ZoneWriter::write(std::string& out, const Object& object) {
   const AllocationRow* row = std::get_if<AllocationRow>(&object);
   if (row == nullptr || row->hostname.empty()) return;
@@ -256,7 +260,8 @@ void ZoneWriter::end(std::string& out) const {
     out += fmt::format("; BIND refuses this zone until a host has the name {}\n", server);
 }
 
-// Characters that could end the line, and with it the comment, are escaped.
+// Writes a comment that says why a host is left out. The hostname is escaped, so that it cannot end
+// the comment line.
 void ZoneWriter::leave_out(std::string& out, const AllocationRow& row, std::string_view why) {
   ++left_out_;
   out += fmt::format("; left out: {}, as {:?} {}\n", ipam::to_string(row.first), row.hostname, why);

@@ -1,5 +1,5 @@
 // Writes hosts as a zone file (RFC 1035 §5) that passes BIND's default checks, because BIND rejects
-// the entire zone if one record is invalid. Pure.
+// the entire zone if one record is invalid. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,7 @@ struct ZoneOptions {
 
 // Returns the name in lower case without a final dot. The error says why the name is invalid.
 base::Result<std::string, std::string> parse_zone_name(std::string_view text);
-// Does the same for a hostname, such as that of a name server.
+// Like parse_zone_name(), but for a hostname, such as the name of a name server.
 base::Result<std::string, std::string> parse_host_name(std::string_view text);
 
 class ZoneWriter {
@@ -46,18 +46,20 @@ class ZoneWriter {
  private:
   void leave_out(std::string& out, const AllocationRow& row, std::string_view why);
   void note_aliases(std::string& out, const AllocationRow& row, const std::string& host);
-  // Returns the number of aliases that it has left out.
+  // Writes the CNAME records of the aliases, and returns the number of aliases that were left out.
   std::uint64_t write_aliases(std::string& out) const;
 
   ZoneOptions options_;
-  // A reverse zone covers these addresses.
+  // For a reverse zone, the addresses that it covers.
   std::optional<ipam::Prefix> reverse_;
-  bool is_server_named_;  // The user has named the name server.
+  bool is_server_named_;  // True if the user specified the name server.
   bool has_server_address_ = false;
   std::uint64_t left_out_ = 0;
-  // Aliases are written last, because a later host can have the same name. Each maps to its host.
+  // Maps each alias to its host. Aliases are written last, because a later host can have the same
+  // name as an alias.
   std::map<std::string, std::string> aliases_;
-  // The hashes of all hostnames take less memory than the names. A collision leaves an alias out.
+  // The hashes of all hostnames, which take less memory than the names. They are used to detect an
+  // alias that equals a hostname, so a hash collision wrongly omits an alias.
   std::vector<std::size_t> host_hashes_;
 };
 

@@ -11,7 +11,8 @@
 namespace transfer {
 namespace {
 
-// A zone for a part of a /24 (RFC 2317) is not an ancestor of the usual reverse name.
+// Returns the name of the address's PTR record. In a zone for a part of a /24 (RFC 2317), this
+// differs from the usual reverse name.
 std::string pointer_owner(std::string_view zone, const ipam::Prefix& reverse,
                           const ipam::Address& address) {
   const bool is_part = reverse.length > 24 && zone.find_first_of("/-") < zone.find('.');
@@ -89,7 +90,7 @@ std::optional<ZoneRecord> alias_record(std::string_view zone, std::string_view a
   return record;
 }
 
-// The names of RFC 2317 have one more label: 70.64/26.2.0.192.in-addr.arpa.
+// A name in a classless zone (RFC 2317) has an extra label, as in 70.64/26.2.0.192.in-addr.arpa.
 std::optional<ipam::Address> pointer_address(std::string_view owner) {
   std::string name = base::lower_case(owner);
   constexpr std::ptrdiff_t classless_dots = 6;

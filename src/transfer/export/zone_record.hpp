@@ -1,5 +1,5 @@
 // Decides which DNS record a host has in a zone. The zone export and `ipam dns sync` share these
-// rules. Names are in lower case and have no final dot. Pure.
+// rules. Names are in lower case and have no final dot. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -14,14 +14,14 @@ namespace transfer {
 struct ZoneRecord {
   std::string name;
   std::string value;
-  std::string_view defect = {};  // Says why the host must be left out. It is usually empty.
+  std::string_view defect = {};  // The reason why the host must be left out of the zone, or empty.
 };
 
 // Appends `domain`, which may be empty, to a hostname that has no dot.
 std::string qualified_name(std::string_view hostname, std::string_view domain);
 
-// Returns whether `hostname` is the name that the CNI plugin gave to a pod. `pod` is the metadata
-// of that name.
+// Returns whether `hostname` is the name that the CNI plugin gave to a pod. `pod` is the value of
+// the allocation's metadata key "pod".
 bool is_pod_name(std::string_view hostname, std::string_view owner, std::string_view pod);
 
 // Returns POD.NAMESPACE.DOMAIN, or nothing if a part is missing. Anyone who can start a pod chooses
@@ -30,7 +30,8 @@ std::optional<std::string> qualified_pod_name(std::string_view pod, std::string_
                                               std::string_view domain);
 
 // Returns the distinct names in the metadata dns.aliases. A name without a dot gets the domain of
-// `host`, which is `host` itself if it is equal to `domain`, and otherwise its parent.
+// `host`, which is `host` without its first label. If `host` equals `domain`, all of it is
+// appended.
 std::vector<std::string> qualified_aliases(std::string_view aliases, std::string_view host,
                                            std::string_view domain);
 

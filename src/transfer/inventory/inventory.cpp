@@ -99,7 +99,7 @@ void Inventory::add_interface(std::uint64_t line, const Interface& own,
   add_network(line, {own.network, description, metadata, origin});
   if (const auto network = networks_.find(own.network); network != networks_.end())
     network->second.is_attached = true;
-  // An address such as 2001:db8::/64 names only the network.
+  // An address such as 2001:db8::/64 names only the network, so it is not added as a router.
   if (own.address >= ipam::usable_range(own.network).first)
     add_router(line, {own.address, RouterRank::own_address});
 }
@@ -151,7 +151,7 @@ void Inventory::add_host(std::uint64_t line, const ipam::Address& at, const Host
 void Inventory::add_lease(std::uint64_t line, const ipam::Address& at, const Lease& lease) {
   Host host{.name = lease.hostname, .identifiers = lease.mac, .origin = Origin::leased};
   if (!lease.client_id.empty()) host.metadata = {{"client-id", lease.client_id}};
-  // A lease that ends after the year 9999 never ends.
+  // A lease that ends after the year 9999 is treated as permanent.
   if (lease.end_seconds && std::cmp_less_equal(*lease.end_seconds, ipam::time_ms_max / 1000))
     host.expires_at = static_cast<ipam::TimeMs>(*lease.end_seconds) * 1000;
   std::optional<HostEntry> entry = entry_of(line, at, host);
@@ -246,7 +246,7 @@ void Inventory::merge(HostEntry& known, HostEntry more, const ipam::Address& at)
 
   if (known.kind == Host::Kind::dns_record) known.kind = more.kind;
   known.last = std::max(known.last, more.last);
-  // The address is held for as long as any of the two holds it.
+  // The merged entry gets the later of the two expiry times, or none if either entry is permanent.
   if (!more.expires_at || (known.expires_at && known.expires_at < more.expires_at))
     known.expires_at = more.expires_at;
   known.is_only_leased = known.is_only_leased && more.is_only_leased;

@@ -22,7 +22,8 @@ ipam::Prefix block_around(const ipam::Address& address, int length) {
   return prefix;
 }
 
-// Returns pointers to the elements of a map whose keys are addresses or prefixes.
+// Returns pointers to the elements of a map whose keys are addresses or prefixes, in file order or
+// in address order.
 template <class Map>
 auto entries_in_order(Map& map, InventoryRules::Order order) {
   std::vector<typename Map::value_type*> entries;
@@ -69,7 +70,7 @@ void Inventory::finish() {
   findings_.set_source(outer_source);
 }
 
-// Makes the file of the place the source of the findings, and returns the line.
+// Attributes later errors and warnings to the file of `place`, and returns its line number.
 std::uint64_t Inventory::go_to(const Place& place) {
   ASSERT(place.source != nullptr);
   if (*place.source != findings_.source()) findings_.set_source(*place.source);
@@ -164,7 +165,8 @@ void Inventory::reserve_router(std::uint64_t line, const Router& router) {
     return findings_.note_skipped(line, "listen-address", to_string(at));
   const NetworkEntry* const network = network_of(router);
   if (network != nullptr && network->row.gateway == at) return;
-  // If pools or hosts are nearby, the import needs an existing network there anyway.
+  // A router outside the file's networks is also reserved if its /24 has imported pools or hosts,
+  // because the import then needs an existing network there anyway.
   const bool has_network =
       network != nullptr || outside_blocks_.contains(block_around(at, usual_ipv4_length));
   if (has_network && !is_recorded(at))
@@ -176,7 +178,7 @@ void Inventory::reserve_router(std::uint64_t line, const Router& router) {
                                    has_network ? "only reserved" : "not imported as a gateway"));
 }
 
-// Sorts the pools, and lets the first of those that overlap cover all of them.
+// Sorts the pools, and extends the first pool of each overlapping group to cover the entire group.
 void Inventory::join_pools() {
   base::stable_sort(pools_, [](const Placed<Pool>& a, const Placed<Pool>& b) {
     return a.item.range.first < b.item.range.first;
@@ -206,7 +208,8 @@ void Inventory::write_network(std::uint64_t line, const NetworkEntry& network) {
   findings_.add(line, std::move(row), {}, std::move(derived));
 }
 
-// Pools may overlap, for example if they serve different classes, but reservations may not.
+// Writes the parts of a pool that are not reserved yet. DHCP pools may overlap, for example if they
+// serve different classes, but reservations may not.
 void Inventory::write_pool(std::uint64_t line, const Pool& pool) {
   if (findings_.is_over()) return;
   note_if_outside(pool.range.first);
@@ -215,7 +218,8 @@ void Inventory::write_pool(std::uint64_t line, const Pool& pool) {
   if (parts.empty() && rules_.overlapping_pools == InventoryRules::Overlaps::split)
     findings_.ignore("range within another range");
   for (const Range& part : parts) {
-    // Only the first part has the texts, so that a range in many parts does not multiply them.
+    // If a pool is split, only its first part gets the reason and the metadata, so that they are
+    // not copied many times.
     const bool is_first = &part == parts.data();
     ReservationRow row{{}, {}, {}, is_first ? pool.reason : std::string(Pool::usual_reason)};
     if (is_first) keep_all(pool.metadata, row.metadata);

@@ -1,5 +1,5 @@
 // What the readers of DHCP servers and routers pass to the inventory. The inventory copies the
-// strings, so a view needs to be valid only during the call. Pure.
+// strings, so a view needs to be valid only during the call. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,8 @@
 
 namespace transfer {
 
-// The source of the texts of an item. Only what is `configured` replaces existing values.
+// Says where an item's name and description come from. Only `configured` values replace the values
+// of an existing object.
 enum class Origin : std::uint8_t {
   configured,
   made_up,   // The reader chose the text, such as "Router" or the name of a declaration.
@@ -26,8 +27,10 @@ struct Subnet {
   std::string_view description = {};
   ipam::Metadata metadata = {};  // Empty values are left out.
   Origin origin = Origin::configured;
-  bool is_served = false;   // A DHCP server serves it, even if it has no pool.
-  bool is_implied = false;  // NetworkRow explains this.
+  bool is_served = false;  // True if a DHCP server serves the subnet, even without a pool.
+  // True if the file only mentions the network. It is created if it is missing, and otherwise left
+  // unchanged.
+  bool is_implied = false;
 };
 
 struct Pool {
@@ -36,44 +39,50 @@ struct Pool {
   Range range;
   std::string reason = std::string(usual_reason);
   ipam::Metadata metadata = {};
-  bool is_leased = true;   // A DHCP server leases its addresses, so it gets the tag of a pool.
-  bool is_filler = false;  // It covers only the addresses that the other pools leave.
+  // True if a DHCP server leases these addresses. The reservation then gets the DHCP pool tag.
+  bool is_leased = true;
+  bool is_filler = false;  // If true, this pool gets only the addresses that no other pool covers.
 };
 
 struct Host {
   enum class Kind : std::uint8_t {
     section,      // Other sections of the file may describe the same host.
     declaration,  // Another declaration of the address is probably a mistake.
-    dns_record,   // It may name an address of somebody else, outside all subnets of the file.
+    // A DNS record, which may name a third party's address outside all subnets of the file.
+    dns_record,
   };
 
   std::string_view name = {};
-  std::string_view identifiers = {};  // MAC addresses or others, separated by commas or spaces.
+  // MAC addresses or other client identifiers, separated by commas or spaces.
+  std::string_view identifiers = {};
   std::string_view description = {};
   std::optional<ipam::TimeMs> expires_at = {};
   Origin origin = Origin::configured;
   Kind kind = Kind::section;
   std::string_view label = {};    // The name of the declaration, if it is not the hostname.
-  std::string_view aliases = {};  // They are separated by spaces.
+  std::string_view aliases = {};  // Separated by spaces.
   ipam::Metadata metadata = {};
-  std::optional<ipam::Address> last = {};  // It is set if the host has a block of addresses.
+  // The last address, if the host has a block of addresses.
+  std::optional<ipam::Address> last = {};
 };
 
-// One record of a lease file. Such a file is a log, so a record replaces the earlier ones.
+// One record of a lease file. Such a file is a log, so a record replaces earlier records for the
+// same address.
 struct Lease {
   std::string hostname = {};
   std::string mac = {};
   std::string client_id = {};
-  std::optional<std::uint64_t> end_seconds = {};  // They are counted since 1970.
-  bool is_cancelled = false;                      // It was released, freed or abandoned.
+  std::optional<std::uint64_t> end_seconds = {};  // The end of the lease, in seconds since 1970.
+  bool is_cancelled = false;  // True if the lease was released, freed or abandoned.
 
   bool has_ended(std::optional<ipam::TimeMs> now) const {
     return is_cancelled || (now && end_seconds && std::cmp_less_equal(*end_seconds, *now / 1000));
   }
 };
 
-// Why an address may be the gateway of the network that contains it. The first reason in this list
-// wins, so a reader need not work out which subnets inherit a DHCP option.
+// The reasons why an address may be the gateway of its network. If a network has several
+// candidates, the reason that is listed first wins, so a reader need not work out which subnets
+// inherit a DHCP option.
 enum class RouterRank : std::uint8_t {
   of_subnet,
   of_pool,
@@ -82,23 +91,27 @@ enum class RouterRank : std::uint8_t {
   of_client,
   default_route,
   own_address,
-  listen_address,  // dnsmasq announces it by default. It is either the gateway or no router at all.
+  // dnsmasq announces its listen address as the router by default. Unless that address becomes the
+  // gateway, it is not treated as a router.
+  listen_address,
   never_gateway,
 };
 
 struct Router {
   std::optional<ipam::Address> address;
   RouterRank rank = RouterRank::of_server;
-  // The subnet whose declaration names the router. Its metadata lists those that are not its
-  // gateway. REQUIRES: the subnet has been added.
+  // The subnet whose declaration names the router. Routers other than the gateway are listed in
+  // that subnet's metadata. REQUIRES: the subnet has been added.
   std::optional<ipam::Prefix> subnet = {};
-  std::string name = {};  // It is set if the file has a name in place of the address.
+  std::string name = {};  // Set if the file gives a hostname instead of the address.
 };
 
 // Prefixes that a DHCP server delegates to routers. They usually lie outside all subnets.
 struct Delegation {
   Range range;
-  std::string setting;  // It appears in messages, so it must not be free text of the file.
+  // The name of the setting. It appears in messages, so it must not be arbitrary text from the
+  // file.
+  std::string setting;
 };
 
 }  // namespace transfer

@@ -1,6 +1,6 @@
-// The ways in which the inventory treats two families of formats differently. They are kept so that
-// importing a file again gives the same objects as before, and docs/import-formats.md describes
-// them. Everything else is equal for all formats. Pure.
+// The differences in how Inventory treats Unix DHCP servers and other devices. They are kept so
+// that importing a file again gives the same objects as before. docs/import-formats.md describes
+// them. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -10,14 +10,15 @@
 namespace transfer {
 
 struct InventoryRules {
-  // What becomes of a router that is not the gateway of its network.
+  // How to import a router that is not the gateway of its network.
   enum class OtherRouters : std::uint8_t { reserve, allocate };
-  // What becomes of the hosts and pools outside the networks of a file that has networks.
+  // How to treat hosts and pools that lie outside the file's networks. This applies only if the
+  // file has networks.
   enum class Outside : std::uint8_t { keep, skip_with_warning };
   // A pool that overlaps an earlier one either gets the remaining addresses or extends that pool.
   enum class Overlaps : std::uint8_t { split, join };
-  // Names and descriptions are either read like the cells of a table, where "n/a" is no name, or
-  // put on one line and shortened to the permitted size.
+  // Names and descriptions are either read like the cells of a table, where "n/a" counts as empty,
+  // or put on one line and shortened to the permitted size.
   enum class Texts : std::uint8_t { like_cells, one_line };
   // The order of the rows of each type decides which ids the objects get.
   enum class Order : std::uint8_t { of_file, of_addresses };
@@ -46,7 +47,8 @@ inline constexpr InventoryRules dhcp_server_rules{
     .texts = InventoryRules::Texts::like_cells,
     .order = InventoryRules::Order::of_file,
     .skips_local_addresses = false,
-    .identifier_key = "mac",  // These servers name a hardware address, such as InfiniBand's.
+    // In these servers, the identifier is a hardware address, such as an InfiniBand address.
+    .identifier_key = "mac",
     .memory_bytes_max = dhcp_server_bytes_max};
 
 // The rules for routers, Windows DHCP, zone files, neighbor tables and scans.

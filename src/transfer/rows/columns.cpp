@@ -88,7 +88,7 @@ std::string squeezed(std::string_view column) {
 
 std::string_view field_of(std::string_view column) {
   static const auto fields = by_name();
-  auto it = fields.find(std::string(column));  // as `export` writes them
+  auto it = fields.find(std::string(column));  // The exact name that `export` writes.
   if (it == fields.end()) it = fields.find(squeezed(column));
   return it == fields.end() ? std::string_view() : it->second;
 }
@@ -106,7 +106,8 @@ std::vector<std::string> fields_of(const std::vector<std::string>& columns) {
                             (is_place(fields[i]) && fields[i] != "name");
     if (may_repeat) continue;
     for (std::size_t other = 0; other < fields.size(); ++other) {
-      // The column with exactly the field's name wins, or else the first one.
+      // If several columns mean the same field, the column with exactly the field's name is used,
+      // or else the first column.
       const bool is_better = columns[i] == fields[i] || (columns[other] != fields[i] && i < other);
       if (other != i && fields[other] == fields[i] && is_better) fields[other].clear();
     }

@@ -1,4 +1,4 @@
-// Maps the column names that people and tools use to the fields of a row. Pure.
+// Maps the column names that people and tools use to the fields of a row. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -11,22 +11,24 @@ namespace transfer {
 std::string squeezed(std::string_view column);
 
 // Returns the field of object_of() (fields.hpp) that a column or key names, or "" if it names none.
-// Letter case and separators are ignored, so "IP Address" equals "ip_address". `shown` stands for a
-// display-only column of a list or another tool, whose value is computed or created again.
+// Letter case and separators are ignored, so "IP Address" equals "ip_address". The result "shown"
+// means a column that is not imported because ipam computes its value.
 std::string_view field_of(std::string_view column);
 inline constexpr std::string_view shown_field = "shown";
 
-// Does the same for all columns of a table. If several columns mean the same field, one of them
-// fills it and the others are kept under their own names. Only columns that locate the object must
-// all agree.
+// Applies field_of() to all columns of a table. If several columns mean the same field, one of them
+// fills it and the others are kept under their own names. Columns that locate the object are an
+// exception: all of them are read, and their values must agree.
 std::vector<std::string> fields_of(const std::vector<std::string>& columns);
 
-// Returns true if the field locates an object. Every table needs a column of this kind.
+// Returns true if the field locates an object, as an address or a CIDR does. Every table needs a
+// column of this kind.
 bool is_place(std::string_view field);
 
-// A table of the web UI is exported with the type of each row in this column.
+// In a table that the web UI exports, this column holds the type of each row.
 inline constexpr std::string_view web_type_column = "ipam_type";
-// Returns whether ipam wrote this header. The cells below it are exact, including their spaces.
+// Returns whether ipam wrote this header. If so, the cells below it are taken literally, including
+// their spaces.
 bool is_export_header(const std::vector<std::string>& header);
 
 // Returns the metadata key for a column that is not a known field.

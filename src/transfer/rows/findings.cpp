@@ -117,7 +117,7 @@ void Findings::warn_about_skipped() {
 }
 
 void Findings::set_source(std::string source) {
-  // Every row has a copy, so the name is cut at the start of a character.
+  // The name is truncated at a character boundary, because every row gets a copy of it.
   constexpr std::size_t source_bytes_max = 256;
   std::size_t end = std::min(source.size(), source_bytes_max);
   while (end > 0 && end < source.size() && (source[end] & 0xc0) == 0x80) --end;

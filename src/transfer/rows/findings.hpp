@@ -1,4 +1,5 @@
-// The result of reading a file: its rows, its errors and the values that were ignored. Pure.
+// The result of reading a file: its rows, its errors and the values that were ignored. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +21,9 @@ namespace transfer {
 
 // An error that prevents the import, with its position in the file.
 struct ReadError {
-  std::uint64_t position = 0;  // as in Row; 0 means the whole file
+  std::uint64_t position = 0;  // Like Row::position. 0 means the entire file.
   std::string text;            // a sentence without an initial capital or a full stop
-  std::string source = {};     // as in Row
+  std::string source = {};     // The sheet or included file, like Row::source.
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
@@ -61,8 +62,9 @@ class SourceOrder {
 
 // Information from the caller that the file itself does not contain.
 struct ReadOptions {
-  std::vector<ColumnUse> columns = {};   // the user's corrections
-  std::optional<ipam::TimeMs> now = {};  // It decides which leases have ended.
+  // The user's choices of which field a column fills (--column).
+  std::vector<ColumnUse> columns = {};
+  std::optional<ipam::TimeMs> now = {};  // The current time, which decides which leases have ended.
   transfer::workbook::Options workbook = {};
   // Returns the decoded text of a file that the input includes, or the reason why it cannot be
   // read. The server leaves this empty, because it never opens a file that an upload names.
@@ -70,7 +72,8 @@ struct ReadOptions {
   // Returns the sorted paths of the files in an included directory. The server leaves it empty.
   std::function<base::Result<std::vector<std::string>, std::string>(std::string_view path)>
       list_include = {};
-  // The server reads the file on its io thread, so it accepts less than the CLI does.
+  // True on the server, which applies lower limits than the CLI because it reads the file on its
+  // I/O thread.
   bool is_upload = false;
 };
 
@@ -87,29 +90,33 @@ class Findings {
   void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
   void add(std::uint64_t position, Object object, std::vector<std::string> resets = {},
            std::vector<std::string> derived = {});
-  // Counts a column name that is copied into a field. This takes time even if no row keeps it.
+  // Counts the bytes of a column name that is copied into a field toward a limit, because the
+  // copying takes time even if no row keeps the name.
   void count_column_name(std::uint64_t position, std::size_t bytes);
   void refuse(std::uint64_t position, std::string text);
   // Reports an error after which the rest of the file cannot be read.
   void stop(std::uint64_t position, std::string text);
   void ignore(std::string kind, std::uint64_t count = 1);
   // Reports something that was imported, but possibly not as the user meant it. Equal texts are
-  // reported once. After errors_max warnings, a last one says that there are more.
+  // reported once. After errors_max warnings, a final warning says that there are more.
   void warn(std::uint64_t position, std::string text);
-  // Notes the addresses in a statement or cell that is not imported. warn_about_skipped() reports
-  // those that no row takes and that lie in a network of the file. It never quotes `text`. `place`
-  // is the subject of the warning, such as "a NAT rule". `vrf` is nullopt if it is not known.
+  // Records the addresses in a statement or cell that is not imported. warn_about_skipped() later
+  // reports those that lie in a network of the file but that no row allocates or reserves. The
+  // warning never quotes `text`. `place` is the subject of the warning, such as "a NAT rule". `vrf`
+  // is nullopt if it is not known.
   void note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
                     std::optional<std::string_view> vrf = std::nullopt);
-  // Does the same for ranges and networks that are known to be in use. They are also reported if
-  // they are outside the networks of the file.
+  // Like note_skipped(), but for ranges and networks that are known to be in use. They are also
+  // reported if they are outside the networks of the file.
   void note_dropped(std::uint64_t position, std::string_view place, std::string_view text,
                     std::optional<std::string_view> vrf = std::nullopt);
-  // Reader calls this once, after the last row.
+  // Reports the addresses from note_skipped() and note_dropped() that remain free. Reader calls
+  // this once, after the last row.
   void warn_about_skipped();
   // Reports how a column was read. Equal uses in several tables are reported once.
   void note_column(ColumnUse use);
-  // The following positions are in this sheet or included file. Empty means the file itself.
+  // Sets the sheet or included file to which later positions refer. An empty string means the main
+  // file.
   void set_source(std::string source);
   const std::string& source() const { return source_; }
 
@@ -117,7 +124,7 @@ class Findings {
   const ReadOptions& options() const { return options_; }
   const std::vector<ReadError>& warnings() const { return warnings_; }
   const std::vector<ColumnUse>& columns() const { return columns_; }
-  // The corrections of options() whose header no note_column() has named.
+  // Returns the entries of options().columns that matched no column header.
   std::vector<ColumnUse> unused_corrections() const;
   const SourceOrder& source_order() const { return source_order_; }
 
@@ -128,13 +135,14 @@ class Findings {
   bool clears_empty() const { return clears_empty_; }
   const std::vector<Row>& rows() const { return rows_; }
   std::vector<Row> take_rows();
-  std::uint64_t row_count() const { return row_count_; }  // including the rows that were taken
+  // Also counts the rows that the caller has already taken.
+  std::uint64_t row_count() const { return row_count_; }
   const std::vector<ReadError>& errors() const { return errors_; }
   std::uint64_t error_count() const { return error_count_; }
   std::vector<Ignored> ignored() const;
 
  private:
-  // The column names that are read may be this many times larger than the rows that are kept.
+  // The total size of the copied column names may be this many times the size limit for the rows.
   static constexpr std::size_t column_names_factor = 4;
 
   const std::size_t rows_max_;

@@ -1,4 +1,5 @@
-// The interface of a format's reader, which turns decoded text into findings. Pure.
+// The interface of a format's reader, which turns decoded text into findings. This code does no
+// I/O.
 #pragma once
 
 #include <string_view>
@@ -10,15 +11,16 @@ namespace transfer {
 // How well the beginning of a file fits a format. The best match wins, and a tie is refused.
 enum class Match : std::uint8_t {
   none,
-  possible,  // It fits, but so would many other files.
-  likely,    // Most of it has the structure of the format.
-  certain,   // It has a signature or keywords that no other format has.
+  possible,  // The text fits the format, but so would many other files.
+  likely,    // Most of the text has the structure of the format.
+  certain,   // The text has a signature or keywords that no other format has.
 };
 
 class FormatReader {
  public:
   virtual ~FormatReader() = default;
-  // The first piece has head_bytes of the text, or all of it.
+  // Takes the next piece of the text. The first piece has at least head_bytes, unless the text is
+  // shorter.
   virtual void feed(std::string_view text, Findings& findings) = 0;
   virtual void finish(Findings& findings) = 0;
 

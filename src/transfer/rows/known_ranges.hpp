@@ -1,5 +1,6 @@
 // The ranges that a sheet or a document has reserved so far. A summary table, a title and merged
-// cells can all repeat the same DHCP range, which must not conflict with itself. Pure.
+// cells can all repeat the same DHCP range, which must not conflict with itself. This code does no
+// I/O.
 #pragma once
 
 #include <set>

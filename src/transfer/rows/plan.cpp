@@ -17,7 +17,7 @@ using Networks = std::map<std::pair<std::string, ipam::Family>, std::set<Key>>;
 
 constexpr std::size_t parts_max = 1000;  // the most parts into which one range is split
 
-// The last address of the range that lies in the same network as its first one.
+// Returns the last address of the range that lies in the same network as the range's first address.
 ipam::U128 end_of_part(const std::set<Key>& networks, const ReservationRow& row) {
   const int bits = ipam::bits_of(row.first.family);
   ipam::U128 end = row.last.value;
@@ -28,7 +28,7 @@ ipam::U128 end_of_part(const std::set<Key>& networks, const ReservationRow& row)
     end = std::min(end, prefix.last().value);
     break;
   }
-  // A network that begins within the range has its own part.
+  // The part ends where another network begins within the range.
   const auto next = networks.upper_bound({row.first.value, bits});
   if (next != networks.end() && next->first <= end) end = next->first - 1;
   return end;

@@ -1,4 +1,4 @@
-// A set of addresses of both families, stored as ranges. Pure.
+// A set of addresses of both families, stored as ranges. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -13,7 +13,8 @@ class RangeSet {
   // Adds the range, and returns those of its parts that are new.
   std::vector<Range> add(const Range& range);
 
-  // These return the parts of the range that are, or are not, in the set, in ascending order.
+  // These two functions return the parts of the range that are, or are not, in the set, in
+  // ascending order.
   std::vector<Range> parts_inside(const Range& range) const;
   std::vector<Range> parts_outside(const Range& range) const;
   bool contains(const ipam::Address& address) const;

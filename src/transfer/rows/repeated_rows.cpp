@@ -15,7 +15,8 @@
 namespace transfer {
 namespace {
 
-// The product interprets these keys, so a list of values would change their meaning.
+// Returns whether the metadata key must have a single value. ipam interprets these keys, so joining
+// several values would change their meaning.
 bool is_single_valued_key(std::string_view key) {
   return key.starts_with("dns.") || key.starts_with("dhcp.") ||
          is_one_of(key, {ipam::site_key, ipam::tenant_key, ipam::role_key, ipam::vlan_key,
@@ -72,7 +73,8 @@ class RowCombiner {
     field("hostname", row.hostname, later.hostname);
     for (const ipam::Attribute& one : ipam::attributes)
       field(one.name, row.*one.member, later.*one.member);
-    // A lease must not give a permanent allocation an end.
+    // Different expiry times are a conflict, so that a lease cannot make a permanent allocation
+    // expire.
     if (row.expires_at != later.expires_at) differ("expiry");
     if (!later.has_network) return;
     if (row.has_network && row.network != later.network) differ("network");
@@ -174,7 +176,8 @@ std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
   const bool is_implied = is_implied_object(row.object);
   const auto [entry, is_new] = first_rows_.try_emplace(
       std::visit(KeyOf{row.object.index(), is_implied}, row.object), rows_.size());
-  // The server settles implied VLANs and labels.
+  // Repeated VLANs and labels that the file only mentions are all kept, because the server resolves
+  // them.
   if (is_new || (is_implied && is_catalog_row(row.object))) {
     hold(row);
     return std::nullopt;
@@ -193,7 +196,8 @@ std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
         "{}, with a different {}: correct one of the two rows{}", repetition_text(first, row),
         combiner.difference,
         std::holds_alternative<NetworkRow>(combined) ? ", or put them into separate VRFs" : "");
-    // A title only names its network, so it never stops an import.
+    // A conflict between implied objects, such as networks that table titles name, is only a
+    // warning.
     if (refuses_conflicts_ && !is_implied) return text;
     warn_at_row(row, std::move(text), findings);
     hold(row);

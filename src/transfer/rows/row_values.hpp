@@ -1,5 +1,5 @@
-// Stores values from a file in a row, in the same way for every format. The functions append a kind
-// of ignored data to `ignored` for each value that does not fit. Pure.
+// Stores values from a file in a row, in the same way for every format. For each value that cannot
+// be stored, the functions append a description to `ignored`. This code does no I/O.
 #pragma once
 
 #include <string>

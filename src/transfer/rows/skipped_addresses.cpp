@@ -15,7 +15,7 @@
 namespace transfer {
 namespace {
 
-// A place with many free addresses lists several in each warning, so that few warnings name all.
+// The free addresses of one place are grouped so that about this many warnings name all of them.
 constexpr std::size_t warnings_per_place = 20;
 constexpr std::size_t addresses_per_warning_max = 100;
 
@@ -99,7 +99,8 @@ std::string range_text(const Range& range) {
   return fmt::format("{}-{}", to_string(range.first), to_string(range.last));
 }
 
-// The networks and the taken addresses against which the notes of one VRF are checked.
+// Holds the imported networks and the used addresses of one VRF, against which the skipped
+// addresses are checked.
 class SkippedAddresses::Plan {
  public:
   void add(const Rows& rows) {
@@ -143,7 +144,8 @@ class SkippedAddresses::Plan {
     return nullptr;
   }
 
-  // A rule or a route for whole networks does not show that their addresses are in use.
+  // Returns whether the range covers entire networks. Such a range comes from a firewall rule or a
+  // route, which does not show that the addresses are in use.
   bool stands_for_network(const Range& range, const Range& inside,
                           const ipam::UsableRange& usable) const {
     if (inside.first == usable.first && inside.last == usable.last) return true;
@@ -159,7 +161,8 @@ class SkippedAddresses::Plan {
 void SkippedAddresses::add_row(const Object& object) {
   const auto take = [this](const std::string& vrf, const Range& range) {
     std::vector<Range>& taken = rows_[vrf].taken;
-    // Most files list their hosts in order, so a run of them needs only one entry.
+    // Consecutive addresses are merged into one range, which saves memory because most files list
+    // their hosts in order.
     const bool is_next = !taken.empty() && taken.back().last.family == range.first.family &&
                          range.first.value > 0 && taken.back().last.value == range.first.value - 1;
     if (is_next)
@@ -225,7 +228,7 @@ void SkippedAddresses::add_note(const Place& place, Kind kind, const Range& rang
 SkippedAddresses::FindingsByPlace SkippedAddresses::free_addresses() const {
   FindingsByPlace found;
   for (const auto& [vrf, notes] : notes_) {
-    // If the VRF is not known, an address that any VRF takes is not reported.
+    // If the VRF is not known, an address that is in use in any VRF is not reported.
     Plan plan;
     if (!vrf)
       for (const auto& entry : rows_) plan.add(entry.second);

@@ -1,5 +1,6 @@
-// The check that all readers share. It compares the addresses in the skipped parts of a file with
-// the rows of that file, and reports those that the import leaves free. Findings owns it. Pure.
+// Finds addresses that appear in the skipped parts of a file but that the import leaves free, so
+// that the user gets a warning. All readers share this check. Findings owns it. This code does no
+// I/O.
 //
 // It stores only parsed addresses and never the skipped text, which may contain secrets.
 #pragma once
@@ -18,7 +19,8 @@
 
 namespace transfer {
 
-// This many different addresses and ranges of one file are checked. It bounds the memory.
+// At most this many different addresses and ranges are checked in one file, which bounds the
+// memory.
 inline constexpr std::size_t skipped_addresses_max = 300'000;
 
 // Returns whether the name of a setting suggests that its value is a password or a key.
@@ -31,15 +33,16 @@ class SkippedAddresses {
  public:
   // The report handles the kinds in this order, and names each address only once.
   enum class Kind : std::uint8_t {
-    address,        // It is reported if it is free in an imported network.
-    dropped_range,  // It is in use, so it is also reported outside the imported networks.
-    range,          // Its free parts are reported, unless it stands for a whole network.
+    address,  // A single address, which is reported if it is free in an imported network.
+    // A range that is known to be in use, so it is also reported outside the imported networks.
+    dropped_range,
+    range,  // Any other range. Its free parts are reported, unless it covers an entire network.
   };
   struct Place {
     std::uint64_t position = 0;
     std::string_view source;
-    std::string_view name;                // This is a noun phrase, such as "a NAT rule".
-    std::optional<std::string_view> vrf;  // It is nullopt if the VRF is not known.
+    std::string_view name;                // A noun phrase, such as "a NAT rule".
+    std::optional<std::string_view> vrf;  // Unset if the VRF is not known.
   };
   struct Warning {
     std::uint64_t position = 0;
@@ -59,7 +62,7 @@ class SkippedAddresses {
   using Vrf = std::optional<std::string>;
   struct Note {
     std::uint64_t position = 0;
-    std::size_t place = 0;  // This is a value of places_.
+    std::size_t place = 0;  // The number that places_ assigns to the place.
   };
   struct Finding {
     std::uint64_t position = 0;
@@ -70,7 +73,7 @@ class SkippedAddresses {
     std::vector<Range> taken;
   };
   using Notes = std::map<std::tuple<Kind, ipam::Address, ipam::Address>, Note>;
-  // The key consists of a value of places_ and of whether the findings are dropped ranges.
+  // The key is the number of a place in places_, and a flag that is true for dropped ranges.
   using FindingsByPlace = std::map<std::pair<std::size_t, bool>, std::vector<Finding>>;
 
   void add_note(const Place& place, Kind kind, const Range& range);
@@ -78,7 +81,8 @@ class SkippedAddresses {
 
   std::map<std::string, Rows> rows_;  // The key is the name of the VRF.
   std::map<Vrf, Notes> notes_;
-  std::map<std::pair<std::string, std::string>, std::size_t> places_;  // source and name
+  // Assigns a number to each pair of source file and place name.
+  std::map<std::pair<std::string, std::string>, std::size_t> places_;
   std::size_t note_count_ = 0;
   bool has_unchecked_ = false;
 };

@@ -1,5 +1,5 @@
 // Converts between a list of tags and the single string that a table cell or a metadata value can
-// hold. Pure.
+// hold. This code does no I/O.
 #pragma once
 
 #include <string>

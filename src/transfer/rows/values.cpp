@@ -177,7 +177,8 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> wo
 }
 
 bool says_nothing(std::string_view text) {
-  // Longer values are ruled out at once, because this runs for millions of rows.
+  // Longer values cannot be placeholders. They are ruled out first, because this runs for millions
+  // of rows.
   constexpr std::size_t longest_nothing = 16;
   if (text.size() > longest_nothing || text.empty()) return text.empty();
   constexpr auto words = std::to_array<std::string_view>(
@@ -285,7 +286,8 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
 }
 
 std::optional<std::string> read_mac(std::string_view text) {
-  // In a file, six groups without leading zeros could also be part of an IPv6 address.
+  // All twelve digits are required, because six groups without leading zeros could also be part of
+  // an IPv6 address.
   constexpr std::ptrdiff_t digits_of_mac = 12;
   const std::string word = word_of(text);
   const auto is_digit = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); };

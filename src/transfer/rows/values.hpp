@@ -1,6 +1,6 @@
 // Parses cell values in their common notations: addresses, networks with masks, ranges, MAC
 // addresses and case-insensitive keywords. An ambiguous value is rejected with an error that gives
-// both readings. Pure.
+// both readings. This code does no I/O.
 #pragma once
 
 #include <initializer_list>
@@ -35,7 +35,7 @@ base::Result<ipam::Prefix, std::string> read_network(std::string_view text,
 struct Interface {
   ipam::Address address;
   ipam::Prefix network{};
-  bool has_network = false;  // It is false if the text was a plain address.
+  bool has_network = false;  // False if the text was a plain address.
 };
 base::Result<Interface, std::string> read_interface(std::string_view text,
                                                     std::string_view mask = {});

@@ -1,4 +1,5 @@
-// The limits on a workbook, and the services that only the CLI provides for reading one. Pure.
+// The limits on a workbook, and the services that only the CLI provides for reading one. This code
+// does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -12,11 +13,12 @@
 
 namespace transfer::workbook {
 
-// These limit the unpacked XML, and separately the cells that it expands to. The server's limit is
-// small, because it reads an upload on the io thread.
+// The size limits for a workbook's unpacked XML. The same limit applies separately to the cells
+// that it expands to. The server's limit is small, because it reads an upload on the io thread.
 inline constexpr std::size_t upload_unpacked_bytes_max = 16u << 20;
 inline constexpr std::size_t local_unpacked_bytes_max = 1024u << 20;
-// Beyond small_unpacked_bytes, a file may unpack to at most this multiple of its size.
+// If a file unpacks to more than small_unpacked_bytes, its unpacked size may be at most this
+// multiple of its packed size.
 inline constexpr std::size_t unpacked_ratio_max = 200;
 inline constexpr std::size_t small_unpacked_bytes = 4u << 20;
 
@@ -24,12 +26,12 @@ inline constexpr std::size_t archive_entries_max = 20'000;
 inline constexpr std::size_t sheets_max = 5'000;
 inline constexpr std::size_t shared_strings_max = 10'000'000;
 inline constexpr std::size_t shared_strings_bytes_max = 192u << 20;
-inline constexpr std::size_t merges_max = 1'000'000;  // in one sheet
+inline constexpr std::size_t merges_max = 1'000'000;  // The limit on merged ranges in one sheet.
 inline constexpr std::size_t styles_max = 500'000;
 
 struct XlsCell {
-  std::uint32_t row = 0;     // from 1
-  std::uint32_t column = 0;  // from 0
+  std::uint32_t row = 0;     // Counted from 1.
+  std::uint32_t column = 0;  // Counted from 0.
   std::string text;
 };
 

@@ -141,7 +141,7 @@ bool is_dhcpd_lease_file(std::string_view text) {
 void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHost& take) {
   LeaseLog log(findings);
   dhcp::DhcpdLexer lexer;
-  dhcp::Statement block;  // the beginning of the outermost open block
+  dhcp::Statement block;  // The statement that opened the outermost open block.
   Lease lease;
   std::size_t depth = 0;
   while (auto statement = lexer.next(text)) {

@@ -16,7 +16,8 @@ namespace {
 using devices::has_text;
 using devices::Lines;
 
-// Windows prints "Interface: 192.0.2.5 --- 0x4" above each table, with its own address.
+// Returns whether this is a heading such as "Interface: 192.0.2.5 --- 0x4", which Windows prints
+// above each table with the computer's own address.
 bool is_interface_heading(std::string_view line) { return has_text(line, " --- 0x"); }
 
 bool is_neighbor_heading(std::string_view line) {
@@ -27,8 +28,9 @@ bool is_neighbor_heading(std::string_view line) {
          (line.starts_with("IPv6 Address ") && has_text(line, " Link-layer Addr "));
 }
 
-// A list that a person keeps has names or descriptions, which this reader would lose. Junos has a
-// column of names too, but they come from DNS.
+// Returns whether the line has the column names of a neighbor table. A hand-maintained list with
+// names or descriptions must not match, because this reader would lose them. Junos's name column is
+// accepted, because its names come from DNS.
 bool is_neighbor_column_row(std::string_view line) {
   if (line.find_first_of(",;=\t") != std::string_view::npos) return false;
   const std::string lower = base::lower_case(line);
@@ -64,9 +66,10 @@ struct NeighborLine {
   std::optional<std::uint32_t> age_seconds = {};
 };
 
-// `ip -s neigh` prints "used A/B/C", which are the seconds since the entry was used, confirmed and
-// updated. The host itself causes the last update of a stale entry, but not that of an entry that
-// is being probed. Some versions print no space before the next word.
+// Returns the seconds since the host was last seen. `ip -s neigh` prints "used A/B/C", which are
+// the seconds since the entry was used, confirmed and updated. The host itself causes the last
+// update of a stale entry, but not that of an entry that is being probed. Some versions print no
+// space before the next word.
 std::optional<std::uint32_t> neighbor_age(const std::vector<std::string_view>& words) {
   const auto label = std::ranges::find(words, "used");
   if (words.end() - label < 2) return std::nullopt;
@@ -126,7 +129,8 @@ void read_neighbor(std::string_view line, std::uint64_t number, Findings& findin
   take(number, std::move(host));
 }
 
-// Notices a table that covers several VRFs. It names them in headings, or in its last column.
+// Detects a neighbor table that covers several VRFs. Such a table names the VRFs in headings or in
+// its last column.
 class NeighborVrfs {
  public:
   void note(std::string_view line, std::uint64_t number, Findings& findings) {
@@ -149,14 +153,15 @@ class NeighborVrfs {
                           "one: list each VRF separately, and select its VRF for the import");
   }
 
-  std::string_view first_;  // It points into the file.
+  std::string_view first_;  // Points into the text of the file.
   bool has_column_ = false;
 };
 
 }  // namespace
 
 bool has_neighbor_columns(std::string_view text) {
-  if (has_text(text, "|")) return false;  // The table reader and Markdown use this separator.
+  // A file with this separator is left to the CSV and Markdown readers.
+  if (has_text(text, "|")) return false;
   bool has_columns = false;
   for (Lines lines(text); lines.next();) {
     const std::string_view line = base::trim(lines.text());

@@ -62,7 +62,9 @@ class NmapHandler final : public XmlHandler {
     std::optional<ipam::Address> ip = {};
     std::string mac = {}, hostname = {};
     bool is_up = false;
-    bool is_unproven = false;  // A firewall may have responded, or nmap sent no probe (-Pn).
+    // True if the host may not exist, because a firewall may have responded or nmap sent no probe
+    // (-Pn).
+    bool is_unproven = false;
   };
 
   std::uint64_t line() const { return parser_.line() + skipped_lines_; }

@@ -1,4 +1,5 @@
-// A host that a scan, a neighbor table or a lease file shows to be on the network. Pure.
+// A host that a scan, a neighbor table or a lease file shows to be on the network. This code does
+// no I/O.
 #pragma once
 
 #include <optional>
@@ -11,9 +12,10 @@ namespace transfer {
 struct SeenHost {
   ipam::Address ip;
   std::string mac = {};       // in lower case with colons, or empty
-  std::string hostname = {};  // It is not validated, because the server drops invalid names.
-  std::optional<ipam::TimeMs> seen_at = {};  // If it is not set, the host was seen now.
-  bool is_static = false;  // Someone configured the entry, so it does not prove that a host exists.
+  std::string hostname = {};  // Not validated here, because the server drops invalid names.
+  std::optional<ipam::TimeMs> seen_at = {};  // If unset, the host was seen now.
+  // True if the entry was configured manually, so it does not prove that the host exists.
+  bool is_static = false;
 };
 
 }  // namespace transfer

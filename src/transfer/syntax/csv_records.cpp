@@ -19,7 +19,8 @@ bool CsvRecords::next(std::string_view& text, CsvRecord& record) {
   while (!text.empty()) {
     const char c = text.front();
     if (++bytes_ > record_bytes_max) {
-      // Most likely a quote that nobody closed, so that the rest of the file is one value.
+      // The likely cause of such a long record is an unclosed quote, which makes the rest of the
+      // file one value.
       fail(state_ == State::quoted ? "a quoted value that begins here has no closing quote"
                                    : "the record is longer than 64 KiB");
       state_ = State::plain;
@@ -65,8 +66,8 @@ bool CsvRecords::finish(CsvRecord& record) {
   return true;
 }
 
-// Spaces around a value count only in quotes or in an export, because a spreadsheet program that
-// saves an export drops its quotes.
+// Spaces around a value are kept only if the value is quoted or ipam exported the file. Exports
+// need this rule because a spreadsheet program drops their quotes when it saves them.
 void CsvRecords::end_cell() {
   const bool is_quoted = state_ == State::quote_in_quoted || state_ == State::quoted;
   const std::string_view value =

@@ -1,4 +1,4 @@
-// Parses CSV (RFC 4180, with any separator) incrementally into records. Pure.
+// Parses CSV (RFC 4180, with any separator) incrementally into records. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ namespace transfer {
 struct CsvRecord {
   std::uint64_t line = 0;  // the line on which the record begins
   std::vector<std::string> cells;
-  std::string error;  // It describes a quoting error, or is empty.
+  std::string error;  // Describes a quoting error, or is empty.
 
   bool is_empty() const;
 };
@@ -38,9 +38,10 @@ class CsvRecords {
   const char separator_;
   State state_ = State::value_start;
   std::string cell_;
-  bool has_trimmed_ = false;   // A cell had spaces around its value.
-  bool keeps_spaces_ = false;  // The header is that of an export.
-  std::size_t bytes_ = 0;      // the size of the current record
+  bool has_trimmed_ = false;  // True if spaces were removed around the value of a cell.
+  // True if the header shows that ipam exported the file, so spaces around values are kept.
+  bool keeps_spaces_ = false;
+  std::size_t bytes_ = 0;  // the size of the current record
   std::uint64_t line_ = 1;
   CsvRecord record_{1, {}, {}};
 };

@@ -1,4 +1,4 @@
-// Reads formats with one item per line, such as network lists. Pure.
+// Reads formats with one item per line, such as network lists. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ class LineReader : public FormatReader {
 
  protected:
   virtual void end(Findings&) {}
-  // `comment` is the text after a "#", or a whole line after a ";" or "//". `text` is not empty.
+  // Takes one line. `comment` is the text after a "#", or a whole line after a ";" or "//". `text`
+  // is not empty.
   virtual void line(std::string_view text, std::string_view comment, std::uint64_t number,
                     Findings& findings) = 0;
 

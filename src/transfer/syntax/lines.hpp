@@ -1,4 +1,4 @@
-// Splits a text into numbered lines. Pure.
+// Splits a text into numbered lines. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,8 @@
 
 namespace transfer::devices {
 
-// A router's export can have a whole script or certificate in one statement.
+// The maximum size of a statement. It is large because a router's export can have an entire script
+// or certificate in one statement.
 inline constexpr std::size_t statement_bytes_max = 1 << 20;
 
 class Lines {
@@ -17,7 +18,8 @@ class Lines {
 
   // Moves to the next line. Returns false at the end of the text.
   bool next();
-  // Also returns false if reading has stopped, and stops it at a line over statement_bytes_max.
+  // Like next(), but also returns false if the import has stopped. A line longer than
+  // statement_bytes_max is an error that stops the import.
   bool next(Findings& findings);
 
   std::string_view text() const { return text_; }

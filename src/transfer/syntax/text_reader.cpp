@@ -40,7 +40,8 @@ std::string_view around_wrong_byte(std::string_view line) {
   return line.substr(first, last - first);
 }
 
-// Whether the line is typical of XML or of a router's configuration, which can contain passwords.
+// Returns whether the line is typical of XML or of a router's configuration, which can contain
+// passwords.
 bool is_configuration_line(std::string_view line) {
   line.remove_prefix(std::min(line.find_first_not_of(" \t"), line.size()));
   return line.starts_with('<') || line.starts_with('/') || line.starts_with("config ") ||
@@ -165,7 +166,8 @@ void TextReader::take(std::string_view bytes, std::string& text, Findings& findi
       unfinished_ += bytes.substr(0, room);
       bytes.remove_prefix(std::min(room, bytes.size()));
       if (unfinished_.size() < piece_bytes_max) return;
-      // The cut is before the last character, because a part of it may not have arrived yet.
+      // The text is split before its last character, because a part of that character may not have
+      // arrived yet.
       std::size_t cut = unfinished_.size() - 1;
       while (cut > piece_bytes_max - 4 && (unfinished_[cut] & 0xc0) == 0x80) --cut;
       append(std::string_view(unfinished_).substr(0, cut), text, findings);
@@ -211,13 +213,14 @@ void TextReader::append(std::string_view piece, std::string& text, Findings& fin
     text += piece;
     return;
   }
-  // iconv lets code points beyond Unicode pass.
+  // Even the output of iconv can be invalid UTF-8, because iconv accepts code points beyond
+  // Unicode.
   if (decoder_) return stop_at_invalid_byte(findings);
   const auto readings = readings_of(piece);
   if (utf8_line_ != 0 || readings.size() != 1 || (readings.front().pages & pages_) == 0 ||
       !has_only_accents(piece)) {
     findings.refuse(line_, not_utf8(piece, !is_configuration_));
-    text += decode_windows_1252(piece);  // so that more errors are found
+    text += decode_windows_1252(piece);  // Decoding continues so that later errors are also found.
     return;
   }
   if (page_line_ == 0)

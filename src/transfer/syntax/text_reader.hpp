@@ -1,4 +1,5 @@
-// The first step of reading a file converts its bytes to UTF-8 with "\n" line endings. Pure.
+// The first step of reading a file converts its bytes to UTF-8 with "\n" line endings. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +14,8 @@ namespace transfer {
 
 // Detects UTF-8 and UTF-16, with or without a byte order mark, and accepts "\r\n", "\r" and "\n".
 // Other bytes are read as a Latin code page of Windows, with a warning, if that gives exactly one
-// plausible text. Otherwise the line is refused. The fence around a text that was copied from a web
-// page (```csv) becomes two empty lines.
+// plausible text. Otherwise the line is refused. The Markdown code fence around a text that was
+// copied from a web page (```csv) becomes two empty lines.
 class TextReader {
  public:
   // `encoding` is nullptr unless the user named one. A byte order mark takes precedence over it.
@@ -43,11 +44,14 @@ class TextReader {
   std::string start_;  // the first bytes, until they show whether the file is UTF-16
   std::string odd_;    // the first byte of a unit of UTF-16
   char16_t high_surrogate_ = 0;
-  std::string unfinished_;     // the last line, until its line break arrives
-  bool after_return_ = false;  // a "\n" belongs to the "\r" before it
-  bool is_empty_ = true;       // All lines so far were empty.
+  std::string unfinished_;  // the last line, until its line break arrives
+  // True after a "\r", so that a following "\n" is part of the same line break.
+  bool after_return_ = false;
+  bool is_empty_ = true;  // True if all lines so far were empty.
   bool is_fenced_ = false;
-  bool is_configuration_ = false;  // Errors do not quote such a file.
+  // True if the file looks like a configuration, which errors must not quote because it can contain
+  // passwords.
+  bool is_configuration_ = false;
   std::uint64_t line_ = 1;
   std::uint64_t utf8_line_ = 0;     // the last line with non-ASCII UTF-8, or 0
   std::uint64_t page_line_ = 0;     // the last line that was decoded with a code page

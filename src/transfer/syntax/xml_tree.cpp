@@ -26,7 +26,8 @@ class TreeBuilder final : public XmlHandler {
       const std::string_view piece = document.substr(0, piece_bytes);
       document.remove_prefix(piece.size());
       is_last = document.empty();
-      // Expat holds an unfinished tag in memory, and may scan it again for each piece.
+      // The size of an unfinished tag is limited, because Expat holds the tag in memory and may
+      // scan it again for each piece.
       pending_bytes_ += piece.size();
       if (!check_statement_size(pending_bytes_, parser_.line(), findings_)) return std::nullopt;
       if (parser_.feed(piece, is_last)) continue;
@@ -67,7 +68,8 @@ class TreeBuilder final : public XmlHandler {
     open_.pop_back();
     element.text.erase(element.text.find_last_not_of(xml_spaces) + 1);
     if (!element.children.empty()) element.text.clear();
-    // A CDATA section without its end swallows the following elements, which may hold secrets.
+    // An unclosed CDATA section is an error, because it would include the following elements, which
+    // may hold secrets.
     if (has_text(element.text, "</" + element.name + ">"))
       return fail("the XML is malformed (a CDATA section before this line is not closed)");
     if (open_.empty())
@@ -101,12 +103,12 @@ class TreeBuilder final : public XmlHandler {
   XmlParser parser_;
   std::vector<XmlElement> open_;
   std::optional<XmlElement> root_;
-  std::vector<std::string> path_;  // It includes the skipped elements.
+  std::vector<std::string> path_;  // The names of all open elements, including the skipped ones.
   std::string value_;
-  bool is_leaf_ = false;  // The innermost open element has had no child so far.
+  bool is_leaf_ = false;  // True if the innermost open element has had no child so far.
   std::size_t skipped_depth_ = 0;
   std::size_t element_count_ = 0;
-  std::size_t pending_bytes_ = 0;  // since the parser's last event
+  std::size_t pending_bytes_ = 0;  // The bytes that were fed since the parser's last event.
 };
 
 }  // namespace

@@ -1,5 +1,6 @@
 // Reads the wanted elements of an XML document into a tree. All other elements are skipped with
-// their content, so that it cannot reach a row or a message by mistake. Pure.
+// their content, so that this content cannot reach a row or a message by mistake. This code does no
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +15,12 @@
 
 namespace transfer::devices {
 
-inline constexpr std::size_t xml_elements_max = 2'000'000;  // It counts only the wanted elements.
+// Only the wanted elements count toward this limit.
+inline constexpr std::size_t xml_elements_max = 2'000'000;
 
 struct XmlElement {
   std::string name = {};
-  std::string text = {};  // trimmed, and empty if the element has children
+  std::string text = {};  // The trimmed text, or empty if the element has children.
   std::uint64_t line = 0;
   std::vector<XmlElement> children = {};
 
@@ -31,7 +33,7 @@ using WantsElement = bool (*)(std::string_view parent, std::string_view name);
 
 // The text of an element without children. The views are valid only during the call.
 struct XmlValue {
-  std::span<const std::string> path;  // It has the names from the root to the element itself.
+  std::span<const std::string> path;  // The element names from the root down to this element.
   std::string_view text;
   std::uint64_t line = 0;
 
@@ -41,8 +43,8 @@ struct XmlValue {
 };
 using SeeValue = std::function<void(const XmlValue& value)>;
 
-// Returns the root element, or nullopt after it has reported an error. `see` gets every value that
-// is not empty, whether it is wanted or not.
+// Parses the document. Returns the root element, or nullopt after it has reported an error. `see`
+// gets every value that is not empty, whether it is wanted or not.
 std::optional<XmlElement> read_xml_tree(std::string_view text, WantsElement wants,
                                         const SeeValue& see, Findings& findings);
 

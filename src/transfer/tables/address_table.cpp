@@ -15,7 +15,8 @@
 namespace transfer {
 namespace {
 
-constexpr std::size_t sample_rows_max = 300;  // This covers a sheet that lists a whole /24.
+// The sample is large enough for a sheet that lists an entire /24.
+constexpr std::size_t sample_rows_max = 300;
 constexpr std::string_view placeless_row_kind = "row without a network or an address";
 
 TableSetting with_dialect(TableSetting setting, const CsvRecord& header) {
@@ -43,7 +44,7 @@ bool has_address_value(const std::vector<Field>& fields) {
   });
 }
 
-// The address of the row is the first one of the network that the mask next to it describes.
+// Returns whether the row's address is the network address for the mask in the same row.
 bool begins_masked_network(const CsvRecord& row, const TableColumns& columns) {
   const auto cell_of = [&](std::string_view field) {
     const auto index = static_cast<std::size_t>(
@@ -170,7 +171,7 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
   if (!skips_heading(row, findings) && !skips_unused(row, findings)) read_fields(row, findings);
 }
 
-// Handles the headings, remarks and totals among the rows.
+// Returns whether the row is a heading, a remark or a total, which is not imported as an object.
 bool AddressTable::skips_heading(const CsvRecord& row, Findings& findings) {
   const auto is_filled = [](const std::string& cell) { return !cell.empty(); };
   const auto first = std::ranges::find_if(row.cells, is_filled);
@@ -195,7 +196,8 @@ bool AddressTable::skips_heading(const CsvRecord& row, Findings& findings) {
 }
 
 bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const {
-  // These tools export only what exists, and an update may empty all fields of an allocation.
+  // Rows in other tools' exports never count as free addresses. These tools export only objects
+  // that exist, and an update may empty all fields of an allocation.
   if (setting_.dialect != TableDialect::general && setting_.dialect != TableDialect::phpipam)
     return false;
   if (lists_phpipam_addresses(header_.cells)) return false;
@@ -274,7 +276,7 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   }
   clear_empty(fields, findings);
   if (!dialect_rows_.translate(fields, row.line, findings)) return;
-  // A list of hosts may have a row for each network in the same column.
+  // In a list of hosts, a value that is a network prefix is imported as a network.
   if (Field* const ip = filled_field(fields, "ip");
       ip != nullptr && has_hosts_ && has_plain_hosts_ && ip->value.find('/') != std::string::npos &&
       names_network(ip->value))

@@ -1,5 +1,5 @@
-// Reads one table whose header and title are known. The first rows are held back as a sample, from
-// which the columns are judged. Pure.
+// Reads one table whose header and title are known. The first rows are held back as a sample, which
+// is used to decide what each column contains. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -14,14 +14,16 @@
 namespace transfer {
 
 struct TableSetting {
-  TableDialect dialect = TableDialect::general;  // The header decides if this is `general`.
+  // If this is `general`, the dialect is detected from the header.
+  TableDialect dialect = TableDialect::general;
   std::string sheet_name = {};
-  // The table is part of a workbook or a document, which may also have tables on other subjects
-  // and notes next to a table.
+  // True if the table is part of a workbook or a document, which may also have tables on other
+  // subjects and notes next to a table.
   bool is_embedded = false;
   std::vector<TitleLine> title = {};
-  std::vector<ipam::Prefix> networks = {};  // They are already added, and apply without a title.
-  KnownRanges* ranges = nullptr;  // It outlives the table.
+  // Networks that were already added. They apply to the table if it has no title.
+  std::vector<ipam::Prefix> networks = {};
+  KnownRanges* ranges = nullptr;  // Must outlive the table.
 };
 
 class AddressTable {
@@ -30,7 +32,8 @@ class AddressTable {
   AddressTable(CsvRecord header, TableSetting setting);
 
   void add(CsvRecord row, Findings& findings);
-  // Returns false if the table is embedded and has another subject.
+  // Finishes the table. Returns false if it is embedded in a workbook or a document and is not
+  // about addresses.
   bool finish(Findings& findings);
 
  private:
@@ -51,10 +54,11 @@ class AddressTable {
   bool is_started_ = false;
   bool is_skipped_ = false;
   TableColumns columns_;
-  bool has_addresses_ = false;  // It has a column for networks, addresses or ranges.
-  bool has_hosts_ = false;      // It has addresses or ranges, and no column for their networks.
-  bool has_plain_hosts_ = false;  // A sampled address has no prefix length.
-  bool may_list_vrfs_ = false;    // A row with only a name is a VRF.
+  bool has_addresses_ = false;  // True if the table has a column for networks, addresses or ranges.
+  // True if the table has addresses or ranges, and no column for their networks.
+  bool has_hosts_ = false;
+  bool has_plain_hosts_ = false;  // True if an address in the sample has no prefix length.
+  bool may_list_vrfs_ = false;    // If true, a row that has only a name is imported as a VRF.
   DialectRows dialect_rows_;
   FreeRows free_rows_;
   RowInterpreter interpreter_;

@@ -11,7 +11,8 @@
 namespace transfer {
 namespace {
 
-constexpr std::size_t mention_bytes_max = 46;  // This bounds the work at each position of a text.
+// The maximum length of an address in a text, which bounds the work at each position.
+constexpr std::size_t mention_bytes_max = 46;
 constexpr std::string_view decimal_bytes = "0123456789";
 constexpr std::string_view dotted_bytes = "0123456789.";
 constexpr std::string_view ipv6_bytes = "0123456789abcdefABCDEF:.";
@@ -22,7 +23,8 @@ bool is_alphanumeric_at(std::string_view text, std::size_t at) {
   return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-// Returns the leading `bytes` of the text, unless they are the beginning of a longer word.
+// Returns the longest start of the text that consists of characters in `bytes`, or an empty string
+// if that is only the beginning of a longer word.
 std::string_view run_of_bytes(std::string_view text, std::string_view bytes) {
   std::string_view run = text.substr(0, mention_bytes_max);
   run = run.substr(0, run.find_first_not_of(bytes));
@@ -139,7 +141,8 @@ std::optional<ipam::Address> address_in(const ipam::Prefix& network, std::string
   const bool is_ipv4 = network.base.family == ipam::Family::ipv4;
   const auto octets = static_cast<int>(std::ranges::count(text, '.'));
   if (is_ipv4 && text.starts_with('.')) {
-    // In a larger network, only ".1" is clear enough: it is the first address.
+    // If the given octets do not identify one address of the network, only ".1" is accepted, as the
+    // first host address.
     if (octets > 3 || (32 - network.length > 8 * octets && text != ".1")) return std::nullopt;
     whole = ipam::to_string(network.base);
     for (int i = 0; i < octets; ++i) whole.erase(whole.rfind('.'));

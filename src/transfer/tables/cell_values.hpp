@@ -1,4 +1,5 @@
-// Recognizes what the cells of a table contain, before it is known which fields they fill. Pure.
+// Recognizes what the cells of a table contain, before it is known which fields they fill. This
+// code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -26,12 +27,12 @@ struct Mention {
 };
 
 std::vector<Mention> mentions_in(std::string_view text);
-// Masks do not count.
+// Returns whether the text contains an address. A netmask does not count as an address.
 bool mentions_address(std::string_view text);
 
-// What a cell begins with.
+// The kind of value with which a cell begins.
 enum class CellKind : std::uint8_t {
-  empty,  // or a placeholder such as "-"
+  empty,  // Also a placeholder such as "-".
   text,
   number,
   length,     // "/24"
@@ -57,7 +58,7 @@ struct AddressSpan {
   ipam::Address first;
   ipam::Address last;
 };
-// The addresses of a mention, if all of them are in the network.
+// Returns the addresses of a mention, if all of them are in the network.
 std::optional<AddressSpan> span_in(const ipam::Prefix& network, const Mention& mention);
 
 // Returns the latest time that a date can mean if its time zone and the order of its day and month

@@ -10,10 +10,11 @@
 namespace transfer {
 namespace {
 
-// Fewer consecutive addresses than this also occur in a list of the used ones.
+// A table counts as listing every address only if it has at least this many consecutive addresses.
+// Shorter runs also occur in lists of used addresses.
 constexpr std::size_t listed_addresses_min = 4;
 
-// A last octet is returned as an address in 0.0.0.0/24.
+// Parses the address in a cell. A cell with only a last octet gives an address in 0.0.0.0/24.
 std::optional<ipam::Address> listed_address(std::string_view cell) {
   if (const auto address = ipam::parse_address(cell)) return address;
   if (const auto interface = read_interface(cell)) return interface->address;
@@ -31,7 +32,8 @@ bool has_consecutive_addresses(const std::vector<CsvRecord>& sample, std::size_t
     if (addresses++ > 0 && address->value == previous + 1) ++consecutive;
     previous = address->value;
   }
-  // One address in five may begin another network or follow a pool.
+  // Four of five addresses must follow their predecessor. The rest may begin another network or
+  // follow a pool.
   return consecutive >= listed_addresses_min && 5 * consecutive >= 4 * addresses;
 }
 
@@ -40,7 +42,7 @@ bool has_consecutive_addresses(const std::vector<CsvRecord>& sample, std::size_t
 struct FreeRows::Evidence {
   std::string_view address;
   std::string_view network;
-  bool is_stated = false;  // The row has the type or the reason of an object.
+  bool is_stated = false;  // True if the row states an object type or a reservation reason.
   bool has_free_status = false;
   bool has_free_flag = false;
   bool has_free_word = false;
@@ -138,7 +140,8 @@ RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& n
   if (evidence.has_name)
     return evidence.has_free_flag && lists_hosts_ ? RowUse::disputed : RowUse::used;
   if (const auto address = listed_address(evidence.address)) {
-    // The first and the last address of a network are aligned to at least four addresses.
+    // A row can be a network address only if the address is a multiple of four, and a broadcast
+    // address only if the remainder is three.
     const auto offset = static_cast<unsigned>(address->value % 4);
     const auto is_boundary = [&address](const ipam::Prefix& network) {
       if (network.length >= ipam::bits_of(network.base.family) - 1) return false;
@@ -155,9 +158,11 @@ RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& n
         return RowUse::boundary;
     }
   }
-  // A range next to a network describes that network, and the words are about the network too.
+  // In a table of networks, a word such as "free" describes the network, so the row is still
+  // imported.
   if (has_networks_ && !lists_hosts_) return RowUse::used;
-  // Next to a range, such a column can also count the addresses that are in use.
+  // A column such as "In Use" marks only a single address as free. Next to a range, it may be a
+  // count of the used addresses.
   if (evidence.has_free_status || (evidence.has_free_flag && listed_address(evidence.address)))
     return RowUse::free;
   if (evidence.has_detail || evidence.has_network_word || evidence.has_broadcast_word)

@@ -1,4 +1,5 @@
-// Recognizes the rows of a table that list an address without saying that it is in use. Pure.
+// Recognizes the rows of a table that list an address without saying that it is in use. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,8 +15,8 @@ enum class RowUse : std::uint8_t {
   disputed,  // A column such as "In Use" says no, but the row names a host.
   unclear,   // The row has only an address, but the table does not list every address.
   empty,     // The row has only an address, in a table that lists every address.
-  free,      // A word says so.
-  boundary,  // It is the network address or the broadcast address.
+  free,      // A word in the row says that the address is free.
+  boundary,  // The row has the network address or the broadcast address.
 };
 
 class FreeRows {
@@ -23,14 +24,14 @@ class FreeRows {
   FreeRows() = default;
   FreeRows(const TableColumns& columns, const std::vector<CsvRecord>& sample);
 
-  // `networks` are those that the title of the table names.
+  // Decides whether the row's address is in use. `networks` are the networks in the table's title.
   RowUse use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& networks) const;
 
  private:
   enum class Role : std::uint8_t {
     address,
     network,
-    context,  // It describes the network, or it numbers the rows.
+    context,  // The column describes the network, or numbers the rows.
     type,
     reason,
     status,
@@ -41,7 +42,9 @@ class FreeRows {
   };
   struct Judged {
     Role role;
-    std::string constant;  // A value that every sampled row has says nothing about one of them.
+    // The value that all sampled rows have in this column, if any. It does not show that an address
+    // is in use.
+    std::string constant;
   };
   struct Evidence;
 
@@ -50,7 +53,7 @@ class FreeRows {
   Evidence evidence_of(const CsvRecord& row) const;
 
   std::vector<Judged> columns_;
-  bool lists_hosts_ = false;  // The table has addresses, and columns that describe them.
+  bool lists_hosts_ = false;  // True if the table has addresses, and columns that describe them.
   bool has_networks_ = false;
   bool lists_every_address_ = false;
 };

@@ -14,7 +14,8 @@ namespace transfer {
 namespace {
 
 constexpr std::string_view header_mark = "header-";
-constexpr std::string_view attribute_mark = "EA-";  // It marks an extensible attribute.
+// The prefix of a column for an Infoblox extensible attribute.
+constexpr std::string_view attribute_mark = "EA-";
 
 // Returns the type of row for this Infoblox record type, or "" if it is not imported.
 std::string_view type_of_kind(std::string_view kind) {
@@ -40,7 +41,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 17> fields_o
     {"parent", "hostname"},
     {"fqdn", "hostname"},
     {"name", "name"},
-    {"view", "setting"},  // This is the DNS view.
+    {"view", "setting"},  // The DNS view.
     {"match_option", "setting"},
     {"addresses", "addresses"},
     {"ipv6_addresses", "ipv6_addresses"},
@@ -52,7 +53,8 @@ std::string_view field_of_column(std::string_view column) {
   return {};
 }
 
-// Permissions and inheritance settings in Infoblox are not part of an address plan.
+// Returns whether the column holds Infoblox permissions or inheritance settings, which are not
+// imported.
 bool is_administration(std::string_view column) {
   return column.starts_with("ADMGRP-") || column.starts_with("EAInherited-") ||
          column.starts_with("_new_");
@@ -98,7 +100,8 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   std::vector<Field> fields;
   for (std::size_t i = 1; i < record.cells.size(); ++i) {
     const std::string& value = record.cells[i];
-    if (value.empty() || word_of(value) == "false") continue;  // settings that are off
+    // Settings that are off are not stored.
+    if (value.empty() || word_of(value) == "false") continue;
     if (i >= columns->second.size())
       return findings.refuse(record.line,
                              fmt::format("the row has {} values, but the header has only {}",
@@ -136,7 +139,8 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   if (!is_default) add_row(std::move(fields), record.line, findings);
 }
 
-// A DNS record has a DNS view but no network view, so the VRF of its address is unknown.
+// Counts a record that is not imported. That includes DNS records, which have no network view, so
+// the VRF of their address is unknown.
 void InfobloxTable::skip(const CsvRecord& record, const std::string& kind, Findings& findings) {
   findings.ignore(kind);
   if (dns_record_line_ == 0 && is_one_of(kind, {"arecord", "aaaarecord", "ptrrecord"}))
@@ -159,7 +163,8 @@ void InfobloxTable::add_row(std::vector<Field> fields, std::uint64_t line, Findi
   if (view.empty() && viewless_line_ == 0) viewless_line_ = line;
   has_other_views_ = has_other_views_ || (!view.empty() && view != ipam::vrf_default_name);
   has_networks_ = has_networks_ || type == "network";
-  // Infoblox lists a network only once in each view.
+  // Infoblox lists a network only once in each view, so a repeated network means that the file
+  // lacks the views.
   const auto network = view.empty() ? network_of_row(fields) : std::nullopt;
   if (network && !viewless_networks_.insert(ipam::to_string(*network)).second)
     findings.warn(line, fmt::format("{} occurs again without a network view, so both rows are in "
@@ -173,7 +178,7 @@ InfobloxTable::Host* InfobloxTable::host_of(const std::vector<Field>& fields, st
   const std::string view = infoblox_value(fields, "vrf");
   const std::string ip = "," + infoblox_value(fields, "ip") + ",";
   Host* best = nullptr;
-  bool is_listed = false;  // `best` lists the address.
+  bool is_listed = false;  // True if the host record `best` lists the address.
   bool is_ambiguous = false;
   const auto [first, last] = hosts_.equal_range(infoblox_value(fields, "hostname"));
   for (auto entry = first; entry != last; ++entry) {
@@ -225,7 +230,8 @@ void InfobloxTable::finish(Findings& findings) {
   if (has_other_views_ && viewless_line_ != 0)
     findings.warn(viewless_line_, "the file has network views, but some rows name none and were "
                                   "put into the default VRF: fill in their column network_view");
-  // The check for skipped addresses names them only inside the networks of the file.
+  // A file without networks needs this general warning, because skipped addresses are reported
+  // individually only inside the file's networks.
   if (dns_record_line_ != 0 && !has_networks_)
     findings.warn(dns_record_line_, "A, AAAA and PTR records are not imported, so their addresses "
                                     "remain free: import the zone files to allocate them");

@@ -1,5 +1,5 @@
 // Reads Infoblox CSV. The first value of each line is its record type, and each type has its own
-// header line. Pure.
+// header line. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace transfer {
 
 class InfobloxTable {
  public:
-  // "header-network,address*,netmask*,…"
+  // Returns whether the record is a header line, such as "header-network,address*,netmask*,…".
   static bool is_header(const CsvRecord& record);
 
   void take(const CsvRecord& record, Findings& findings);
@@ -29,8 +29,8 @@ class InfobloxTable {
     std::uint64_t line = 0;
     std::vector<Field> fields = {};
     std::string view = {};       // its network view, if the file names it
-    std::string addresses = {};  // "10.0.0.5,10.0.0.6"
-    // The addresses of this family have lines of their own.
+    std::string addresses = {};  // A list such as "10.0.0.5,10.0.0.6".
+    // These flags are true if the host's IPv4 or IPv6 addresses have separate records in the file.
     bool has_ipv4_records = false;
     bool has_ipv6_records = false;
   };
@@ -42,11 +42,13 @@ class InfobloxTable {
   // Returns the host record of an address, or nullptr if the file does not have it.
   Host* host_of(const std::vector<Field>& fields, std::uint64_t line, Findings& findings);
 
-  std::map<std::string, std::vector<std::string>> columns_;  // by the kind of line
-  std::multimap<std::string, Host> hosts_;  // by name, which several views may have
+  // The column names for each record type.
+  std::map<std::string, std::vector<std::string>> columns_;
+  // The host records by name. Several views may have the same name.
+  std::multimap<std::string, Host> hosts_;
   RowInterpreter rows_;
   bool has_networks_ = false;
-  bool has_other_views_ = false;       // A row is in a network view that is not the default one.
+  bool has_other_views_ = false;  // True if a row is in a network view other than the default view.
   std::uint64_t viewless_line_ = 0;    // the first row that names no network view
   std::uint64_t dns_record_line_ = 0;  // the first A, AAAA or PTR record
   std::set<std::string> viewless_networks_;

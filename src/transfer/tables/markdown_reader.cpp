@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t heading_level_max = 6;
 
-// "|---|:--:|"
+// Returns whether this is the line below a table header, such as "|---|:--:|".
 bool is_delimiter_row(std::string_view line) {
   return line.find_first_not_of("|-: \t") == std::string_view::npos &&
          line.find('|') != std::string_view::npos && line.find('-') != std::string_view::npos;
@@ -63,7 +63,7 @@ CsvRecord markdown_row_of(std::uint64_t line, std::string_view text) {
   return row;
 }
 
-// "- Gateway: 10.0.0.1"
+// Returns whether the line is a label with a value, such as "- Gateway: 10.0.0.1".
 bool is_labelled_line(std::string_view text) {
   const std::size_t colon = text.find(':');
   return colon != std::string_view::npos &&
@@ -114,7 +114,8 @@ void MarkdownReader::finish(Findings& findings) {
                      "column such as Subnet or IP address");
 }
 
-// Code blocks and comments are not part of the plan, even if they contain tables.
+// Returns whether the line is in a code block or a comment. These are not imported, even if they
+// contain tables.
 bool MarkdownReader::skips_line(std::string_view line) {
   if (!hidden_until_.empty()) {
     if (line.find(hidden_until_) != std::string_view::npos) hidden_until_.clear();
@@ -180,8 +181,8 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
   };
   if (std::ranges::any_of(row.cells, is_struck)) return findings.ignore("row that is struck out");
   if (!table_ && row.error.empty() && !match_header(header_->cells, findings.options()).is_clear) {
-    // A table of properties continues the title. One with several columns of addresses and unknown
-    // names is more likely to list routes or firewall rules than the plan.
+    // A table of labels and values is read as part of the title. A table with unknown column names
+    // and several address columns is skipped, because it probably lists routes or firewall rules.
     const bool is_property = has_labelled_values(row) || (row.cells.size() == 2 && has_properties_);
     if (is_property && title_.size() < title_rows_max) {
       has_properties_ = true;

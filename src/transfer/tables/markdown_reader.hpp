@@ -1,5 +1,6 @@
 // Reads the tables of a Markdown document (GitHub Flavored Markdown §4.10). A heading or a line
-// such as "Subnet: 10.0.0.0/24" names the network for the tables of its section. Pure.
+// such as "Subnet: 10.0.0.0/24" names the network for the tables of its section. This code does no
+// I/O.
 #pragma once
 
 #include <optional>
@@ -36,13 +37,14 @@ class MarkdownReader final : public FormatReader {
   KnownRanges ranges_;
   std::string partial_line_;
   std::uint64_t line_ = 0;
-  std::optional<TitleLine> previous_;  // The next line shows whether this one is a header.
-  std::string hidden_until_;           // the end of the code block or comment that is open
+  // The previous line, which is held back until the next line shows whether it is a table header.
+  std::optional<TitleLine> previous_;
+  std::string hidden_until_;  // The marker that ends the open code block or comment, or empty.
   std::vector<Section> sections_ = {Section()};  // from the document to the innermost section
   std::vector<TitleLine> title_;
   std::optional<CsvRecord> header_;  // the header of the open table
   std::optional<AddressTable> table_;
-  bool has_properties_ = false;  // The rows of the open table are labels with their values.
+  bool has_properties_ = false;  // True if the open table lists labels with their values.
   bool has_table_ = false;
 };
 

@@ -16,7 +16,8 @@
 namespace transfer {
 namespace {
 
-// This many rows wait for a header that may divide them among tables that are side by side.
+// This many rows are held back, because a later header may show that they belong to several tables
+// side by side.
 constexpr std::size_t undivided_rows_max = 8;
 
 std::vector<std::string> cells_between(const CsvRecord& record, std::size_t begin,
@@ -28,7 +29,7 @@ std::vector<std::string> cells_between(const CsvRecord& record, std::size_t begi
 }
 
 // Returns the first column of each table whose header is in the row. Tables are separated by an
-// empty column, or they begin with the same name.
+// empty column, or their headers begin with the same column name.
 std::vector<std::size_t> table_starts_in(const CsvRecord& record, const ReadOptions& options) {
   std::vector<std::size_t> starts;
   const std::vector<std::string>& cells = record.cells;
@@ -42,7 +43,7 @@ std::vector<std::size_t> table_starts_in(const CsvRecord& record, const ReadOpti
   return starts;
 }
 
-// The row may be a title of `count` tables.
+// Returns whether the row could hold the titles of `count` tables that are side by side.
 bool may_be_title_row(const CsvRecord& record, std::size_t count) {
   std::size_t filled = 0;
   for (const std::string& cell : record.cells) {
@@ -55,7 +56,7 @@ bool may_be_title_row(const CsvRecord& record, std::size_t count) {
 
 }  // namespace
 
-// Divides the columns of the sheet among stacks of tables.
+// Splits the sheet into groups of adjacent columns, and passes each group to a TableStack.
 class SheetReader::Grid {
  public:
   explicit Grid(TableSetting setting) : setting_(std::move(setting)) {
@@ -67,7 +68,8 @@ class SheetReader::Grid {
     if (!std::exchange(is_checked_, true)) {
       check_column_corrections(findings);
       sites_ = SiteTable::with_header(record, findings.options());
-      // A section's name, such as "IPv6" or "VLAN", would be taken for the header of a table.
+      // phpIPAM's list of sections is skipped, because a section name such as "IPv6" or "VLAN"
+      // would be mistaken for a table header.
       is_skipped_ = lists_phpipam_names(setting_.sheet_name, record.cells);
     }
     if (findings.is_over() || is_skipped_) return;
@@ -110,7 +112,7 @@ class SheetReader::Grid {
 
   void add_address_row(CsvRecord record, Findings& findings) {
     if (infoblox_ || InfobloxTable::is_header(record)) return add_infoblox(record, findings);
-    // A workbook need not store its empty rows.
+    // A gap in the row numbers becomes an empty row, because a workbook need not store empty rows.
     if (setting_.is_embedded && record.line > line_ + 1) waiting_.push_back({line_ + 1, {}, {}});
     line_ = record.line;
     has_content_ = has_content_ || !record.is_empty();
@@ -126,7 +128,8 @@ class SheetReader::Grid {
     if (!record.is_empty()) infoblox_->take(record, findings);
   }
 
-  // Starts new stacks if the row is a header that does not fit the current ones.
+  // Splits the columns into new TableStacks if the row is a header that does not fit the current
+  // split.
   void divide(const CsvRecord& header, Findings& findings) {
     std::vector<std::size_t> starts = table_starts_in(header, findings.options());
     if (starts.empty()) return;
@@ -141,7 +144,8 @@ class SheetReader::Grid {
     const auto is_title = [&starts](const CsvRecord& row) {
       return may_be_title_row(row, starts.size());
     };
-    // Before the first table, every row is a title.
+    // Waiting rows that cannot be titles belong to the previous table. Before the first table, all
+    // waiting rows count as titles.
     while (follows_table && !std::ranges::all_of(waiting_, is_title)) pass_on(findings);
     finish_stacks(findings);
     starts_ = std::move(starts);
@@ -173,7 +177,8 @@ class SheetReader::Grid {
   std::deque<TableStack> stacks_;
   std::optional<InfobloxTable> infoblox_;
   std::optional<SiteTable> sites_;
-  std::vector<CsvRecord> site_sample_;  // It begins with the header.
+  // The sampled rows of a possible list of sites, beginning with its header.
+  std::vector<CsvRecord> site_sample_;
   std::uint64_t line_ = 0;
   bool is_checked_ = false;
   bool is_skipped_ = false;

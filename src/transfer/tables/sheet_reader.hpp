@@ -1,5 +1,5 @@
 // Finds the tables in a grid of cells and reads them. The grid is a CSV file, one sheet of a
-// workbook or a Markdown document. Pure.
+// workbook or a Markdown document. This code does no I/O.
 #pragma once
 
 #include <memory>
@@ -15,16 +15,17 @@ class SheetReader {
  public:
   // `name` is the name of a workbook's sheet, which may name the subnet or the VLAN.
   explicit SheetReader(std::string name = {});
-  // Reads a CSV file.
+  // Creates a reader for a CSV file.
   explicit SheetReader(TableDialect dialect);
   ~SheetReader();
 
   // Rows arrive from top to bottom. A merged title is a row with one filled cell, and vertically
   // merged cells are repeated in each row. A bounded number of rows is held back as a sample.
   void add(CsvRecord record, Findings& findings);
-  // Without any table, a named sheet gets a warning and an unnamed one gets an error.
+  // Finishes the sheet. If it has no table, this is a warning for a sheet of a workbook, and an
+  // error for a CSV file.
   void finish(Findings& findings);
-  // The result is final after finish().
+  // Returns whether a table was found. The result is final only after finish().
   bool has_table() const;
 
  private:

@@ -28,7 +28,7 @@ std::optional<std::string> site_field_of(const std::string& header, const ReadOp
   if (word.empty()) return "ignore";
   if (is_one_of(word, {"site", "sitename"})) return "name";
   if (header.starts_with("metadata.")) return header;
-  // In a list of sites, this is a street address.
+  // In a list of sites, "Address" means a street address.
   if (is_one_of(word, {"address", "adresse"})) return as_metadata;
   const std::string_view field = table_field_of(header);
   if (field == "description") return "description";

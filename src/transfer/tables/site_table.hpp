@@ -1,5 +1,5 @@
 // Reads a sheet that lists sites instead of addresses, such as "Site,Address,Contact,Phone". Each
-// row becomes a site label, and its other cells become the label's metadata. Pure.
+// row becomes a site label, and its other cells become the label's metadata. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,8 @@ class SiteTable {
   // Returns true if the rows name different sites and contain no IP address.
   bool fits(const std::vector<CsvRecord>& sample) const;
   void report_columns(Findings& findings) const;
-  // With `is_implied`, an existing site is not a conflict, because the sheet accompanies others.
+  // Imports one row as a site. With `is_implied`, an existing site is not a conflict, because the
+  // sheet only accompanies other sheets.
   void take(const CsvRecord& row, bool is_implied, Findings& findings) const;
 
  private:

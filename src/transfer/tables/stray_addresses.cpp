@@ -11,7 +11,8 @@
 namespace transfer {
 namespace {
 
-// This bounds the memory. Further networks only make an unnecessary warning possible.
+// At most this many networks are remembered, which bounds the memory. Forgetting a network can only
+// cause an unnecessary warning.
 constexpr std::size_t remembered_networks_max = 10'000;
 
 std::optional<ipam::Prefix> network_of_object(const Object& object) {
@@ -30,7 +31,8 @@ std::optional<std::string_view> vrf_of_object(const Object& object) {
   return std::visit(vrf_of_row, object);
 }
 
-// Subnet calculators print the bounds of a network, which do not show that an address is in use.
+// Returns whether the addresses are just the bounds of the network, as subnet calculators print
+// them. Such a cell does not show that an address is in use.
 bool describes_bounds(const AddressSpan& span, const ipam::Prefix& network,
                       std::string_view label) {
   const bool is_start = span.first.value - network.base.value <= 1;

@@ -1,4 +1,5 @@
-// Reports the addresses in the cells of a table that do not become an object. Pure.
+// Reports the addresses in the cells of a table that do not become an object. This code does no
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +16,13 @@ namespace transfer {
 // Passes all cells of a row that is not imported to the check for skipped addresses.
 void note_skipped_row(const CsvRecord& row, Findings& findings);
 
-// The check for skipped addresses knows only the networks of the file. A list of hosts usually
-// comes without its networks, so its other columns also get one warning each.
+// Warns about addresses in columns that are not imported as addresses, once for each column.
+// SkippedAddresses does not cover this, because it checks only the file's networks, and a list of
+// hosts usually has none.
 class StrayAddresses {
  public:
-  // These two record what the table is known to import.
+  // These two functions record the networks and hosts that the table imports, which need no
+  // warning.
   void add_network(const ipam::Prefix& network);
   void add_host(const ipam::Address& address) { hosts_.insert(address); }
 

@@ -33,7 +33,7 @@ std::string_view sampled_cell(const CsvRecord& row, std::size_t column) {
   return column < row.cells.size() ? std::string_view(row.cells[column]) : std::string_view();
 }
 
-// What the sample has in one column.
+// Counts the kinds of values that the sample has in one column.
 class ColumnContent {
  public:
   ColumnContent(const std::vector<CsvRecord>& rows, std::size_t column) {
@@ -63,7 +63,8 @@ class ColumnContent {
   std::size_t addresses() const {
     return count({CellKind::address, CellKind::interface, CellKind::prefix, CellKind::range});
   }
-  // The column has values, and none of them is an attempt at an address.
+  // Returns whether the column has values, none of which looks like an address, even a partial or
+  // malformed one.
   bool is_something_else() const {
     return filled > 0 && addresses() + count({CellKind::partial, CellKind::malformed}) == 0;
   }
@@ -93,7 +94,7 @@ class ColumnJudge {
       if (is_open(i) && has_other_meaning(i)) columns_[i].field.clear();
     find_networks_with_masks();
     keep_one_of_each();
-    // Notes are the description of a table that has no other.
+    // A notes column becomes the description if the table has no description column.
     for (std::size_t i = 0; i < columns_.size(); ++i)
       if (is_loose(i) && columns_[i].field == "comments" && !has({"description"}))
         columns_[i].field = "description";
@@ -109,7 +110,8 @@ class ColumnJudge {
   bool has(std::initializer_list<std::string_view> fields) const {
     return has_column_for(columns_, fields);
   }
-  // A column with exactly the name of its field keeps it, so that wrong values are errors.
+  // Returns whether the column's field may still be changed. A column with exactly the name of its
+  // field keeps that field, so that wrong values are reported as errors.
   bool is_open(std::size_t i) const {
     return !columns_[i].is_fixed && columns_[i].header != columns_[i].field;
   }
@@ -182,7 +184,8 @@ class ColumnJudge {
     if (field == "gateway") return !has({"ip"}) && content.is_only({text});
     if (!is_one_of(field, {"ip", "cidr", "range", "start", "end"})) return false;
     if (field == "cidr" && content.has_network_ids) return false;
-    // Without a mask, such a column cannot name the networks of the hosts.
+    // A network column that has only plain addresses, and no mask column next to it, cannot define
+    // the hosts' networks.
     if (field == "cidr" && content.is_only({address}) && !has({"mask"}) && has_addresses_in("ip"))
       return true;
     const bool has_last_octets =
@@ -192,7 +195,8 @@ class ColumnJudge {
            (has_addresses() || has({"vlan", "vid"}));
   }
 
-  // Next to a mask, columns such as "First usable" and "Last usable" say where a row is.
+  // If the table has a mask column, columns such as "First usable" and "Last usable" become the
+  // start and the end of a range.
   void find_bounds_with_masks() {
     if (!has({"mask"})) return;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
@@ -200,13 +204,15 @@ class ColumnJudge {
           !contents_[i].is_mostly({CellKind::address}))
         continue;
       const std::string_view bound = bound_field_of(columns_[i].header);
-      // An earlier column with an unknown name may have the network addresses.
+      // The search stops at an address column with an unknown name, because that column may hold
+      // the network addresses.
       if (bound.empty() && !has({"start"}) && first_unknown({CellKind::address}) == i) return;
       if (!has({bound})) columns_[i].field = bound;
     }
   }
 
-  // No column that is named like an address has one, so the content decides.
+  // Chooses the address column by its content. This is used if no column with an address-like name
+  // contains addresses.
   void guess_addresses() {
     using enum CellKind;
     if (has({"rd"}) || (has({"ip"}) && sample_.has_network)) return;
@@ -250,7 +256,7 @@ class ColumnJudge {
     guessed_.push_back(i);
   }
 
-  // Each address is the first or the last usable one of the network in its row.
+  // Returns whether each address is the first or the last usable one of the network in its row.
   bool has_gateways(std::size_t networks, std::size_t addresses) const {
     return std::ranges::all_of(sample_.rows, [=](const CsvRecord& row) {
       const auto network = read_network(sampled_cell(row, networks));
@@ -276,7 +282,8 @@ class ColumnJudge {
     }
   }
 
-  // Of several columns for one field, the one with the strongest name wins, and then the first.
+  // If several columns map to one field, keeps the column whose name matches best, or else the
+  // first.
   void keep_one_of_each() {
     std::vector<int> ranks;
     ranks.reserve(columns_.size());
@@ -289,7 +296,8 @@ class ColumnJudge {
       for (std::size_t other = 0; other < columns_.size(); ++other) {
         if (other == i || columns_[other].field != field) continue;
         if (is_per_family && contents_[other].is_ipv6 != contents_[i].is_ipv6) continue;
-        // Each address of a row is allocated, and its networks must agree.
+        // Several address columns can be kept, because each address of a row is allocated, and
+        // several network columns must agree.
         const bool is_overruled = field != "ip" && columns_[other].is_fixed && ranks[i] < 3;
         if (is_address_field(field) && !is_overruled && (ranks[i] > 0 || contents_[i].filled == 0))
           continue;
@@ -305,7 +313,7 @@ class ColumnJudge {
   Findings& findings_;
   TableColumns columns_;
   std::vector<ColumnContent> contents_;
-  std::vector<std::size_t> guessed_;  // the columns whose values chose their fields
+  std::vector<std::size_t> guessed_;  // The columns whose fields were guessed from their values.
 };
 
 }  // namespace
@@ -367,7 +375,8 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
     has_name_detail = has_name_detail || field == "rd" || name == "domain";
     if (!field.empty() || cells[i].starts_with(metadata_column_prefix)) ++match.known;
   }
-  // One word that is a column name in some language, such as "red", is not enough.
+  // A single word that is a column name in some language, such as "red" (Spanish for network), is
+  // not enough to make the row a header.
   const bool has_key = match.key != SIZE_MAX &&
                        (match.known > 1 || !field_of(cells[match.key]).empty() ||
                         correction_for(cells[match.key], options) != nullptr ||

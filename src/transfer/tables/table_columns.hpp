@@ -1,5 +1,5 @@
 // Decides which field each column of a table fills, from its name, a sample of its values and the
-// user's corrections. Pure.
+// user's corrections. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -26,9 +26,9 @@ enum class TableDialect : std::uint8_t {
 
 struct TableColumn {
   std::string header;     // as in the file, or "column 3"
-  std::string label;      // Field::label
+  std::string label;      // The value for Field::label.
   std::string field;      // Field::name, or dhcp_range, dhcp_start or dhcp_end
-  bool is_fixed = false;  // The user or the dialect has chosen the field.
+  bool is_fixed = false;  // True if the user or the dialect has chosen the field.
 };
 using TableColumns = std::vector<TableColumn>;
 
@@ -36,27 +36,28 @@ struct TableSample {
   const std::vector<std::string>& header;
   const std::vector<CsvRecord>& rows;
   TableDialect dialect;
-  bool has_network;  // A title names the network, so the rows may have only last octets.
+  bool has_network;  // True if a title names the network, so the rows may have only last octets.
 };
 
-// Warns if it has to guess which column has the addresses.
+// Decides which field each column fills. Warns if it has to guess which column has the addresses.
 TableColumns judge_columns(const TableSample& sample, std::uint64_t line, Findings& findings);
 void report_columns(const TableColumns& columns, const TableSample& sample, Findings& findings);
 bool has_column_for(const TableColumns& columns, std::initializer_list<std::string_view> fields);
 
-// The field says where a network, an address or a range is.
+// Returns whether the field holds a network, an address or a range.
 bool is_address_field(std::string_view field);
 
 // How well the cells of a row fit the header of a table.
 struct HeaderMatch {
   std::size_t known = 0;  // the number of known column names
-  bool is_clear = false;  // The names describe addresses, VLANs or VRFs.
-  bool has_name = false;  // Without other evidence, a column of names lists VRFs.
+  bool is_clear = false;  // True if the column names describe addresses, VLANs or VRFs.
+  // True if there is a column of names. Without other evidence, such a table lists VRFs.
+  bool has_name = false;
   std::size_t key = SIZE_MAX;  // the first column for addresses, or else for VIDs
 };
 HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOptions& options);
 
-// Stops the findings if one of the user's corrections names an unknown field.
+// Stops the import with an error if a --column option names an unknown field.
 void check_column_corrections(Findings& findings);
 
 }  // namespace transfer

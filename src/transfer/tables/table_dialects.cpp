@@ -14,7 +14,8 @@
 namespace transfer {
 namespace {
 
-// phpIPAM groups VLANs by their L2 domain and never by their location.
+// Uses the L2 domain as the VLAN group, because phpIPAM groups VLANs by L2 domain and never by
+// location.
 void add_l2_domain(std::vector<Field>& fields) {
   std::string domain = "default";
   for (const Field& field : fields)
@@ -64,7 +65,8 @@ void fix_field(TableColumn& column, std::string_view field) {
   column.is_fixed = true;
 }
 
-// Nautobot names a related object by its natural key, as in "status__name".
+// Maps a column of a Nautobot export to its field. Nautobot names a related object by its natural
+// key, as in "status__name".
 void name_nautobot_column(TableColumn& column, bool has_place) {
   constexpr std::string_view key_suffix = "__name";
   std::string name = word_of(column.header);
@@ -121,7 +123,8 @@ void translate_windows(std::vector<Field>& fields) {
     if (is_client && !has_mac && read_mac(field.value)) field.name = "mac";
     if (field.name == "expires_at" && is_reservation) field.name.clear();
     if (field.name == "name" && is_scope && !has_description) field.name = "description";
-    // The state of a scope says only whether this server gives out leases from it.
+    // A scope's state is not used as the network's status, because it says only whether this server
+    // leases addresses from the scope.
     if (field.name == "status" && is_scope && word_of(field.value) != "active") field.name.clear();
   }
   const bool has_end = filled_field(fields, "expires_at") != nullptr;
@@ -135,7 +138,8 @@ void name_kea_column(TableColumn& column) {
     fix_field(column, shown_field);
 }
 
-// The lease file has numbers for states and types, and a dump of the database has their names.
+// Translates a row of Kea's leases. The lease file has numbers for states and types, and a dump of
+// the database has their names.
 bool translate_kea(std::vector<Field>& fields, Findings& findings) {
   const std::string state = labelled_value(fields, "state");
   const std::string lifetime = labelled_value(fields, "valid_lifetime");
@@ -155,7 +159,7 @@ bool translate_kea(std::vector<Field>& fields, Findings& findings) {
   Field* const address = filled_field(fields, "ip");
   if (address == nullptr || !is_one_of(labelled_value(fields, "lease_type"), {"2", "IA_PD"}))
     return true;
-  // A delegated prefix is a network.
+  // A delegated prefix is imported as a network.
   address->name = "cidr";
   address->value += "/" + labelled_value(fields, "prefix_len");
   return true;
@@ -182,7 +186,8 @@ void name_web_column(TableColumn& column) {
 bool translate_web_row(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   std::erase_if(fields, [](const Field& field) { return field.name == shown_field; });
   const std::string type = labelled_value(fields, "type");
-  // Such a VLAN has no data of its own, and importing its networks brings it back.
+  // An implicit VLAN is skipped, because it has no data of its own and importing its networks
+  // creates it again.
   if (type == "implicit vlan") return false;
   if (type == "observation") {
     findings.note_skipped(line, "an observed host", labelled_value(fields, "ip"));
@@ -257,7 +262,7 @@ void name_dialect_columns(TableDialect dialect, TableColumns& columns) {
         if (name == "note") fix_field(column, "");
         break;
       case TableDialect::netbox:
-        // These columns repeat what other rows or columns say.
+        // These columns are not imported, because they repeat what other rows or columns say.
         if (is_one_of(name, {"prefixes", "size", "assigned"})) column.field = shown_field;
         break;
       case TableDialect::nautobot: name_nautobot_column(column, has_place); break;

@@ -1,4 +1,4 @@
-// The column names and notations in the tables that other tools export. Pure.
+// The column names and notations in the tables that other tools export. This code does no I/O.
 #pragma once
 
 #include <map>

@@ -18,8 +18,8 @@ constexpr std::string_view separator_mark = "sep=";  // Excel reads the separato
 // The evidence that a file is a table with one particular separator.
 struct CsvLayout {
   char separator = ',';
-  std::size_t known = 0;         // the known names in the best header
-  bool has_text_header = false;  // A row of texts is above the first row with an address.
+  std::size_t known = 0;         // The number of known column names in the best header.
+  bool has_text_header = false;  // True if a row of text precedes the first row with an address.
   std::size_t data_rows = 0;     // rows with several cells, of which one is just an address
   std::size_t rows = 0;
   bool is_infoblox = false;

@@ -1,4 +1,5 @@
-// Reads CSV files. It finds the separator and passes the records to a SheetReader. Pure.
+// Reads CSV files. It finds the separator and passes the records to a SheetReader. This code does
+// no I/O.
 #pragma once
 
 #include <optional>
@@ -20,7 +21,7 @@ class TableReader final : public FormatReader {
   void finish(Findings& findings) override;
 
   static Match match(std::string_view head);
-  // Whether a text with this beginning has a header line.
+  // Returns whether a text with this beginning has a header line.
   static bool is_table(std::string_view head);
 
  private:

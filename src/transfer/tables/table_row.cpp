@@ -15,7 +15,8 @@
 namespace transfer {
 namespace {
 
-// Each address copies the other fields of its row, so this bounds the work for one row.
+// The maximum number of addresses in one row. Each address gets a copy of the row's other fields,
+// so this bounds the work.
 constexpr std::size_t row_addresses_max = 16;
 
 bool is_whole_number(std::string_view text) {
@@ -48,7 +49,8 @@ void split_cell(Field& field, std::vector<Field>& more) {
     if (field.value.find_first_not_of(" ,;/\n", end) != mention.begin) return;
     end = mention.end;
     Field part{field.name, field.value.substr(mention.begin, end - mention.begin), field.label};
-    // A network has one gateway.
+    // A network has only one gateway, so further addresses of the same family are not used as
+    // gateways.
     if (field.name == "gateway" && !parts.empty() && mention.family() == mentions[0].family())
       part.name.clear();
     parts.push_back(std::move(part));
@@ -88,7 +90,8 @@ void split_cells(std::vector<Field>& fields) {
   fields.insert(fields.end(), more.begin(), more.end());
 }
 
-// Returns nothing for a field that applies to both families.
+// Returns the address family of the field's value, or nothing if the field applies to both
+// families.
 std::optional<ipam::Family> family_of_field(const Field& field) {
   constexpr std::uint32_t ipv4_bits = 32;
   if (says_nothing(field.value)) return std::nullopt;
@@ -129,7 +132,8 @@ std::vector<Field> take_further_addresses(std::vector<Field>& fields) {
   return further;
 }
 
-// A column called Type often has the kind of a device or of a network.
+// Checks whether a column called Type states the type of the row. Such a column often holds the
+// kind of a device or of a network instead.
 void check_stated_type(std::vector<Field>& fields) {
   Field* const type = filled_field(fields, "type");
   if (type == nullptr) return;
@@ -175,7 +179,7 @@ std::optional<ipam::Prefix> network_fitting(const Range& range, std::string_view
   return fits ? std::optional(network) : std::nullopt;
 }
 
-// A range or a first address that fits the mask next to it is a subnet, and not a pool.
+// Turns the row into a subnet if its range or its first address matches the mask in the same row.
 void take_range_as_subnet(std::vector<Field>& fields) {
   const Field* const mask = filled_field(fields, "mask");
   if (mask == nullptr || filled_field(fields, "cidr") != nullptr) return;
@@ -192,11 +196,13 @@ void take_range_as_subnet(std::vector<Field>& fields) {
   const auto network = range ? network_fitting(*range, mask->value) : std::nullopt;
   if (!network) return;
   const bool is_single = range->first == range->last;
-  // The first usable address is a host in a column of hosts, and a range if it is also the last.
+  // A single address stays as it is if the row gives it as both ends of a range, or if it is in a
+  // column of hosts and is not the network address.
   if (is_single && (last != nullptr || (is_host_column && range->first != network->base))) return;
   *first = {"cidr", ipam::to_string(*network), first->label};
   if (last != nullptr) last->name = shown_field;
-  // A list of hosts only names its network, which may already exist.
+  // A network in a list of hosts is marked as implied, so that it is not a conflict if it already
+  // exists.
   if (is_single && is_host_column) fields.push_back({"implied", "true", {}});
 }
 
@@ -213,7 +219,8 @@ void translate_network_status(std::vector<Field>& fields, std::uint64_t line, Fi
   }
 }
 
-// People also write the name of the router, or "Reserved", in place of its address.
+// Warns about a gateway cell that holds a word instead of an address, such as the router's name or
+// "Reserved", and does not use it as the gateway.
 void check_gateway_word(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   Field* const gateway = filled_field(fields, "gateway");
   if (gateway == nullptr || gateway->label == "gateway" ||
@@ -225,7 +232,8 @@ void check_gateway_word(std::vector<Field>& fields, std::uint64_t line, Findings
   gateway->name.clear();
 }
 
-// Also converts the end of a lease to RFC 3339. Rows of our own exports are imported as they are.
+// Returns whether the row is a lease that has ended, and converts the expiry time to RFC 3339. Rows
+// of ipam's own exports are left unchanged.
 bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   const Field* const type = filled_field(fields, "type");
   if (type != nullptr && type->value == "allocation") return false;
@@ -237,7 +245,8 @@ bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& f
   if (end == nullptr) return false;
   auto time = ipam::parse_rfc3339(base::trim(end->value));
   const bool is_local = !time;
-  // Another column about an expiry may be about a warranty or a certificate.
+  // A date that is not in RFC 3339 format counts only if the column name refers to a lease, because
+  // other expiry dates may concern a warranty or a certificate.
   if (is_local && !squeezed(end->label).starts_with("lease") && end->label != "expire") {
     if (is_one_of(word_of(end->value), {"never", "infinite"})) end->name.clear();
     return false;
@@ -389,7 +398,7 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
     if (!is_pool(field)) continue;
     const std::string name = std::exchange(field.name, {});
     const std::string text = with_leading_dot(cleaned(field.value));
-    // Without a network, the range is the object of the row.
+    // If the row has no network, the DHCP range itself is the object that the row describes.
     if (is_alone && mentions_address(text)) field.name = name.substr(name.find('_') + 1);
     if (!network || name != "dhcp_range") continue;
     for (const Mention& mention : mentions_in(text)) {

@@ -1,5 +1,6 @@
 // Turns the fields of one table row into objects. People write more into a row than object_of()
-// accepts: remarks after addresses, last octets, both address families and DHCP ranges. Pure.
+// accepts: remarks after addresses, last octets, both address families and DHCP ranges. This code
+// does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,7 +14,8 @@
 
 namespace transfer {
 
-inline constexpr std::string_view ended_lease_kind = "lease that has ended";  // Ignored::kind
+// The value of Ignored::kind for a lease that has ended.
+inline constexpr std::string_view ended_lease_kind = "lease that has ended";
 
 // Returns the first field of this name that has a value, or nullptr.
 Field* filled_field(std::vector<Field>& fields, std::string_view name);
@@ -23,13 +25,15 @@ std::optional<ipam::Prefix> network_of_row(std::vector<Field>& fields);
 // Adds the rows of one table to the findings.
 class RowInterpreter {
  public:
-  // Without `ranges`, a range is added as often as it occurs.
+  // `ranges` is used to skip repeated ranges. If it is null, a range is added as often as it
+  // occurs.
   explicit RowInterpreter(KnownRanges* ranges = nullptr) : ranges_(ranges) {}
 
-  // The networks that a title names. They complete addresses such as ".5".
+  // Sets the networks that the table's title names. They are used to complete addresses such as
+  // ".5".
   void set_networks(std::vector<ipam::Prefix> networks);
   const std::vector<ipam::Prefix>& networks() const { return networks_; }
-  // The table is known to list these hosts, so other columns may name them without a warning.
+  // Records hosts that the table lists, so that other columns may mention them without a warning.
   void expect_hosts(const std::vector<ipam::Address>& hosts);
 
   void add(std::vector<Field> fields, std::uint64_t line, Findings& findings);

@@ -17,8 +17,8 @@ std::string_view grid_cell(const CsvRecord& record, std::size_t column) {
 
 bool begins_like_number(std::string_view cell) { return cell.find_first_of("0123456789.") == 0; }
 
-// A name in the upper row also applies to the empty cells on its right, as "DHCP" does to "Start"
-// and "End".
+// Joins a header that spans two rows. A name in the upper row also applies to the empty cells on
+// its right, as "DHCP" does to "Start" and "End".
 CsvRecord joined_header(const CsvRecord& upper, CsvRecord lower) {
   lower.cells.resize(std::max(lower.cells.size(), upper.cells.size()));
   std::string group;
@@ -118,7 +118,8 @@ bool TableStack::is_new_header(std::size_t index) const {
   if (index >= waiting_.size() || waiting_[index].shape != Shape::header) return false;
   const GridRow& row = waiting_[index];
   if (!table_) return true;
-  // A row of the table can have words such as "Router" and "Network", but not as its address.
+  // A data row can also contain words such as "Router" and "Network", so the row is a header only
+  // if its cell in the address column does not look like data.
   const std::string_view key = grid_cell(row.record, key_);
   if (begins_like_number(key) || (!key.empty() && says_no_address(key))) return false;
   const bool is_apart = index == 0 ? follows_gap_ || !has_rows_
@@ -147,7 +148,8 @@ bool TableStack::has_second_header_row() const {
   if (!is_new_header(0))
     return is_new_header(1) && (!table_ || !continues_table(upper, follows_gap_));
   if (is_new_header(1) && has_keys_below(1)) return true;
-  // The lower row names the parts of a merged cell.
+  // The two rows form one header if the lower row names the columns below a merged cell of the
+  // upper row.
   for (std::size_t i = 1; i < lower.record.cells.size(); ++i)
     if (is_one_of(grid_cell(upper.record, i), {"", grid_cell(upper.record, i - 1)}) &&
         !lower.record.cells[i].empty() && !lower.record.cells[i - 1].empty())
@@ -155,7 +157,7 @@ bool TableStack::has_second_header_row() const {
   return false;
 }
 
-// Only titles are between the first row and the next header.
+// Returns whether only titles lie between the first waiting row and the next header.
 bool TableStack::is_header_ahead() const {
   for (std::size_t i = 1; i < waiting_.size(); ++i) {
     if (is_new_header(i)) return true;
@@ -177,7 +179,8 @@ std::size_t TableStack::data_rows_from(std::size_t index) const {
   return end - index;
 }
 
-// The row has no known name for addresses, but it has a text above a column of them.
+// Returns whether the first waiting row is a header with unknown column names, which is assumed if
+// it has text above a column of addresses.
 bool TableStack::is_unknown_header() const {
   constexpr std::size_t convincing_rows = 3;
   const GridRow& row = waiting_.front();
@@ -199,7 +202,8 @@ bool TableStack::starts_headerless_table() const {
   if (table_ || row.address == SIZE_MAX || is_header_ahead()) return false;
   if (row.shape == Shape::data) return !setting_.is_embedded || data_rows_from(0) > 1;
   if (row.filled > 1) return false;
-  // A single network is a title if hosts follow.
+  // A row with only a network starts a table if another such row follows. If hosts follow, it is
+  // their title.
   return waiting_.size() > 1 ? waiting_[1].is_prefix && waiting_[1].filled == 1
                              : !setting_.is_embedded;
 }

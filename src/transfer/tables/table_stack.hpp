@@ -1,5 +1,6 @@
-// Finds the tables that are below each other in some columns of a sheet. It decides for each row
-// whether it is a title, a header or a row of the current table, and looks ahead for that. Pure.
+// Finds tables that are stacked vertically within a group of columns of a sheet. It looks ahead to
+// decide whether each row is a title, a header or a row of the current table. This code does no
+// I/O.
 #pragma once
 
 #include <deque>
@@ -18,7 +19,7 @@ class TableStack {
   explicit TableStack(TableSetting setting) : setting_(std::move(setting)) {}
 
   void add(CsvRecord record, Findings& findings);
-  // Returns whether there was a table.
+  // Finishes the last table, and returns whether any table was found.
   bool finish(Findings& findings);
 
  private:
@@ -35,8 +36,8 @@ class TableStack {
     Shape shape = Shape::blank;
     HeaderMatch header = {};
     std::size_t filled = 0;
-    std::size_t address = SIZE_MAX;  // the first column that has one
-    bool is_prefix = false;          // That address is a network.
+    std::size_t address = SIZE_MAX;  // The first column that contains an address.
+    bool is_prefix = false;          // True if that address is a network prefix.
   };
 
   static GridRow classify(CsvRecord record, const ReadOptions& options);
@@ -60,11 +61,12 @@ class TableStack {
   std::vector<TitleLine> title_;
   std::optional<AddressTable> table_;
   std::vector<std::string> header_;
-  std::size_t key_ = SIZE_MAX;   // the column of the table that has its addresses or VIDs
-  bool is_export_ = false;  // ipam wrote the table, so none of its rows is a title or a header.
+  std::size_t key_ = SIZE_MAX;  // the column of the table that has its addresses or VIDs
+  // True if ipam wrote the table, so none of its rows is a title or a header.
+  bool is_export_ = false;
   bool lists_networks_ = false;
   bool has_rows_ = false;
-  bool follows_gap_ = true;      // An empty row or a title precedes the first waiting row.
+  bool follows_gap_ = true;  // True if an empty row or a title precedes the first waiting row.
   bool has_table_ = false;
 };
 

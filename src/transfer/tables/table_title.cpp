@@ -13,7 +13,8 @@
 namespace transfer {
 namespace {
 
-constexpr std::size_t title_bytes_max = 1024;  // A longer line is running text.
+// A longer line is ordinary prose and is not read as a title.
+constexpr std::size_t title_bytes_max = 1024;
 
 std::optional<ipam::Prefix> subnet_of_title(std::string_view address, std::string_view mask) {
   const auto network = read_network(address, mask);
@@ -23,7 +24,7 @@ std::optional<ipam::Prefix> subnet_of_title(std::string_view address, std::strin
   return *network;
 }
 
-// phpIPAM writes "10.0.0.0/24 - Office (vlan: 120 - office)".
+// Parses a heading of phpIPAM, such as "10.0.0.0/24 - Office (vlan: 120 - office)".
 std::optional<NetworkRow> phpipam_heading_of(std::string_view text) {
   const std::size_t end = text.find(" -");
   const auto prefix = read_network(text.substr(0, end));
@@ -70,7 +71,7 @@ std::string_view without_separators(std::string_view text) {
   return text;
 }
 
-// Returns the field that the last words before a value name.
+// Returns the field that the last words of `text` name. `text` is the label before a value.
 std::string_view field_of_label(std::string_view text) {
   constexpr int label_words_max = 3;
   text = without_separators(text);
@@ -89,7 +90,8 @@ class TitleParser {
   TitleParser(const TitleContext& context, Findings& findings)
       : context_(context), findings_(findings) {}
 
-  // Returns whether the line contributes something. `next` may have the mask for this line.
+  // Reads one line of the title, and returns whether it contained anything usable. `next` is the
+  // following line, which may have the mask for this line.
   bool read(const TitleLine& title, std::string_view next) {
     const std::string text = cleaned(title.text);
     if (text.size() > title_bytes_max) return false;
@@ -100,7 +102,8 @@ class TitleParser {
     if (heading && context_.is_phpipam_dump && text.find(" -") != text.npos) {
       if (!context_.sheet_name.empty()) heading->metadata.emplace("section", context_.sheet_name);
       networks_.push_back({title.line, *std::move(heading)});
-      innermost_ = networks_.size();  // Its description is not searched for a VLAN.
+      // The description in a phpIPAM heading is not searched for a VLAN.
+      innermost_ = networks_.size();
       return true;
     }
     if (heading && context_.creates_networks) {
@@ -208,7 +211,8 @@ class TitleParser {
   const TitleContext& context_;
   Findings& findings_;
   std::vector<Named> networks_;
-  std::size_t innermost_ = 0;  // the first network of the last line that has any
+  // The index in networks_ of the first network of the latest line that named any.
+  std::size_t innermost_ = 0;
   std::vector<Detail> details_;
   std::optional<std::uint32_t> vid_;
 };

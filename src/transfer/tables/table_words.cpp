@@ -9,9 +9,9 @@
 namespace transfer {
 namespace {
 
-constexpr std::size_t fixed_word_bytes_max = 48;  // Longer texts are in none of the lists.
+constexpr std::size_t fixed_word_bytes_max = 48;  // No recognized word is longer than this.
 
-// The words of a list are separated by spaces.
+// Returns whether the word is in `list`, whose words are separated by spaces.
 bool is_in_word_list(std::string_view word, std::string_view list) {
   if (word.empty()) return false;
   for (std::size_t at = 0; (at = list.find(word, at)) != std::string_view::npos; ++at) {
@@ -67,7 +67,7 @@ std::string_view listed_loose_field(std::string_view name) {
   return {};
 }
 
-// "DHCP", "DHCP pool", "DHCP range start" and the like.
+// Returns the field for a column name such as "DHCP", "DHCP pool" or "DHCP range start".
 std::string_view dhcp_field_of(std::string_view name) {
   if (!name.starts_with("dhcp")) return {};
   name.remove_prefix(4);

@@ -51,8 +51,8 @@ bool is_ascii_letter(char16_t c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 bool is_latin(char16_t c) {
-  // The florin is a currency sign and not a letter. Every other byte of Japanese text looks like
-  // it.
+  // The florin sign does not count as a letter, because every other byte of Japanese text decodes
+  // to it.
   constexpr char16_t florin = 0x192;
   return is_ascii_letter(c) ||
          (c >= 0xc0 && c < 0x250 && c != 0xd7 && c != 0xf7 && c != florin);
@@ -72,8 +72,8 @@ bool is_among(char16_t c, std::u16string_view signs) {
   return signs.find(c) != std::u16string_view::npos;
 }
 
-// Bytes of another encoding give letters of two scripts in one word, capitals after small letters,
-// and signs where no text has them.
+// Returns whether the decoded text is plausible. A wrong code page gives letters of two scripts in
+// one word, capitals after small letters, and symbols in unusual places.
 bool is_likely(std::u16string_view text) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char16_t c = text[i];
@@ -115,7 +115,8 @@ std::string in_utf8(const CodePage& page, std::string_view bytes) {
 std::string decode_windows_1252(std::string_view bytes) { return in_utf8(pages.front(), bytes); }
 
 bool has_only_accents(std::string_view bytes) {
-  constexpr std::size_t accents_in_a_row_max = 3;  // as in the Czech "příští"
+  // The longest plausible run of accented letters, as in the Czech "příští".
+  constexpr std::size_t accents_in_a_row_max = 3;
   const auto is_letter_at = [bytes](std::size_t at) {
     return at < bytes.size() && is_ascii_letter(static_cast<unsigned char>(bytes[at]));
   };

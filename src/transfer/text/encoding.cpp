@@ -13,7 +13,8 @@ namespace transfer {
 namespace {
 
 constexpr std::size_t encoding_name_bytes_max = 64;
-constexpr std::size_t converted_bytes = 4096;  // per call of iconv
+// The size of the output buffer for one call of iconv.
+constexpr std::size_t converted_bytes = 4096;
 
 constexpr auto windows_supersets = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"iso-8859-1", "windows-1252"}, {"latin1", "windows-1252"}, {"latin-1", "windows-1252"},
@@ -24,8 +25,8 @@ constexpr auto windows_supersets = std::to_array<std::pair<std::string_view, std
 
 std::optional<Encoding> find_encoding(std::string_view name) {
   Encoding encoding{base::lower_case(name)};
-  // iconv reads a name without letters or digits as the locale's encoding, and "//IGNORE" would
-  // drop characters silently.
+  // Only plain names are accepted. iconv reads a name without letters or digits as the locale's
+  // encoding, and "//IGNORE" would drop characters silently.
   constexpr std::string_view characters = "-_.:abcdefghijklmnopqrstuvwxyz0123456789";
   if (name.size() > encoding_name_bytes_max ||
       encoding.name.find_first_not_of(characters) != std::string::npos ||
@@ -63,7 +64,8 @@ bool Decoder::feed(std::string_view bytes, std::string& text) {
 
 bool Decoder::finish(std::string& text) {
   if (!is_open()) return false;
-  // The Hebrew and Vietnamese converters hold back a letter in case an accent follows.
+  // The converter is flushed, because those for Hebrew and Vietnamese hold back a letter in case an
+  // accent follows.
   std::array<char, converted_bytes> buffer{};
   char* out = buffer.data();
   std::size_t out_left = buffer.size();

@@ -1,4 +1,5 @@
-// Converts an encoding that the user names to UTF-8, with the C library's iconv. Pure.
+// Converts an encoding that the user names to UTF-8, with the C library's iconv. This code does no
+// I/O.
 #pragma once
 
 #include <memory>
@@ -9,10 +10,11 @@
 namespace transfer {
 
 struct Encoding {
-  std::string name;  // as iconv knows it, in lower case
+  std::string name;  // The name for iconv, in lower case.
 };
 
-// Some names select the superset that Windows writes under that name, as they do in a browser.
+// Looks up an encoding by name. As in a browser, some names select the larger encoding that Windows
+// writes under that name.
 std::optional<Encoding> find_encoding(std::string_view name);
 inline constexpr std::string_view encoding_advice =
     "a name that `iconv --list` prints, such as windows-1252, gbk or shift_jis";
@@ -21,7 +23,8 @@ class Decoder {
  public:
   explicit Decoder(const Encoding& encoding);
 
-  // Both append to `text`. They return false at the first invalid or incomplete character.
+  // Both functions append to `text`. They return false at the first invalid or incomplete
+  // character.
   bool feed(std::string_view bytes, std::string& text);
   bool finish(std::string& text);
 
@@ -33,7 +36,7 @@ class Decoder {
   };
 
   std::unique_ptr<void, Close> converter_;
-  std::string pending_;  // the first bytes of a character
+  std::string pending_;  // The first bytes of a character whose remaining bytes have not arrived.
 };
 
 }  // namespace transfer

@@ -52,7 +52,8 @@ bool is_word_byte(char c) {
          static_cast<unsigned char>(c) >= 0x80;
 }
 
-// Without an operator or a call there is nothing to calculate.
+// Returns whether the text after "@" is a plain name, as in @netops. It has no operator or function
+// call to calculate.
 bool is_spoken_name(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) {
     return is_word_byte(c) || std::string_view(" ._-@").find(c) != std::string_view::npos;
@@ -71,8 +72,8 @@ bool is_calculated(std::string_view text) {
 
 }  // namespace
 
-// A value that already begins with a mark gets a second one, because the first is part of the
-// value.
+// A formula that already begins with an apostrophe gets another one, because the existing
+// apostrophe is part of the value.
 bool needs_text_mark(std::string_view value) {
   value.remove_prefix(std::min(value.find_first_not_of(text_mark), value.size()));
   return is_calculated(value);

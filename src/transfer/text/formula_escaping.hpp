@@ -1,5 +1,5 @@
 // A spreadsheet program evaluates any CSV value that looks like a formula. A leading ' keeps such a
-// value as text. Pure.
+// value as text. This code does no I/O.
 #pragma once
 
 #include <string_view>

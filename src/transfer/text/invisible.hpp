@@ -1,5 +1,5 @@
-// Characters that take no space, and spaces beyond ASCII. Word processors, web pages and chat
-// programs add them to text that people copy. Pure.
+// Removes zero-width characters and replaces non-ASCII spaces. Word processors, web pages and chat
+// programs add them to text that people copy. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -7,15 +7,15 @@
 
 namespace transfer {
 
-// For addresses, numbers, hostnames and keywords: removes all invisible characters, replaces other
-// spaces with the ASCII one, and removes spaces and line breaks at both ends.
+// Cleans an address, a number, a hostname or a keyword. It removes all invisible characters,
+// replaces other spaces with the ASCII one, and removes spaces and line breaks at both ends.
 std::string without_invisible(std::string_view text);
 
-// Cleans a whole file, piece by piece. A character that follows a letter beyond ASCII is kept,
-// because Persian, Indic scripts and emoji need such characters.
+// Cleans a whole file, piece by piece. An invisible character that follows a non-ASCII letter is
+// kept, because Persian, Indic scripts and emoji need such characters.
 class InvisibleFilter {
  public:
-  // REQUIRES: the piece ends with a complete character.
+  // Returns the cleaned piece. REQUIRES: the piece ends with a complete character.
   std::string clean(std::string_view piece);
 
  private:

@@ -16,7 +16,8 @@ constexpr std::size_t invalid_bytes_shown = 20;
 
 }  // namespace
 
-// Boost.JSON 1.81 can skip comments, but it reads beyond its input at a slash that begins none.
+// Boost.JSON's own comment support is not used, because version 1.81 reads beyond its input at a
+// slash that does not begin a comment.
 void blank_comments(std::string& text) {
   bool in_string = false;
   for (std::size_t at = 0; at < text.size(); ++at) {

@@ -1,4 +1,5 @@
-// Parses the JSON of imported files, which may have comments and trailing commas. Pure.
+// Parses the JSON of imported files, which may have comments and trailing commas. This code does no
+// I/O.
 #pragma once
 
 #include <boost/json/value.hpp>

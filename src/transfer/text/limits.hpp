@@ -5,10 +5,13 @@
 
 namespace transfer {
 
-inline constexpr std::size_t record_bytes_max = 64 * 1024;    // a line, a table row, a JSON row
-inline constexpr std::size_t columns_max = 256;               // of a table
-inline constexpr std::size_t document_bytes_max = 256 << 20;  // a document that is read whole
-// A JSON value takes at least 24 bytes of memory, but only two bytes of the file.
+// The limit for a line, a table row or a JSON row.
+inline constexpr std::size_t record_bytes_max = 64 * 1024;
+inline constexpr std::size_t columns_max = 256;  // The limit for one table.
+// The limit for a document that is parsed all at once.
+inline constexpr std::size_t document_bytes_max = 256 << 20;
+// The number of JSON values is limited too, because a value can take only two bytes in the file but
+// takes at least 24 bytes of memory.
 inline constexpr std::size_t document_values_max = 16'000'000;
 
 }  // namespace transfer

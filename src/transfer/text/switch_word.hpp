@@ -1,4 +1,5 @@
-// Reads metadata that switches a feature on or off, such as dns.sync and dhcp.sync. Pure.
+// Reads metadata that switches a feature on or off, such as dns.sync and dhcp.sync. This code does
+// no I/O.
 #pragma once
 
 #include <algorithm>

@@ -59,7 +59,8 @@ void XmlParser::stop(std::string error) {
 }
 
 bool XmlParser::feed(std::string_view bytes, bool is_last) {
-  constexpr std::size_t piece_bytes_max = 1 << 20;  // Expat takes the size as an int.
+  // Input is passed in pieces of at most this size, because Expat takes the size as an int.
+  constexpr std::size_t piece_bytes_max = 1 << 20;
   for (bool is_done = false; !is_done && !is_stopped_;) {
     const std::string_view piece = bytes.substr(0, piece_bytes_max);
     bytes.remove_prefix(piece.size());

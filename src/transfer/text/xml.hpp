@@ -1,5 +1,5 @@
 // Parses XML with Expat, piece by piece. A document with an entity declaration, or with elements
-// nested deeper than xml_depth_max, is refused. Pure.
+// nested deeper than xml_depth_max, is refused. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,8 @@ namespace transfer {
 
 inline constexpr std::size_t xml_depth_max = 100;
 
-// Names have no namespace prefix here: "table:table-row" is "table-row".
+// The attributes of an element. Names are passed without their namespace prefix, so
+// "table:table-row" becomes "table-row".
 class XmlAttributes {
  public:
   explicit XmlAttributes(const char** pairs) : pairs_(pairs) {}
@@ -28,7 +29,7 @@ class XmlAttributes {
 class XmlHandler {
  public:
   virtual ~XmlHandler() = default;
-  // Each returns false to stop the parser without an error.
+  // Each callback can return false to stop the parser without an error.
   virtual bool start(std::string_view name, const XmlAttributes& attributes) = 0;
   virtual bool end(std::string_view name) = 0;
   virtual bool text(std::string_view piece) = 0;  // One text can come in several pieces.
@@ -41,7 +42,7 @@ class XmlParser {
 
   // Returns false once the parser has stopped. error() is empty if the handler stopped it.
   bool feed(std::string_view bytes, bool is_last);
-  // It never quotes the document, which may contain secrets.
+  // Returns the error message, which never quotes the document because it may contain secrets.
   const std::string& error() const { return error_; }
   std::uint64_t line() const;
 

@@ -1,4 +1,4 @@
-// Reads parts of untrusted binary data without leaving its bounds. Pure.
+// Reads parts of untrusted binary data without leaving its bounds. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 
 namespace transfer::workbook {
 
-// The result is shorter than `size`, or empty, if the data ends earlier.
+// Returns `size` bytes from offset `at`, or fewer if the data ends earlier.
 inline std::string_view slice(std::string_view bytes, std::size_t at, std::size_t size) {
   return bytes.substr(std::min(at, bytes.size()), size);
 }

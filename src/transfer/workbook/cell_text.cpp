@@ -19,10 +19,10 @@ using Kind = NumberFormat::Kind;
 // The placeholders in NumberFormat::pattern. XML cannot contain these characters.
 constexpr char required_digit = '\1', optional_digit = '\2';
 constexpr std::string_view placeholders = "\1\2";
-constexpr std::size_t format_code_bytes_max = 255;  // as in Excel
+constexpr std::size_t format_code_bytes_max = 255;  // Excel has the same limit.
 constexpr double exact_integer_max = 1e15;          // Spreadsheets keep 15 digits.
 constexpr std::int64_t day_seconds = 86'400;
-constexpr std::size_t escape_bytes = 7;  // _x000D_
+constexpr std::size_t escape_bytes = 7;  // The length of an escape such as _x000D_.
 
 std::optional<double> parse_decimal_fraction(std::string_view text) {
   double number = 0;
@@ -83,7 +83,8 @@ void append_code_point(std::string& out, std::uint32_t code) {
   for (int i = more; i-- > 0;) out += static_cast<char>(0x80 | (code >> (6 * i) & 0x3f));
 }
 
-// Removes the escape of `unit`, and that of the low surrogate after a high one.
+// Removes the escape of the UTF-16 code unit `unit` from the text and returns its code point. After
+// a high surrogate, it also removes the low surrogate.
 std::uint32_t take_escape(std::string_view& text, std::uint32_t unit) {
   constexpr std::uint32_t high = 0xd800, low = 0xdc00, end = 0xe000, replacement = 0xfffd;
   text.remove_prefix(escape_bytes);
@@ -139,7 +140,8 @@ NumberFormat parse_number_format(std::string_view code) {
   return format;
 }
 
-// ECMA-376 Part 1 §18.8.30. The formats 27 to 36 and 50 to 58 are East Asian dates and times.
+// Returns a built-in number format (ECMA-376 Part 1 §18.8.30). The formats 27 to 36 and 50 to 58
+// are East Asian dates and times.
 NumberFormat built_in_number_format(std::uint32_t id) {
   const auto is_in = [id](std::uint32_t first, std::uint32_t last) {
     return id >= first && id <= last;
@@ -167,7 +169,8 @@ std::string number_text(double number, const NumberFormat& format, bool is_1904)
     return format.kind == Kind::date ? date_text(seconds, is_1904) : clock_text(seconds);
   }
   if (number != std::floor(number)) return fmt::format("{:.15g}", number);
-  // The size of an IPv6 network has up to 39 digits.
+  // Numbers of up to 39 digits are written without an exponent, because the size of an IPv6 network
+  // can be that long.
   if (std::abs(number) >= exact_integer_max)
     return std::abs(number) < 1e39 ? fmt::format("{:.0f}", number) : fmt::format("{:.15g}", number);
   std::string digits = std::to_string(static_cast<std::int64_t>(number));
@@ -179,7 +182,7 @@ std::string number_text(double number, const NumberFormat& format, bool is_1904)
 std::optional<std::string> address_in_number(double number) {
   if (number < 1e9 || number >= 1e12 || number != std::floor(number)) return std::nullopt;
   const auto digits = static_cast<std::uint64_t>(number);
-  // A round number is more likely a bandwidth or a size.
+  // A multiple of a million is more likely a bandwidth or a size than an address.
   if (digits % 1'000'000 == 0) return std::nullopt;
   const std::uint64_t a = digits / 1'000'000'000, b = digits / 1'000'000 % 1000,
                       c = digits / 1000 % 1000, d = digits % 1000;
@@ -204,12 +207,14 @@ std::string escaped(std::string_view text) {
     const char c = text[i];
     const std::string_view rest = text.substr(i);
     const bool is_control = static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t';
-    // The character after four digits may itself become an escape, which begins with "_".
+    // Text that looks like the start of an escape is escaped even without the closing "_", because
+    // the next character may itself become an escape, which begins with "_".
     const bool is_like_escape =
         rest.starts_with("_x") && rest.size() >= escape_bytes &&
         base::parse_integer<std::uint32_t>(rest.substr(2, 4), 16).has_value();
     if (is_control || is_like_escape) {
-      // Lower case keeps a carriage return apart from Excel's _x000D_, which is a line break.
+      // The escape uses lower case to distinguish a real carriage return from Excel's _x000D_,
+      // which is read as a line break.
       out += fmt::format("_x{:04x}_", static_cast<int>(c));
     } else if (rest.starts_with("\xef\xbf\xbe") || rest.starts_with("\xef\xbf\xbf")) {
       out += rest[2] == '\xbe' ? "_xfffe_" : "_xffff_";  // XML does not allow these two.

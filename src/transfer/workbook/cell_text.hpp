@@ -1,5 +1,5 @@
 // Converts the values that a workbook stores to the text that its user sees. Numbers and dates do
-// not depend on the user's locale here: 1234.5 and 2030-01-31 12:00:00. Pure.
+// not depend on the user's locale here: 1234.5 and 2030-01-31 12:00:00. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,18 +15,20 @@ namespace transfer::workbook {
 struct NumberFormat {
   enum class Kind : std::uint8_t { number, percent, date, duration };
   Kind kind = Kind::number;
-  bool has_separators = false;  // for thousands
-  // The text around the digits of an integer, as in "10.0.0."0. Empty means only the digits.
+  bool has_separators = false;  // True if the format has thousands separators.
+  // The literal text and digit placeholders of an integer format such as "10.0.0."0. If empty, only
+  // the digits are shown.
   std::string pattern = {};
 };
 NumberFormat parse_number_format(std::string_view code);
 NumberFormat built_in_number_format(std::uint32_t id);
 
 std::optional<double> parse_number(std::string_view text);
-// Returns nothing unless the whole text is a decimal integer.
+// Parses a decimal integer. Returns nothing if the text has anything else.
 std::optional<std::uint32_t> parse_index(std::string_view text);
 
-// With `is_1904`, day 0 is 1904-01-01, as in workbooks from old versions of Excel for Mac.
+// Formats a cell's number. With `is_1904`, day 0 is 1904-01-01, as in workbooks from old versions
+// of Excel for Mac.
 std::string number_text(double number, const NumberFormat& format = {}, bool is_1904 = false);
 // If dots separate thousands in the user's locale, a spreadsheet program stores 192.168.100.200 as
 // the number 192168100200. Returns the address that was typed, if the number can be one.
@@ -46,10 +48,10 @@ std::string escaped(std::string_view text);
 std::string unescaped(std::string_view text);
 
 struct CellPlace {
-  std::uint32_t row = 0;     // from 1
-  std::uint32_t column = 0;  // from 0
+  std::uint32_t row = 0;     // Counted from 1.
+  std::uint32_t column = 0;  // Counted from 0.
 };
-std::string cell_name(CellPlace place);  // such as "B4"
+std::string cell_name(CellPlace place);  // Returns a name such as "B4".
 std::optional<CellPlace> parse_cell_name(std::string_view name);
 
 }  // namespace transfer::workbook

@@ -15,12 +15,14 @@ namespace transfer::workbook {
 
 namespace {
 
-// A row and a cell count this much besides their text, which limits their number too.
+// Each row and each cell counts this many bytes toward the size limit in addition to its text,
+// which also limits their number.
 constexpr std::size_t row_cost_bytes = 64;
 constexpr std::size_t cell_cost_bytes = 16;
-constexpr std::size_t column_cost_bytes = 4;  // in each row, even if the cell is empty
+// Counted for each column of each row, even if the cell is empty.
+constexpr std::size_t column_cost_bytes = 4;
 
-// Cuts a name or an error value that is repeated in messages.
+// Truncates a name or an error value that is repeated in messages.
 std::string shortened_name(std::string_view text) {
   constexpr std::size_t name_bytes_max = 128;
   text = text.substr(0, name_bytes_max);
@@ -139,7 +141,8 @@ void Grid::charge(std::size_t bytes) {
   if (bytes_ > bytes_max_ && !is_over()) stop(too_large("its cells take", bytes_max_));
 }
 
-// A row that has only the continuation of merged cells is empty, so a tall title is not repeated.
+// A row that only continues merged cells from above counts as empty, so that a title that spans
+// several rows is not repeated.
 void Grid::end_row() {
   if (sheet_.cells.empty() || is_over()) return;
   // As in the CSV file of a sheet, a row includes the empty cells at its end.

@@ -1,5 +1,6 @@
 // Assembles the cells of a workbook into rows, for all workbook formats. It resolves merged cells,
-// reports cells without a usable value, and limits the size of all rows together. Pure.
+// reports cells without a usable value, and limits the size of all rows together. This code does no
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -38,11 +39,14 @@ class Grid {
   void end_sheet();
   void skip_hidden_sheet(std::string_view name);
 
-  // REQUIRES: merges are ordered by their first row, and precede the cells of later rows.
+  // Adds a range of merged cells. REQUIRES: ranges arrive in the order of their first rows, and
+  // before the cells of later rows.
   void merge(const Merge& range);
-  // Rows must arrive from top to bottom. White space around a text is kept only in an export.
+  // Sets a cell's text. Rows must arrive from top to bottom. White space around the text is kept
+  // only if ipam exported the workbook.
   void set(CellPlace place, std::string text);
-  // Sets a number, or the address that became this number.
+  // Sets a numeric cell. If the spreadsheet program has turned an IP address into this number, the
+  // address is restored.
   void set_number(CellPlace place, double number, const NumberFormat& format, bool is_1904 = false);
   void set_error(CellPlace place, std::string_view error);
   void set_uncalculated(CellPlace place);
@@ -54,7 +58,7 @@ class Grid {
   Findings& findings() { return findings_; }
 
  private:
-  // Cells with the same problem get one message for each sheet.
+  // Counts the cells with the same problem, so that each sheet gets only one message about them.
   struct Tally {
     std::uint64_t count = 0;
     CellPlace first;
@@ -70,9 +74,9 @@ class Grid {
   };
   struct Sheet {
     std::string name;
-    std::uint32_t row = 0;   // the row the row to which `cells` belong
-    bool has_begun = false;  // The sheet has been announced to the sink.
-    bool is_export = false;  // A row was the header of an export.
+    std::uint32_t row = 0;   // The row to which `cells` belong.
+    bool has_begun = false;  // True once the sheet has been announced to the sink.
+    bool is_export = false;  // True if a row was the header of an ipam export.
     std::size_t width = 0;
     std::vector<std::string> cells;
     std::deque<Merge> merges;

@@ -29,8 +29,9 @@ struct OdsCell {
   NumberFormat format;
 };
 
-// A cell has its value and the text that was displayed. That text depends on the locale and may be
-// rounded, so it is used only if its format adds something, as in "VLAN 7", "007" or "10.0.0.7".
+// A numeric cell stores both its value and the text that was displayed. That text depends on the
+// locale and may be rounded, so it is used only if its format adds something, as in "VLAN 7", "007"
+// or "10.0.0.7".
 void set_ods_number(OdsCell& cell, double number, bool is_percentage) {
   const std::string& shown = cell.text;
   std::string digits = shown;
@@ -190,11 +191,13 @@ class OdsContent final : public XmlHandler {
       cell_.text = value_;
     }
     const bool is_empty = cell_.kind == OdsCell::Kind::text && cell_.text.empty();
-    // One cell beyond the last column is enough for the grid to refuse the row.
+    // At most one cell beyond the column limit is stored, which is enough for the grid to refuse
+    // the row.
     if (!is_empty && cells_.size() <= columns_max) cells_.push_back(std::move(cell_));
   }
 
-  // A longer run of spaces is shortened, so that a few bytes cannot expand to a full cell.
+  // A run of spaces is shortened to this length, so that a few bytes of XML cannot expand to a huge
+  // cell.
   static constexpr std::size_t spaces_max = 256;
 
   Grid& grid_;
@@ -202,7 +205,8 @@ class OdsContent final : public XmlHandler {
   std::string style_;
   std::set<std::string, std::less<>> hidden_styles_;
   std::size_t depth_ = 0;
-  std::size_t skipped_depth_ = 0, cell_depth_ = 0;  // 0 outside such an element
+  // The depths of the open skipped element and the open cell, or 0 if there is none.
+  std::size_t skipped_depth_ = 0, cell_depth_ = 0;
   CellPlace next_;
   std::uint32_t row_count_ = 1;
   std::vector<OdsCell> cells_;  // the cells of the current row

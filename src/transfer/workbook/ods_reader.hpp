@@ -1,4 +1,5 @@
-// Reads the cells of an OpenDocument spreadsheet (OpenDocument 1.3 Part 3 §9). Pure.
+// Reads the cells of an OpenDocument spreadsheet (OpenDocument 1.3 Part 3 §9). This code does no
+// I/O.
 #pragma once
 
 #include "transfer/workbook/grid.hpp"
@@ -6,7 +7,8 @@
 
 namespace transfer::workbook {
 
-// Errors are reported to the grid, except those that remain in zip.error().
+// Reads the workbook's cells into the grid. Errors are reported to the grid, except for errors of
+// the archive, which remain in zip.error().
 void read_ods(ZipReader& zip, Grid& grid);
 
 }  // namespace transfer::workbook

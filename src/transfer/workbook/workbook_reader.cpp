@@ -50,13 +50,15 @@ class TableSink final : public RowSink {
 
 }  // namespace
 
-// Any other ZIP archive matches too, because this reader explains what to do with it.
+// ZIP archives that are not workbooks also match, because this reader tells the user what to do
+// with them.
 Match match_xlsx(std::string_view head) {
   const bool is_match = head.starts_with(zip_entry_signature) && match_ods(head) == Match::none;
   return is_match ? Match::certain : Match::none;
 }
 
-// The first entry should be "mimetype", but some programs write the entries in another order.
+// An ODS file should begin with the entry "mimetype". Other entry names also match, because some
+// programs write the entries in another order.
 Match match_ods(std::string_view head) {
   constexpr std::size_t first_name_at = 30;
   if (!head.starts_with(zip_entry_signature) || head.size() < first_name_at) return Match::none;

@@ -1,4 +1,5 @@
-// The reader of the formats xlsx, ods and xls. It passes each sheet to a SheetReader. Pure.
+// The reader of the formats xlsx, ods and xls. It passes each sheet to a SheetReader. This code
+// does no I/O.
 #pragma once
 
 #include <string>

@@ -14,7 +14,8 @@ namespace transfer::workbook {
 
 namespace {
 
-// Equal sectors, and a table that gives the successor of each.
+// The equally sized sectors of a compound file, with the table that gives the next sector of each
+// chain.
 struct Sectors {
   std::string_view bytes;
   std::size_t sector_bytes = 0;
@@ -23,7 +24,8 @@ struct Sectors {
   std::string_view sector(std::size_t index) const {
     return slice(bytes, index * sector_bytes, sector_bytes);
   }
-  // A chain that loops ends when it is as long as all sectors together.
+  // Returns the joined sectors of the chain that begins at `index`. If the chain loops, reading
+  // stops after as many sectors as the file has.
   std::string chain(std::size_t index) const {
     std::string joined;
     for (std::size_t left = bytes.size() / sector_bytes + 1; left > 0; --left) {
@@ -81,11 +83,12 @@ base::Result<std::string, std::string> workbook_stream(std::string_view file) {
                     "save it as .xlsx");
 }
 
-// What FreeXL does not report about a sheet.
+// The properties of a sheet that FreeXL does not report.
 struct SheetOutline {
   bool is_hidden = false;
   bool is_complete = false;
-  std::optional<CellPlace> unreadable;  // the first such cell
+  // The first cell with a formula, an error or formatted text.
+  std::optional<CellPlace> unreadable;
   std::vector<Merge> merges;
 };
 

@@ -1,6 +1,6 @@
 // Reads an Excel 97 workbook. FreeXL provides the cells through Options::read_xls. It omits
 // formulas, merged ranges and whether a sheet is hidden without any notice, so this code finds them
-// in the file's records ([MS-CFB] and [MS-XLS]). Pure.
+// in the file's records ([MS-CFB] and [MS-XLS]). This code does no I/O.
 #pragma once
 
 #include <string_view>

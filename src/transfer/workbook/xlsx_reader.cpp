@@ -54,7 +54,8 @@ std::string resolve_part(std::string folder, std::string_view target) {
   return folder.append(target);
 }
 
-// Returns the parts to which a part refers, by their ids. The package itself has an empty name.
+// Returns the relationships of one file (part) of the workbook, by ID. An empty `part` means the
+// package as a whole.
 Relations relations_of(ZipReader& zip, const std::string& part) {
   const std::string folder = part.substr(0, part.rfind('/') + 1);
   const std::string name = fmt::format("{}_rels/{}.rels", folder, part.substr(folder.size()));
@@ -133,7 +134,7 @@ class SharedStrings final : public XmlHandler {
   std::vector<std::uint32_t> ends_;
 };
 
-// What the cells of all sheets depend on.
+// The workbook-wide data that is needed to read the cells of any sheet.
 struct Book {
   struct Sheet {
     std::string name;
@@ -142,7 +143,8 @@ struct Book {
   };
   std::vector<Sheet> sheets;
   bool is_1904 = false;
-  // Libraries that cannot calculate store 0 as each formula's result and ask for a recalculation.
+  // True if the workbook requests a recalculation. Libraries that cannot calculate formulas do
+  // that, and store 0 as each formula's result.
   bool needs_calculation = false;
   std::map<std::uint32_t, NumberFormat> formats;  // by id
   std::vector<const NumberFormat*> styles;
@@ -233,7 +235,8 @@ bool read_sheet_list(ZipReader& zip, const std::string& part, const Relations& r
     if (name == "workbookPr" && parent == "workbook")
       book.is_1904 = is_xml_true(values["date1904"]);
     if (name == "calcPr") book.needs_calculation = is_xml_true(values["fullCalcOnLoad"]);
-    // The grid refuses the first sheet beyond the limit.
+    // At most one sheet beyond the limit is stored, which is enough for the grid to refuse the
+    // workbook.
     if (name != "sheet" || parent != "sheets" || book.sheets.size() > sheets_max) return true;
     const auto found = relations.find(values["id"]);
     book.sheets.push_back({unescaped(stripped(values["name"].substr(0, name_bytes_max))),

@@ -1,4 +1,5 @@
-// Reads the cells of an Office Open XML workbook (ECMA-376, transitional or strict). Pure.
+// Reads the cells of an Office Open XML workbook (ECMA-376, transitional or strict). This code does
+// no I/O.
 #pragma once
 
 #include "transfer/workbook/grid.hpp"
@@ -6,7 +7,8 @@
 
 namespace transfer::workbook {
 
-// Errors are reported to the grid, except those that remain in zip.error().
+// Reads the workbook's cells into the grid. Errors are reported to the grid, except for errors of
+// the archive, which remain in zip.error().
 void read_xlsx(ZipReader& zip, Grid& grid);
 
 }  // namespace transfer::workbook

@@ -11,7 +11,8 @@ namespace transfer::workbook {
 
 namespace {
 
-constexpr std::uint64_t sheet_bytes_max = 2048u << 20;  // well below the limit of a ZIP entry
+// The size limit for a sheet, which is well below the 4 GiB limit of a ZIP entry.
+constexpr std::uint64_t sheet_bytes_max = 2048u << 20;
 
 constexpr std::string_view xml_declaration =
     "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n";

@@ -1,5 +1,6 @@
 // Writes rows as an .xlsx workbook with the columns of the CSV export. Every cell is text, so a
-// spreadsheet program neither calculates nor converts it. The output can be streamed. Pure.
+// spreadsheet program neither calculates nor converts it. The output can be streamed. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -27,11 +28,12 @@ class XlsxWriter {
   void begin(std::string& out);
   void write(std::string& out, const Object& object);
   void write(std::string& out, const std::vector<std::string>& cells);
-  // Appends what the compressor still holds. REQUIRES: between begin() and end().
+  // Appends the output that the compressor has buffered. REQUIRES: begin() has been called, and
+  // end() has not.
   void flush(std::string& out);
   void end(std::string& out);
 
-  // The uncompressed size of the rows since flush(), which is a measure of the work done.
+  // Returns the uncompressed size of the rows since flush(), which is a measure of the work done.
   std::size_t unflushed_bytes() const { return unflushed_bytes_; }
 
  private:
@@ -42,9 +44,9 @@ class XlsxWriter {
   ZipWriter zip_;
   std::uint32_t sheet_rows_max_;
   bool has_catalog_columns_ = false;
-  std::vector<std::string> header_;  // It is empty for the columns of the export.
+  std::vector<std::string> header_;  // If empty, the standard columns of the export are used.
   std::uint32_t sheet_count_ = 0;
-  std::uint32_t row_count_ = 0;  // in this sheet
+  std::uint32_t row_count_ = 0;  // The number of rows in the current sheet.
   std::uint64_t sheet_bytes_ = 0;
   std::size_t unflushed_bytes_ = 0;
 };

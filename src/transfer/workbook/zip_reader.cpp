@@ -16,7 +16,8 @@ namespace transfer::workbook {
 namespace {
 
 constexpr std::size_t unzip_piece_bytes = 64u << 10;
-// Expat parses an unfinished tag again with each piece, which would take quadratic time.
+// The size of a tag is limited, because Expat parses an unfinished tag again with each piece, which
+// would take quadratic time.
 constexpr std::size_t tag_bytes_max = 1u << 20;
 
 struct MemoryFile {
@@ -105,7 +106,7 @@ class EntryParser final : private XmlHandler {
 
   XmlHandler& handler_;
   XmlParser parser_;
-  std::size_t silent_bytes_ = 0;  // since the last call of the handler
+  std::size_t silent_bytes_ = 0;  // The bytes that were fed since the last call of the handler.
 };
 
 constexpr std::size_t tag_name_bytes_max = 64;
@@ -238,7 +239,8 @@ bool ZipReader::parse_element(std::string_view name, std::string_view element,
     is_found = at != window.npos;
     return !is_found || parser.feed(std::string_view(window).substr(at), false);
   });
-  // The parser fails after the element, and parse() reports XML that is really malformed.
+  // Parser errors are ignored here, because the parser always fails after the element. A later
+  // parse() reports XML that is really malformed.
   return error_.empty();
 }
 

@@ -1,5 +1,5 @@
 // Reads the entries of a ZIP archive in memory with minizip, and limits their unpacked size. Entry
-// names ignore letter case, as the parts of an Office document do. Pure.
+// names ignore letter case, as the parts of an Office document do. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -14,9 +14,9 @@
 
 namespace transfer::workbook {
 
-// The message for a workbook that is malformed in the given way.
+// Returns the message for a workbook that is malformed in the given way.
 std::string damaged(std::string_view cause);
-// The message for a workbook of which `what` exceeds a limit in bytes.
+// Returns the message for a workbook in which `what` is larger than `bytes_max`.
 std::string too_large(std::string_view what, std::size_t bytes_max);
 inline constexpr std::string_view password_protected =
     "the workbook is protected by a password: save a copy without the password";
@@ -30,8 +30,9 @@ class ZipReader {
 
   bool has(std::string_view name) const;
   bool parse(std::string_view name, XmlHandler& handler);
-  // Parses only the first element with this name, if there is one, which is much faster. The size
-  // of the entry is checked but not counted, so a call of parse() must follow.
+  // Parses only the first element with this name, if there is one, which is much faster than
+  // parse(). The size of the entry is checked but not counted toward the total, so a call of
+  // parse() must follow.
   bool parse_element(std::string_view name, std::string_view element, XmlHandler& handler);
 
   const std::string& error() const { return error_; }

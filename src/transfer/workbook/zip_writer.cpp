@@ -27,7 +27,8 @@ constexpr auto le64 = little_endian<8>;
 // The fields that an entry's header and its record in the directory have in common.
 std::string entry_fields(std::uint64_t version) {
   constexpr std::uint64_t sizes_follow = 8;
-  constexpr std::uint64_t first_day = 0x21;  // 1980-01-01, so that equal exports have equal bytes
+  // The fixed date 1980-01-01 makes equal exports byte-identical.
+  constexpr std::uint64_t first_day = 0x21;
   return le16(version) + le16(sizes_follow) + le16(Z_DEFLATED) + le16(0) + le16(first_day);
 }
 
@@ -101,7 +102,7 @@ void ZipWriter::end(std::string& out) {
 }
 
 void ZipWriter::pack(std::string& out, std::string_view bytes, int mode) {
-  // zlib does not write to its input, although the type would allow it.
+  // The const_cast is safe, because zlib does not write to its input.
   stream_->next_in = reinterpret_cast<Bytef*>(const_cast<char*>(bytes.data()));
   stream_->avail_in = static_cast<uInt>(bytes.size());
   std::array<char, 4096> packed{};

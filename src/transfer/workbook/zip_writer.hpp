@@ -1,5 +1,5 @@
 // Writes a ZIP archive as a stream. Each entry's size and checksum follow its data, whereas minizip
-// would seek back to the entry's header. Pure.
+// would seek back to the entry's header. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,12 +15,12 @@ namespace transfer::workbook {
 // REQUIRES: there are fewer than 65,535 entries, and each is smaller than 4 GiB.
 class ZipWriter {
  public:
-  // Offsets from `zip64_offset` on are written in the ZIP64 format.
+  // Offsets of at least `zip64_offset` are written in the ZIP64 format.
   explicit ZipWriter(std::uint64_t zip64_offset = UINT32_MAX);
 
   void begin_entry(std::string& out, std::string_view name);
   void write(std::string& out, std::string_view bytes);
-  // Appends what the compressor still holds of the open entry.
+  // Appends the output that the compressor has buffered for the open entry.
   void flush(std::string& out);
   void end_entry(std::string& out);
   void add_entry(std::string& out, std::string_view name, std::string_view bytes);
