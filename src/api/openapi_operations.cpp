@@ -18,7 +18,8 @@ namespace {
 
 namespace json = boost::json;
 
-// The rules in readable_name() would give these routes a misleading name.
+// These routes have explicit names, because the rules in readable_name() would give them misleading
+// ones.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 29> irregular_names{{
     {"DELETE /people/tokens", "revokeTokensOfPerson"},
     {"DELETE /whoami/tokens/{id}", "revokePersonalToken"},
@@ -92,7 +93,8 @@ json::object described(std::string_view schema, std::string_view description) {
   return result;
 }
 
-// An operation has the id from the route's path, and its fields and parameters except dry_run.
+// Returns the schema of a transaction operation. It has the id from the route's path, and the
+// route's fields and parameters except dry_run.
 json::object operation_schema(const Route& route) {
   const RouteOperation& operation = route.operation;
   json::object properties;
@@ -103,7 +105,8 @@ json::object operation_schema(const Route& route) {
     properties[operation.id_field] = described(
         R"({"type":"string"})",
         fmt::format("An ID such as {}, or a reference such as $0.id", operation.example_id));
-    // The filter of a new subnet replaces the id of its parent.
+    // The id is optional if the route has `where`, because that filter can select the parent of a
+    // new subnet instead.
     if (std::ranges::find(route.body, "where", &BodyField::name) == route.body.end())
       required.emplace_back(operation.id_field);
   }

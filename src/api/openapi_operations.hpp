@@ -1,5 +1,5 @@
 // The parts of /openapi.json that name routes and describe them as operations of a transaction.
-// Both follow from the route table. Pure.
+// Both follow from the route table. This code does no I/O.
 #pragma once
 
 #include <string>

@@ -166,7 +166,7 @@ RecordSchema schema_of_record() {
                          ipam::id_kind(ipam::IdOfRecord<Record>()).prefix),
              fmt::format("The ID of the {}", Kind::noun));
   Kind::for_each_field([&]<class Field>(const Field& field) {
-    // Empty metadata is omitted.
+    // Metadata is not a required property, because responses omit it when it is empty.
     schema.add(field.name, response_schema_of(field), "The " + std::string(field.help),
                !std::is_same_v<typename Field::Value, ipam::Metadata>);
   });
@@ -205,7 +205,8 @@ std::optional<FieldDescription> describe_field(const Route& route, std::string_v
   const std::string_view path = route.pattern;
   std::string_view schema = route.returns;
   if (schema.starts_with("[]")) schema.remove_prefix(2);
-  if (schema == "Allocations") schema = "Allocation";  // It is one allocation or an array.
+  // "Allocations" means one allocation or an array of allocations.
+  if (schema == "Allocations") schema = "Allocation";
   for (const std::string_view scope : {path.substr(path.rfind('/') + 1), schema})
     if (auto own = listed_field(fmt::format("{} {}", scope, name))) return own;
   if (auto own = field_of_record(schema, name)) return own;

@@ -1,5 +1,6 @@
 // The parts of /openapi.json that follow from the kinds of records (ipam/model/records/kinds.hpp).
-// The schema of a record has the kind's name with a capital letter, such as "Vlan". Pure.
+// The schema of a record has the kind's name with a capital letter, such as "Vlan". This code does
+// no I/O.
 #pragma once
 
 #include <optional>
@@ -13,17 +14,17 @@
 namespace api {
 
 struct FieldDescription {
-  std::string schema;  // It is a JSON Schema without the description.
+  std::string schema;  // a JSON Schema without the description
   std::string description;
-  std::string example;  // It is JSON, or empty if there is none.
+  std::string example;  // JSON text, or empty if there is no example
 };
 
-// Describes a field of the route's body. It uses the first of these that it finds:
+// Describes a field of the route's body, using the first of these sources that has the field:
 //
-// 1. the row "SCOPE NAME" of field_texts(), in which the scope is the last segment of the route's
-//    path or the schema that it returns,
-// 2. the table of fields or the attributes of the record that the route returns,
-// 3. the row "NAME" of field_texts(), which means the same in every route.
+// 1. The row "SCOPE NAME" of field_texts(), where SCOPE is the last segment of the route's path or
+//    the schema that the route returns.
+// 2. The field table or the attributes of the record that the route returns.
+// 3. The row "NAME" of field_texts(), which applies to every route.
 std::optional<FieldDescription> describe_field(const Route& route, std::string_view name);
 
 // Returns the row "PATTERN NAME" of parameter_texts(), or else the row "NAME", or else nullptr.

@@ -78,7 +78,7 @@ const std::string history_item_schema = R"({"type":"object",
 "new":{"type":["string","integer","boolean","array","null"],"items":{"type":"string"}}}}},
 "undoable":{"type":"boolean"}}})";
 
-// An object whose named properties are always there.
+// In these schemas, `required` lists the properties that a response always has.
 const SchemaText schemas[] = {
     {"Index", R"({"type":"object","required":["service","version","routes"],"properties":{
 "service":{"type":"string"},"version":{"type":"string"},

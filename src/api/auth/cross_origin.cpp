@@ -20,8 +20,8 @@ std::optional<http::Response> answer_preflight(Origins origins, const http::Requ
   if (is_of_named_origin(origins, request))
     response.headers = {
         {"Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS"},
-        // The headers are listed individually, because a page must not send those with which a
-        // proxy names the signed-in user.
+        // The allowed headers are listed individually, because a web page must not be able to send
+        // the headers in which a proxy names the signed-in user.
         {"Access-Control-Allow-Headers",
          "Authorization, Cache-Control, Content-Type, Idempotency-Key, If-Match, If-None-Match, "
          "Last-Event-ID, X-Ipam-Message, X-Ipam-Min-Revision, X-Requested-With"},

@@ -1,6 +1,6 @@
 // CORS (the Fetch standard, §3.2) lets web pages from the origins in --cors-origins use the API.
 // They must send a token if authentication is on. Cookies are not allowed, so they cannot use
-// authentication by a proxy. Pure.
+// authentication by a proxy. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -11,11 +11,12 @@
 
 namespace api {
 
-using Origins = std::span<const std::string>;  // as "https://portal.example.com:8443"
+using Origins = std::span<const std::string>;  // for example, "https://portal.example.com:8443"
 
 bool is_of_named_origin(Origins origins, const http::Request& request);
 // Returns the response if the request is a CORS preflight. A preflight has no token, so the
-// response reveals nothing about routes. It allows nothing unless allow_origin() is applied.
+// response reveals nothing about routes. The browser gets permission only if the caller also passes
+// the response to allow_origin().
 std::optional<http::Response> answer_preflight(Origins origins, const http::Request& request);
 // Lets the requesting page read the response if its origin is listed.
 void allow_origin(Origins origins, const http::Request& request, http::Response& response);

@@ -1,5 +1,5 @@
 // Turns a person whom the identity provider has verified into the write that creates a session.
-// Pure.
+// This code does no I/O.
 #pragma once
 
 #include <string>
@@ -15,12 +15,14 @@ struct VerifiedPerson {
   std::string subject = {};
   std::string name = {};
   std::vector<std::string> groups = {};
-  std::vector<std::string> claim_names = {};  // A refusal lists them.
-  bool has_group_overage = false;             // The provider omitted the groups as too many.
+  // The names of the ID token's claims, which the error message lists if sign-in is refused.
+  std::vector<std::string> claim_names = {};
+  // True if the identity provider omitted the groups because there were too many.
+  bool has_group_overage = false;
 };
 
 // Returns an IssueToken, or an Answer if the person's name or subject cannot be stored.
-// REQUIRES: `state` is behind the read barrier, so that it has all grants.
+// REQUIRES: the read barrier has completed, so that `state` has all committed grants.
 Body new_session(const SessionRules& rules, const VerifiedPerson& person,
                  const ipam::StateMachine& state);
 

@@ -95,7 +95,7 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
   const auto names = values_of(request, rules.user_header);
   if (names.empty()) return std::nullopt;
   const auto groups_given = values_of(request, rules.groups_header);
-  // If a header occurs twice, one copy comes from the client.
+  // A repeated header is refused, because one of its copies must have come from the client.
   if (names.size() > 1 || groups_given.size() > 1)
     return Forbidden{fmt::format("the header {} was sent more than once. Configure the proxy to "
                                  "replace the value that clients send",

@@ -3,7 +3,7 @@
 //
 // A user has the grants of all their groups. A rule can also map a group to a token, whose
 // permissions the user gets for as long as it is valid. Only the first matching rule applies,
-// because a command carries one token. Pure.
+// because a command carries one token. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ inline constexpr std::string_view any_group = ipam::everybody_group;
 
 struct GroupToken {
   std::string group;
-  std::string token;  // its name
+  std::string token;  // the name of the token
 
   friend bool operator==(const GroupToken&, const GroupToken&) = default;
 };
@@ -31,10 +31,11 @@ struct ProxyRules {
   // this hash. If both are set, it must pass both checks.
   std::vector<ipam::Prefix> addresses = {};
   std::optional<base::Sha256> secret_hash = {};
-  std::vector<GroupToken> groups = {};  // The first one that matches counts.
+  std::vector<GroupToken> groups = {};  // The first rule that matches the user applies.
   std::string user_header = "X-Forwarded-User";
   std::string groups_header = "X-Forwarded-Groups";  // The group names are separated by commas.
-  bool is_enabled = false;                           // It accepts users even if `groups` is empty.
+  // If true, proxy authentication is on even if `groups` is empty.
+  bool is_enabled = false;
 
   bool is_on() const { return is_enabled || !groups.empty(); }
 };
@@ -48,14 +49,17 @@ struct Peer {
 };
 Peer peer_of(const ProxyRules& rules, const http::Request& request);
 
-// Returns nullopt if the request names no user. REQUIRES: it comes from a trusted proxy.
+// Returns nullopt if the request names no user.
+// REQUIRES: the request comes from a trusted proxy.
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
                                            const ipam::StateMachine& state,
                                            const ipam::ExpiryClock& clock);
 
-// Returns a complaint if the audit log cannot show this name. `source` begins the complaint.
+// Returns an error message if the audit log cannot show this name. The message begins with
+// `source`, which says where the name came from.
 std::optional<std::string> check_person_name(std::string_view source, const std::string& name);
-// Returns the groups, including that of everybody, for which there is a grant.
+// Returns those of the groups that have a grant. The group that contains every user is considered
+// too.
 std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
                                             const ipam::GrantTable& grants);
 

@@ -53,7 +53,7 @@ std::optional<std::string> check_session_origin(const SessionRules& rules,
   if (request.method == Method::get || request.method == Method::head ||
       request.method == Method::options)
     return std::nullopt;
-  // A page cannot omit this header from a change, so a request without it is not a page's.
+  // Browsers always send Origin with a write, so a request without it is not from a web page.
   const std::string* const origin = request.header("Origin");
   if (origin == nullptr || base::equal_ignoring_case(*origin, rules.origin)) return std::nullopt;
   return fmt::format(

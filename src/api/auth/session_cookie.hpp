@@ -1,4 +1,5 @@
-// The cookie that holds the secret of a session, and the settings of sessions. Pure.
+// The cookie that holds the secret of a session, and the settings of sessions. This code does no
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,7 @@
 namespace api {
 
 struct SessionRules {
-  std::string origin = {};  // It is the origin of --public-url, or empty if sign-in is off.
+  std::string origin = {};  // The origin of --public-url, or an empty string if sign-in is off.
   bool is_https = true;
   std::uint64_t session_seconds = 0;
   std::uint64_t personal_token_seconds = 0;  // The value 0 forbids personal tokens.

@@ -14,7 +14,7 @@ namespace api {
 
 namespace {
 
-// Longer secrets are not looked up, because all of ours are shorter.
+// Longer secrets are not looked up, because ipam only issues shorter ones.
 constexpr std::size_t secret_bytes_max = 512;
 
 // The name of a client that has the secret of the data directory.
@@ -47,9 +47,10 @@ bool is_of_foreign_page(const http::Request& request) {
   if (request.method == Method::get || request.method == Method::head ||
       request.method == Method::options)
     return false;
-  const std::string* const origin = request.header("Origin");  // A page cannot omit this header.
+  // A web page cannot omit this header.
+  const std::string* const origin = request.header("Origin");
   if (origin == nullptr) return false;
-  // The browser's own statement also holds if a proxy has changed the Host header.
+  // The browser's Sec-Fetch-Site header is reliable even if a proxy has changed the Host header.
   const std::string* const site_of_page = request.header("Sec-Fetch-Site");
   if (site_of_page != nullptr && *site_of_page == "same-origin") return false;
   const std::size_t scheme_end = origin->find("://");
@@ -64,7 +65,8 @@ bool is_of_foreign_page(const http::Request& request) {
   return true;
 }
 
-// A proxy recognizes people by a cookie, which their browser adds to the requests of any page.
+// Refuses a write that another website sends in the name of a proxy user. The proxy recognizes
+// users by a cookie, which the browser also adds to requests from other websites.
 Identity person(const http::Request& request, Identity identity) {
   if (!std::holds_alternative<Caller>(identity) || !is_of_foreign_page(request)) return identity;
   return Forbidden{fmt::format("a web page from {} may not make changes as the user {}. If the "
@@ -74,7 +76,8 @@ Identity person(const http::Request& request, Identity identity) {
                                quoted(std::get<Caller>(identity).actor))};
 }
 
-// A page of another website could attack any server that its visitor can reach.
+// Identifies the caller when authentication is off. Writes from other websites are refused, because
+// a web page could otherwise attack any server that its visitor can reach.
 Identity anybody(const http::Request& request, Origins origins) {
   if (!is_of_foreign_page(request) || is_of_named_origin(origins, request)) return Caller();
   return Forbidden{fmt::format("a web page from {} may not make changes while authentication is "
@@ -107,7 +110,8 @@ Identity Authentication::identify(const ipam::StateMachine& state,
                                   const ipam::ExpiryClock& clock) const {
   if (!rules_.is_required) return anybody(request_, rules_.origins);
   if (is_open_) return Caller{"nobody", ipam::Role::viewer};
-  // The user comes first, because some proxies also send a token of their own.
+  // The proxy's user header takes precedence over a token, because some proxies also send their own
+  // token.
   if (peer_.is_trusted_proxy)
     if (auto identity = signed_in_by_proxy(rules_.proxy, request_, state, clock))
       return person(request_, *std::move(identity));
@@ -145,7 +149,8 @@ Identity Authentication::identify_owner(const ipam::Token& token,
   // A person who has lost all grants must still be able to see who they are, and to sign out.
   const Route* const route = has_cookie_ ? find_route(request_) : nullptr;
   const bool asks_who = route != nullptr && route->pattern == "/whoami" && request_.query.empty();
-  caller.has_grants = false;         // Otherwise the check before the response would refuse it.
+  // If this stayed true, the grant check before the response would refuse the request.
+  caller.has_grants = false;
   caller.role = ipam::Role::viewer;  // An empty set of VRFs would make the person an editor.
   if (asks_who || is_sign_out_) return caller;
   return Forbidden{fmt::format("none of the groups of {} has a grant any more. Ask an "

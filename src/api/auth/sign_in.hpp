@@ -1,5 +1,6 @@
-// Authenticates a request. Pure: tokens are looked up in the state that this node has applied, so a
-// token that is unknown here may only be too new for this node.
+// Authenticates a request. Tokens are looked up in the state that this node has applied, so an
+// unknown token may be a new one that has not been replicated to this node yet. This code does no
+// I/O.
 #pragma once
 
 #include <optional>
@@ -25,17 +26,19 @@ class Authentication {
   // REQUIRES: `rules` and `request` outlive this object.
   Authentication(const SignInRules& rules, const http::Request& request);
 
-  // Returns the Caller that the credentials stand for in this state, or why there is none.
+  // Returns the Caller that the credentials identify in this state, or the reason why
+  // authentication failed.
   Identity identify(const ipam::StateMachine& state, const ipam::ExpiryClock& clock) const;
   // The key for rate limits: a user, a token, or an address if authentication is off. It is empty
   // if the request is not limited.
   std::string counted_as(const Caller& caller) const;
-  // The client for fair scheduling: a user or token name, or else an address.
+  // Returns the name under which the request is queued for fair scheduling: the name of the user or
+  // token, or else the client's address.
   http::Sender sender(const Identity& identity) const;
   const std::string& source() const { return peer_.source; }
-  bool is_open() const { return is_open_; }  // The route needs no authentication.
-  // Adds what concerns sessions to the response: the offer to sign in, the end of the cookie, and
-  // that no cache may keep a person's data.
+  bool is_open() const { return is_open_; }  // Returns true if the route needs no authentication.
+  // Adds the headers that concern sessions to the response. They offer sign-in, delete the session
+  // cookie, and forbid caching of a person's data, as needed.
   void complete(http::Response& response) const;
 
  private:
@@ -46,7 +49,7 @@ class Authentication {
   Peer peer_;
   std::optional<base::Sha256> secret_hash_;
   bool is_open_ = false;
-  bool has_cookie_ = false;  // `secret_hash_` is that of the cookie.
+  bool has_cookie_ = false;  // If true, `secret_hash_` is the hash of the session cookie.
   bool is_sign_out_ = false;
 };
 

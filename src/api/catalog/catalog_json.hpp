@@ -1,4 +1,4 @@
-// VLANs and labels as JSON. Pure.
+// VLANs and labels as JSON. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,17 +12,18 @@
 
 namespace api {
 
-// A VLAN names at most this many of its networks.
+// The JSON of a VLAN lists at most this many of the VLAN's networks.
 inline constexpr std::size_t vlan_networks_max = 100;
 
 // The networks of a VLAN that the caller may see. The pointers are valid until the next write.
 struct VlanUse {
   const ipam::StateMachine& plan;
-  std::vector<const ipam::Network*> networks = {};  // the oldest ones
+  std::vector<const ipam::Network*> networks = {};  // the oldest networks of the VLAN
   std::uint64_t count = 0;
 };
 
-// The results of writes and the watch events have no `use`, because it is not part of the record.
+// `use` is omitted in the responses to writes and in watch events, because the networks of a VLAN
+// are not part of its record.
 void write_vlan(JsonWriter& json, const ipam::Vlan& vlan, const VlanUse* use = nullptr);
 void write_label(JsonWriter& json, const ipam::Label& label,
                  std::optional<std::uint64_t> use_count = std::nullopt);

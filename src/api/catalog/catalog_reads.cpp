@@ -51,7 +51,7 @@ struct CatalogOrder<ipam::Vlan> {
   static constexpr int hexadecimal = 16;
 
   static Key key_of(const ipam::Vlan& vlan) { return vlan.place(); }
-  // The VID, a hyphen, and the group in hexadecimal.
+  // A cursor consists of the VID, a hyphen, and the group name in hexadecimal.
   static std::string cursor_of(const Key& place) {
     std::string text = fmt::format("{}-", place.vid);
     for (const char c : place.group) text += fmt::format("{:02x}", static_cast<unsigned char>(c));
@@ -78,7 +78,8 @@ struct CatalogOrder<ipam::Vlan> {
     for (auto it = vlans.lower_bound(from); it != vlans.end(); ++it)
       if ((has_group && it->first.group != groups.front()) || !take(*it->second)) return;
   }
-  // A VLAN with any id may have been in the window.
+  // The history query covers all VLAN ids, because a range of groups and VIDs says nothing about
+  // ids.
   static ipam::AtQuery<ipam::Vlan> query_for(const Key&, const std::optional<Key>&) { return {}; }
 };
 
@@ -105,14 +106,16 @@ struct CatalogOrder<ipam::Label> : OrderById<ipam::Label> {
   }
 };
 
-// A VLAN shows its networks, and a limited caller sees any record only through its own networks.
+// Returns true if showing a record requires the networks. A VLAN lists its networks, and a
+// VRF-limited caller sees only the records that the caller's networks use.
 template <class Record>
 bool needs_networks(const Caller& caller) {
   return std::is_same_v<Record, ipam::Vlan> || caller.is_limited();
 }
 
-// Reads one window of keys after another. Memory has the records of a window that are unchanged
-// since the list's revision. state.db is asked afterwards, so it has all the others.
+// Reads a list in consecutive ranges of keys, called windows. The records of a window that have not
+// changed since the list's revision come from memory. state.db is queried afterwards, so it
+// supplies all records that have changed.
 template <class Record>
 class CatalogList : public ReaderAt {
  public:
@@ -173,7 +176,7 @@ class CatalogList : public ReaderAt {
   }
 
  private:
-  // Returns false if the cursor is not one of this list.
+  // Returns false if the cursor does not belong to this list.
   bool begin() {
     body_.begin(revision());
     const auto& cursor = body_.page().cursor;
@@ -182,7 +185,8 @@ class CatalogList : public ReaderAt {
     return from.has_value();
   }
 
-  // The index describes the current networks, so it cannot tell what a caller saw in the past.
+  // Returns the ids that the list can contain, if an index shows that they are few. The index
+  // describes the current networks, so it cannot tell what a VRF-limited caller saw in the past.
   std::optional<std::set<ipam::IdOfRecord<Record>>> few_ids(const ipam::StateMachine& state) const {
     if (has_moment_ && caller_.is_limited()) return std::nullopt;
     if constexpr (std::is_same_v<Record, ipam::Vlan>) return few_vlans(state, caller_, filter_);
@@ -216,7 +220,8 @@ class CatalogList : public ReaderAt {
     query.only_superseded = true;
   }
 
-  const bool has_moment_;  // With `at`, the networks of the records are those of that moment too.
+  // True if the request has `at`. The networks of the records are then read at that revision too.
+  const bool has_moment_;
   PlanAt plan_;
   ipam::Revision oldest_;  // The history of these records begins here.
   const Filter filter_;
@@ -227,7 +232,7 @@ class CatalogList : public ReaderAt {
   std::optional<Key> end_;  // the exclusive end of the window; the last window has none
   bool is_window_open_ = false;
   std::map<Key, Record> window_;
-  std::optional<ipam::AtQuery<Record>> changed_;  // the next query about the window
+  std::optional<ipam::AtQuery<Record>> changed_;  // the next history query for the window
 };
 
 template <class Record>
@@ -241,7 +246,7 @@ class CatalogRecordAt : public ReaderAt {
  protected:
   Step go_on(const View& view) override {
     if (!is_known_) {
-      // Memory comes first, because state.db lacks the provisional records.
+      // The record is looked up in memory first, because provisional records are not in state.db.
       record_ = view.state.catalog().find(id_);
       is_known_ = record_ && record_->revision <= revision();
       if (!is_known_) return Ask{ipam::AtQuery<Record>{revision(), id_, id_ + 1}};

@@ -1,5 +1,5 @@
-// What a caller sees of a CatalogRecord. A token that is limited to VRFs sees a record only
-// through its own networks. Pure.
+// Decides whether and how a caller sees a CatalogRecord. A token that is limited to VRFs sees only
+// the records that the networks in those VRFs use. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,22 +13,25 @@
 
 namespace api {
 
-// Returns the VLAN with the site that the networks at `place` imply. If its name came from a
-// network, a limited caller gets the name from its own oldest network that has one.
+// Returns the VLAN with the site that follows from the networks linked to `place` (a group and a
+// VID). If the VLAN inherited its name from a network, a VRF-limited caller sees the name given by
+// the oldest of the caller's networks that names the VLAN.
 ipam::Vlan vlan_as_seen(const ipam::StateMachine& plan, const Caller& caller, ipam::Vlan vlan,
                         const ipam::VlanPlace& place);
 
 class CatalogView {
  public:
-  // `plan` has the networks. It and the other arguments must outlive the view.
+  // The networks are read from `plan`. All arguments must outlive the view.
   CatalogView(const ipam::StateMachine& plan, const Caller& caller, const Filter& filter)
       : plan_(plan), caller_(caller), filter_(filter) {}
 
-  // These return the JSON of the record, or nullopt if it is hidden or does not match the filter.
-  // `now` is its version in `plan`, by which its users are found, or nullptr if it has none.
+  // These return the JSON of the record, or nullopt if the caller may not see it or it does not
+  // match the filter. `now` is the version of the record in `plan`, or nullptr if `plan` has none.
+  // That version is used to find the objects that use the record.
   std::optional<std::string> show(const ipam::Vlan& vlan, const ipam::Vlan* now);
   std::optional<std::string> show(const ipam::Label& label, const ipam::Label* now);
-  // No network refers to a record of another kind, so a limited caller sees none of them.
+  // Shows a record that is neither a VLAN nor a label. Networks do not refer to such records, so a
+  // VRF-limited caller sees none of them.
   template <ipam::CatalogRecord Record>
   std::optional<std::string> show(const Record& record, const Record*) {
     if (caller_.is_limited() || !filter_.admits(record)) return std::nullopt;
@@ -37,10 +40,11 @@ class CatalogView {
     write_record(json, record);
     return text;
   }
-  // A point-in-time view has no allocations, so the users of its labels cannot be counted.
+  // Omits the use counts of labels. A point-in-time view has no allocations, so it cannot count the
+  // objects that use a label.
   void omit_use_counts() { has_use_counts_ = false; }
 
-  // The work done so far, in the unit of list_visits_max.
+  // Returns the number of objects visited so far, for comparison with list_visits_max.
   std::size_t visits() const { return visits_; }
 
  private:

@@ -36,7 +36,7 @@ bool add_vlan_terms(const Condition& condition, const FilterValue& value, Field*
                  reads_metadata ? ipam::parse_label_kind(condition.key) : std::nullopt;
              kind && kind != ipam::LabelKind::tag) {
     terms.push_back(ipam::Term::label(*kind, *text));
-    // An implicit VLAN has its site only as its group.
+    // For an implicit VLAN, the site is stored only as the name of its group.
     terms.push_back(ipam::Term::vlan_group(*text));
   } else {
     return false;
@@ -44,7 +44,8 @@ bool add_vlan_terms(const Condition& condition, const FilterValue& value, Field*
   return true;
 }
 
-// Returns the VLANs that have one term of each list. Each list in turn skips to its next VLAN.
+// Returns the VLANs that have at least one term from every list. The lists are intersected by
+// advancing each in turn to its next VLAN id.
 std::optional<std::set<ipam::VlanId>> vlans_with_all(const ipam::TermIndex& index,
                                                      const std::vector<VlanTerms>& lists) {
   std::set<ipam::VlanId> found;
@@ -59,7 +60,8 @@ std::optional<std::set<ipam::VlanId>> vlans_with_all(const ipam::TermIndex& inde
   return std::nullopt;
 }
 
-// Returns false, and visits nothing, if too many of the caller's networks have the term.
+// Visits the networks of a VRF-limited caller that have the term. Returns false, and visits
+// nothing, if there are too many or the caller is not limited.
 bool visit_few_networks(const ipam::StateMachine& state, const Caller& caller, ipam::Term term,
                         const std::function<void(const ipam::Network&)>& visit) {
   if (!caller.is_limited() || caller.vrfs.size() > ipam::searched_vrfs_max) return false;
@@ -96,7 +98,7 @@ std::optional<std::set<ipam::VlanId>> few_vlans(const ipam::StateMachine& state,
       return add_vlan_terms(condition, value, group_field, terms);
     };
     if (!std::ranges::all_of(condition.any_of, is_indexed)) continue;
-    // A limited caller sees an implicit VLAN under the name that its own networks have for it.
+    // A VRF-limited caller sees an implicit VLAN under the name that the caller's networks give it.
     const auto add_named = [&](const FilterValue& name) {
       const ipam::Term term = ipam::Term::link_with_name(std::get<std::string>(name));
       return visit_few_networks(state, caller, term, add);

@@ -1,5 +1,5 @@
-// POST /labels/{id}/merge. The state machine rewrites the users of the label. This node checks the
-// grants and counts the users first.
+// POST /labels/{id}/merge. The state machine rewrites the objects that use the label. Before
+// proposing the command, this node checks the grants and counts those objects.
 #include <fmt/format.h>
 
 #include <array>
@@ -25,7 +25,7 @@ class LabelMerge {
   LabelMerge(ipam::LabelId merged, ipam::LabelId into, bool is_admin)
       : merged_(merged), into_(into), is_admin_(is_admin) {}
 
-  // Returns the response if the merge is refused.
+  // Counts the objects that use the label. Returns an error response if the merge is refused.
   std::optional<http::Response> survey(const ipam::StateMachine& state) {
     const ipam::Grant* const own_grant = state.grants().first_with_label(merged_);
     if (!is_admin_ && (own_grant != nullptr || state.grants().first_with_label(into_) != nullptr))
@@ -44,7 +44,8 @@ class LabelMerge {
     return std::nullopt;
   }
 
-  // Only a dry run has the counts, because a retry could not repeat them.
+  // Only the response to a dry run includes the counts, because a retry of a real merge could not
+  // reproduce them.
   http::Response render(const ipam::Outcome& outcome, bool is_dry_run) const {
     if (const auto* const error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
     std::string body;
@@ -69,7 +70,8 @@ class LabelMerge {
       count =
           catalog.terms(table).count(ipam::Term::label(label.kind, label.name), ipam::moves_max);
     if (table != ipam::Table::vlans || !is_group) return count;
-    // An implicit VLAN is in the group without having the label's term.
+    // The VLANs of the group are also counted directly, because the term index does not list
+    // implicit VLANs under the group's label.
     std::uint64_t in_group = 0;
     const auto& vlans = catalog.vlans_by_place();
     for (auto it = vlans.lower_bound({label.name, 0});

@@ -8,7 +8,8 @@
 namespace api {
 namespace {
 
-// Any label may be a tag, and a tag has no control characters.
+// Refuses tabs and line breaks in the name, because the label may be a tag, and tags must not
+// contain control characters.
 void check_label_name(Fields& fields) {
   if (fields.unchecked_text("name").value_or("").find_first_of("\t\n\r") != std::string::npos)
     fields.refuse("name", "name must not contain a tab or a line break");

@@ -50,7 +50,9 @@ std::optional<std::string> read_mac_field(Fields& fields) {
   return mac;
 }
 
-// `entries` is metadata or the entries of a patch. Another notation of the same MAC is no conflict.
+// Stores the value under the key, and records an error if `entries` already has a different value.
+// `entries` is either metadata or a metadata patch. Two notations of one MAC address count as
+// equal.
 void put_metadata_field(Fields& fields, auto& entries, std::string_view key, const auto& value) {
   const auto [entry, is_new] = entries.emplace(key, value);
   if (is_new) return;

@@ -1,6 +1,6 @@
-// The request fields that are views of metadata keys: `vlan` of a network and `mac` of an
-// allocation. Each read_ function records a complaint in `fields` if the value is invalid or
-// contradicts `metadata`. Pure.
+// Reads the request fields that are stored as metadata keys: `vlan` of a network and `mac` of an
+// allocation. Each read_ function records a validation error in `fields` if the value is invalid or
+// contradicts `metadata`. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -10,23 +10,27 @@
 
 namespace api {
 
-// A VID goes into the metadata. The id of a VLAN is returned, and otherwise no id.
+// Reads the field `vlan`. If it is a VID, the VID is stored in `metadata` and the result is an
+// empty id. If it is the id of a VLAN, that id is returned.
 ipam::VlanId read_vlan_link(Fields& fields, ipam::Metadata& metadata);
-// The same for a PATCH, in which null removes the link. A VID removes `vlan_name`, which is the
-// name of the previous VLAN.
+// The overload for PATCH requests. A null value removes the link to the VLAN. Setting a VID also
+// removes `vlan_name`, because that is the name of the previous VLAN.
 ipam::VlanId read_vlan_link(Fields& fields, std::optional<ipam::MetadataPatch>& patch);
-// Keeps `vlan_name` after all if the network already has the VID that the request names.
+// Cancels the removal of `vlan_name` by read_vlan_link() if the network already has the VID that
+// the request names.
 // REQUIRES: the command is an UpdateNetwork that was read from `fields`.
 Write keeping_vlan_name(Fields& fields, Write write);
 
 void read_mac(Fields& fields, ipam::Metadata& metadata);
 void read_mac(Fields& fields, std::optional<ipam::MetadataPatch>& patch);
-// Only a single address can have `mac`. The first function checks a new allocation, and the second
-// an UpdateAllocation that was read from `fields`.
+// These refuse `mac` for a block of addresses, because only a single address can have a MAC
+// address. The first function checks a new allocation, and the second checks an UpdateAllocation
+// that was read from `fields`.
 void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command);
 Write refusing_mac_on_block(Fields& fields, Write write);
-// If the request sets `mac`, the response gets a Warning header when another allocation in the
-// network has that address. It is not in the body, because a retry must get its first body.
+// If the request sets `mac` and another allocation in the network has that MAC address, the
+// response gets a Warning header. The warning is not in the body, because a retry must get the same
+// body as the first request.
 Write warning_of_duplicate_mac(const Fields& fields, Write write);
 
 }  // namespace api

@@ -1,6 +1,6 @@
 // The handlers that get, create, update and delete a record of any of the CatalogKinds. A route
-// names them directly, or wraps them to check rules of its own. VRFs can also be named by their
-// name, so they use only create_record() and submit(). Pure.
+// names them directly, or wraps them to check rules of its own. A path can identify a VRF by name
+// as well as by id, so the VRF routes use only create_record() and submit(). This code does no I/O.
 #pragma once
 
 #include <fmt/format.h>
@@ -35,7 +35,7 @@ http::Response render_written(const ipam::Outcome& outcome) {
   return with_entity_tag(created(std::move(path), std::move(body)), record->revision);
 }
 
-// The router discards the write if a field of the request was refused.
+// Wraps the command in a Write. The router discards the Write if a request field was invalid.
 template <class Command>
 Body submit(Command command) {
   return Write{{.body = std::move(command)}, render_written<Command>};

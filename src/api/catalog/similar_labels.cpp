@@ -13,7 +13,8 @@
 namespace api {
 namespace {
 
-// A label with a default slug is found by its slug. The others are searched among so many labels.
+// A similar label with a default slug is found through that slug. To find one with a custom slug,
+// at most this many labels are searched.
 constexpr std::size_t similar_label_visits_max = 1000;
 
 constexpr std::array kinds_in_metadata = {ipam::LabelKind::site, ipam::LabelKind::tenant,
@@ -61,7 +62,8 @@ struct SimilarLabelCheck {
   }
   void operator()(const auto&) const {}
 
-  // A new label has the revision of the write. After a dry run, it does not exist.
+  // Checks only the labels that this write created. Such a label has the revision of the write, or
+  // does not exist if the write was a dry run.
   void check_new(const ipam::Metadata& metadata, ipam::Revision revision) const {
     for (const ipam::LabelKind kind : kinds_in_metadata) {
       const std::string* const name = ipam::find_value(metadata, to_string(kind));
@@ -71,7 +73,8 @@ struct SimilarLabelCheck {
     }
   }
 
-  // The dry run of a rename still finds the label `own` under its old name.
+  // Warns if a label other than `own` has a similar name. `own` is excluded because the dry run of
+  // a rename still finds that label under its old name.
   void check(ipam::LabelKind kind, const std::string& name, ipam::LabelId own) const {
     const auto other = find_similar_label(labels, kind, name);
     if (!other || other->id == own) return;

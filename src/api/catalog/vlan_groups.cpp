@@ -12,7 +12,8 @@
 namespace api {
 namespace {
 
-using VidSet = std::bitset<ipam::vid_max + 2>;  // The last bit is never set and ends every range.
+// The last bit is never set, so every range of VIDs has an end.
+using VidSet = std::bitset<ipam::vid_max + 2>;
 
 void write_vid_ranges(JsonWriter& json, std::string_view name, const VidSet& vids) {
   json.key(name);
@@ -69,7 +70,7 @@ class VlanGroupList : public PinnedReader {
       add_next_used_group(plan, *std::exchange(next_place_, std::nullopt));
     if (const auto from = std::exchange(next_label_, std::nullopt)) add_labels(plan, *from);
     if (next_place_ || next_label_) return Yield{};
-    if (!groups_.empty())  // The body has no limit, so it is never full.
+    if (!groups_.empty())  // The body has no size limit, so add() cannot fail.
       (void)body_.add({}, vlan_group_json(plan, groups_.extract(groups_.begin()).value()));
     return body_.step(groups_.empty());
   }

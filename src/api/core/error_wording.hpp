@@ -1,8 +1,8 @@
 // The text that users read for an error of the state machine.
 //
-// The detail of an ipam::Error is stored under idempotency keys and enters the digest, so it cannot
-// change for a released command version. Unclear phrases are replaced here instead, when the error
-// is rendered. This also covers outcomes that an earlier release has stored.
+// The detail of an ipam::Error is stored with idempotency keys and is included in the state digest,
+// so it cannot change for a released command version. Unclear phrases are replaced here instead,
+// when the error is rendered. This also covers outcomes that an earlier release has stored.
 #pragma once
 
 #include <span>
@@ -19,7 +19,7 @@ struct Rewording {
   std::string_view shown;
 };
 
-// A test causes the error of every row, so that no row silently stops matching.
+// A test triggers the error of every row, so that a row cannot silently stop matching.
 std::span<const Rewording> rewording_table();
 
 std::string detail_for_users(const ipam::Error& error);

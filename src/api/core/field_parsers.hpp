@@ -1,5 +1,6 @@
 // Parsers for the values that several routes accept. Each read_ function returns nothing if the
-// field is absent, and records a complaint in `fields` if it is invalid. Pure.
+// field is absent, and records a validation error in `fields` if it is invalid. This code does no
+// I/O.
 #pragma once
 
 #include "api/core/json.hpp"

@@ -9,11 +9,12 @@
 namespace api {
 namespace {
 
-// This fits a host and port. Each object repeats it.
+// The maximum length of a value from a proxy header. It is enough for a host and port, and is kept
+// small because every object in a response repeats the URL.
 constexpr std::size_t url_part_bytes_max = 260;
 
-// Returns the value from the proxy nearest to the client, if it consists of letters, digits and
-// these characters.
+// Returns the header's first value, which comes from the proxy nearest to the client. The result is
+// empty unless that value consists of letters, digits and the characters in `signs`.
 std::string_view url_part(const http::Request& request, std::string_view name,
                           std::string_view signs) {
   const std::string* const header = request.header(name);
@@ -32,7 +33,8 @@ std::string_view url_part(const http::Request& request, std::string_view name,
 std::string_view forwarded_prefix(const http::Request& request) {
   std::string_view prefix = url_part(request, "X-Forwarded-Prefix", "/-._~%:");
   while (prefix.ends_with('/')) prefix.remove_suffix(1);
-  // Two slashes would begin the name of another host.
+  // A prefix that begins with two slashes is refused, because a browser would read it as a host
+  // name.
   return prefix.starts_with('/') && !prefix.starts_with("//") ? prefix : std::string_view();
 }
 

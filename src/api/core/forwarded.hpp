@@ -1,5 +1,6 @@
 // Builds the URL that a client used from the proxy headers X-Forwarded-Proto, -Host and -Prefix.
-// Any client may send these headers, because they affect only the links in its own response. Pure.
+// Any client may send these headers, because they affect only the links in its own response. This
+// code does no I/O.
 #pragma once
 
 #include <string>

@@ -14,14 +14,20 @@ struct MemberStatus {
   std::string address;
   std::string role;  // leader, follower, learner
   bool voter = false;
-  std::uint64_t match_index = 0;      // this and the next two are known only to the leader
-  std::uint64_t lag = 0;              // entries behind the leader's last entry
-  std::int64_t last_heard_ms = -1;    // -1: never, or not known here
-  std::int64_t silent_ms = 0;         // since the last message, or since the leader was elected
-  std::uint32_t command_version = 0;  // the latest that its binary supports; 0: not reported
-  // The offset from replicated time, if it is known.
+  // Only the leader knows `match_index`, `lag` and `last_heard_ms`.
+  std::uint64_t match_index = 0;
+  // The number of entries by which the member's log is behind the leader's.
+  std::uint64_t lag = 0;
+  // This is -1 if the member was never heard from, or if this node does not know.
+  std::int64_t last_heard_ms = -1;
+  // The time since the member's last message, or else since the leader was elected.
+  std::int64_t silent_ms = 0;
+  // The newest command version that the member supports, or 0 if it has not reported one.
+  std::uint32_t command_version = 0;
+  // The difference between the member's clock and the replicated clock, if known.
   std::optional<std::int64_t> clock_offset_ms = {};
-  std::string connection_error = {};  // why this node cannot connect to it; empty if connected
+  // Why this node cannot connect to the member. It is empty if they are connected.
+  std::string connection_error = {};
 };
 struct NodeStatus {
   bool cluster_mode = false;
@@ -52,10 +58,11 @@ enum class MemberChangeResult : std::uint8_t {
   done,
   no_leader,  // The change was certainly not appended to the log.
   outcome_unknown,
-  already_member,  // The id has another address, or the address is taken.
+  // The node id is a member under another address, or another member has this address.
+  already_member,
   not_a_member,
   would_lose_quorum,
-  change_in_progress,  // another one is not finished yet
+  change_in_progress,  // Another membership change has not finished yet.
   too_many_members,
   no_successor,   // no other node can lead
   not_a_cluster,  // standalone mode

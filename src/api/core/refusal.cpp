@@ -18,7 +18,7 @@ namespace {
 constexpr std::string_view problem_content_type = "application/problem+json";
 
 void add_problem_headers(const ProblemRow& row, std::vector<http::Header>& headers) {
-  // Rates are whole requests per second, so the next request is allowed within one second.
+  // Rate limits are whole numbers of requests per second, so the client can retry after one second.
   if (row.status == 503 || row.problem == Problem::too_many_requests)
     headers.push_back({"Retry-After", "1"});
   if (row.status == 401) headers.push_back({"WWW-Authenticate", "Bearer"});
@@ -67,7 +67,7 @@ void restore_refusal(http::Response& stored) {
         document.is_object() ? document.get_object().if_contains(name) : nullptr;
     return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
   };
-  // A later release may have stored a reason that this one does not know.
+  // A later release may have stored a reason that this release does not know.
   const auto rows = problem_table();
   const auto row = std::ranges::find(rows, text("reason"), &ProblemRow::reason);
   stored.cause = Refusal{.problem = row == rows.end() ? Problem::bad_request : row->problem,

@@ -1,7 +1,7 @@
-// An error of the API as a value. Pure.
+// Represents an API error as a value. This code does no I/O.
 //
-// A response that reports an error carries its Refusal beside the native problem document. Code
-// that presents the error differently, such as a transaction or NetBox's API, reads the value.
+// An error response carries its Refusal in addition to the problem document in its body. Code that
+// presents the error in another format, such as a transaction or the NetBox API, reads the Refusal.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,8 @@ struct Refusal {
   Problem problem;
   // A sentence for the user, without a capital letter at its start or a full stop at its end.
   std::string detail;
-  // The body field or query parameter whose value was refused. Empty if no single one is at fault.
+  // The body field or query parameter whose value was refused. It is empty if the error is not
+  // about one particular field.
   std::string field = {};
   // The operation of a transaction that failed, counted from 0.
   std::optional<std::uint32_t> operation = {};

@@ -18,11 +18,12 @@
 
 namespace api {
 
-// Who may use a route. It has no default, so that a row without one does not compile.
+// Who may use a route. There is no default constructor, so a route that does not declare its access
+// does not compile.
 struct Access {
   std::optional<ipam::Role> role;  // Without a role, the route needs no authentication.
-  // Whether a token that is limited to VRFs may use the route. The handler, or the command when it
-  // is applied, must then leave out the objects of other VRFs.
+  // Whether a token that is limited to VRFs may use the route. If so, the handler or the state
+  // machine must exclude the objects of other VRFs.
   bool for_limited;
 
   constexpr Access(std::optional<ipam::Role> needed, bool is_for_limited)
@@ -53,7 +54,7 @@ enum class Trait : std::uint8_t {
   if_match = 1U << 4U,
   // The route accepts If-None-Match, because its ETag covers everything in the response.
   if_none_match = 1U << 5U,
-  // The handler reads the request's body itself, and gets no Fields.
+  // The handler parses the request body itself, so the router passes it no Fields.
   own_body = 1U << 6U,
 
   // Every write to the address plan has these traits.
@@ -64,7 +65,7 @@ constexpr Trait operator|(Trait left, Trait right) {
   return static_cast<Trait>(static_cast<unsigned>(left) | static_cast<unsigned>(right));
 }
 
-// A field of a JSON body. The handler validates its value, also for a required field.
+// A field of a JSON body. The handler must validate the value, even if the field is required.
 struct BodyField {
   std::string_view name;
   bool is_required = false;
@@ -77,29 +78,31 @@ struct BodyField {
 
 BodyField required(std::string_view name);
 BodyField in_example(std::string_view name);
-// Appends the attributes of an allocation.
+// Appends the fields for the attributes of an allocation to `fields`.
 std::vector<BodyField> with_attribute_fields(std::vector<BodyField> fields);
 
-// How a transaction names a write.
+// Describes how a route is used as an operation of a transaction.
 struct RouteOperation {
   std::string_view name = {};  // such as "vlan.update"; empty if transactions cannot use the route
-  // Any valid id for the last placeholder of the pattern. It stands in for a reference.
+  // Any valid id for the last placeholder of the pattern. It is used as a dummy value if the
+  // operation refers to the result of an earlier operation.
   std::string_view example_id = {};
   std::string_view id_field = "id";  // the field of the operation that holds this id
 };
 
-// The places of a request in which a network may be given by its CIDR. The router replaces each
-// CIDR by an id before it calls the handler (router/networks_by_cidr.hpp).
+// The parts of a request in which a network may be given by its CIDR. The router replaces each CIDR
+// by an id before it calls the handler (router/networks_by_cidr.hpp).
 struct NetworkPlaces {
   std::string_view in_field = {};  // a field of the body that holds one network or an array
   bool in_where = false;           // the filter `network_id` in the field `where`
-  bool in_operations = false;      // the operations of a transaction, as their own rows define
-  // A row does not set these two. They follow from its pattern and its parameters.
+  // The operations of a transaction, each according to its own route.
+  bool in_operations = false;
+  // A route does not set the next two members. They are derived from its pattern and parameters.
   bool in_path = false;   // /networks/{id}
   bool in_query = false;  // network_id
 };
 
-// All string views must point to constants.
+// One row of the route table. All string views must point to constants.
 struct Route {
   http::Method method;
   // The path below the root of the API. It has at most two placeholders, and the first is {id}.
@@ -123,19 +126,21 @@ struct Route {
   std::string_view group = {};
   std::string_view summary = {};
   std::string_view required_parameter = {};
-  std::string_view header = {};      // a request header that no trait implies
+  // An accepted request header that `traits` does not already imply.
+  std::string_view header = {};
   std::string_view body_types = {};  // with Trait::own_body, media types separated by spaces
-  int status = 200;                  // on success
-  // A schema such as "Vlan", an array such as "[]Vlan", or "@" and media types separated by spaces.
-  // It is empty if the response has no body.
+  int status = 200;                  // the HTTP status on success
+  // The body of the response: a schema such as "Vlan", an array such as "[]Vlan", or "@" followed
+  // by media types separated by spaces. It is empty if the response has no body.
   std::string_view returns = {};
-  std::vector<Problem> problems = {};  // the likely ones, apart from those that traits imply
+  std::vector<Problem> problems = {};  // The likely errors, apart from those that `traits` implies.
 
   bool has(Trait trait) const { return (traits | trait) == traits; }
   // Whether the router parses the body and passes it to the handler as Fields.
   bool has_json_body() const;
   bool needs_body() const;
-  // Whether the route accepts a `vrf` parameter whose only purpose is to qualify a CIDR.
+  // Whether the route accepts a `vrf` parameter only to say which VRF a CIDR in the request belongs
+  // to.
   bool has_vrf_for_cidr() const;
 };
 
@@ -157,16 +162,17 @@ std::span<const Route> route_table();
 const Route* find_route(http::Method method, std::string_view path);
 const Route* find_route(const http::Request& request);
 
-// Applies the rules of all routes to a request whose route is known, and calls the handler. The
-// route may belong to another table.
+// Performs the checks that all routes share, and then calls the route's handler. The route need not
+// be in route_table().
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
                  std::string_view id, std::string_view inner_id = {},
                  std::optional<ipam::TimeMs> now = {}, bool is_netbox_strict = false);
 
-// Parses the body if the route has fields. call_handler() checks their names.
+// Parses the body if the route has fields. call_handler() checks the names of the fields.
 Fields read_fields(const Route& route, const Call& call);
 
-// Refuses unknown fields, reads `dry_run` and calls the handler. Nothing else may call one.
+// Refuses unknown fields, reads `dry_run` and calls the handler. Handlers must be called only
+// through this function.
 Body call_handler(const Route& route, Call call, Fields fields);
 
 }  // namespace api

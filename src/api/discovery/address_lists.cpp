@@ -1,4 +1,5 @@
-// GET /addresses and GET /observations list the allocations and the findings of many networks.
+// GET /addresses lists the allocations of many networks, and GET /observations lists their
+// discovery findings.
 #include <set>
 #include <utility>
 
@@ -12,7 +13,8 @@
 namespace api {
 namespace {
 
-// If an index leaves more candidates than this, a walk through all networks soon fills a page.
+// If an index yields more candidates than this, the list walks through all networks instead,
+// because so many matches fill a page quickly.
 constexpr std::size_t indexed_addresses_max = 20'000;
 
 void write_network_place(JsonWriter& json, const ipam::PinnedView& plan,
@@ -31,11 +33,12 @@ class AllocatedAddresses final : public AddressWalk {
     return count_by_vrf(state, ipam::Table::allocations, filter(), caller());
   }
 
-  // Collects the places of the matches if an index finds them, so that the walk can skip the rest.
+  // If an index can find the matches, this collects their VRFs and addresses, so that the walk can
+  // skip all other addresses.
   bool prepare(const ipam::PinnedView& plan) override {
     if (!scans_) {
       scans_.emplace(plan.current());
-      // The walk itself skips the other VRFs and addresses.
+      // The conditions on VRFs and addresses are removed, because the walk applies them itself.
       const Filter rest = filter().without(object_fields::vrf_id).without(object_fields::addresses);
       candidates_ = Candidates(ipam::Table::allocations, rest);
       is_collecting_ = candidates_.is_selective();
@@ -104,7 +107,8 @@ class AllocatedAddresses final : public AddressWalk {
   bool is_collecting_ = false;
   std::uint64_t next_id_ = 1;
   std::size_t collect_visits_ = 0;
-  std::optional<std::set<AddressPlace>> matches_;  // It is empty if no index is used.
+  // The VRFs and addresses of the matches, or nullopt if no index is used.
+  std::optional<std::set<AddressPlace>> matches_;
 };
 
 class ObservedAddresses final : public AddressWalk {
@@ -115,7 +119,8 @@ class ObservedAddresses final : public AddressWalk {
  private:
   bool has(FindingStatus status) const { return statuses_.test(static_cast<std::size_t>(status)); }
 
-  // Every status except `unseen` needs an observation at the address itself.
+  // Skips to the next observed address, because every status except `unseen` requires an
+  // observation.
   std::optional<AddressPlace> skip(const ipam::PinnedView& plan,
                                    const AddressPlace& from) override {
     if (has(FindingStatus::unseen)) return from;
@@ -133,7 +138,7 @@ class ObservedAddresses final : public AddressWalk {
     const ipam::StateMachine& state = plan.current();
     const auto newest = (scans_ ? *scans_ : scans_.emplace(state)).newest_day(network);
     if (!newest) return std::nullopt;
-    // The additional address tells where to continue.
+    // One address more than the limit is fetched, to know where the next step continues.
     const std::vector<ipam::Address> addresses = addresses_with_findings(
         state, network, range, has(FindingStatus::unseen), list_objects_max + 1);
     for (std::size_t i = 0; i < addresses.size(); ++i) {

@@ -36,7 +36,8 @@ bool Census::advance(const ipam::StateMachine& state, std::size_t visits_max) {
   return false;
 }
 
-// Moves to the first VRF to count that is not before the current one, if there is one.
+// Advances `vrf_` to the next VRF that is to be counted, which may be the current VRF. Returns
+// false if none is left.
 bool Census::select_vrf(const ipam::StateMachine& state) {
   if (!vrfs_.empty()) {
     const auto wanted = std::lower_bound(vrfs_.begin(), vrfs_.end(), vrf_);

@@ -1,5 +1,5 @@
 // Counts the observed addresses that differ from the address plan, in bounded steps. The summary
-// route and the metrics use it. Each step reads the current state. Pure.
+// route and the metrics use it. Each step reads the current state. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +32,8 @@ struct NetworkFindings {
 
 class Census {
  public:
-  // Counts these VRFs, given in ascending order, or all VRFs if there are none.
+  // Counts the findings in `vrfs`, which must be in ascending order. An empty list selects all
+  // VRFs.
   explicit Census(std::vector<ipam::VrfId> vrfs = {}) : vrfs_(std::move(vrfs)) {}
 
   // Examines at most `visits_max` more observations and VRFs. Returns true when it has finished.
@@ -43,12 +44,14 @@ class Census {
   const std::set<NetworkFindings>& networks() const { return networks_; }
 
  private:
-  // A network whose end has not been reached, so its newest observation is not known yet.
+  // A network whose observations have not all been visited, so its newest observation is not known
+  // yet.
   struct OpenNetwork {
     NetworkFindings findings;
     ipam::Prefix prefix;
     ipam::Day newest = 0;
-    // counts, keyed by the day on which the host was last seen
+    // The number of hosts that agree with the address plan, by the day on which they were last
+    // seen.
     std::map<ipam::Day, std::uint64_t> agreeing = {};
   };
 
@@ -59,7 +62,7 @@ class Census {
   std::vector<ipam::VrfId> vrfs_;
   ipam::VrfId vrf_ = ipam::vrf_default;
   ipam::Address next_;
-  std::vector<OpenNetwork> open_;  // Each contains the next one.
+  std::vector<OpenNetwork> open_;  // Each network in this list contains the next.
   FindingCounts counts_;
   std::set<NetworkFindings> networks_;
 };

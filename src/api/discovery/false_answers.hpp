@@ -1,4 +1,5 @@
-// Recognizes answers to a scan that come from a router or firewall and not from hosts. Pure.
+// Recognizes answers to a scan that come from a router or firewall and not from hosts. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -7,22 +8,27 @@
 
 namespace api {
 
-// A real host can have some aliases. A percentage would miss a proxy that drops requests.
+// A MAC address that answers for more unallocated addresses than this is treated as an ARP proxy.
+// The limit is a count, because a proxy that drops requests could stay below a percentage of the
+// network.
 inline constexpr std::uint64_t aliases_max = 16;
-// IPv6 hosts keep creating temporary addresses, and a neighbor table remembers the old ones.
+// The corresponding limit for IPv6 is higher, because IPv6 hosts keep creating temporary addresses,
+// and a neighbor table remembers the old ones.
 inline constexpr std::uint64_t ipv6_aliases_max = 256;
-// In a smaller network, one host may well use every unallocated address.
+// A MAC address that answers for a whole network counts as a proxy only if it claims at least this
+// many addresses, because one real host may well use every free address of a smaller network.
 inline constexpr std::uint64_t proxy_addresses_min = 4;
 inline constexpr std::uint64_t blanket_addresses_min = 16;
 inline constexpr std::uint64_t blanket_percent_min = 90;
 
-// Whether a MAC address that claims `claimed` of a network's `unallocated` addresses does proxy
-// ARP. `answered` counts those that anyone answered for. A proxy claims all addresses of a small
-// network except that of the scanner, which reports itself.
+// Returns true if a MAC address appears to do proxy ARP. The network has `unallocated` free
+// addresses, this MAC address answered for `claimed` of them, and `answered` of them got any
+// answer. In a small network, a proxy claims every address except the scanner's, which the scanner
+// reports itself.
 bool is_proxy(ipam::Family family, std::uint64_t claimed, std::uint64_t answered,
               ipam::U128 unallocated);
-// Whether so many answers without MAC addresses come from a device that answers every probe. Both
-// numbers count only unallocated addresses outside DHCP pools.
+// Returns true if so many addresses answered without a MAC address that one device probably answers
+// every probe. Both arguments count only unallocated addresses outside DHCP pools.
 bool is_blanket_answer(std::uint64_t answered, ipam::U128 unallocated);
 
 // These count usable addresses, without the gateway and the addresses of child networks.

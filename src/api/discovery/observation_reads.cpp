@@ -81,12 +81,13 @@ class FindingList final : public ListReader {
         std::max({base, filter_.from.value_or(base), filter_.after.value_or(base)});
     const ipam::Address last =
         std::min(network.prefix.last(), filter_.to.value_or(network.prefix.last()));
-    // An allocation without an observation can only be `unseen`.
+    // Allocations without an observation are needed only if the filter includes `unseen`, the only
+    // status that they can have.
     const bool has_unseen = filter_.statuses.test(static_cast<std::size_t>(FindingStatus::unseen));
     return addresses_with_findings(state, network, {first, last}, has_unseen, list_objects_max);
   }
 
-  // Returns false if the page is full.
+  // Adds the finding at this address to the page if it matches. Returns false if the page is full.
   bool add(const ipam::StateMachine& state, const ipam::Network& network,
            const ipam::Address& address) {
     if (state.network_of(address, network.vrf) != &network) return true;
@@ -159,7 +160,7 @@ class FindingSummary final : public ListReader {
     return text;
   }
 
-  std::optional<ipam::VrfReference> vrf_;  // It is set until the VRF has been looked up.
+  std::optional<ipam::VrfReference> vrf_;  // This is reset once the VRF has been looked up.
   const Caller caller_;
   Census census_;
   ipam::Revision revision_;

@@ -15,12 +15,14 @@
 namespace api {
 namespace {
 
-constexpr std::size_t report_body_bytes_max = 8u << 20;  // as http::Limits::body_bytes_max
-// The JSON parser accepts no longer array, which is enough for a /16.
+constexpr std::size_t report_body_bytes_max = 8u << 20;  // the same as http::Limits::body_bytes_max
+// The maximum number of hosts in a report, which is enough for a /16. The JSON parser does not
+// accept longer arrays.
 constexpr std::size_t report_hosts_max = 65'536;
 static_assert(report_hosts_max == json_body_bytes_max);
 
-// Stores one field of a host. If the value is invalid, this returns what it must be.
+// Stores one field of a host. If the value is invalid, this returns a description of the valid
+// values.
 std::optional<std::string_view> read_host_field(std::string_view name, std::string_view text,
                                                 ipam::Sighting& sighting) {
   if (name == "ip") {
@@ -42,7 +44,7 @@ std::optional<std::string_view> read_host_field(std::string_view name, std::stri
   return std::nullopt;
 }
 
-// Records a complaint in `fields` if the host is invalid.
+// Records a validation error in `fields` if the host is invalid.
 ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host,
                                   std::size_t index) {
   ipam::Sighting sighting{};

@@ -11,7 +11,8 @@
 
 namespace api {
 
-// The three phases run in order, because a network is judged by all of its answers.
+// The three phases (locate, judge, compare) run one after another, because judging a network
+// requires all answers from that network.
 ListReader::Step ReportSurvey::next(const View& view) {
   const ipam::StateMachine& state = view.state;
   revision_ = view.applied;
@@ -97,7 +98,8 @@ void ReportSurvey::compare(const ipam::StateMachine& state, const ipam::Address&
   const std::size_t changes_before = changes_.size();
   for (ipam::Sighting& sighting : reported.sightings) {
     if (drop_if_false(reported, sighting)) continue;
-    // Adding an old record deletes the other old ones, which the next report would add again.
+    // An outdated sighting is skipped here. Storing it would delete the other outdated
+    // observations, which the next report would then add again.
     const bool has_expired = !reported.is_allocated && !ipam::is_recent(sighting.day, today_) &&
                              repeats_outdated_.contains(reported.network_id);
     auto next =
@@ -110,7 +112,8 @@ void ReportSurvey::compare(const ipam::StateMachine& state, const ipam::Address&
     changes_.push_back(std::move(sighting));
   }
   if (known != stored) return;
-  // Sightings that cancel each other out must not be written with every report.
+  // The sightings of this address have no net effect, so they are dropped. Otherwise every report
+  // would write them again.
   unchanged_ += changes_.size() - changes_before;
   changes_.resize(changes_before);
 }

@@ -1,5 +1,5 @@
 // Compares a report of hosts with the state in bounded steps, drops false answers and keeps the
-// sightings that would change something. Pure; lives on the io thread.
+// sightings that would change something. This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -25,12 +25,13 @@ class ReportSurvey final : public ListReader {
   ReportSurvey(Report report, Caller caller)
       : report_(std::move(report)), caller_(std::move(caller)) {}
 
-  // The last step is 204 if there are changes to propose, and otherwise the final response.
+  // The last step returns status 204 if there are changes to propose, and otherwise the final
+  // response.
   Step next(const View& view) override;
   void take(const ipam::HistoryAnswer&) override {}
   ipam::Revision revision() const override { return revision_; }
 
-  // Removes as many of the changes as fit into one command.
+  // Returns a command with as many of the remaining changes as fit, and marks them as taken.
   ipam::Observe take_command();
   bool has_changes() const { return taken_ < changes_.size(); }
   http::Response response() const;
@@ -48,7 +49,8 @@ class ReportSurvey final : public ListReader {
   // The answers for the unallocated addresses of one network.
   struct Answers {
     std::uint64_t addresses = 0;
-    // The key 0 counts only addresses outside pools.
+    // The number of addresses that each MAC address answered for. The key 0 stands for answers
+    // without a MAC address, and counts only addresses outside DHCP pools.
     std::map<ipam::MacNumber, std::uint64_t> by_mac = {};
   };
   struct Suspect {
@@ -68,12 +70,13 @@ class ReportSurvey final : public ListReader {
   ipam::VrfId vrf_;
   ipam::Day today_ = 0;
 
-  std::size_t located_ = 0;  // the number of sightings that have been located
+  std::size_t located_ = 0;  // the number of sightings whose network has been looked up
   std::map<ipam::Address, Reported> addresses_;
   std::set<std::pair<ipam::Address, ipam::MacNumber>> claims_;
   std::map<ipam::NetworkId, Answers> answers_;
   std::map<Source, Suspect> suspects_;
-  // The networks in which the report repeats an old record that the next command would delete.
+  // The networks for which the report repeats an outdated observation that the next command would
+  // delete.
   std::set<ipam::NetworkId> repeats_outdated_;
 
   std::vector<ipam::Sighting> changes_;

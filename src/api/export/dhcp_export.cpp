@@ -76,8 +76,9 @@ class DhcpSource final : public http::BodySource {
     candidates_.visit<ipam::Network>(plan_.current(), plan_, next_candidate_, note);
   }
 
-  // Moves on to the next network with the tag, or to its widest ancestor that has not been passed,
-  // because it inherits their settings. Returns false if no such network is left.
+  // Advances to the next network with the tag. If that network has ancestors that have not been
+  // visited, it advances to the widest of them instead, because a network inherits the settings of
+  // its ancestors. Returns false if no tagged network is left.
   bool skip_to_tagged() {
     const auto tagged = tagged_.lower_bound(next_);
     if (tagged == tagged_.end()) return false;
@@ -89,9 +90,9 @@ class DhcpSource final : public http::BodySource {
     return true;
   }
 
-  // The view has no quarantines, so these are the current ones. That is safe, because an address
-  // whose quarantine has ended since may be leased. They are looked up by address, so a split or a
-  // merge during the export does not hide them.
+  // Reads quarantines from the current state, because the pinned view has none. That is safe,
+  // because an address whose quarantine has ended since the export began may be leased. Quarantines
+  // are looked up by address, so a split or a merge during the export does not hide them.
   void read_quarantine() {
     const auto address = may_have_quarantines_ ? writer_.next_in_pool(unchecked_) : std::nullopt;
     if (!address) {
@@ -161,7 +162,8 @@ class DhcpSource final : public http::BodySource {
     if (!resume_at_) pass(network);
   }
 
-  // If this returns false, the next piece begins with the object at this address.
+  // Counts one object against the budget of this piece. If the budget is used up, it returns false,
+  // and the next piece begins with the object at `first`.
   bool has_time_for(const ipam::Address& first) {
     if (left_ == 0) {
       resume_at_ = first.value;
@@ -182,9 +184,10 @@ class DhcpSource final : public http::BodySource {
   std::set<ipam::Prefix> tagged_;
   Stage stage_ = Stage::tags;
   ipam::Prefix subnet_;
-  ipam::Prefix next_;  // The next network is not less than this.
+  ipam::Prefix next_;  // The search for the next network starts at this prefix.
   std::optional<ipam::U128> resume_at_;
-  bool may_have_quarantines_ = false;  // It applies to the open subnet.
+  // Whether the subnet being written may have quarantined addresses.
+  bool may_have_quarantines_ = false;
   ipam::U128 unchecked_ = 0;           // Lower addresses have been checked for a quarantine.
   bool is_cancelled_ = false;
 };

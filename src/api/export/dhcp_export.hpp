@@ -1,5 +1,5 @@
 // The body of GET /export for a DHCP server. It is produced in small pieces from one revision, and
-// the node does other work between two pieces. Pure; lives on the io thread.
+// the node does other work between two pieces. This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <memory>
@@ -12,8 +12,9 @@
 
 namespace api {
 
-// The error is the response if no IPv4 network of the VRF has the tag. An empty file would remove
-// every host from the DHCP server because of a typing mistake.
+// Returns the body of the export. It returns an error response if no IPv4 network of the VRF has
+// the tag, because a mistyped tag would otherwise produce an empty file that removes every host
+// from the DHCP server.
 // REQUIRES: is_dhcp_format(format), and the VRF exists.
 base::Result<std::shared_ptr<http::BodySource>, http::Response> dhcp_export(
     const ipam::StateMachine& state, transfer::ExportFormat format, ipam::VrfId vrf,

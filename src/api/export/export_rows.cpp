@@ -78,7 +78,7 @@ void ExportFile::write(std::string& out, const transfer::Object& object) {
 void ExportFile::write(std::string& out, const ipam::Vrf& vrf, const ipam::Network& network,
                        const ipam::Allocation& allocation) {
   transfer::AllocationRow row = export_row(vrf, network, allocation);
-  // As in a filter, a host without a site, tenant or role of its own has that of its network.
+  // As in a filter, a host that has no site, tenant or role inherits the value from its network.
   if (std::holds_alternative<transfer::AnsibleWriter>(writer_) && network.extras)
     row.metadata.insert(network.extras->metadata.begin(), network.extras->metadata.end());
   write(out, std::move(row));

@@ -1,4 +1,5 @@
-// Converts objects of the address plan to the rows of an export, and writes those rows. Pure.
+// Converts objects of the address plan to the rows of an export, and writes those rows. This code
+// does no I/O.
 #pragma once
 
 #include <string>
@@ -19,8 +20,8 @@ transfer::AllocationRow export_row(const ipam::Vrf& vrf, const ipam::Network& ne
 transfer::VlanRow export_row(const ipam::Vlan& vlan);
 transfer::LabelRow export_row(const ipam::Label& label);
 
-// The header is written together with the first row, because a table has the columns of VLANs
-// and labels only if it has such rows.
+// Writes rows in one of the export formats. The header is delayed until the first row, because a
+// table has columns for VLANs and labels only if it contains such rows.
 class ExportFile {
  public:
   using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter, transfer::AnsibleWriter,
@@ -33,7 +34,8 @@ class ExportFile {
              const ipam::Allocation& allocation);
   void end(std::string& out);
 
-  // The size of the current piece of the response before compression, which bounds its work.
+  // Returns the size of the current piece of the response before compression. The caller uses it to
+  // limit the work per piece.
   std::size_t piece_size(const std::string& out) const;
   // Completes a piece that is not the last one.
   void end_piece(std::string& out);

@@ -8,7 +8,7 @@
 namespace api {
 namespace {
 
-// If an index leaves more objects than this, the export walks through all networks.
+// If an index yields more candidates than this, the export walks through all networks instead.
 constexpr std::size_t export_candidates_max = 50'000;
 
 }  // namespace

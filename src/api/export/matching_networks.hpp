@@ -1,5 +1,5 @@
 // Finds the networks that have a row in a filtered export, so that the export can skip the others.
-// Pure; lives on the io thread.
+// This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +20,9 @@ class MatchingNetworks {
 
   // Performs one short step of the search, and returns true if the search has ended.
   bool search(const ipam::PinnedView& plan);
-  // No network from `from` up to the result matches the filter or has contents that do. Returns
-  // ipam::number_max if none is left. REQUIRES: the search has ended.
+  // Returns the first network id, starting at `from`, whose network or contents may match the
+  // filter, or ipam::number_max if none is left.
+  // REQUIRES: the search has ended.
   ipam::NetworkId next(const ipam::StateMachine& state, ipam::NetworkId from) const;
 
  private:
@@ -30,7 +31,8 @@ class MatchingNetworks {
 
   Filter filter_;
   Candidates in_vrfs_;
-  std::vector<Candidates> by_table_;  // They are searched in the order of ipam::Table.
+  // The candidates of each table, searched in the order of ipam::Table.
+  std::vector<Candidates> by_table_;
   std::size_t table_ = 0;
   std::uint64_t position_ = 1;
   std::size_t visits_ = 0;

@@ -15,8 +15,10 @@
 namespace api {
 namespace {
 
-constexpr std::size_t converted_table_bytes_max = 8u << 20;  // as http::Limits::body_bytes_max
-constexpr std::size_t converted_step_bytes = 8u << 10;  // Its XML can be twenty times as large.
+// The same as http::Limits::body_bytes_max.
+constexpr std::size_t converted_table_bytes_max = 8u << 20;
+// The amount of CSV that one step converts. The resulting XML can be twenty times as large.
+constexpr std::size_t converted_step_bytes = 8u << 10;
 
 // The workbook is sent at the end, so that an invalid row can still be reported.
 class TableConversion final : public ListReader {
@@ -54,7 +56,7 @@ class TableConversion final : public ListReader {
   ipam::Revision revision() const override { return revision_; }
 
  private:
-  // Returns the response if the row is invalid.
+  // Adds one row to the workbook. Returns an error response if the row is invalid.
   std::optional<http::Response> add(transfer::CsvRecord& record) {
     if (!std::ranges::all_of(record.cells, base::is_utf8)) record.error = "the text is not UTF-8";
     if (!record.error.empty())

@@ -9,10 +9,11 @@
 namespace api {
 namespace {
 
-// The networks and their contents that one step gathers, which takes about a millisecond.
+// The number of networks and objects in them that one step visits, which takes about a millisecond.
 constexpr std::size_t gather_visits_max = 4000;
 constexpr std::uint64_t ids_per_gathered_block = 64;
-// Beyond this (about 12 MB), the gathering stops and the walk visits every id.
+// If the bitmap of gathered ids exceeds this many blocks (about 12 MB), the gathering is abandoned
+// and the walk visits every id.
 constexpr std::size_t gathered_blocks_max = 200'000;
 
 template <class Stored>
@@ -31,7 +32,8 @@ bool has_one_of(const ipam::Network& network, const std::vector<ipam::Term>& ter
   return is_found;
 }
 
-// Whether the network has one of the terms in a version that an open view sees.
+// Returns true if an old version of the network, which is kept for an open PinnedView, has one of
+// the terms.
 bool had_one_of(const ipam::StateMachine& state, ipam::NetworkId id,
                 const std::vector<ipam::Term>& terms) {
   const auto& versions = state.superseded()->versions<ipam::NetworkVersion>().by_id;
@@ -63,7 +65,8 @@ bool add_terms(const Condition& condition, const FilterValue& value,
                         condition.comparison == Comparison::same_vid;
   std::optional<ipam::Term> term;
   if (condition.field == object_fields::owner && condition.comparison == Comparison::starts) {
-    // A prefix is found by its complete segments.
+    // The index has only those prefixes of an owner that end at a segment boundary, so the longest
+    // such prefix is used.
     const std::vector<ipam::Term> prefixes = ipam::Term::owner_prefixes(*text);
     if (!prefixes.empty()) term = prefixes.back();
   } else if (!is_exact) {
@@ -83,7 +86,8 @@ bool add_terms(const Condition& condition, const FilterValue& value,
   return true;
 }
 
-// Returns the prefixes of which every matching object overlaps one, or nothing.
+// Returns prefixes such that every matching object overlaps at least one. The result is empty if
+// the condition is not about addresses.
 std::vector<ipam::Prefix> overlapped_prefixes(const Condition& condition) {
   std::vector<ipam::Prefix> prefixes;
   if (condition.field == object_fields::addresses)
@@ -92,8 +96,9 @@ std::vector<ipam::Prefix> overlapped_prefixes(const Condition& condition) {
   return prefixes;
 }
 
-// Returns the terms of the hostnames of which every matching allocation has one, or nothing. The
-// NetBox API also compares wildcard names, which are not stored as hostnames.
+// Returns hostname terms such that every matching allocation has at least one. The result is empty
+// if the index cannot be used, for example for a wildcard name of the NetBox API, which is not
+// stored as a hostname.
 std::vector<ipam::Term> hostname_terms(const Condition& condition) {
   if (condition.comparison != Comparison::same_host) return {};
   std::vector<ipam::Term> terms;
@@ -105,15 +110,15 @@ std::vector<ipam::Term> hostname_terms(const Condition& condition) {
   return terms;
 }
 
-// Returns the terms of the networks in the VRFs that the caller and the filter allow, or nothing if
-// these are not few.
+// Returns the terms that find the networks of the VRFs that both the caller and the filter allow.
+// The result is empty if all VRFs or too many are allowed.
 std::vector<ipam::Term> vrf_terms(const Filter& filter, std::span<const ipam::VrfId> allowed) {
   std::vector<ipam::VrfId> vrfs(allowed.begin(), allowed.end());
   for (const Condition& one : filter.conditions()) {
     if (one.field != object_fields::vrf_id || one.comparison != Comparison::equal || one.is_negated)
       continue;
     vrfs.clear();
-    // No network has the VRF 0, which stands for one that does not exist.
+    // A VRF that does not exist or is not allowed becomes the id 0, which matches no network.
     for (const FilterValue& value : one.any_of) {
       const auto* const number = std::get_if<std::uint64_t>(&value);
       const ipam::VrfId id(number != nullptr ? *number : 0);
@@ -138,7 +143,8 @@ Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const 
     if (auto prefixes = overlapped_prefixes(condition); !prefixes.empty())
       groups_.push_back({.stage = gathering, .prefixes = std::move(prefixes)});
     if (auto names = hostname_terms(condition); !names.empty()) {
-      // A group without terms has no ids, because only allocations have hostnames.
+      // Only allocations have hostnames. For other tables, an empty group is added, which matches
+      // no id.
       if (table == ipam::Table::allocations) hostnames_ = std::move(names);
       else groups_.emplace_back();
     }
@@ -155,14 +161,16 @@ Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const 
     else
       groups_.push_back({terms});
   }
-  // Gathering a network would visit more allocations than most owners or hostnames have.
+  // The filter's networks are not gathered if it also names an owner or a hostname, because those
+  // indexes usually yield fewer allocations.
   std::vector<ipam::NetworkId> networks = filter.network_ids();
   std::ranges::sort(networks);
   if (is_in_network && !networks.empty() && !has_owner_or_hostname())
     groups_.push_back({{}, {}, networks, gathering});
   const std::vector<ipam::Term> in_vrfs = vrf_terms(filter, vrfs);
   if (in_vrfs.empty()) return;
-  // Gathering a whole VRF would only slow down the gathering for a narrower condition.
+  // The contents of whole VRFs are gathered only if there is no narrower condition, whose gathering
+  // they would slow down.
   if (!is_in_network)
     groups_.push_back({in_vrfs});
   else if (!is_selective())
@@ -196,7 +204,8 @@ void Candidates::index_hostnames(const ipam::StateMachine& state) {
   if (has_all_hostnames_) lookup.finish();
 }
 
-// This takes a single step, because a network could move to a VRF that was already searched.
+// Finds the networks that overlap the group's prefixes. This is done in a single step, because
+// between steps a network could move to a VRF that was already searched.
 void Candidates::locate_prefixes(Group& group, const ipam::StateMachine& state) const {
   const std::vector<ipam::Prefix> prefixes = std::exchange(group.prefixes, {});
   std::size_t lookups = 0;
@@ -213,7 +222,8 @@ void Candidates::locate_prefixes(Group& group, const ipam::StateMachine& state) 
       if (!has_room()) return;
       state.for_each_network_containing(vrf.id, prefix, add);
       state.visit_networks_within(vrf.id, prefix, add);
-      // The gathering would miss a range that begins before the prefix.
+      // A range that begins before the prefix and reaches into it is added here, because the
+      // gathering would miss it.
       if (table_ == ipam::Table::allocations) {
         if (const auto held = state.allocation_of(prefix.base, vrf.id))
           add_gathered(group, held->id.value());

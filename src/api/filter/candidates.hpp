@@ -1,12 +1,12 @@
-// Skips the ids that cannot match a Filter, by means of the term index, the index of hostnames and
-// the prefix trees. It only narrows a walk by id: the caller still checks every object that it
-// visits. Pure.
+// Lets a walk in id order skip the objects that cannot match a Filter. It uses the term index, the
+// hostname index and the prefix trees. The caller must still check every object that it visits.
+// This code does no I/O.
 //
-// The index describes the current state, so every object that has changed since a PinnedView was
-// opened is a candidate too. No index has the ids of the allocations that match through their
-// network or their address. Such ids are gathered network by network while the walk proceeds. If
-// many objects match, the walk fills a page before the gathering ends. If few match, the gathering
-// ends first.
+// The indexes describe the current state, so every object that has changed since a PinnedView was
+// opened is also a candidate. No index lists the allocations that match because of their network or
+// their address. Their ids are gathered network by network while the walk proceeds. If many objects
+// match, the walk fills a page before the gathering ends. If few match, the gathering ends first,
+// and the walk can then skip the other ids.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@
 
 namespace api {
 
-// Visits the objects of a StateMachine or a PinnedView from this id on.
+// Visits the objects of a StateMachine or a PinnedView in id order, starting at the id `from`.
 template <class Object, class Plan>
 void visit_by_id(const Plan& plan, std::uint64_t from,
                  const std::function<bool(const Object&)>& visit) {
@@ -44,19 +44,21 @@ class Candidates {
   // Whether the index of owners or that of hostnames narrows the walk.
   bool has_owner_or_hostname() const { return has_owner_ || !hostnames_.empty(); }
 
-  // Performs one short step of the gathering. `networks` differs from `state` only in a read of an
-  // earlier revision, for which it has the networks of that revision.
+  // Gathers candidate ids for one short step. In a point-in-time read, `networks` has the networks
+  // of the earlier revision. Otherwise it is the same object as `state`.
   void gather(const ipam::StateMachine& state, const ipam::StateMachine& networks);
   // Whether further steps of gather() can let the walk skip more ids.
   bool is_gathering() const;
-  // Performs only the part of a step that extends the index of hostnames, which later reads share.
+  // Performs one short step of building the hostname index, which later reads also use. It gathers
+  // no ids.
   void index_hostnames(const ipam::StateMachine& state);
   bool is_indexing_hostnames() const { return !hostnames_.empty() && !has_all_hostnames_; }
 
-  // No id from `from` up to the result can match. Returns ipam::number_max if none is left.
+  // Returns the first id, starting at `from`, that may match, or ipam::number_max if none is left.
   std::uint64_t next(const ipam::StateMachine& state, std::uint64_t from) const;
 
-  // As visit_by_id(), without most of the objects that cannot match. `plan` is `state` or a view.
+  // Like visit_by_id(), but skips most objects that cannot match the filter. `plan` is either
+  // `state` or a PinnedView of it.
   template <class Object, class Plan>
   void visit(const ipam::StateMachine& state, const Plan& plan, std::uint64_t from,
              const std::function<bool(const Object&)>& take) const {
@@ -85,16 +87,17 @@ class Candidates {
     std::vector<ipam::Term> own_terms = {};
     // The contents of the networks that have one of these terms or ids are gathered.
     std::vector<ipam::Term> network_terms = {};
-    std::vector<ipam::NetworkId> network_ids = {};  // They are sorted.
+    std::vector<ipam::NetworkId> network_ids = {};  // in ascending order
     Stage stage = Stage::complete;
-    // The first step replaces these by the networks that overlap them, and by the range of
-    // addresses that is gathered in each of those.
+    // The first step of the gathering replaces `prefixes` by the ids of the networks that overlap
+    // them, and sets the address range to gather in those networks.
     std::vector<ipam::Prefix> prefixes = {};
     ipam::U128 address_min = 0;
     ipam::U128 address_max = ~ipam::U128{0};
     std::uint64_t network = 1;  // The gathering continues in this network, at this address.
     ipam::U128 address = 0;
-    std::map<std::uint64_t, std::uint64_t> blocks = {};  // One bit for each gathered id.
+    // A sparse bitmap with one bit for each gathered id.
+    std::map<std::uint64_t, std::uint64_t> blocks = {};
   };
 
   void locate_prefixes(Group& group, const ipam::StateMachine& state) const;
@@ -105,7 +108,8 @@ class Candidates {
 
   ipam::Table table_ = ipam::Table::networks;
   std::vector<Group> groups_;
-  std::vector<ipam::Term> hostnames_;  // Unless it is empty, an allocation must have one of these.
+  // If this is not empty, a matching allocation must have one of these hostname terms.
+  std::vector<ipam::Term> hostnames_;
   bool has_all_hostnames_ = false;
   bool has_owner_ = false;
 };

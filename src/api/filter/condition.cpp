@@ -13,7 +13,7 @@
 namespace api {
 namespace {
 
-// `wanted` has no capital letters, so only those of `own` need to be lowered.
+// `wanted` is already in lower case, so only the letters of `own` need to be converted.
 bool compare_lowered(std::string_view own, Comparison comparison, std::string_view wanted) {
   const auto is_same = [](char one, char other) { return base::lower_case(one) == other; };
   if (own.size() < wanted.size()) return false;

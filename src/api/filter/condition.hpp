@@ -1,5 +1,6 @@
 // One condition of a filter: a field of an object, a comparison, and the values to compare it with.
-// The parsers of both APIs produce these conditions, and only this file evaluates them. Pure.
+// The parsers of both APIs produce these conditions, and only this file evaluates them. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,7 @@ struct Subject {
   const ipam::Network* network = nullptr;
   // Only the lists of the NetBox API set this, because only their fields read other objects.
   const ipam::PinnedView* plan = nullptr;
-  // A field whose value is not stored in the object computes it into one of these.
+  // Storage for field values that are computed instead of being stored in the object.
   mutable std::string text = {};
   mutable std::vector<std::string> texts = {};
   // A filter sets this for the field `discovery`.
@@ -48,8 +49,8 @@ struct Subject {
 
 // ---- the value of a field ----
 
-// A field has this value in a kind of object that lacks it, and a reference has it if its target
-// does not exist. It matches nothing.
+// The value of a field that this kind of object does not have, and of a reference whose target does
+// not exist. It never matches.
 using Nothing = std::monostate;
 struct AddressSpan {
   ipam::Address first;
@@ -69,7 +70,8 @@ struct EitherText {
 using FieldValue = std::variant<Nothing, std::string_view, std::uint64_t, AddressSpan, VlanLink,
                                 EitherText, std::span<const std::string>>;
 
-// The result is valid until the next field of the subject is read. `key` selects a metadata entry.
+// A function that reads one field of an object. The result is valid until the next field of the
+// subject is read. `key` selects a metadata entry.
 using Field = FieldValue(const Subject& subject, const std::string& key);
 
 // ---- the values of a condition ----
@@ -80,10 +82,11 @@ struct WantedAddresses {
 
   ipam::Prefix prefix;
   ipam::Address last;
-  std::optional<int> prefix_length;  // If this is set, an equal address must have this length.
+  // If this is set, an address is equal only if it also has this prefix length.
+  std::optional<int> prefix_length;
 };
-// Filter::resolve() replaces a VrfName by the number of the VRF's id, an ipam::VlanId by the VLAN's
-// place, and a LabelReference by the label's name.
+// References in a filter. Filter::resolve() replaces a VrfName by the VRF's numeric id, an
+// ipam::VlanId by the VLAN's group and VID, and a LabelReference by the label's name.
 struct VrfName {
   std::string name;
 };
@@ -106,7 +109,7 @@ enum class Comparison : std::uint8_t {
   starts_folded,
   ends_folded,
   // These ignore the notation. The value must be in the standard form.
-  same_host,  // The standard form is folded and has no final dot.
+  same_host,  // A standard hostname is case-folded and has no trailing dot.
   same_mac,
   same_vid,
   // These compare numbers, and strings that are whole numbers.
@@ -134,7 +137,7 @@ struct Condition {
 
   // REQUIRES: the references among the values are resolved.
   bool admits(const Subject& subject) const;
-  // Does the same for an object whose field has this value.
+  // Like admits(), but takes the value of the field instead of the object.
   bool admits_value(const FieldValue& own) const;
 };
 

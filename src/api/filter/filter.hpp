@@ -1,5 +1,5 @@
 // The filter of a list, an export, a search or a bulk change, in either API. An object must meet
-// all of its conditions. Pure.
+// all of its conditions. This code does no I/O.
 //
 // filter_parameters.hpp and netbox/core/filter_parameters.hpp create filters. Code that uses an
 // index reads the conditions to narrow its walk, and it still calls admits() for every object.
@@ -25,11 +25,13 @@ class Filter {
   // Returns a copy without the conditions on this field.
   Filter without(Field* field) const;
 
-  // Looks up the VRFs, VLANs and labels that the filter names. Call it before admits(). One that
-  // does not exist matches nothing, so a limited token cannot tell it from another team's.
+  // Looks up the VRFs, VLANs and labels that the filter names. Call this before admits(). An
+  // unknown name matches nothing instead of causing an error, so that a VRF-limited token cannot
+  // find out which names other teams use.
   void resolve(const ipam::StateMachine& state);
-  // Does the same for a list of the revision `at`, whose VRFs `plan` has. It returns a query if a
-  // VLAN has changed since then. Pass the answer to take(), and call it again.
+  // Like resolve(), but for a list at the revision `at`. `plan` has the VRFs of that revision. If a
+  // named VLAN has changed since then, this returns a history query. Pass the result of the query
+  // to take(), and then call this function again.
   std::optional<ipam::HistoryQuery> resolve_at(const ipam::StateMachine& plan,
                                                const ListReader::View& view, ipam::Revision at);
   // Returns false if the answer belongs to another query.
@@ -54,13 +56,14 @@ class Filter {
     }
     return values;
   }
-  // Returns the only networks that can match or hold a match. It is empty if any network can.
+  // Returns the ids of the networks to which the filter restricts its matches. The result is empty
+  // if there is no such restriction.
   std::vector<ipam::NetworkId> network_ids() const;
   // Returns false if no network of this VRF can match.
   bool admits_vrf(ipam::VrfId id) const;
 
   bool admits(const Subject& subject) const;
-  // This takes a VRF, a network, a VLAN or a label.
+  // The overload for a VRF, a network, a VLAN or a label.
   template <class Object>
   bool admits(const Object& object) const {
     static_assert(
@@ -70,12 +73,14 @@ class Filter {
     else
       return admits(Subject{&object});
   }
-  // This takes an allocation or a reservation. `network` is nullptr if it has been deleted.
+  // The overload for an allocation or a reservation. `network` is the object's network, or nullptr
+  // if that network has been deleted.
   template <class Object>
   bool admits(const Object& object, const ipam::Network* network) const {
     return admits(Subject{&object, network});
   }
-  // This takes any object of a StateMachine or a PinnedView.
+  // Like admits(), but looks up the object's network in `plan`, which is a StateMachine or a
+  // PinnedView.
   template <class Plan, class Object>
   bool admits_in(const Plan& plan, const Object& object) const {
     if constexpr (requires { object.network_id; })
@@ -93,7 +98,8 @@ class Filter {
 
   std::vector<Condition> conditions_;
   bool needs_network_ = false;
-  std::shared_ptr<NetworkScans> scans_;  // Only a resolved filter with `discovery` has this.
+  // This is set only if the filter is resolved and has a condition on `discovery`.
+  std::shared_ptr<NetworkScans> scans_;
 };
 
 }  // namespace api

@@ -1,4 +1,4 @@
-// The names of the filters, which the CLI also needs. Pure.
+// The names of the filters, which the CLI also needs. This code does no I/O.
 #pragma once
 
 #include <string>

@@ -142,7 +142,7 @@ ParsedValue as_search(const GivenValue& given) {
 
 // ---- the filters ----
 
-// A field that reads metadata takes the name as its key.
+// Describes one filter parameter. If `field` reads metadata, `name` is also the metadata key.
 struct FilterParameter {
   std::string_view name;
   Field* field;
@@ -180,8 +180,8 @@ constexpr FilterParameter plan_filters[] = {
     {"q", nullptr, as_search},
 };
 
-// Only the lists of VLANs and labels have these. In a search and in the CLI's --where, these names
-// are metadata keys.
+// The filters that only the lists of VLANs and labels accept. In a search and in the CLI's --where,
+// these names mean metadata keys instead.
 constexpr FilterParameter catalog_filters[] = {
     {"group", object_fields::vlan_group},
     {"vid", object_fields::vid, as_vid},
@@ -191,7 +191,7 @@ constexpr FilterParameter catalog_filters[] = {
     {"implicit", object_fields::is_implicit, as_boolean},
 };
 
-// Adds the conditions of one row. The error is the response.
+// Adds the conditions for one filter parameter. Returns an error response if a value is invalid.
 std::optional<http::Response> add_conditions(const FilterParameter& row, const Query::Pairs& pairs,
                                              std::optional<ipam::Table> table, Filter& filter) {
   std::map<std::string_view, Condition> by_key;
@@ -218,7 +218,8 @@ bool is_filter_name(std::string_view name) {
 }
 
 std::string filter_name_of_term(std::string_view key, std::string_view value) {
-  // With a value that is no status, `discovery` remains a metadata key, as in earlier releases.
+  // If the value is not a discovery status, `discovery` is treated as a metadata key, for
+  // compatibility with earlier releases.
   const bool is_metadata =
       !is_filter_name(key) ||
       (key == "discovery" && std::ranges::count(object_fields::discovery_statuses, value) == 0);

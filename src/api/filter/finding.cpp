@@ -164,7 +164,8 @@ std::optional<ipam::Day> NetworkScans::newest_day(const ipam::Network& network) 
   if (known == newest_days_.end()) {
     NewestDay newest;
     newest.advance(*state_, *current, SIZE_MAX);
-    // An unscanned network without subnets takes one lookup, so it is not worth remembering.
+    // The result for an unscanned network without subnets is not cached, because finding it takes
+    // only one lookup.
     if (newest.day() == 0 && state_->network_count_within(current->vrf, current->prefix) == 1)
       return std::nullopt;
     known = newest_days_.emplace(network.id, newest.day()).first;

@@ -1,4 +1,4 @@
-// Compares what was observed at one address with the address plan. Pure.
+// Compares what was observed at one address with the address plan. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -34,7 +34,8 @@ inline std::string_view to_string(FindingStatus status) {
 }
 
 using FindingStatuses = std::bitset<finding_status_names.size()>;
-// Reads the parameter `status`, which selects all statuses by default. The error is the response.
+// Reads the parameter `status`, which selects all statuses by default. On failure, returns the HTTP
+// error response.
 base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query& query);
 
 // What the observations and the address plan say about one address.
@@ -42,9 +43,9 @@ struct Finding {
   ipam::Address address;
   std::optional<ipam::Observation> observation = {};
   std::optional<ipam::AllocationId> allocation_id = {};
-  ipam::MacNumber planned_mac = 0;  // 0 if the allocation has none
-  bool is_reserved = false;         // It is the gateway or lies in a reservation.
-  std::string planned_hostname = {};  // It is the allocation's hostname or else its display name.
+  ipam::MacNumber planned_mac = 0;  // the allocation's MAC address, or 0 if it has none
+  bool is_reserved = false;         // The address is the gateway or lies in a reservation.
+  std::string planned_hostname = {};  // the allocation's hostname, or else its display name
 };
 
 // Returns the MAC address of the allocation, or 0.
@@ -61,11 +62,11 @@ FindingStatus status_of(const Finding& finding, ipam::Day newest);
 // Writes one field of an open object, which is null if `mac` is 0.
 void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac);
 void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status);
-// Writes the same fields into an open object.
+// Like write_finding(), but writes the fields into a JSON object that is already open.
 void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status);
 
-// Returns the lowest `count_max` addresses of the range that were observed. With
-// `has_unseen`, the first addresses of the network's allocations count too.
+// Returns the lowest `count_max` addresses of the range that were observed. With `has_unseen`, the
+// first addresses of the network's allocations are included too.
 std::vector<ipam::Address> addresses_with_findings(const ipam::StateMachine& state,
                                                    const ipam::Network& network,
                                                    const ipam::AddressRange& range, bool has_unseen,

@@ -9,8 +9,9 @@
 namespace api::object_fields {
 namespace {
 
-// Returns what `read` finds in the object, or Nothing if `read` cannot take that kind of object.
-// The return type of `read` must name the member, so that this can be detected.
+// Returns the value that `read` extracts from the object, or Nothing if `read` does not accept that
+// kind of object. The return type of `read` must mention the member, so that this can be detected
+// at compile time.
 template <class Read>
 FieldValue read_member(const Subject& subject, const Read& read) {
   const auto read_object = [&read](const auto* object) -> FieldValue {
@@ -129,7 +130,8 @@ FieldValue inherited(const Subject& subject, const std::string& key) {
   if (subject.network == nullptr || subject.as<ipam::Network>() != nullptr)
     return text_or_empty(own);
   const std::string* const outer = find_entry(&ipam::metadata_of(*subject.network), key);
-  // The role of an address, such as "loopback", says nothing about the role of its network.
+  // Either role matches, because the role of an address, such as "loopback", does not replace the
+  // role of its network.
   if (own != nullptr && outer != nullptr && key == ipam::role_key) return EitherText{*own, *outer};
   return text_or_empty(own != nullptr ? own : outer);
 }

@@ -1,5 +1,5 @@
 // The fields that conditions can compare. Each is defined once for all kinds of objects, so a
-// filter means the same in every list. Pure.
+// filter means the same in every list. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@ namespace api::object_fields {
 inline constexpr std::array<std::string_view, 3> allocation_statuses = {"allocated", "released",
                                                                         "expired"};
 
-Field id;  // It is the number in the id.
+Field id;  // the numeric part of the id
 Field name;
 Field description;
 Field status;
@@ -23,23 +23,24 @@ Field owner;
 Field reason;
 Field slug;
 Field label_kind;
-Field vlan_group;   // Only a VLAN has it.
-Field is_implicit;  // It is the number 1 or 0.
+Field vlan_group;   // Only VLANs have this field.
+Field is_implicit;  // the number 1 or 0
 
-// This is the object's own metadata entry with the key.
+// The value of a metadata key in the object itself.
 Field metadata;
-// This is the same, except that an allocation or a reservation without the entry takes it from its
-// network. For a VLAN, the keys `vlan` and `vlan_group` give its VID and its group.
+// Like `metadata`, but an allocation or a reservation that lacks the key inherits the value from
+// its network. For a VLAN, the keys `vlan` and `vlan_group` give its VID and its group.
 Field inherited;
 
 Field addresses;
-Field family;      // It is the number 4 or 6.
-Field network_id;  // It is the number in the id of the network or of the object's network.
-Field vrf_id;      // It is the number in the id of that network's VRF.
-Field vlan;        // It is the place of the VLAN, or of the VLAN that the network is linked to.
-Field vid;         // It is the VID of that place.
+Field family;      // the number 4 or 6
+Field network_id;  // the numeric id of the network itself, or of the object's network
+Field vrf_id;      // the numeric id of that network's VRF
+Field vlan;        // the group and VID of the VLAN itself, or of the network's VLAN
+Field vid;         // the VID of that VLAN
 
-// This is the status of an allocation's finding. If it is unseen or stale, it is also `silent`.
+// The discovery status of an allocation. The statuses `unseen` and `stale` also match the value
+// `silent`.
 Field discovery;
 inline constexpr std::array<std::string_view, 6> discovery_statuses = {
     "unseen", "stale", "silent", "mismatch", "conflict", "ok"};

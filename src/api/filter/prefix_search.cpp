@@ -5,7 +5,7 @@
 namespace api {
 namespace {
 
-// One step can look up one prefix in the largest possible number of VRFs.
+// The maximum number of lookups. It allows one prefix to be looked up in every possible VRF.
 constexpr std::size_t tree_lookups_max = ipam::vrfs_max;
 
 }  // namespace
@@ -14,7 +14,7 @@ std::optional<std::vector<const ipam::Network*>> find_by_prefix(const ipam::Stat
                                                                 const Filter& filter,
                                                                 const Caller& caller,
                                                                 std::size_t visits_max) {
-  // The comparisons that find the fewest networks come first.
+  // The comparisons are tried in order, starting with the one that finds the fewest networks.
   std::vector<WantedAddresses> blocks;
   Comparison comparison = Comparison::equal;
   for (const Comparison one : {Comparison::equal, Comparison::covers, Comparison::within}) {

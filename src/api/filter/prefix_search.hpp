@@ -1,5 +1,5 @@
 // Finds the networks of a filter in the prefix trees, if it has `cidr`, `contains` or `within`.
-// Pure.
+// This code does no I/O.
 #pragma once
 
 #include <optional>

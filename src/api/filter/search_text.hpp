@@ -1,4 +1,4 @@
-// Normalizes what people type or paste into a search. Pure.
+// Normalizes what people type or paste into a search. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -6,9 +6,9 @@
 
 namespace api {
 
-// Returns the address or CIDR in its standard form if the text is one in a form that people copy:
-// in quotes or a URL, or with a port, an IPv6 zone, a netmask or an interface's prefix length.
-// Returns other text without the spaces at its ends.
+// If the text is an address or CIDR in a commonly pasted form, this returns its standard form. Such
+// text may be in quotes or in a URL, or have a port, an IPv6 zone, a netmask or an interface's
+// prefix length. Any other text is returned without leading and trailing spaces.
 std::string normalized_search(std::string_view text);
 
 }  // namespace api

@@ -1,4 +1,5 @@
-// Counts the objects of a list from the counters of the VRFs, if it is filtered only by VRF. Pure.
+// Counts the objects of a list from the counters of the VRFs, if it is filtered only by VRF. This
+// code does no I/O.
 #pragma once
 
 #include <cstdint>

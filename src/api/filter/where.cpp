@@ -13,7 +13,7 @@
 namespace api {
 namespace {
 
-constexpr std::size_t where_values_max = 64;  // as many as a query string may have
+constexpr std::size_t where_values_max = 64;  // the same limit as for a query string
 
 constexpr std::string_view selector_filters[] = {
     "site", "tenant", "role",   "vlan",   "vlan_group", metadata_filter,
@@ -32,7 +32,7 @@ void add_where_value(Fields& fields, const std::string& name, const boost::json:
                                 quoted(name)));
 }
 
-// Returns what is wrong with the filter.
+// Adds one filter to the selector. Returns an error message if the filter is invalid.
 Complaint add_to_selector(const std::string& name, const std::string& value,
                           ipam::NetworkSelector& selector) {
   if (name == "tag") {

@@ -1,5 +1,5 @@
-// The `where` field of a request body. It is an object of filters, such as
-// {"site": "London", "vlan": 120, "tag": ["a", "b"]}, with the names that the lists use. Pure.
+// The `where` field of a request body. It is an object of filters, such as {"site": "London",
+// "vlan": 120, "tag": ["a", "b"]}, with the names that the lists use. This code does no I/O.
 #pragma once
 
 #include <span>
@@ -10,8 +10,8 @@
 
 namespace api {
 
-// Returns the filters, whose names must be among `known`. It complains about an empty filter or an
-// empty value, so that an unset variable in a script cannot select everything.
+// Returns the filters, whose names must be among `known`. An empty filter or an empty value is an
+// error, so that an unset variable in a script cannot select everything.
 Query::Pairs read_where(Fields& fields, std::span<const std::string_view> known);
 
 // Returns the filters by which the state machine chooses a network, or nothing without `where`.

@@ -13,7 +13,8 @@ std::optional<Forecast> forecast_exhaustion(std::span<const double> changes, dou
     return std::accumulate(days.begin(), days.end(), 0.0,
                            [](double sum, double day) { return sum + std::max(0.0, day); });
   };
-  // A day that outweighs all other days together is a single event, such as an import.
+  // A day with more growth than all other days together is ignored as a one-time event, such as an
+  // import.
   if (const auto peak = std::ranges::max_element(days); 2 * *peak > rises()) *peak = 0;
 
   const auto growth_days = std::ranges::count_if(days, [](double day) { return day > 0; });

@@ -1,4 +1,5 @@
-// Estimates when a network runs out of addresses, from the daily changes of its allocations. Pure.
+// Estimates when a network runs out of addresses, from the daily changes of its allocations. This
+// code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -8,9 +9,9 @@
 namespace api {
 
 inline constexpr std::size_t forecast_window_days = 30;
-// Growth on fewer days is a few events and not a trend.
+// A forecast requires growth on at least this many days. Less than that is not a trend.
 inline constexpr std::size_t forecast_growth_days_min = 3;
-// One month of history says nothing about a later date.
+// No forecast reaches further than this many days, because it rests on only one month of history.
 inline constexpr double forecast_horizon_days = 3650;
 
 struct Forecast {

@@ -1,4 +1,5 @@
-// GET /stats/fullest lists the networks with the largest used share, and when they will run out.
+// GET /stats/fullest lists the networks with the highest utilization, and estimates when they will
+// run out of addresses.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -30,7 +31,8 @@ struct FullNetwork {
   std::optional<Forecast> forecast = {};
 };
 
-// Finds the fullest networks, and then responds with 204.
+// Finds the fullest networks. Its last step returns status 204, which only signals that it has
+// finished.
 class FullestRanking : public PinnedReader {
  public:
   FullestRanking(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit,
@@ -65,7 +67,8 @@ class FullestRanking : public PinnedReader {
   }
 
  private:
-  // The pinned figures take a visit to each subnet. If there are too many, current ones are used.
+  // Computing statistics at the pinned revision requires visiting every subnet. If the network has
+  // too many subnets, its current statistics are used instead.
   ipam::NetworkStats stats_of(const ipam::PinnedView& plan, const ipam::Network& network) {
     const std::size_t within = plan.current().network_count_within(network.vrf, network.prefix);
     if (within > list_visits_max && plan.current().network(network.id) != nullptr)
@@ -143,7 +146,8 @@ class FullestList : public ListReader {
       if (response == nullptr || response->status != 204) return step;
       is_ranked_ = true;
       networks_ = ranking_.take_networks();
-      // The replicated clock stands still while nobody writes, so it can be long past.
+      // The replicated clock advances only with writes, so it can be far behind. The later of the
+      // two times is used.
       now_ = std::max(now_, view.state.counters().now);
       history_asked_ = revision();
     }
@@ -159,7 +163,8 @@ class FullestList : public ListReader {
 
   void take(const ipam::HistoryAnswer& answer) override {
     if (const auto* const known = std::get_if<ipam::KnownRevision>(&answer)) {
-      // The first response names the oldest revision that is kept, and the second gives its time.
+      // Two queries are needed: the first returns the oldest revision in the history, and the
+      // second returns the time of that revision.
       if (known->oldest == ipam::Revision()) history_since_ = 0;
       else if (known->oldest == history_asked_) history_since_ = known->time;
       history_asked_ = known->oldest;
@@ -223,9 +228,10 @@ class FullestList : public ListReader {
   std::vector<FullNetwork> networks_;
   ipam::TimeMs now_;
   ipam::Revision history_asked_;
-  std::optional<ipam::TimeMs> history_since_;  // Allocations that ended earlier may be deleted.
+  // The time at which the history begins. Allocations that ended earlier may have been deleted.
+  std::optional<ipam::TimeMs> history_since_;
   std::size_t records_ = 0;
-  // These belong to the network whose allocations are being read.
+  // The following members describe the network whose allocations are being read.
   std::size_t at_ = 0;
   ipam::AllocationId from_{1};
   std::size_t network_records_ = 0;

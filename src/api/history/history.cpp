@@ -17,7 +17,7 @@ namespace {
 constexpr std::uint64_t history_page_default = 100;
 constexpr std::uint64_t history_page_max = 1000;
 
-// The text with which every address in the prefix begins. It may be empty.
+// Returns the text with which every address in the prefix begins, which may be empty.
 std::string common_text(const ipam::Prefix& prefix) {
   const bool is_ipv4 = prefix.base.family == ipam::Family::ipv4;
   const int width = ipam::bits_of(prefix.base.family), part_bits = is_ipv4 ? 8 : 16;
@@ -25,7 +25,7 @@ std::string common_text(const ipam::Prefix& prefix) {
   for (int end = part_bits; end <= prefix.length && end < width; end += part_bits) {
     const auto part =
         static_cast<unsigned>(prefix.base.value >> (width - end)) & ((1u << part_bits) - 1);
-    if (!is_ipv4 && part == 0) break;  // Zero groups may be left out.
+    if (!is_ipv4 && part == 0) break;  // IPv6 notation may omit zero groups.
     text += is_ipv4 ? fmt::format("{}.", part) : fmt::format("{:x}:", part);
   }
   return text;
@@ -40,7 +40,8 @@ std::vector<ipam::AuditCondition> indexed_conditions(const HistoryFilter& filter
     ASSERT(label.comparison == Comparison::equal && !label.is_negated);
     std::vector<std::string> names;
     for (const FilterValue& value : label.any_of) names.push_back(std::get<std::string>(value));
-    // The index does not have the entries that lack a site or a tenant.
+    // The index cannot be used to search for an empty name, because it omits the entries that have
+    // no site or tenant.
     if (std::ranges::none_of(names, &std::string::empty))
       conditions.push_back({label.key == ipam::site_key ? site : tenant, std::move(names)});
   }
@@ -112,7 +113,8 @@ class HistoryPage {
       query.message_text = filter.message_text;
       if (query.message_text.empty()) query.places = places(state);
       if (query.places || !query.message_text.empty()) return query;
-      // No index helps, so one query looks at a part of the log, which takes a few milliseconds.
+      // No index applies, so each query scans a limited part of the audit log, which takes a few
+      // milliseconds.
       if (before.value() >= oldest.value() + history_examined_max)
         query.from = before - history_examined_max;
     }
@@ -121,11 +123,12 @@ class HistoryPage {
     return query;
   }
 
-  // Returns false if the page is complete.
+  // Adds the entries that match the filter. Returns false if the page is complete.
   bool add_matching(std::vector<HistoryEntry>& entries) {
     const HistoryFilter& filter = wanted_.filter;
     for (HistoryEntry& entry : entries) {
-      // Nothing happened in a network before it was created.
+      // The search ends at the entry that created the network, because no older entry can concern
+      // that network.
       const bool is_last = entry.id == filter.object && entry.audit.action == "network_created";
       if (filter.may_match(entry) && filter.matches(entry) && !add(std::move(entry))) return false;
       if (is_last) return false;
@@ -133,8 +136,9 @@ class HistoryPage {
     return true;
   }
 
-  // Returns false if the entry belongs on the next page. The item of a write shows its oldest
-  // entry, because the later ones are often consequences of it.
+  // Adds an entry to the page, or returns false if it belongs on the next page. If entries are
+  // grouped by write, the item shows the write's oldest entry, because the later entries are often
+  // its consequences.
   bool add(HistoryEntry entry) {
     if (!is_by_write_ || items_.empty() ||
         items_.back().entry.audit.revision != entry.audit.revision) {
@@ -156,7 +160,8 @@ class HistoryPage {
   std::vector<HistoryItem> items_;
 };
 
-// Returns whether the parameter has the value `other`. Its default is `usual`.
+// Reads a parameter with two allowed values. Returns true for `other`, and false for `usual`, which
+// is the default.
 base::Result<bool, http::Response> is_chosen(const Query& query, std::string_view name,
                                              std::string_view usual, std::string_view other) {
   const std::string* const value = query.find(name);

@@ -15,13 +15,15 @@ namespace {
 
 constexpr std::size_t feed_hash_digits = 8;
 
-// The last entry that a client has passed. Before the first entry of a log, the id is 0.
+// Identifies the last audit entry that a client has read or skipped. At the start of the log, the
+// id is 0.
 struct FeedPosition {
-  ipam::Revision revision;  // It is 0 in the event ID of gap_begin.
+  ipam::Revision revision;  // This is 0 in the event ID of a gap_begin entry.
   ipam::AuditId id;
-  std::string hash;  // These are the first digits. An event ID has none.
+  // The first digits of the entry's hash. This is empty if the position came from an event ID.
+  std::string hash;
 
-  // This takes an audit entry or the checkpoint of a cut.
+  // `entry` is an audit entry, or the ipam::AuditCut that records the last deleted entry.
   static FeedPosition of(const auto& entry) {
     return {entry.revision, entry.id, base::to_hex(entry.hash).substr(0, feed_hash_digits)};
   }
@@ -42,7 +44,7 @@ struct FeedPosition {
     return fmt::format("rev-{}-audit-{}{}{}", revision.value(), id.value(), hash.empty() ? "" : "-",
                        hash);
   }
-  // Returns true if this position, which a client has sent, names the stored one.
+  // Returns true if this position, which a client has sent, identifies the entry at `stored`.
   bool names(const FeedPosition& stored) const {
     return id == stored.id && revision == stored.revision && (hash.empty() || hash == stored.hash);
   }
@@ -71,7 +73,8 @@ class HistoryFeed {
     end_ = ipam::AuditId(steps.state().counters().next_audit);
     position_ = FeedPosition::of(steps.state().counters().audit_cut);
     if (cursor_ && consistency_ == Consistency::stale && cursor_->revision > revision) {
-      position_ = *cursor_;  // Another node was further ahead, so nothing is waiting here.
+      // The cursor came from a node that is further ahead, so this node has no newer entries.
+      position_ = *cursor_;
       co_return page(revision, "[]", false);
     }
     if (cursor_) co_await go_to_cursor(steps);
@@ -90,7 +93,8 @@ class HistoryFeed {
     return !refusal_ && items_.size() < wanted_.limit && position_.id + 1 < end_;
   }
 
-  // Reads the newest entry that is older than `before` and belongs to this revision, if any.
+  // Reads the newest entry that is older than `before`. If `revision` is given, the entry must
+  // belong to that revision.
   static Reading<std::optional<ipam::AuditEntry>> last_entry(
       Steps& steps, ipam::AuditId before, std::optional<ipam::Revision> revision) {
     const ipam::AuditQuery query{.limit = 1, .before = before, .revision = revision};
@@ -107,7 +111,8 @@ class HistoryFeed {
     if (cursor.names(position_) || (entry && cursor.text() == event_id_of(*entry))) co_return;
     const ipam::RevisionQuery query{cursor.revision};
     const auto known = co_await steps.ask<ipam::KnownRevision>(query);
-    // A restore has lost the cursor's entry. The feed goes on after gap_begin, with gap_end.
+    // The cursor's entry was lost when a backup was restored. The feed continues after the
+    // gap_begin entry, so the client receives gap_end next.
     if (known.is_in_gap) {
       const auto begin = co_await find_gap_begin(steps, cursor.revision);
       if (begin && begin->id <= cursor.id) {
@@ -126,7 +131,8 @@ class HistoryFeed {
                       cursor.text()));
   }
 
-  // Audit ids do not skip the gap, so the entries about the database are searched, which are few.
+  // Finds the gap_begin entry of the gap that contains the revision `inside`. A restore leaves no
+  // gap in the audit ids, so this searches the few entries about the database itself.
   static Reading<std::optional<FeedPosition>> find_gap_begin(Steps& steps, ipam::Revision inside) {
     ipam::AuditQuery query{.limit = list_objects_max,
                            .resource = "database",
@@ -138,7 +144,7 @@ class HistoryFeed {
       if (entries.size() < query.limit) break;
       query.before = entries.back().id;
     }
-    // The entry at the cut still marks the gap, but no query returns it.
+    // The gap_begin entry may be the last entry that retention has deleted, which no query returns.
     const ipam::AuditCut& cut = steps.state().counters().audit_cut;
     if (cut.revision > inside) co_return std::nullopt;
     co_return FeedPosition::of(cut);
@@ -159,7 +165,8 @@ class HistoryFeed {
     if (skipped) position_ = FeedPosition::of(*skipped);
   }
 
-  // The filters are not passed to state.db, because the position must follow excluded entries too.
+  // Reads the next entries and filters them here instead of in state.db, because the position must
+  // also advance past the entries that do not match.
   Reading<> examine(Steps& steps) {
     const ipam::AuditCut cut = steps.state().counters().audit_cut;
     if (position_.id < cut.id && !cursor_ && items_.empty()) position_ = FeedPosition::of(cut);
@@ -221,7 +228,8 @@ class HistoryFeed {
   std::optional<FeedPosition> start_;  // This is the position just before the first item.
   ipam::AuditId end_;  // This entry and later ones are left to the next request.
   std::vector<HistoryItem> items_;
-  // It is sent only if there are no items. Otherwise the next request meets the same obstacle.
+  // This error is sent only if the page has no items. Otherwise the items are sent, and the next
+  // request runs into the same error.
   std::optional<http::Response> refusal_;
 };
 

@@ -1,5 +1,6 @@
-// GET /history?order=oldest, with which a client follows the audit log without missing an entry.
-// A request fails with 410 rather than skip an entry that the client might have wanted. Pure.
+// GET /history?order=oldest, with which a client follows the audit log without missing an entry. A
+// request fails with 410 rather than skip an entry that the client might have wanted. This code
+// does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"
@@ -7,7 +8,7 @@
 
 namespace api {
 
-// If the request has no cursor, `starts_now` skips all existing entries.
+// If the request has no cursor and `starts_now` is true, all existing entries are skipped.
 Body follow_history(const Call& call, HistoryRequest wanted, bool starts_now);
 
 }  // namespace api

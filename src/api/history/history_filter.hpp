@@ -1,5 +1,5 @@
 // The filters of GET /history. Some look only at an audit entry, and the others need the versions
-// of its object before and after the write. Pure.
+// of its object before and after the write. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -18,7 +18,8 @@ struct HistoryEntry {
   ipam::AuditEntry audit;
   std::optional<ipam::ObjectId> id = {};  // It is set if the entry is about an object.
   bool has_versions = false;              // The following members have been read.
-  bool is_known = false;                  // The history still has both versions.
+  // True if the history still has the object's versions before and after the write.
+  bool is_known = false;
   ipam::ObjectChange change = {};
   // The networks of the two versions. They are read only if a filter or the response needs them.
   std::optional<ipam::Network> network_before = {}, network_after = {};
@@ -26,23 +27,24 @@ struct HistoryEntry {
 
 struct HistoryFilter {
   std::optional<ipam::ObjectId> object;
-  std::optional<ipam::Prefix> prefix;  // An address is a prefix of full length.
+  std::optional<ipam::Prefix> prefix;  // A single address is stored as a /32 or /128.
   std::optional<ipam::VrfReference> vrf_reference;
-  ipam::VrfId vrf;  // resolve() sets it.
+  ipam::VrfId vrf;  // resolve() sets this from `vrf_reference`.
   std::optional<std::string> actor;
   std::optional<ipam::Revision> revision;
   std::vector<std::string> actions;
-  std::string message_text;  // Its case is folded.
+  std::string message_text;  // The text to search for in messages, case-folded.
   Filter labels;             // This has the conditions on the site and the tenant.
   Caller caller;
 
-  // The error is the response.
+  // Reads the filters from the query string. On failure, returns the HTTP error response.
   static base::Result<HistoryFilter, http::Response> read(const Query& query, const Caller& caller);
-  // Must be called before the other functions. It returns a response if the VRF is unknown.
+  // Looks up the VRF, and returns an error response if it is unknown. Call this before the
+  // functions below.
   std::optional<http::Response> resolve(const ipam::StateMachine& state);
 
   bool is_of_network() const { return object && object->kind == ipam::ObjectKind::network; }
-  // Returns false if the audit entry is enough to exclude the change.
+  // Returns false if the audit entry alone shows that the change does not match.
   bool may_match(const HistoryEntry& entry) const;
   // Returns true if matches() depends on the versions of the entry's object.
   bool needs_versions(const HistoryEntry& entry) const;

@@ -14,7 +14,8 @@
 namespace api {
 namespace {
 
-// This is the network itself, or the network of an allocation or a reservation.
+// Returns the id of the object if it is a network, or the id of its network if it is an allocation
+// or a reservation.
 std::optional<ipam::ObjectId> network_around(const std::optional<ipam::PlanObject>& object) {
   if (!object) return std::nullopt;
   if (std::holds_alternative<ipam::Network>(*object)) return ipam::object_id_of(*object);
@@ -22,7 +23,8 @@ std::optional<ipam::ObjectId> network_around(const std::optional<ipam::PlanObjec
 }
 
 Reading<> read_history_networks(Steps& steps, const std::vector<HistoryEntry*>& entries) {
-  // The entries of one write usually share their network.
+  // Each network is requested only once per revision, because the entries of one write usually
+  // share a network.
   std::map<std::pair<ipam::ObjectId, ipam::Revision>, std::size_t> positions;
   ipam::ChangesQuery query;
   for (const HistoryEntry* const entry : entries)
@@ -101,7 +103,8 @@ void write_history_objects(JsonWriter& json, const HistoryEntry& entry, const Ca
     else
       json.null();
   }
-  // The write that ended an allocation may also have moved its network to another VRF.
+  // The earlier network is shown if the caller may not see the later version, because the write
+  // that ended an allocation may also have moved its network to another VRF.
   const bool shows_after = entry.network_after && caller.may_see(entry.network_after->vrf);
   const auto& network = shows_after ? entry.network_after : entry.network_before;
   json.key("network");
@@ -111,7 +114,7 @@ void write_history_objects(JsonWriter& json, const HistoryEntry& entry, const Ca
     json.null();
 }
 
-// Returns whether undo reverses any of the entries.
+// Writes the number of entries for each action. Returns true if any of the actions can be undone.
 bool write_history_counts(JsonWriter& json, const std::map<std::string, std::uint64_t>& counts) {
   std::uint64_t total = 0;
   bool has_undoable = false;
@@ -143,7 +146,8 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
   if (entry.id) json.text("kind", to_string(entry.id->kind));
   if (const auto& object = entry.change.after ? entry.change.after : entry.change.before)
     json.text("name", ipam::display_name(*object));
-  // The sentences of the other actions may name another VRF.
+  // A VRF-limited caller gets the details of only these actions, because the details of other
+  // actions may name another VRF.
   if (!wanted.filter.caller.is_limited() || is_discovery || audit.action == ipam::gap_end_action)
     json.text("details", audit.details);
   if (!audit.message.empty()) json.text("message", audit.message);
@@ -164,7 +168,8 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
 }  // namespace
 
 std::string event_id_of(const ipam::AuditEntry& entry) {
-  // The first write that a restore has lost usually had both the revision and the id of gap_begin.
+  // The event ID of gap_begin has the revision 0. Otherwise it would usually equal the event ID of
+  // the first write that the restore has lost.
   const bool is_reused = entry.action == ipam::gap_begin_action;
   return fmt::format("rev-{}-audit-{}", is_reused ? 0 : entry.revision.value(), entry.id.value());
 }
@@ -179,7 +184,8 @@ Reading<ipam::AuditId> find_entry_since(Steps& steps, ipam::TimeMs since) {
 Reading<std::vector<HistoryEntry>> read_for_filter(Steps& steps, const HistoryRequest& wanted,
                                                    std::vector<ipam::AuditEntry> entries) {
   std::vector<HistoryEntry> read;
-  read.reserve(entries.size());  // The pointers must stay valid.
+  // Reserving prevents a reallocation, which would invalidate the pointers in `undecided`.
+  read.reserve(entries.size());
   std::vector<HistoryEntry*> undecided;
   for (ipam::AuditEntry& audit : entries) {
     const auto id = ipam::parse_object_id(audit.resource);

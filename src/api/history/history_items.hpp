@@ -1,6 +1,6 @@
 // What both orders of GET /history share: reading the versions of the entries' objects, and writing
 // the items. Audit entries and old versions never change, so a page is consistent while writes
-// continue. Pure.
+// continue. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace api {
 
-// A page examines or counts about this many entries, if no index finds them.
+// If no index applies, one page examines or counts about this many entries at most.
 inline constexpr std::uint64_t history_examined_max = 10'000;
 
 struct HistoryRequest {
@@ -24,7 +24,7 @@ struct HistoryRequest {
   bool with_objects = false;
   http::Request request = {};
 
-  // Returns a query whose entries have those messages that the caller may see.
+  // Returns an audit query that includes only the change messages that the caller may see.
   ipam::AuditQuery query(std::uint64_t entries_max) const {
     return {.limit = entries_max, .readable_vrfs = filter.caller.vrfs};
   }
@@ -32,7 +32,7 @@ struct HistoryRequest {
 
 struct HistoryItem {
   HistoryEntry entry;
-  std::string cursor = {};  // Only order=oldest has it.
+  std::string cursor = {};  // This is set only with order=oldest.
   // With group=write, this has the number of the write's matching entries for each action.
   std::map<std::string, std::uint64_t> counts = {};
 };
@@ -43,8 +43,8 @@ std::string event_id_of(const ipam::AuditEntry& entry);
 // Returns the id of the first entry that is not before `since`, or the next id if there is none.
 Reading<ipam::AuditId> find_entry_since(Steps& steps, ipam::TimeMs since);
 
-// Returns the entries in the same order, with the versions that the filter needs to decide.
-// REQUIRES: there are at most list_objects_max.
+// Returns the entries in the same order, with the object versions that the filter needs.
+// REQUIRES: there are at most list_objects_max entries.
 Reading<std::vector<HistoryEntry>> read_for_filter(Steps& steps, const HistoryRequest& wanted,
                                                    std::vector<ipam::AuditEntry> entries);
 

@@ -1,4 +1,5 @@
-// Tells the networks that hold hosts from those that only hold other networks. Pure.
+// Distinguishes networks that hold hosts from networks that only hold other networks. This code
+// does no I/O.
 #pragma once
 
 #include "ipam/model/model.hpp"

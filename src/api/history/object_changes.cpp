@@ -128,7 +128,8 @@ bool is_threshold_action(std::string_view action) { return action.starts_with("t
 
 bool may_see_change(const Caller& caller, const ipam::ObjectChange& change) {
   if (!caller.is_limited()) return true;
-  // An allocation may have ended in the same write as its network.
+  // An allocation that has ended counts as absent, because its network may have been deleted in the
+  // same write.
   const bool exists_after = change.after && !ipam::has_ended(*change.after);
   if (!change.before && !exists_after) return false;
   return (!change.before || caller.may_see(change.vrf_before)) &&

@@ -1,4 +1,4 @@
-// What history and undo both need to know about a change to one object. Pure.
+// What history and undo both need to know about a change to one object. This code does no I/O.
 #pragma once
 
 #include <string_view>
@@ -11,17 +11,20 @@ namespace api {
 
 // Whether undo reverses the writes whose audit entries have this action.
 bool is_undoable_action(std::string_view action);
-// A crossed threshold is a consequence of a write, and changes no object.
+// Returns true if the action reports a crossed utilization threshold. Such an entry is a
+// consequence of a write and changes no object.
 bool is_threshold_action(std::string_view action);
 
-// A limited caller sees a change only if the object was in their VRFs both before and after it.
+// A VRF-limited caller sees a change only if the object was in their VRFs both before and after it.
 bool may_see_change(const Caller& caller, const ipam::ObjectChange& change);
 
-// Whether the history still has both versions of the object that the entry is about.
+// Returns true if the history still has the versions of the entry's object from before and after
+// the write.
 bool has_both_versions(const ipam::AuditEntry& entry, const ipam::ObjectChange& change,
                        const ipam::ObjectChanges& answer);
 
-// The default VRF has no stored version until it is first changed. This adds that version.
+// The default VRF has no stored version until it is first changed. This function fills in that
+// missing initial version.
 void add_default_vrf(ipam::ObjectChange& change);
 
 // Writes an array with the `field`, `old` and `new` of each field that differs.

@@ -28,7 +28,8 @@ namespace api {
 namespace {
 
 constexpr std::size_t conflicts_in_detail_max = 5;
-// A log entry holds 16 MiB, of which the actor, the key and the message need less than 4 KiB.
+// The maximum size of an undo command. A log entry holds 16 MiB, of which the actor, the
+// idempotency key and the message need less than 4 KiB.
 constexpr std::size_t undo_bytes_max = (16U << 20) - 4096;
 
 bool differs_only_in_end(const ipam::PlanObject& now, ipam::PlanObject created) {
@@ -56,7 +57,7 @@ class UndoSurvey {
   UndoSurvey(ipam::Revision revision, Caller caller)
       : caller_(std::move(caller)), undo_{revision, 0, {}}, surroundings_(revision) {}
 
-  // After a refusal, the remaining parts read nothing.
+  // Runs all phases. Once a phase has refused the undo, the remaining phases read nothing.
   Preparation prepare(Steps& steps, ipam::CommandVersion version, ipam::Command& command) {
     if (version < ipam::command_version_with_undo) co_return problem_too_new();
     co_await read_audit_entries(steps);
@@ -68,7 +69,7 @@ class UndoSurvey {
   }
 
  private:
-  // A lease that the write created, and whose end is all that has changed since.
+  // A lease that the write created, and of which only the expiry time has changed since.
   struct MovedLease {
     std::size_t reversal;
     ipam::Revision revision;
@@ -94,17 +95,20 @@ class UndoSurvey {
     return refusal_;
   }
 
-  // This is called before each query, because the audit log may be deleted at any time.
+  // Returns false if the undo is refused. It is called before each query, because retention may
+  // delete the audit entries at any time.
   bool may_go_on(const ipam::StateMachine& state) {
     if (undo_.revision <= state.counters().audit_cut.revision)
       refuse(Problem::revision_compacted,
              "the audit log of that time has been deleted (see --audit-retention)", true);
-    // Each object may have an implicit label that ended with it.
+    // The limit is higher than undo_objects_max, because implicit labels may have been deleted
+    // together with the objects.
     if (objects_.size() > 4 * ipam::undo_objects_max) refuse_as_too_large();
     return !refusal_;
   }
 
-  // Every object that a write creates has an audit entry.
+  // Finds objects through the write's audit entries. Every object that a write creates has such an
+  // entry.
   Reading<> read_audit_entries(Steps& steps) {
     ipam::AuditQuery query{.limit = list_visits_max,
                            .before = ipam::AuditId(ipam::number_max),
@@ -145,7 +149,9 @@ class UndoSurvey {
     return query;
   }
 
-  // A renewal has an audit entry. Without one, a clock correction or a restore moved the end.
+  // Finds out why the expiry times of these leases changed. A renewal has an audit entry and
+  // conflicts with the undo. Without such an entry, a clock correction or a restore moved the
+  // expiry time, which is not a conflict.
   Reading<> read_moved_leases(Steps& steps) {
     for (const MovedLease& lease : moved_leases_) {
       if (!may_go_on(steps.state())) break;
@@ -173,7 +179,8 @@ class UndoSurvey {
                                undo_.revision.value(),
                                caller_.is_limited() ? " only within the VRFs of this token" : ""));
   }
-  // Unless `is_own`, a limited caller must not learn what kind of write it was.
+  // Records the first reason for refusing the undo. A VRF-limited caller must not learn what kind
+  // of write it was, and so gets a generic error unless `is_own` is true.
   void refuse(Problem kind, std::string_view why, bool is_own = false) {
     if (refusal_) return;
     refusal_ = caller_.is_limited() && !is_own
@@ -222,13 +229,15 @@ class UndoSurvey {
       if (!add_naming(object.key(), change, object.mapped().has_value(), answer.latest_ids))
         add_reversal(state, object.key(), std::move(change), answer.latest_ids);
     }
-    // This bounds the memory. Unchanged text is left out later, so complete() checks the size.
+    // This check only bounds the memory. complete() checks the exact size of the command, after
+    // unchanged text has been removed.
     if (undo_.reversals.size() > ipam::undo_objects_max || bytes_ > 2 * ipam::change_bytes_max)
       refuse_as_too_large();
   }
 
-  // Returns true if the change is a side effect of writing networks and needs no other reversal.
-  // A VLAN with an inherited name has an audit entry only from command version 4 on.
+  // Handles a VLAN that changed only as a side effect of writing networks, for example by
+  // inheriting a name. Returns true if the change needs no further reversal. A VLAN with an
+  // inherited name has an audit entry only from command version 4 on.
   bool add_naming(const ipam::ObjectId& id, const ipam::ObjectChange& change, bool is_audited,
                   const std::map<ipam::ObjectId, ipam::ObjectId>& latest_ids) {
     const auto is_explicit = [](const auto& one) { return one && !ipam::is_implied(*one); };
@@ -241,7 +250,8 @@ class UndoSurvey {
       namings_.push_back(std::move(reversal));
       return true;
     }
-    // If the write was the undo of a naming, the restored networks name the VLAN again.
+    // If the write was an undo that removed the VLAN's inherited name, the restored networks will
+    // give the VLAN that name again.
     return caller_.is_limited() && is_undo_;
   }
 
@@ -268,7 +278,8 @@ class UndoSurvey {
     }
     ipam::Reversal reversal{latest_ids.at(id), {}, std::move(change.before)};
     const auto now = state.find(reversal.id);
-    // An implicit record may have ended with its last user, which is not a conflict.
+    // An implicit record may have been deleted with the last object that used it, which is not a
+    // conflict.
     if (change.after && (now || !ipam::is_implied(*change.after))) {
       // If the content differs, the precondition fails and the state machine names the conflict.
       const bool is_as_left = now && ipam::has_same_content(*now, *change.after);

@@ -55,7 +55,8 @@ void UndoSurroundings::note_names(const ipam::Catalog& catalog, const ipam::Plan
   if (vlan == nullptr || vlan->revision >= write_) {
     places_.insert(*place);
   } else if (wanted_.insert({ipam::ObjectKind::vlan, vlan->id.value()}).second) {
-    // Another write may renumber the VLAN before the undo is applied.
+    // The VLAN is recorded even though it is unchanged, because another write may renumber it
+    // before the undo is applied.
     objects_.emplace_back(*vlan);
   }
 }

@@ -1,6 +1,7 @@
-// Reads what surrounded the objects of a write before that write: their network, the reservations
-// over them, and the VLANs and labels that their names meant. Only what has changed since needs a
-// query, so most undos make none. Pure; owned by the survey of one undo.
+// Reads the context that the objects of a write had before that write: their networks, the
+// reservations that covered them, and the VLANs and labels that they referred to by name. Only what
+// has changed since then needs a history query, so most undos need none. The UndoSurvey of one undo
+// owns this object. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -18,13 +19,15 @@ class UndoSurroundings {
  public:
   explicit UndoSurroundings(ipam::Revision write) : write_(write) {}
 
-  // Notes what the undo needs for one object. `after` is absent if the write removed it. Both have
-  // the ids of their time, which `latest_ids` translates.
+  // Records which context the undo needs for one object. `after` is absent if the write removed the
+  // object. `before` and `after` contain the ids from the time of the write, and `latest_ids` maps
+  // those to the current ids.
   void note(const ipam::StateMachine& state, const ipam::PlanObject& before,
             const std::optional<ipam::PlanObject>& after,
             const std::map<ipam::ObjectId, ipam::ObjectId>& latest_ids);
 
-  // Returns nothing once everything has been read. The answer to a query goes to take().
+  // Returns the next history query, or nullopt once everything has been read. Pass the result of
+  // the query to take().
   std::optional<ipam::HistoryQuery> next_query() const;
   void take(const ipam::HistoryAnswer& answer);
 
@@ -39,12 +42,13 @@ class UndoSurroundings {
   void want(const ipam::ObjectId& id);
 
   const ipam::Revision write_;
-  // The records that had these places and names are found by reading the catalog of that time.
+  // The VLANs (by group and VID) and labels (by name) that must be looked up in the catalog as it
+  // was before the write.
   std::set<ipam::VlanPlace> places_;
   std::set<ipam::LabelName> names_;
   ipam::VlanId next_vlan_{1};
   ipam::LabelId next_label_{1};
-  std::set<ipam::ObjectId> wanted_;  // all that were ever wanted
+  std::set<ipam::ObjectId> wanted_;  // every id that was passed to want()
   std::vector<ipam::ObjectId> unread_;
   std::vector<ipam::PlanObject> objects_;
 };

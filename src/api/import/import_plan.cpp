@@ -34,7 +34,7 @@ std::string vrf_named_by(const transfer::Object& object) {
       object);
 }
 
-// Also returns nullptr if the caller may not see the VRF.
+// Returns the VRF with this name, or nullptr if it does not exist or the caller may not see it.
 const ipam::Vrf* visible_vrf(const ipam::StateMachine& state, const Caller& caller,
                              const std::string& name) {
   const ipam::Vrf* const vrf = state.vrf(import_vrf_of(name));
@@ -63,7 +63,8 @@ std::string object_title(const transfer::Object& object) {
   return std::visit([](const auto& row) { return row_title(row); }, object);
 }
 
-// These two ignore an implicit record, because a row takes its place and counts as created.
+// These two functions return the existing record for a row. They ignore an implicit record, because
+// the row replaces that record and is reported as created.
 const ipam::Vlan* explicit_record(const ipam::StateMachine& state, const VlanRow& row) {
   const ipam::Vlan* const vlan = state.catalog().vlan(ipam::VlanPlace{row.group, row.vid});
   return vlan != nullptr && !ipam::yields_to_row(*vlan, row.is_name_inherited) ? vlan : nullptr;
@@ -80,8 +81,8 @@ class FieldDiffer {
   FieldDiffer(std::vector<ImportChange::Field>& fields, const ipam::RowTerms& terms)
       : fields_(fields), terms_(terms) {}
 
-  // A value that equals the default of a new object changes nothing, unless the row resets the
-  // field.
+  // Records a changed field. If `after` equals `in_new`, the default for a new object, it counts as
+  // a change only if the row explicitly resets the field.
   void text(std::string_view name, const std::string& before, const std::string& after,
             std::string_view in_new = {}) {
     if (after != before && (after != in_new || resets(name)))
@@ -121,7 +122,8 @@ struct Describe {
   const ipam::RowTerms& terms;
   ImportChange& change;
 
-  // Each returns true if the object exists. Otherwise it compares the row with an empty object.
+  // Each overload compares a row with the existing object and returns true. If the object does not
+  // exist, it compares the row with an empty object and returns false.
   bool operator()(const VrfRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.name);
     FieldDiffer(change.fields, terms)
@@ -213,7 +215,7 @@ struct KeepValues {
   const Caller& caller;
   const ipam::FieldNames& derived;
 
-  // Each returns the names of those fields.
+  // Each overload returns the names of the fields whose existing values are kept.
   ipam::FieldNames operator()(NetworkRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
     const ipam::Network* const held = vrf ? state.network(row.prefix, vrf->id) : nullptr;
@@ -261,7 +263,8 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
   return std::nullopt;
 }
 
-// A title can name the gateway of a network that another row creates.
+// Copies the gateway of an implied network, which comes from a table's title for example, to
+// another row for the same network that has no gateway.
 void share_implied_gateways(ImportPlan& plan) {
   std::map<std::pair<std::string, ipam::Prefix>, ipam::Address> gateways;
   for (const transfer::Row& row : plan.rows)
@@ -276,8 +279,8 @@ void share_implied_gateways(ImportPlan& plan) {
   }
 }
 
-// An existing network stays unchanged, but the router that the file names for it must not be
-// allocated. `routers` has the position of each one, by its VRF and address.
+// The import does not change an existing network, so it reserves the router address that the file
+// gives for that network. `Routers` maps each router's VRF and address to its position in the file.
 using Routers = std::map<std::pair<std::string, ipam::Address>, std::uint64_t>;
 void reserve_routers(ImportPlan& plan, Routers routers) {
   if (routers.empty()) return;
@@ -319,7 +322,9 @@ bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::Sta
       if (row.vrf.empty()) row.vrf = name;
   };
   for (transfer::Row& row : plan.rows) std::visit(fill, row.object);
-  transfer::arrange(plan.rows);  // A range may now share its VRF with more networks.
+  // The rows are arranged again, because a range may now be in the same VRF as more of the
+  // networks.
+  transfer::arrange(plan.rows);
   return true;
 }
 
@@ -328,7 +333,8 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
   if (is_supported && caller.may_change_catalog()) return;
   const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!transfer::is_catalog_row(row.object)) return false;
-    // A slug that merely accompanies a network must not prevent the import of that network.
+    // A label row that only carries the slug from a network's row is dropped without an error, so
+    // that it does not prevent the import of that network.
     const auto* const label = std::get_if<LabelRow>(&row.object);
     const bool is_only_slug = label != nullptr && label->is_implied &&
                               label->description.empty() && label->metadata.empty();
@@ -437,7 +443,8 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
     if (made.contains({allocation->vrf, named})) return false;
     const ipam::Vrf* const vrf = visible_vrf(state, caller, allocation->vrf);
     if (vrf == nullptr && caller.is_limited()) return false;
-    // The network may have been split since, so a smaller one is accepted.
+    // A smaller network than the row names is accepted, because the named network may have been
+    // split since the file was written.
     const ipam::Network* const network =
         vrf ? state.network_of(allocation->first, vrf->id) : nullptr;
     if (network != nullptr && network->prefix.length >= allocation->network.length) return false;

@@ -1,5 +1,5 @@
 // Compares the rows of a file with the address plan, to find the missing objects that they need and
-// the changes that they would make. Pure.
+// the changes that they would make. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -24,19 +24,22 @@ struct ImportPlan {
     Problem problem = Problem::invalid_argument;
     std::string detail;
     std::string source = {};
-    std::string object = {};  // as in ImportChange
+    std::string object = {};  // the same format as ImportChange::object
   };
   std::vector<Refused> refused;      // rows that are left out of the command
-  std::vector<Refused> not_allowed;  // These rows do not stop the others in any conflict mode.
+  // Rows that the caller may not write. They never prevent the import of the other rows, whatever
+  // the conflict mode is.
+  std::vector<Refused> not_allowed;
   std::vector<transfer::Ignored> ignored;
-  // The file implies these networks, which already exist. Each comes with the name of its VRF.
+  // The existing networks that the file implies without listing them, as pairs of VRF name and
+  // prefix.
   std::set<std::pair<std::string, ipam::Prefix>> implied;
 };
 
 ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail);
 
-// Puts the rows that name no VRF into `vrf`, which is an id or a name. Returns false if neither the
-// file nor the VRFs that the caller may see have it.
+// Assigns `vrf`, which is an id or a name, to the rows that name no VRF. Returns false if that VRF
+// is neither in the file nor among the VRFs that the caller may see.
 bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
                        const Caller& caller);
 // Removes the VLAN and label rows if the cluster cannot store them yet or the caller may not write
@@ -46,9 +49,9 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
 // slug that is taken is derived again, and in the mode `fail` an existing record is left unchanged.
 void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
                                  ipam::OnConflict on_conflict);
-// Removes the networks that the file only implies if the file or the address plan already has them,
-// and records those of the address plan. Their gateways become reservations if the addresses are
-// free.
+// Removes the rows of implied networks that the file also lists or that already exist, and records
+// the existing ones in `plan.implied`. The gateway of an existing network's row becomes a
+// reservation if that address is free.
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 // Prepends a row for each VRF that the rows name but that does not exist. Only the VRFs that the
 // caller may see are checked, because the command is refused for any other.
@@ -57,13 +60,14 @@ void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const C
 // because they would end up in a larger network.
 void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
-// Removes the derived values that the mode `update` must not apply to existing objects. The state
-// machine does this itself from command version 4 on, when only the report of a dry run needs it.
+// Clears the derived values that the mode `update` must not apply to existing objects. From command
+// version 4 on, the state machine does this itself, and this function is needed only for the report
+// of a dry run.
 void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
-// Returns the conditions of each row, or nothing if no row has any. The address plan may change
-// before the command is applied, and these conditions keep a row out of any network other than the
-// one that its file names or implies.
+// Returns the conditions under which each row is applied, or an empty vector if no row has any. The
+// address plan may change before the command is applied, and these conditions keep a row out of any
+// network other than the one that its file names or implies.
 std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersion version);
 
 // `terms` is empty or has one element for each row.
@@ -73,8 +77,8 @@ ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
 // Describes the effect of a row for the preview of a dry run.
 struct ImportChange {
   std::uint64_t position = 0;
-  std::string object;  // "network 10.0.0.0/24"
-  std::string action;  // create, update, keep
+  std::string object;  // such as "network 10.0.0.0/24"
+  std::string action;  // "create", "update" or "keep"
   struct Field {
     std::string name;
     std::string before;

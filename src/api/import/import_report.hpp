@@ -1,4 +1,5 @@
-// The responses of POST /import: the report, and the problem that lists a file's errors. Pure.
+// The responses of POST /import: the report, and the problem that lists a file's errors. This code
+// does no I/O.
 #pragma once
 
 #include <string_view>
@@ -17,7 +18,7 @@ struct ImportedFile {
   ImportPlan plan;
   ipam::OnConflict on_conflict = ipam::OnConflict::fail;
   bool is_dry_run = false;
-  std::vector<ImportChange> changes;  // In a dry run, each row of the plan has one.
+  std::vector<ImportChange> changes;  // In a dry run, this has one element for each row of `plan`.
 };
 
 // The first error is the problem's `detail`. REQUIRES: there is an error.

@@ -1,5 +1,6 @@
 // Converts an imported row to the command that creates its object, and validates its strings by the
-// same rules as a request. `ipam import` also uses this to check a file before sending it. Pure.
+// same rules as a request. `ipam import` also uses this to check a file before sending it. This
+// code does no I/O.
 #pragma once
 
 #include <string>
@@ -20,9 +21,9 @@ inline constexpr std::string_view catalog_rows_skipped =
 // Returns one sentence for each invalid field. The result is empty if the row is valid.
 std::vector<std::string> complaints_of(const transfer::Object& object);
 
-// REQUIRES: there are no complaints.
+// REQUIRES: complaints_of(object) is empty.
 ipam::CommandBody import_command_of(const transfer::Object& object);
-// Returns the conditions that the row has in addition to its object.
+// Returns the row's import options and conditions, which are not part of its object.
 ipam::RowTerms import_terms_of(const transfer::Row& row);
 
 // Files refer to VRFs by name, so a name that looks like an id is still treated as a name.

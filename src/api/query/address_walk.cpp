@@ -78,7 +78,8 @@ ListReader::Step AddressWalk::go_on(const View& view) {
   step_bytes_ = 0;
   if (position_ && !prepare(plan)) return Yield{};
   while (position_ && may_visit()) advance(plan);
-  // A slow client must not keep old versions in memory after the last step.
+  // The view is released after the last step, so that a slow client does not keep old versions in
+  // memory.
   if (!position_ || is_page_full_) plan_.reset();
   return body_.step(!position_);
 }
@@ -116,7 +117,7 @@ void AddressWalk::advance(const ipam::PinnedView& plan) {
     move_past(plan, {here.vrf, last});
 }
 
-// Moves to the start of the first VRF from this one on that the list includes.
+// Moves to the start of the first VRF that the list includes, beginning the search at `from`.
 void AddressWalk::move_to_vrf(const ipam::PinnedView& plan, ipam::VrfId from) {
   position_.reset();
   plan.visit_vrfs(from, [this](const ipam::Vrf& vrf) {

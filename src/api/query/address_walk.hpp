@@ -1,6 +1,6 @@
-// A list that walks through many networks in the order of VRFs and addresses. A subclass says what
-// each stretch of addresses contributes. Each page shows the address plan as it is when that page
-// is requested. Pure; lives on the io thread.
+// The base class of lists that walk through many networks, ordered by VRF and address. A subclass
+// produces the items for each range of addresses. Each page shows the address plan as it is when
+// that page is requested. This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <compare>
@@ -27,10 +27,11 @@ struct AddressWalkRequest {
   Caller caller;
   Filter filter;
   PageRequest page;
-  ipam::AddressRange range;  // It follows from `within`, `from` and `to`.
+  ipam::AddressRange range;  // the addresses that the parameters `within`, `from` and `to` allow
   std::optional<AddressPlace> after;
 
-  // `others` are the parameters that are not filters here. The error is the response.
+  // Reads the request. `others` names the parameters that must not be treated as filters. On
+  // failure, returns the HTTP error response.
   static base::Result<AddressWalkRequest, http::Response> read(
       const Call& call, std::initializer_list<std::string_view> others = {});
 };
@@ -41,14 +42,15 @@ class AddressWalk : public ReaderAt {
   ListBody& body() { return body_; }
 
  protected:
-  // Is called in each step before the walk continues. It returns false to end the step.
+  // This is called in each step before the walk continues. Returning false ends the step.
   virtual bool prepare(const ipam::PinnedView&) { return true; }
-  // Returns the lowest place from `from` on that can have an item, or nothing if none is left.
+  // Returns the first VRF and address, starting at `from`, that can have an item, or nullopt if
+  // none is left.
   virtual std::optional<AddressPlace> skip(const ipam::PinnedView&, const AddressPlace& from) {
     return from;
   }
-  // Calls add() for the addresses of a range that has no subnet of the network in it. Returns the
-  // address at which to continue if it has not finished the range.
+  // Calls add() for the items in `range`, which lies in `network` and overlaps none of its subnets.
+  // Returns the address at which to continue, or nullopt if the range is finished.
   virtual std::optional<ipam::Address> walk(const ipam::PinnedView& plan,
                                             const ipam::Network& network,
                                             const ipam::AddressRange& range) = 0;
@@ -56,16 +58,16 @@ class AddressWalk : public ReaderAt {
   // Counts one visit. Returns false if the step or the page is full.
   bool may_visit();
   bool wants_texts() const { return body_.wants_texts(); }
-  // Returns false if the page is full, in which case the item is not in it.
+  // Adds an item to the page. Returns false, without adding the item, if the page is full.
   bool add(const AddressPlace& place, std::string_view item);
-  // Whether the parameters `within`, `from` and `to` leave out no address.
+  // Returns true if the parameters `within`, `from` and `to` exclude no address.
   bool has_all_addresses() const;
   const Filter& filter() const { return filter_; }
   const Caller& caller() const { return caller_; }
 
  private:
   Step go_on(const View& view) final;
-  void accept(const ipam::HistoryAnswer&) final {}  // It never queries state.db.
+  void accept(const ipam::HistoryAnswer&) final {}  // This list never queries state.db.
   void begin(const ipam::PinnedView& plan);
   void advance(const ipam::PinnedView& plan);
   void move_to_vrf(const ipam::PinnedView& plan, ipam::VrfId from);
@@ -76,12 +78,12 @@ class AddressWalk : public ReaderAt {
   const ipam::AddressRange range_;
   const std::optional<AddressPlace> after_;
   ListBody body_;
-  // The copies that Paged makes share one view, so they agree about the page.
+  // Paged copies this list. The copies share one view, so that they all read the same revision.
   std::shared_ptr<std::optional<ipam::PinnedView>> plan_ =
       std::make_shared<std::optional<ipam::PinnedView>>();
   bool has_begun_ = false;
   bool is_page_full_ = false;
-  std::optional<AddressPlace> position_;  // It is empty at the end.
+  std::optional<AddressPlace> position_;  // This is nullopt once the walk has ended.
   std::size_t step_visits_ = 0;
   std::size_t step_bytes_ = 0;
 };

@@ -15,10 +15,11 @@
 namespace api {
 namespace {
 
-// The first version of commands that has RecordRefusal.
+// The first command version that supports RecordRefusal.
 constexpr ipam::CommandVersion refusals_are_recorded = 3;
 
-// This format is stored: the status, the content type and the body, separated by line ends.
+// Encodes a refusal as its status, content type and body, separated by newlines. This format is
+// stored on disk.
 std::string pack_refusal(const http::Response& response) {
   return fmt::format("{}\n{}\n{}", response.status, response.content_type, response.body);
 }
@@ -64,7 +65,7 @@ Preparation prepare_or_record(Steps& steps, const Prepare& prepare, ipam::Comman
 Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, PlanReader::Use render,
                                   std::optional<WantedNetworks> wanted,
                                   http::Response without_history) {
-  co_await steps.yield();  // The entry of the retry is still being applied.
+  co_await steps.yield();  // Waits until the log entry of the retry has been completely applied.
   PlanReader past(Moment(revision), std::move(render), std::move(wanted));
   http::Response response = co_await steps.read(past);
   if (response.status == row_of(Problem::revision_compacted).status)

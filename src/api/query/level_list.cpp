@@ -84,12 +84,13 @@ ListReader::Step LevelList::go_on(const View& view) {
   return body_.step(at_end);
 }
 
-// Like the statistics, the free space is that of the current state.
+// Returns the free space next to a network. Like the statistics, it is read from the current state.
 FreeAround LevelList::free_around(const ipam::Prefix& network, const ipam::StateMachine& plan,
                                   const ipam::StateMachine& applied) const {
   const ipam::NetworkId parent = *level_.parent;
   FreeAround free;
-  if (!caller_.network(applied, parent)) return free;  // It has been deleted since.
+  // The parent has been deleted since the list's revision.
+  if (!caller_.network(applied, parent)) return free;
   if (free_from_ < network.base.value)
     free.before = applied.largest_free_block(parent, free_from_, network.base.value - 1);
   const ipam::U128 last = network.last().value;

@@ -1,5 +1,6 @@
 // Lists one level of the network tree by address, in steps: the direct children of a network, or
-// the top-level networks of a VRF. A tree view requests this when a row is expanded. Pure.
+// the top-level networks of a VRF. A tree view requests this when a row is expanded. This code does
+// no I/O.
 #pragma once
 
 #include <functional>
@@ -14,7 +15,8 @@
 namespace api {
 
 struct Level {
-  // Without it, the top-level networks of the VRF are listed.
+  // The network whose children are listed. If this is absent, the top-level networks of the VRF are
+  // listed.
   std::optional<ipam::NetworkId> parent = {};
   ipam::VrfReference vrf = ipam::vrf_default;
   std::optional<ipam::Address> from = {};  // The list starts at this address.
@@ -22,7 +24,8 @@ struct Level {
   bool has_free = false;                   // Free blocks are listed too; this requires a parent.
 };
 
-// Reads the parameters `from`, `stats`, `free` and `at`, and those of the page.
+// Handles a request for one level. It reads the parameters `from`, `stats`, `free` and `at`, and
+// the paging parameters.
 Body list_level(const Call& call, Level level);
 
 class LevelList : public ReaderAt {

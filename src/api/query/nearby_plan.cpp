@@ -12,7 +12,8 @@ const ipam::StateMachine* NearbyPlan::state(const ListReader::View& view, ipam::
     if (!load_unchanged(view.state, at)) {
       wanted_.reset();
     } else if (!blocks_.empty()) {
-      // state.db is asked afterwards, so it also has the networks that change from now on.
+      // state.db is queried after memory has been read, so it also supplies the networks that
+      // change in between.
       question_ = ipam::AtQuery<ipam::Network>{
           .at = at, .visits_max = list_visits_max, .only_superseded = true};
     }
@@ -102,7 +103,8 @@ bool NearbyPlan::load_unchanged(const ipam::StateMachine& now, ipam::Revision at
   return true;
 }
 
-// The VRF is missing only if the history no longer reaches back that far, and then the read fails.
+// Adds the network to the plan. Its VRF is missing only if the history no longer reaches back that
+// far, in which case the read fails anyway.
 void NearbyPlan::load(const ipam::Network& network) {
   if (plan_->network(network.id) == nullptr && plan_->vrf(network.vrf) != nullptr)
     plan_->load_network(network);

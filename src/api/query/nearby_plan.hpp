@@ -1,6 +1,7 @@
-// A few networks of an earlier revision with their VRFs, and the networks around and within them.
-// It is read from memory and from the versions that were replaced since, so it does not cost as
-// much as the complete plan of past_plan.hpp. Pure; lives on the io thread.
+// Reconstructs a few networks as they were at an earlier revision, together with their VRFs,
+// parents and subnets. It reads the current state in memory and the versions that have been
+// replaced since, which is cheaper than loading the complete plan with past_plan.hpp. This code
+// does no I/O and runs on the io thread.
 #pragma once
 
 #include <map>
@@ -19,11 +20,13 @@ inline constexpr std::size_t nearby_networks_max = 5000;
 
 struct WantedNetworks {
   std::set<ipam::NetworkId> ids = {};
-  bool has_relatives = false;  // The networks around and within those of `ids` are wanted as well.
+  // If true, the parents and subnets of the networks in `ids` are wanted too.
+  bool has_relatives = false;
   std::set<ipam::VrfId> whole_vrfs = {};
 };
 
-// The functions mean the same as those of PlanAt, but the plan may have only the wanted networks.
+// This class has the same interface as PlanAt, but the resulting plan may contain only the wanted
+// networks.
 class NearbyPlan {
  public:
   // Without an argument, all networks are wanted.
@@ -35,10 +38,11 @@ class NearbyPlan {
   bool take(const ipam::HistoryAnswer& answer);
 
  private:
-  // These two return false if they have a question for state.db.
+  // These two functions return false if they must wait for a query of state.db.
   bool find_networks(const ipam::StateMachine& now, ipam::Revision at);
   bool find_vrfs(const ipam::StateMachine& now, ipam::Revision at);
-  // Returns false if there are too many.
+  // Loads the wanted networks that have not changed since `at`. Returns false if there are too
+  // many.
   bool load_unchanged(const ipam::StateMachine& now, ipam::Revision at);
   void load(const ipam::Network& network);
 

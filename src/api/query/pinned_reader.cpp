@@ -13,7 +13,8 @@ ListReader::Step PinnedReader::next(const View& view) {
     return problem(Problem::overloaded,
                    "too much data changed while the list was being read; send the request again");
   Step next = step(*plan_);
-  // A slow client must not keep old versions in memory after the last step.
+  // The view is released after the last step, so that a slow client does not keep old versions in
+  // memory.
   const auto* const piece = std::get_if<Piece>(&next);
   if (piece ? piece->is_last : std::holds_alternative<http::Response>(next)) plan_.reset();
   return next;

@@ -1,5 +1,6 @@
-// A list that is read from memory in several steps. Every step sees the address plan as it was at
-// the first one (ipam/pinned_view.hpp), or the list fails. Pure; lives on the io thread.
+// A list that is read from memory in several steps. Every step sees the address plan as it was in
+// the first step (ipam/pinned_view.hpp). If that view is invalidated, the list fails. This code
+// does no I/O and runs on the io thread.
 #pragma once
 
 #include <optional>
@@ -12,7 +13,7 @@ namespace api {
 class PinnedReader : public ListReader {
  public:
   Step next(const View& view) final;
-  void take(const ipam::HistoryAnswer&) final {}  // It never queries state.db.
+  void take(const ipam::HistoryAnswer&) final {}  // This reader never queries state.db.
   ipam::Revision revision() const final { return revision_; }
 
  protected:

@@ -1,4 +1,5 @@
-// A reader that calls one function with the VRFs and networks of a moment. Pure.
+// A reader that calls one function with the VRFs and networks as they were at a given revision or
+// time. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -10,12 +11,13 @@
 
 namespace api {
 
-// It responds with the result of the function, or with an error if the moment cannot be read.
+// Responds with the result of the function, or with an error if that revision or time cannot be
+// read.
 class PlanReader final : public ReaderAt {
  public:
   // The plan is valid only during the call, and it may have no allocations.
   using Use = std::function<http::Response(const ipam::StateMachine& plan)>;
-  // With `wanted`, it may also lack all other networks.
+  // If `wanted` is given, the plan may contain only those networks.
   PlanReader(std::optional<Moment> moment, Use use,
              std::optional<WantedNetworks> wanted = std::nullopt)
       : ReaderAt(moment), use_(std::move(use)), plan_(std::move(wanted)) {}

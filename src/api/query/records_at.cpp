@@ -38,8 +38,8 @@ class VrfAt final : public ReaderAt {
   PlanAt plan_;
 };
 
-// The history is ordered by id, so this collects the matching reservations before it responds. A
-// network has at most ipam::reservations_max of them.
+// Collects all matching reservations before it responds, because the history is ordered by id and
+// the response by address. A network has at most ipam::reservations_max reservations.
 class ReservationsAt : public ReaderAt {
  public:
   ReservationsAt(Moment moment, Caller caller, ipam::NetworkId network, Filter filter,
@@ -53,7 +53,7 @@ class ReservationsAt : public ReaderAt {
  protected:
   using ByAddress = std::map<ipam::Address, ipam::Reservation>;
 
-  // This is called in every step after the last query, until it has responded.
+  // This is called in every step after the last query, until the response is complete.
   virtual Step respond(ByAddress& found) = 0;
 
  private:
@@ -86,7 +86,7 @@ class ReservationsAt : public ReaderAt {
   const Caller caller_;
   const ipam::NetworkId network_id_;
   Filter filter_;
-  ipam::AtQuery<ipam::Reservation> query_;  // It asks for the ids that have not been read yet.
+  ipam::AtQuery<ipam::Reservation> query_;  // the query for the ids that have not been read yet
   PlanAt plan_;
   std::optional<ipam::Network> network_;
   ipam::Revision oldest_;
@@ -105,7 +105,7 @@ class ReservationListAt final : public ReservationsAt {
       JsonWriter json(text);
       write_reservation(json, found.extract(found.begin()).mapped());
       const bool has_room = body_.add({}, text);
-      ASSERT(has_room);  // The list has no pages.
+      ASSERT(has_room);  // The list is not paged, so add() cannot fail.
     }
     return body_.step(found.empty());
   }

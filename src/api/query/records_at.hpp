@@ -1,4 +1,5 @@
-// Reads a VRF or the reservations of a network as they were at a revision or a time. Pure.
+// Reads a VRF or the reservations of a network as they were at a revision or a time. This code does
+// no I/O.
 #pragma once
 
 #include <memory>
@@ -18,8 +19,8 @@ std::shared_ptr<ListReader> read_reservation_at(Moment moment, Caller caller,
                                                 ipam::NetworkId network, ipam::ReservationId id,
                                                 http::Response not_found);
 
-// ReaderAt leaves it to the reader to check that the history of reservations, VLANs and labels
-// reaches its revision. This is the response if that history begins at the later revision `oldest`.
+// Returns the error for a read at a revision before `oldest`, where the history of reservations,
+// VLANs or labels begins. Each reader must check this itself, because ReaderAt does not.
 http::Response history_begins_later(std::string_view plural, ipam::Revision oldest);
 
 }  // namespace api

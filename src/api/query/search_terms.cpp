@@ -12,7 +12,7 @@ namespace {
 
 struct SearchWord {
   std::string text;                        // without its quotes
-  std::size_t equals = std::string::npos;  // the first equals sign outside quotes
+  std::size_t equals = std::string::npos;  // the position of the first equals sign outside quotes
 };
 
 std::vector<SearchWord> split_search(std::string_view text) {

@@ -1,7 +1,7 @@
 // The text of a search: words and `key=value` terms, all of which an object must match. Double
 // quotes keep spaces in a word or a value. Words such as `VLAN 120` are read both as words and as a
 // term. An object also matches if it contains the complete text, so text that happens to contain a
-// quote or an equals sign can still be found. Pure.
+// quote or an equals sign can still be found. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -22,10 +22,11 @@ class SearchTerms {
     Filter filter;
   };
 
-  // With `is_broad`, the values of terms ignore letter case, and `key!=value` is a term too.
+  // If `is_broad` is true, the values of terms are compared without regard to letter case, and
+  // `key!=value` is accepted as a term.
   SearchTerms(std::string_view text, bool is_broad);
 
-  // Call it once before matches().
+  // Looks up the names in the terms. Call this once before matches().
   void resolve(const ipam::StateMachine& state) {
     for (Meaning& meaning : meanings_) meaning.filter.resolve(state);
   }
@@ -41,7 +42,7 @@ class SearchTerms {
 
  private:
   TextMatch whole_;
-  std::vector<Meaning> meanings_;  // Without any, only the complete text can match.
+  std::vector<Meaning> meanings_;  // If this is empty, only the complete search text can match.
 };
 
 }  // namespace api

@@ -16,8 +16,9 @@
 namespace api {
 namespace {
 
-// A retry must get its stored response even if the grant for its first request has been deleted.
-// The state machine checks the role of such a caller, so it refuses a write that is not a retry.
+// Returns true if the request may be the retry of a write, so that the role check is left to the
+// state machine. A retry must get its stored response even if the grant that allowed the first
+// request has been deleted. The state machine still refuses a write that is not a retry.
 bool may_be_retry(const Route& route, const http::Request& request, const Caller& caller) {
   return caller.has_grants && route.has(Trait::keyed) &&
          ipam::includes(ipam::Role::editor, route.access.role.value_or(ipam::Role::admin)) &&
@@ -55,7 +56,8 @@ base::Result<std::uint64_t, http::Response> min_revision(const http::Request& re
               fmt::format("X-Ipam-Min-Revision must be a whole number, not {}", quoted(*header))));
 }
 
-// RFC 9110 §15.5.16. Unknown codings are ignored, because some clients put a charset there.
+// Refuses a compressed body (RFC 9110 §15.5.16). Unknown values of Content-Encoding are ignored,
+// because some clients put a charset there.
 std::optional<http::Response> refuse_compressed(const http::Request& request) {
   if (request.body.empty()) return std::nullopt;
   bool is_compressed = request.body.starts_with("\x1f\x8b");  // RFC 1952 §2.3.1
@@ -91,7 +93,7 @@ ipam::Command* command_in_action(Body& body) {
   return nullptr;
 }
 
-// Gives a command the message of its request. Reads ignore the header.
+// Copies the X-Ipam-Message header into the command. Reads ignore the header.
 void set_write_message(const http::Request& request, Body& body) {
   const std::string* const header = request.header("X-Ipam-Message");
   if (header == nullptr || header->empty()) return;
@@ -109,7 +111,8 @@ void set_write_message(const http::Request& request, Body& body) {
   if (complaint) body = Answer{problem(Problem::invalid_header, *complaint)};
 }
 
-// Gives a command the name that goes into the audit log, and the token that it depends on.
+// Copies the caller's name, token and groups into the command, for the audit log and the permission
+// checks.
 void set_caller(const Caller& caller, Body& body) {
   ipam::Command* const command = command_in_action(body);
   if (auto* const stream = std::get_if<Watch>(&body)) stream->caller = caller;
@@ -119,7 +122,8 @@ void set_caller(const Caller& caller, Body& body) {
   command->groups = caller.granted_groups;
 }
 
-// Applies the rules that concern the handler's action.
+// Adds the caller, the message, the conditional headers and the idempotency key to the action that
+// the handler returned.
 Body finish_action(const Route& route, const Conditions& conditions, const http::Request& request,
                    const Caller& caller, Body body) {
   set_caller(caller, body);

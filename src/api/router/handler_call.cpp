@@ -1,4 +1,5 @@
-// Calls a handler with the fields of the body, and turns its write into a dry run on request.
+// Calls a handler with the fields of the body, and turns its write into a dry run if the client
+// sets `dry_run`.
 #include <utility>
 
 #include "api/core/json.hpp"
@@ -9,8 +10,9 @@
 namespace api {
 namespace {
 
-// DELETE has always ignored its body. But a client that puts dry_run there, as it does for other
-// writes, must never delete anything. Such a body is therefore checked like any other.
+// Returns true if the body is parsed as fields. The body of a DELETE is normally ignored. If it
+// mentions dry_run, it is parsed like any other body, because a client that asks for a dry run must
+// never delete anything.
 bool has_fields(const Route& route, const Call& call) {
   if (route.has(Trait::own_body)) return false;
   return route.has_json_body() || call.object != nullptr ||
@@ -42,7 +44,7 @@ Fields read_fields(const Route& route, const Call& call) {
 }
 
 Body call_handler(const Route& route, Call call, Fields fields) {
-  // A bad body is only noted here, so that the handler can report an unknown id first.
+  // An invalid body is only recorded here, so that the handler can report an unknown id first.
   fields.refuse_unknown(route, call);
   call.body = &fields;
   if (route.has(Trait::dry_run)) {

@@ -50,7 +50,7 @@ void set_idempotency_key(const Route& route, const http::Request& request, const
   auto* const write = std::get_if<Write>(&body);
   if (write == nullptr || route.has(Trait::repeatable)) return;
   ASSERT(route.has(Trait::keyed));
-  ASSERT(!write->proceed);  // A key covers one command.
+  ASSERT(!write->proceed);  // An idempotency key can cover only one command.
   if (!is_idempotency_key(*key)) {
     body = Answer{problem(Problem::invalid_header,
                           fmt::format("Idempotency-Key must be 1 to {} printable ASCII characters",

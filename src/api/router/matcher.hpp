@@ -1,5 +1,5 @@
 // Finds the route for a method and a path. The native API and the NetBox-compatible API each have
-// one RouteMatcher, which never changes after its construction. Pure.
+// one RouteMatcher, which never changes after its construction. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -15,7 +15,7 @@
 namespace api {
 
 struct RouteMatch {
-  const Route* route = nullptr;  // It is null if no route matches.
+  const Route* route = nullptr;  // nullptr if no route matches
   // The values of the placeholders, which are views into the path. Unused ones are empty.
   std::string_view id = {};
   std::string_view inner_id = {};
@@ -39,10 +39,12 @@ class RouteMatcher {
   std::string allowed_methods(std::string_view path) const;
 
  private:
-  // The parts of a path or a pattern between its slashes, including the one before the first.
+  // The segments of a path or a pattern, split at the slashes. The text before the first slash
+  // counts as a segment.
   struct Segments {
-    static constexpr std::size_t count_max = 5;  // No pattern has more.
-    std::size_t count = 0;                       // It is count_max + 1 for a longer path.
+    static constexpr std::size_t count_max = 5;  // No pattern has more segments.
+    // This is count_max + 1 if the path has more segments.
+    std::size_t count = 0;
     std::array<std::string_view, count_max> parts{};
   };
   // The search compares the method and the count first, so they are stored next to each other.
@@ -55,7 +57,8 @@ class RouteMatcher {
   RouteMatch match(std::size_t index, const Segments& path) const;
 
   Routes routes_;
-  std::vector<Pattern> patterns_;  // one for each route, with views into it
+  // One pattern for each route. Its segments point into that route.
+  std::vector<Pattern> patterns_;
   IsId* is_id_;
 };
 

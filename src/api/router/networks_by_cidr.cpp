@@ -19,7 +19,8 @@
 namespace api {
 namespace {
 
-// A CIDR without a VRF is looked up in every VRF, and all lookups of a request share one step.
+// The maximum number of lookups per request, all of which run in one step. A CIDR without a VRF
+// needs one lookup in every VRF.
 constexpr std::size_t cidr_lookups_max = 200'000;
 
 bool looks_like_cidr(std::string_view name) { return name.find('/') != std::string_view::npos; }
@@ -34,7 +35,8 @@ std::string_view string_in(const boost::json::value& value) {
   return text != nullptr ? std::string_view(text->data(), text->size()) : std::string_view();
 }
 
-// Returns the elements of a field that is an array, or else its only value, or none.
+// Returns the elements of the field if it is an array, the single value if it is not, and an empty
+// span if the field is absent.
 std::span<boost::json::value> values_in(boost::json::object& object, std::string_view name) {
   boost::json::value* const field = object.if_contains({name.data(), name.size()});
   if (field == nullptr) return {};
@@ -73,7 +75,8 @@ boost::json::object* where_of(boost::json::object& body) {
   return where != nullptr ? where->if_object() : nullptr;
 }
 
-// A request that waits for the ids of its networks. It points into itself and cannot be copied.
+// A request whose CIDRs have yet to be replaced by network ids. The object holds pointers to its
+// own members, so it cannot be copied.
 class RequestWithCidrs {
  public:
   RequestWithCidrs(const Route& route, const Call& call, Fields fields, FinishAction finish)
@@ -97,7 +100,8 @@ class RequestWithCidrs {
   const std::optional<http::Response>& invalid() const { return invalid_; }
   bool needs_lookup() const { return !cidrs_.empty(); }
 
-  // Finds the ids. Returns the response if a CIDR matches no network or several networks.
+  // Finds the network ids. Returns an error response if a CIDR matches no network or several
+  // networks.
   std::optional<http::Response> look_up(const ipam::StateMachine& plan) {
     std::size_t vrf_count = 0;
     plan.for_each_vrf([&vrf_count](const ipam::Vrf&) { ++vrf_count; });
@@ -117,8 +121,9 @@ class RequestWithCidrs {
     return std::nullopt;
   }
 
-  // Calls the handler, and must be called only once. After a failed lookup, the handler still
-  // reports invalid fields, and a retry still needs its `render` for the first outcome.
+  // Calls the handler, and must be called only once. The handler runs even after a failed lookup,
+  // because it reports invalid fields, and because a retry needs its `render` function to show the
+  // stored outcome.
   Body action(const std::optional<http::Response>& failure) {
     const http::Request with_ids = insert_ids();
     const Query query(std::move(parameters_));
@@ -135,12 +140,13 @@ class RequestWithCidrs {
 
  private:
   struct Cidr {
-    std::variant<std::string*, boost::json::value*> place;  // The id is written there.
+    std::variant<std::string*, boost::json::value*> place;  // where the id must be written
     std::optional<std::string> vrf = {};
-    std::string_view vrf_source = "?vrf=";  // An error names this as the way to choose a VRF.
+    // The parameter or field that an error message suggests for choosing a VRF.
+    std::string_view vrf_source = "?vrf=";
     std::optional<std::uint32_t> operation = {};
     ipam::Prefix prefix = {};
-    ipam::NetworkId id{1};  // It is a valid placeholder until the network has been found.
+    ipam::NetworkId id{1};  // This is a dummy id until the network has been found.
   };
 
   void add(std::string_view text, Cidr cidr) {
@@ -167,18 +173,20 @@ class RequestWithCidrs {
       if (is_cidr_parameter(parameter)) add(parameter.second, {&parameter.second, vrf});
   }
 
-  // The field beside the CIDR that chooses its VRF is removed, because the handler does not take
-  // it.
+  // Collects the CIDRs in the field `name`. The field `vrf_field`, which says which VRF they are
+  // in, is removed because the handler does not accept it.
   void find_in_field(boost::json::object& object, std::string_view name, const char* vrf_field,
                      std::optional<std::uint32_t> operation) {
     if (!has_cidr_in(object, name)) return;
     const std::optional<std::string> vrf = string_field(object, vrf_field);
-    if (vrf) object.erase(vrf_field);  // This moves fields, so addresses are taken later.
+    // Erasing moves other fields, so pointers to them are taken afterwards.
+    if (vrf) object.erase(vrf_field);
     if (!refer_to_created(object.at({name.data(), name.size()}), vrf))
       add_values(values_in(object, name), {{}, vrf, vrf_field, operation});
   }
 
-  // As in the query of a list, the first `vrf` chooses the VRF and also remains a filter.
+  // Collects the CIDRs in `where`. As in the query string of a list, the first `vrf` says which VRF
+  // they are in, and also remains a filter.
   void find_in_where() {
     boost::json::object* const where = where_of(fields_.members());
     if (where == nullptr) return;
@@ -197,7 +205,8 @@ class RequestWithCidrs {
       if (op == "network.create")
         if (const auto prefix = parse_cidr(string_field(*operation, "cidr").value_or("")))
           created_[{*prefix, string_field(*operation, "vrf").value_or("default")}] = index;
-      // The vrf field of an update moves the network.
+      // In network.update, `vrf` is the destination of a move, so `from_vrf` gives the VRF of the
+      // CIDR.
       find_in_field(*operation, network_field_of(*operation),
                     op == "network.update" ? "from_vrf" : "vrf", index);
     }
@@ -213,8 +222,9 @@ class RequestWithCidrs {
     return true;
   }
 
-  // Returns the request for the handler. A list takes the link to its next page from it, and that
-  // page must be about the same network even if the CIDR has changed by then.
+  // Returns a copy of the request with ids in place of the CIDRs. A list builds the link to its
+  // next page from this copy, so that the next page shows the same network even if its CIDR has
+  // changed by then.
   http::Request insert_ids() {
     const std::string given_id = id_;
     for (const Cidr& cidr : cidrs_)

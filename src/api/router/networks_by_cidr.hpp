@@ -1,6 +1,6 @@
-// Lets a route take a network's CIDR in place of its id. The route names the places that may hold a
-// network (Route::networks). The CIDRs in these places are looked up before the handler is called,
-// so handlers know only ids. Pure.
+// Lets a route take a network's CIDR in place of its id. Route::networks lists the parts of the
+// request that may name a network. The CIDRs in these parts are looked up before the handler is
+// called, so handlers know only ids. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -10,10 +10,12 @@
 
 namespace api {
 
-// Returns true if one of the route's places holds a CIDR. It changes nothing and copies nothing.
+// Returns true if the request has a CIDR in one of the parts that Route::networks lists. It neither
+// changes nor copies the request.
 bool has_cidrs(const Route& route, const Call& call, Fields& fields);
 
-// Applies the rules that follow a handler. It gets the request as the client sent it.
+// Completes the action that a handler has returned. It receives the original request, which still
+// has the CIDRs.
 using FinishAction = std::function<Body(const http::Request&, const Caller&, Body)>;
 
 // Returns the action of a request with CIDRs, which is usually a Resolve. The handler is called

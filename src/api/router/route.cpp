@@ -1,4 +1,5 @@
-// Finds the route of a request in the native API, and responds if there is none.
+// Finds the route of a request in the native API, and returns an error response if there is no such
+// route.
 #include <fmt/format.h>
 
 #include <optional>
@@ -15,7 +16,7 @@ namespace {
 std::optional<std::string_view> below_prefix(std::string_view path) {
   if (path == "/") return "";
   if (path.ends_with('/')) path.remove_suffix(1);
-  if (path == "/metrics") return path;  // This is the default path of Prometheus.
+  if (path == "/metrics") return path;  // Prometheus scrapes this path by default.
   if (!path.starts_with(api_prefix)) return std::nullopt;
   return path.substr(api_prefix.size());
 }

@@ -1,4 +1,4 @@
-// Joins the rows of all files of handlers into the table of the native API.
+// Combines the routes that the handler files declare into the route table of the native API.
 #include "api/router/table.hpp"
 
 #include <fmt/format.h>
@@ -13,7 +13,7 @@
 namespace api {
 
 // Each of these functions is defined next to its handlers, and is called only here. They have no
-// header, so that adding one does not recompile the other files.
+// header, so that adding such a function does not recompile the other files.
 using ListRoutes = Routes();
 ListRoutes address_routes, allocation_change_routes, allocation_creation_routes,
     allocation_list_routes, allocation_read_routes, audit_routes, backup_routes, bulk_routes,

@@ -1,4 +1,4 @@
-// The table of the native API. Pure.
+// The route table of the native API. This code does no I/O.
 #pragma once
 
 #include <string_view>

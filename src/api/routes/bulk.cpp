@@ -1,8 +1,9 @@
 // POST /bulk: applies one operation to every object that matches a filter or is in a list of ids.
 //
-// A survey finds the objects in short steps. Immediately before the command is proposed, each of
-// them is checked again and becomes an operation of one transaction. Each operation requires the
-// revision that was checked, so an object that changes in between fails the whole request.
+// The objects are first found in short steps (the survey). Immediately before the command is
+// proposed, each of them is checked again and becomes an operation of one transaction. Each
+// operation requires the revision that was checked, so an object that changes in between fails the
+// whole request.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -31,7 +32,7 @@ constexpr std::size_t bulk_body_bytes_max = 512u << 10;  // enough for operation
 constexpr std::size_t bulk_copies_bytes_max = 8u << 20;
 constexpr ipam::CommandVersion transactions_omit_results = 4;
 
-// How a report names an object.
+// The fields that identify an object in the response.
 struct BulkObject {
   std::string id;
   std::string title;
@@ -62,8 +63,9 @@ struct BulkChange {
   Caller caller;
   Filter filter;
   bool has_ids = false;
-  std::set<std::uint64_t> ids;  // from the request or from the survey
-  ipam::Operation operation;    // The operation has a placeholder for the id.
+  std::set<std::uint64_t> ids;  // the ids that the request lists or the survey has found
+  // The operation to apply to each object, with a placeholder for the id.
+  ipam::Operation operation;
   std::size_t operation_bytes = 0;
   std::vector<std::string> added_tags;
   std::vector<std::string> removed_tags;
@@ -71,7 +73,7 @@ struct BulkChange {
   std::optional<HostMove> move;
   std::vector<BulkObject> matched;  // the objects in the transaction
 
-  ipam::Revision revision;  // For a retry, it is that of the first request.
+  ipam::Revision revision;  // For a retry, this is the revision of the first request.
 
   std::size_t operations_per_object() const { return move ? 2 : 1; }
 
@@ -117,7 +119,7 @@ class BulkSurvey : public PinnedReader {
   std::uint64_t position_ = 1;
 };
 
-// Each returns a pointer or an optional, which is empty if there is no such object.
+// Each overload returns a pointer or an optional, which is empty if there is no such object.
 auto bulk_object(const ipam::StateMachine& state, ipam::NetworkId id) { return state.network(id); }
 auto bulk_object(const ipam::StateMachine& state, ipam::AllocationId id) {
   return state.allocation(id);
@@ -179,7 +181,8 @@ struct BulkType {
   std::string_view id_prefix;
   ipam::Table table;
   Problem not_found;
-  // `where` has the filters of the list with this pattern. It is empty if ids are required.
+  // The pattern of the list route whose filters `where` accepts. If this is empty, the request must
+  // give ids.
   std::string_view list;
   decltype(&make_bulk_survey<ipam::Network>) survey;
   decltype(&add_bulk_operations<ipam::Network>) add_operations;
@@ -226,7 +229,7 @@ void read_bulk_ids(Fields& fields, const BulkType& type, BulkChange& change) {
   if (change.ids.empty()) fields.complain(Problem::invalid_field, "ids must not be empty");
 }
 
-// The error is the response.
+// Reads `where` into `change`. Returns an error response if it is invalid.
 std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& type,
                                                BulkChange& change) {
   std::vector<std::string_view> known;
@@ -242,7 +245,7 @@ std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& t
   return std::nullopt;
 }
 
-// The error is the response.
+// Reads the operation and its fields into `change`. Returns an error response if they are invalid.
 std::optional<http::Response> read_bulk_operation(Fields& fields, const std::string& op,
                                                   const BulkType& type, BulkChange& change) {
   change.added_tags = fields.tags("add_tags");
@@ -271,8 +274,9 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
   return std::nullopt;
 }
 
-// Puts the allocation of each host's new address before its release. The hosts are taken in address
-// order, so that they keep that order. The error is the response.
+// Inserts the allocation of each host's new address before the release of its old address. The
+// hosts are processed in address order, so that they keep that order. Returns an error response if
+// a host cannot be moved.
 std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove& move,
                                              const ipam::StateMachine& state,
                                              ipam::Transaction& transaction) {
@@ -303,8 +307,8 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
   return std::nullopt;
 }
 
-// A retry may match other objects, so only a dry run names them. The new addresses of a move come
-// from the outcome, which a retry repeats.
+// Only a dry run lists the ids and titles of the objects, because a retry may match different
+// objects. The new addresses of a move come from the stored outcome, which is the same for a retry.
 void write_bulk_objects(JsonWriter& json, const BulkChange& change,
                         std::span<const ipam::Outcome> outcomes, bool dry_run) {
   json.key("objects");
@@ -347,7 +351,8 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
   return json_response(200, std::move(body));
 }
 
-// Returns the response if there is nothing to propose.
+// Builds the transaction. If there is nothing to propose, it returns the response to the request
+// instead.
 std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
                                            const ipam::StateMachine& state,
                                            ipam::CommandVersion version, ipam::Command& command) {
@@ -378,7 +383,8 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
   return std::nullopt;
 }
 
-// A retry may match other objects than the first request, so this relies on the outcome.
+// Builds the response from the outcome, because a retry may match different objects than the first
+// request.
 http::Response render_bulk(const BulkChange& change, bool dry_run, const ipam::Outcome& outcome) {
   if (const auto* const outcomes = std::get_if<ipam::Outcomes>(&outcome))
     return bulk_report(change, outcomes->of_operations, dry_run);

@@ -1,5 +1,5 @@
 // The operation allocation.move of POST /bulk. A move allocates the new address with all details of
-// the host, and then releases the old one. Pure.
+// the host, and then releases the old one. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -15,10 +15,12 @@ struct HostMove {
   std::optional<ipam::Address> ip = {};
   bool force = false;
 
-  // Returns nothing unless `is_move`. It complains about the fields of a move in other operations.
+  // Reads the fields of a move. If `is_move` is false, it returns nullopt and records an error if
+  // the request has any of these fields.
   static std::optional<HostMove> read(Fields& fields, bool is_move);
 
-  // Returns the command that allocates the new address. The error is the response.
+  // Returns the command that allocates the new address. On failure, returns the HTTP error
+  // response.
   // REQUIRES: the allocation is active.
   base::Result<ipam::Allocate, http::Response> allocation_for(const ipam::StateMachine& state,
                                                               const Caller& caller,

@@ -16,12 +16,12 @@ namespace {
 
 namespace json = boost::json;
 
-// A site has the block 10.NUMBER.0.0/16, and in it one /24 per VLAN, numbered by its VID.
+// Each site has the block 10.NUMBER.0.0/16. Each of its VLANs has the network 10.NUMBER.VID.0/24.
 struct DemoSite {
   const char* name;
   std::string_view code;
   int number;
-  int size_percent;  // It scales the number of hosts.
+  int size_percent;  // scales the number of hosts
 };
 
 constexpr std::array demo_sites{
@@ -125,7 +125,7 @@ DemoRequest site_networks(const DemoSite& site) {
   return demo_transaction(std::move(operations));
 }
 
-// Creates the hosts of one VLAN. `seen` receives those that a scan finds.
+// Creates the hosts of one VLAN. `seen` receives the hosts that the simulated scan finds.
 DemoRequest vlan_hosts(const DemoSite& site, const DemoVlan& vlan, json::array& seen) {
   json::array operations;
   const std::string prefix = fmt::format("10.{}.{}", site.number, vlan.vid);
@@ -171,7 +171,8 @@ void add_daily_work(std::vector<DemoRequest>& requests) {
   change("kiosk-03.lon.example.com", "allocation.release", {});
 }
 
-// Adjusts references such as $2.id for an operation that gets `offset` more operations before it.
+// Adjusts references such as $2.id after `offset` operations have been inserted at the start of the
+// transaction.
 void shift_references(json::object& operation, std::size_t offset) {
   for (auto& field : operation) {
     const json::string* const value = field.value().if_string();
@@ -183,7 +184,7 @@ void shift_references(json::object& operation, std::size_t offset) {
   }
 }
 
-// Observations are left out, because an undo would not remove them.
+// Handles GET /sample-plan. Observations are left out, because an undo would not remove them.
 Body get_sample_plan(const Call&) {
   json::array operations;
   for (DemoRequest& request : demo_requests()) {

@@ -1,5 +1,6 @@
-// Describes the address plan of an imaginary company as the API requests that create it.
-// `ipam demo` sends them, and GET /sample-plan joins the transactions among them into one. Pure.
+// Describes the address plan of an imaginary company as the API requests that create it. `ipam
+// demo` sends them, and GET /sample-plan joins the transactions among them into one. This code does
+// no I/O.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -8,9 +9,10 @@
 
 namespace api {
 
-// A POST to an empty database, or to one that has received only the earlier requests.
+// One POST request of the demo. It assumes that the database contains only what the earlier
+// requests created.
 struct DemoRequest {
-  std::string path;  // It follows /api/v1.
+  std::string path;  // the path after /api/v1
   boost::json::object body;
 };
 

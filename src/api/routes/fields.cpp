@@ -17,8 +17,9 @@ namespace api {
 namespace {
 
 constexpr std::uint64_t field_values_default = 100;
-constexpr std::uint64_t field_values_max = 1000;  // for each key in the response
-// These bound the time and the memory of one request. Beyond them, the response is incomplete.
+constexpr std::uint64_t field_values_max = 1000;  // per key in the response
+// These limits bound the time and memory of one request. If one of them is reached, the response is
+// incomplete.
 constexpr std::uint64_t field_objects_max = 100'000;
 constexpr std::size_t field_counters_max = 20'000;  // distinct keys and values
 constexpr std::size_t field_step_entries = 4000;    // objects, tags and values in one step
@@ -66,8 +67,9 @@ class FieldCounter : public PinnedReader {
     return response();
   }
 
-  // If there are too many objects to examine, the labels and the index still have the values of
-  // one documented key. They cover all VRFs, so a limited token cannot use them.
+  // Returns the kind of label from which the values can be read if there are too many objects to
+  // examine. That works for tags and for a single documented metadata key. Labels cover all VRFs,
+  // so a VRF-limited token cannot use this shortcut.
   std::optional<ipam::LabelKind> label_kind_to_read(const ipam::StateMachine& state) const {
     std::size_t objects = 0;
     if (wanted_.table == ipam::Table::networks) objects = state.network_count();
@@ -91,7 +93,8 @@ class FieldCounter : public PinnedReader {
   }
 
   void count_labels(const ipam::Catalog& catalog, ipam::LabelKind kind) {
-    constexpr std::uint64_t ids_per_entry = 200;  // Counting them costs as much as one entry.
+    // Counting this many ids costs as much as examining one entry.
+    constexpr std::uint64_t ids_per_entry = 200;
     catalog.labels().visit(kind, ipam::LabelId(position_), [&](const ipam::Label& label) {
       if (!goes_on_at(label.id.value(), true)) return false;
       if (!has_prefix(label.name)) return true;

@@ -79,7 +79,8 @@ OptionalNetwork read_network_parameter(const Call& call) {
                                    vrf != nullptr ? std::optional(parse_vrf(*vrf)) : std::nullopt));
 }
 
-// Responds with what `render` makes of the network's position, or of none without the parameter.
+// Responds with the result of `render`, which receives the position of the network in the parameter
+// `network`, or nullopt if that parameter is absent.
 template <class Render>
 Body read_with_position(const Call& call, Consistency consistency, Render render) {
   auto name = read_network_parameter(call);
@@ -120,7 +121,8 @@ Body get_grant(const Call& call) {
               }};
 }
 
-// An empty value would silently widen the grant, for example after an unset variable in a script.
+// Refuses an empty value, which would silently widen the grant, for example if a script has an
+// unset variable.
 std::string read_scope_text(Fields& fields, std::string_view name, std::size_t bytes_max) {
   std::string text = fields.text(name, bytes_max);
   if (fields.has(name) && text.empty())
@@ -179,7 +181,8 @@ Body delete_grant(const Call& call) {
                }};
 }
 
-// `token` is nullptr if it was revoked during the request.
+// Writes the role and VRFs of the token itself. `token` is nullptr if the token was revoked during
+// the request.
 void write_own_grant(JsonWriter& json, const ipam::Token* token) {
   if (token == nullptr) return;
   json.key("token");
@@ -212,7 +215,8 @@ std::string caller_json(const Caller& caller, const ipam::StateMachine& state,
   json.begin_array();
   for (const ipam::Grant* const grant : permissions.grants()) write_grant(json, *grant, state);
   json.end_array();
-  // The token counts as one more grant, and `role` and `vrfs` above do not reveal what it allows.
+  // The token's own role and VRFs act as an additional grant. They are written separately, because
+  // the fields `role` and `vrfs` above do not show them.
   if (caller.has_grants && caller.token && caller.identity.empty())
     write_own_grant(json, state.token(caller.token));
   if (!caller.identity.empty())
@@ -224,7 +228,8 @@ std::string caller_json(const Caller& caller, const ipam::StateMachine& state,
   return body;
 }
 
-// Without a network, it reads only this node's state, so that it also works without a quorum.
+// Without the parameter `network`, this route reads only the local state, so that it also works
+// without a quorum.
 Body get_whoami(const Call& call) {
   const bool has_network = call.query.find("network") != nullptr;
   return read_with_position(call, has_network ? call.consistency : Consistency::stale,

@@ -13,7 +13,7 @@ namespace {
 constexpr std::uint64_t map_cells_max = 4096;
 constexpr std::uint64_t map_cells_default = 1024;
 
-// Returns the share in thousandths. Any nonzero count gives at least 1.
+// Returns count / size in thousandths. Any nonzero count gives at least 1.
 std::uint64_t part_of(ipam::U128 count, ipam::U128 size) {
   if (count == 0) return 0;
   constexpr int bits = 20;  // The shift keeps the multiplication by 1000 from overflowing.
@@ -26,7 +26,8 @@ std::uint64_t part_of(ipam::U128 count, ipam::U128 size) {
 constexpr std::string_view two_to_the_128 = "340282366920938463463374607431768211456";
 constexpr ipam::U128 half_of_ipv6 = ipam::U128{1} << 127;
 
-// Returns the use of all of IPv6 as one cell, scaled to the size of one half.
+// Combines the two halves of ::/0 into one cell. The counts are averaged, because their sum may not
+// fit into a U128.
 ipam::PartUse mean_of_halves(const std::vector<ipam::PartUse>& halves) {
   ipam::PartUse mean;
   for (const auto use : {&ipam::PartUse::allocated, &ipam::PartUse::delegated,

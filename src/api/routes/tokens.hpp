@@ -1,4 +1,5 @@
-// What the routes of programs' tokens share with those of people's tokens. Pure.
+// Functions that the routes for API tokens share with the routes for sessions and personal tokens.
+// This code does no I/O.
 #pragma once
 
 #include <string>

@@ -60,7 +60,8 @@ struct GroupTotals {
   }
 };
 
-// The networks are those of one revision. Their figures are current, as with `stats=true`.
+// The set of networks is read at one revision, but their statistics are current, as with
+// `stats=true`.
 class TotalsList final : public PinnedReader {
  public:
   TotalsList(std::string key, Filter filter, Caller caller)
@@ -104,8 +105,8 @@ class TotalsList final : public PinnedReader {
   const Caller caller_;
   Candidates candidates_;
   bool has_begun_ = false;
-  std::optional<std::uint64_t> position_ = 1;  // It is empty once the counting has ended.
-  // The flag puts the networks without a value last.
+  std::optional<std::uint64_t> position_ = 1;  // nullopt once the counting has ended
+  // The bool in the key sorts the group of networks without a value last.
   std::map<std::pair<bool, std::string>, GroupTotals> groups_;
   ListBody body_{PageRequest()};
 };

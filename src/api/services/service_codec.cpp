@@ -16,7 +16,8 @@ constexpr std::uint8_t service_format_version = 1;
 constexpr std::size_t service_checksum_bytes = 4;
 constexpr std::size_t service_id_digits = 16;
 
-// RFC 3339 ends with the year 9999. The bound also keeps sums of times from overflowing.
+// Accepts times up to the year 9999, the last year of RFC 3339. The bound also keeps sums of times
+// from overflowing.
 bool is_service_time(ipam::TimeMs time) { return time >= 0 && time < 253'402'300'800'000; }
 
 bool is_service_text(const std::string& text) { return as_service_text(text) == text; }
@@ -34,8 +35,9 @@ void get_checked(base::Decoder& in, std::vector<Element>& elements, Check is_all
 
 }  // namespace
 
-// People who share the rights of one token get separate entries. Without a token, the reporter's
-// name depends on how the database was opened, so it is not part of the key.
+// The reporter is part of the key, so that people who share one token get separate entries. It is
+// omitted if there is no token, because the reporter's name then depends on how the database was
+// opened.
 std::string service_id(const Service& service) {
   const std::string key = fmt::format("{}/{}/{}", service.token.value(), service.name,
                                       service.token ? service.reporter : "");

@@ -1,5 +1,5 @@
 // Defines an entry of the table of services, and the format in which a node saves entries and sends
-// them to other nodes. It is pure, and it treats the bytes as untrusted.
+// them to other nodes. This code does no I/O, and it treats the bytes as untrusted.
 //
 // Format version 1 consists of the version (one byte), the fields() of a ServiceBatch as
 // base/codec.hpp writes them, and the CRC32C of everything before it (four bytes).
@@ -24,7 +24,7 @@ inline constexpr std::size_t services_per_token_max = 256;
 inline constexpr std::size_t service_batch_bytes_max = services_max * 5 * 1024;
 
 struct Service {
-  ipam::TokenId token = {};   // It is unset if the report needed no token.
+  ipam::TokenId token = {};   // This is unset if the report needed no token.
   std::string reporter = {};  // This is the name of the token or of the person.
   std::string name = {};
   std::string kind = {};
@@ -45,11 +45,12 @@ struct Service {
 // Every node computes the same ID from the token and the name, so IDs need no coordination.
 std::string service_id(const Service& service);
 
-// Returns whether the entry keeps to all limits of service_report.hpp.
+// Returns true if the entry satisfies all limits of service_report.hpp.
 bool is_within_limits(const Service& service);
 
 struct ServiceBatch {
-  ipam::TimeMs written_at = 0;  // All times of the batch come from the clock of its writer.
+  // All times in the batch come from the clock of the node that wrote it.
+  ipam::TimeMs written_at = 0;
   std::vector<Service> services = {};
   std::vector<std::string> removed_ids = {};
 

@@ -1,5 +1,5 @@
 // Defines what a service, such as `ipam dns sync`, reports about itself, and the limits of a
-// report. The server and the CLI share these definitions. They are pure.
+// report. The server and the CLI share these definitions. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -14,14 +14,14 @@ namespace api {
 
 // The limits keep one report below 5 KiB, because every node stores every report.
 inline constexpr std::size_t service_name_bytes_max = 128;
-inline constexpr std::size_t service_word_bytes_max = 32;   // It applies to kinds and count names.
-inline constexpr std::size_t service_text_bytes_max = 300;  // It applies to targets and messages.
+inline constexpr std::size_t service_word_bytes_max = 32;   // for kinds and the names of counts
+inline constexpr std::size_t service_text_bytes_max = 300;  // for targets and messages
 inline constexpr std::size_t service_messages_max = 10;
 inline constexpr std::size_t service_counts_max = 16;
 inline constexpr std::uint64_t service_interval_seconds_max = 366ULL * 24 * 3600;
 inline constexpr std::uint64_t service_interval_seconds_default = 60;
 
-// The values are stored and sent to other nodes, so never reuse one.
+// The values are stored and sent to other nodes, so a value must never be reused.
 enum class ServiceState : std::uint8_t { ok = 1, pending = 2, failing = 3 };
 
 constexpr bool is_valid(ServiceState state) {

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::uint64_t success_age_seconds_max = 100 * service_interval_seconds_max;
 
-// A report whose VRF and times are not known yet.
+// A report as it was received, before its VRF has been looked up and its times have been set.
 struct ReceivedReport {
   Service service;
   ipam::VrfReference vrf;

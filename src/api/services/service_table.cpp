@@ -116,7 +116,8 @@ bool ServiceTable::remove(const std::string& id) {
   return true;
 }
 
-// Only a client that keeps adding and removing entries can fill the queue. Its oldest news is lost.
+// If the queue is full, the oldest change is dropped. Only a client that keeps adding and removing
+// entries can fill it.
 void ServiceTable::add_news(const std::string& id) {
   if (std::ranges::find(news_, id) != news_.end()) return;
   if (news_.size() == 2 * services_max) news_.pop_front();

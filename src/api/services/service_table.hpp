@@ -1,6 +1,7 @@
 // Holds the latest report of every service. Each node has its own table, which is not replicated by
 // Raft: a report per minute would fill the log, and failures must be visible without a leader. The
-// table is pure. The server's ServiceKeeper owns it on the io thread, saves it and sends its news.
+// table does no I/O. The server's ServiceKeeper owns it on the io thread, saves it, and sends its
+// changes (called news) to the other nodes.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +17,8 @@ namespace api {
 
 inline constexpr std::int64_t service_missed_reports_max = 3;
 inline constexpr std::int64_t service_silence_days = 30;
-// This bounds one message to other nodes, which shares its connection with Raft's heartbeats.
+// The maximum number of changes in one message to other nodes. It is small because the message
+// shares a connection with Raft's heartbeats.
 inline constexpr std::size_t service_news_max = 64;
 
 bool is_silent(const Service& service, ipam::TimeMs now);
@@ -31,9 +33,10 @@ class ServiceTable {
   // The key is service_id().
   const std::map<std::string, Service>& entries() const { return entries_; }
 
-  // ---- Requests of clients. Their effects become news for the other nodes. ----
+  // ---- Requests from clients. Their changes are queued for the other nodes. ----
 
-  // An earlier entry keeps its last success unless the report has a later one.
+  // Stores the report. The time of the last success is kept from the existing entry, unless the
+  // report has a later time.
   // REQUIRES: is_within_limits(service).
   Stored report(Service service);
   // Returns false if there is no such entry.
@@ -44,7 +47,8 @@ class ServiceTable {
   // Returns the oldest service_news_max changes that have not been sent. Several reports of one
   // service count as one change, so a client cannot flood the cluster's connections.
   std::optional<ServiceBatch> take_news(ipam::TimeMs now);
-  // Converts the times to this node's clock. The batch does not become news again.
+  // Stores a batch from another node and converts its times to this node's clock. These changes are
+  // not forwarded to other nodes.
   void receive(ServiceBatch batch, ipam::TimeMs now);
 
   // ---- The file and the clock ----
@@ -54,7 +58,7 @@ class ServiceTable {
   // REQUIRES: the table is empty.
   void load(ServiceBatch saved);
   // Removes the entries that have been silent for too long. If the clock jumped back, it also
-  // moves times out of the future, because they would delay the detection of silence.
+  // resets times that now lie in the future, because they would delay the detection of silence.
   void advance_to(ipam::TimeMs now);
 
  private:
@@ -63,7 +67,9 @@ class ServiceTable {
   void add_news(const std::string& id);
 
   std::map<std::string, Service> entries_;
-  std::deque<std::string> news_;  // These IDs are distinct. One without an entry was removed.
+  // The distinct IDs whose changes have not been sent. An ID that is not in `entries_` stands for a
+  // removal.
+  std::deque<std::string> news_;
   Unsaved unsaved_ = Unsaved::nothing;
 };
 

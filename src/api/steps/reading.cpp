@@ -62,7 +62,7 @@ Steps::Wait<http::Response> Steps::read(ListReader& reader) {
 }
 
 void Steps::end_step(ListReader::Step step) {
-  ASSERT(!step_);  // A coroutine was called or a query was made without `co_await`.
+  ASSERT(!step_);  // This fails if a coroutine or a query was started without `co_await`.
   step_ = std::move(step);
 }
 

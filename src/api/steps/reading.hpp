@@ -29,7 +29,7 @@ class [[nodiscard]] Reading;
 // Connects the coroutines of one read with the server. Each `co_await` on it ends a step.
 class Steps {
  public:
-  // What the node has during this step. Both are valid only until the next `co_await`.
+  // The node's state during this step. Both references are valid only until the next `co_await`.
   const ListReader::View& view() const;
   const ipam::StateMachine& state() const { return view().state; }
 
@@ -53,7 +53,7 @@ class Steps {
     Steps& steps_;
   };
 
-  // Queries state.db, which answers as of this step.
+  // Queries state.db. The result reflects the state as of this step.
   template <class Answer, class Query>
   Wait<Answer> ask(const Query& query) {
     end_step(ListReader::Ask{query});
@@ -61,8 +61,8 @@ class Steps {
   }
   // Lets other requests run.
   Wait<void> yield();
-  // Performs the steps of another reader, beginning in this step, and gives its response.
-  // REQUIRES: the reader responds in one piece, and it lives until then.
+  // Runs another reader, beginning in this step, and returns its response.
+  // REQUIRES: the reader responds in one piece, and stays alive until it has responded.
   Wait<http::Response> read(ListReader& reader);
 
  private:
@@ -73,7 +73,7 @@ class Steps {
   ipam::HistoryAnswer take_answer();
   http::Response take_response();
 
-  const ListReader::View* view_ = nullptr;  // It is null between steps.
+  const ListReader::View* view_ = nullptr;  // This is nullptr between steps.
   std::coroutine_handle<> waiting_;         // This is the innermost suspended coroutine.
   std::optional<ListReader::Step> step_;    // The server performs this next.
   std::optional<ipam::HistoryAnswer> answer_;
@@ -81,13 +81,14 @@ class Steps {
   std::optional<http::Response> response_;
 };
 
-// `start` is called in the first step. It is a plain function that calls a coroutine, and it lives
-// as long as that coroutine, which may therefore refer to its captures.
+// Turns a coroutine into a ListReader. `start` is a plain function that calls the coroutine, and it
+// is called in the first step. `start` lives as long as the coroutine, so the coroutine may refer
+// to the captures of `start`.
 std::shared_ptr<ListReader> make_reader(std::function<Reading<http::Response>(Steps&)> start);
 
-// This is for a coroutine whose result is not a response. It stores the result, and the reader
-// responds with 204. If the server ends the read with a response of its own, `result` stays empty.
-// REQUIRES: `result` exists whenever a step is performed.
+// The overload for a coroutine whose result is not a response. The reader stores the result in
+// `result` and responds with 204. If the server ends the read early, `result` stays empty.
+// REQUIRES: `result` is alive whenever a step is performed.
 template <class Result, class Start>
 std::shared_ptr<ListReader> make_reader(Start start, std::optional<Result>& result);
 

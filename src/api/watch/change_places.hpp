@@ -1,4 +1,5 @@
-// Finds the VRF of each change in a revision, to filter the watches of VRF-limited tokens. Pure.
+// Finds the VRF of each change in a revision, to filter the watches of VRF-limited tokens. This
+// code does no I/O.
 #pragma once
 
 #include <vector>
@@ -8,7 +9,7 @@
 
 namespace api {
 
-// Who watches.
+// Identifies the client of a watch.
 struct Viewer {
   Caller caller = {};
   std::string client = {};  // The watch counts against this client's quota.
@@ -16,7 +17,8 @@ struct Viewer {
 
 // Returns the network that the change affects or whose addresses it affects, if there is one.
 ipam::NetworkId network_of(const ipam::Change& change);
-// Returns the VRF out of which this change moved a network, if it did.
+// If the change moved a network to another VRF, this returns the old VRF. Otherwise it returns an
+// empty id.
 ipam::VrfId vrf_left_by(const ipam::Change& change);
 // Returns the VRF of each change. A change that belongs to no VRF, such as an audit entry, gets no
 // id. `after` is the state right after these changes.

@@ -80,8 +80,8 @@ class TouchedWatches::Watcher : public http::BodySource {
     is_more_ = true;
     networks_.clear();
   }
-  // A person may be getting their first grant, and an admin can list the grants of everybody.
-  // Any other token without groups is never affected.
+  // Notes that the grants have changed. This concerns callers with grants, people who may be
+  // getting their first grant, and admins, who can list all grants. Other tokens are not notified.
   void add_grants(ipam::Revision revision) {
     const Caller& caller = viewer_.caller;
     if (!caller.has_grants && !caller.is_person && !caller.has_role(ipam::Role::admin)) return;

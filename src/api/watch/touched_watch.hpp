@@ -1,6 +1,6 @@
 // A change stream that periodically lists the networks that changed since its last event. The web
 // UI then reloads what it displays, so the stream stays small at any write rate. The caller
-// supplies the time. Pure; lives on the io thread.
+// supplies the time. This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -17,13 +17,15 @@ namespace api {
 inline constexpr std::uint32_t touched_interval_ms_min = 250;
 inline constexpr std::uint32_t touched_interval_ms_max = 60'000;
 inline constexpr std::uint32_t touched_interval_ms_default = 500;
-// An event lists at most this many networks. If more have changed, it reports only that fact.
+// An event lists at most this many networks. If more have changed, the event reports only that
+// there were too many.
 inline constexpr std::size_t touched_networks_max = 1000;
 
 class TouchedWatches {
  public:
   TouchedWatches();
-  ~TouchedWatches();  // Ends the watchers, which may outlive this object.
+  // The destructor ends the streams of the watchers, which may outlive this object.
+  ~TouchedWatches();
 
   void publish(ipam::Revision revision, const std::vector<ipam::Change>& changes,
                const std::vector<ipam::VrfId>& places);
@@ -31,10 +33,11 @@ class TouchedWatches {
   void restart(ipam::Revision revision);
   // Advances the time, and sends an event to each watcher that is due and has changes.
   void tick(std::uint32_t ms);
-  void keep_alive(const DenialOf& denial_of);  // as WatchHub's
+  void keep_alive(const DenialOf& denial_of);  // See WatchHub::keep_alive().
   void close();
 
-  // The changes between `since` and `applied` are not remembered, and the first event reports that.
+  // Starts a stream. Past changes are not stored, so if `since` is before `applied`, the first
+  // event reports that unknown networks have changed.
   std::shared_ptr<http::BodySource> watch(std::optional<ipam::Revision> since,
                                           ipam::Revision applied, std::uint32_t interval_ms,
                                           const Viewer& viewer);

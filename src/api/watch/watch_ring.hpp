@@ -1,6 +1,7 @@
 // Stores the events of recent revisions once for all watchers of a node. When the buffer is full,
-// the oldest event is evicted. If one writer uses more than half of the buffer, its events are
-// evicted first, so that other clients can still resume. Pure; lives on the io thread.
+// the oldest event is evicted. If one writer uses more than half of the buffer, that writer's
+// events are evicted first, so that other clients can still resume. This code does no I/O and runs
+// on the io thread.
 #pragma once
 
 #include <deque>
@@ -19,7 +20,8 @@ class WatchRing {
   WatchRing(ipam::Revision revision, std::size_t bytes_max)
       : bytes_max_(bytes_max), begin_(revision), compacted_(revision) {}
 
-  // REQUIRES: the revisions rise, and one of the changes is shown.
+  // REQUIRES: `revision` is higher than in the previous call, and at least one of the changes is
+  // visible in a watch.
   void add(ipam::Revision revision, ipam::SharedChanges changes, std::vector<ipam::VrfId> places,
            bool is_watched);
   void restart(ipam::Revision revision);
@@ -28,7 +30,8 @@ class WatchRing {
   ipam::Revision compacted_for(const Caller& caller) const;
   struct Found {
     ipam::Revision revision;
-    // It is valid until the next call, and empty if there is no event up to `revision`.
+    // The text is valid until the next call of after(). It is empty if there is no event up to
+    // `revision`.
     std::string_view text;
   };
   // Returns the caller's first event after `revision`. The event is rendered once for all callers
@@ -45,12 +48,12 @@ class WatchRing {
   // are evicted.
   struct Event {
     ipam::Revision revision;
-    ipam::SharedChanges changes;  // It is null once the event has been dropped.
+    ipam::SharedChanges changes;  // This is nullptr once the event has been dropped.
     Writers::iterator writer;
     std::size_t bytes = 0;  // This excludes the rendered texts.
-    // It is set if all changes except audit entries are in one VRF.
+    // The VRF of the changes, if all of them except audit entries are in one VRF.
     ipam::VrfId only_vrf = {};
-    std::vector<ipam::VrfId> places = {};  // Otherwise, this has the VRF of each change.
+    std::vector<ipam::VrfId> places = {};  // The VRF of each change, if `only_vrf` is not set.
     std::vector<ipam::VrfId> several_vrfs = {};
     // Each rendered text is keyed by the VRFs that it covers. An empty key means all VRFs.
     std::vector<std::pair<std::vector<ipam::VrfId>, std::string>> texts = {};
@@ -63,7 +66,8 @@ class WatchRing {
   void drop_oldest_of(Writers::iterator writer);
 
   const std::size_t bytes_max_;
-  // The first event is never a dropped one, and at most half of the events are dropped.
+  // Dropped events stay in the queue for a while. They are never at its front, and make up at most
+  // half of it.
   std::deque<Event> events_;
   std::size_t dropped_ = 0;
   Writers writers_;

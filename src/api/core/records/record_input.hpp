@@ -1,5 +1,5 @@
 // Reads the body of a request into a command, following the table of fields of the command's record
-// (ipam/model/records/kinds.hpp). Errors are collected in the Fields. Pure.
+// (ipam/model/records/kinds.hpp). Errors are collected in the Fields. This code does no I/O.
 #pragma once
 
 #include <fmt/format.h>
@@ -78,8 +78,8 @@ void read_update(Fields& fields, Update& command) {
   });
 }
 
-// The next two functions return Route::body. The example in the OpenAPI document has the required
-// fields and the one that is named `example`.
+// The next two functions return the value for Route::body. The example request in the OpenAPI
+// document shows the required fields and the field named by `example`.
 template <class Record>
 std::vector<BodyField> create_body(std::string_view example = {},
                                    const std::vector<BodyField>& more = {}) {

@@ -1,4 +1,5 @@
-// Writes records as JSON, following their tables of fields (ipam/model/records/kinds.hpp). Pure.
+// Writes records as JSON, following their tables of fields (ipam/model/records/kinds.hpp). This
+// code does no I/O.
 #pragma once
 
 #include <string>
@@ -12,8 +13,8 @@
 
 namespace api {
 
-// Writes the fields of the table into an open object. The metadata is left to the caller, because
-// it follows the revision.
+// Writes the fields from the record's field table into an open JSON object. The caller writes the
+// metadata, because the metadata comes after the revision in the output.
 template <ipam::HasFieldTable Record>
 void write_table_fields(JsonWriter& json, const Record& record) {
   ipam::RecordKind<Record>::for_each_field([&]<class Field>(const Field& field) {
