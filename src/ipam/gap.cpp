@@ -12,7 +12,7 @@
 namespace ipam {
 namespace {
 
-// An audit entry depends only on the counters, so an empty state machine can make it.
+// An audit entry depends only on the counters, so an empty state machine can create it.
 void record_in_gap(Gap& gap, Revision revision, std::string_view action, std::string details) {
   StateMachine machine;
   machine.load_counters(gap.counters);

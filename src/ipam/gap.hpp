@@ -1,11 +1,12 @@
 // The gap that a restore or a forced recovery leaves in the ids and revisions. Clients still hold
 // ids, fencing tokens and revisions from the writes that were lost, so none of these may be used
 // again. The lost writes may also have renewed leases, so a grace period follows the gap, in which
-// no lease or quarantine ends. Pure.
+// no lease or quarantine ends. This code does no I/O.
 //
-// Both are written into state.db while no node runs on it, and other nodes receive them in a
-// snapshot. Rejected: a command in the log, which cannot move the revision because the revision is
-// the log index, and which the command versions of older backups lack.
+// The gap and the grace period are written into state.db while no node runs on it, and other nodes
+// receive them in a snapshot. A command in the log would not work: it cannot skip revisions,
+// because the revision is the log index, and the command versions of older backups have no such
+// command.
 #pragma once
 
 #include <cstdint>
@@ -17,24 +18,27 @@
 
 namespace ipam {
 
-// This covers a day of 100 writes per second, and ids stay below 2^31 for 200 restores.
+// The default number of ids and revisions to skip. It covers a day of 100 writes per second, and
+// keeps ids below 2^31 for 200 restores.
 inline constexpr std::uint64_t gap_default = 10'000'000;
-// Ids stay below 2^53, which JavaScript represents exactly, for 9,000 restores with this gap.
+// Even with the largest gap, ids stay below 2^53 for 9,000 restores, so JavaScript can represent
+// them exactly.
 inline constexpr std::uint64_t gap_max = 1'000'000'000'000;
 
-// The actions of the two audit entries that enclose a gap. A revision is in a gap exactly if the
-// last audit entry at or before it begins one. The ids of audit entries are not skipped, because
-// format 8 of state.db requires them to be consecutive.
+// The actions of the two audit entries that enclose a gap. A revision is in a gap if and only if
+// the last audit entry at or before that revision is gap_begin. The ids of audit entries are not
+// skipped, because format 8 of state.db requires them to be consecutive.
 inline constexpr std::string_view gap_begin_action = "gap_begin";
 inline constexpr std::string_view gap_end_action = "gap_end";
 
-// A holder that renews its lease at least once a day keeps its address.
+// With the default grace period of one day, a client that renews its lease at least daily keeps its
+// address.
 inline constexpr std::uint32_t grace_seconds_default = 86'400;
-// A longer period is more likely a mistake in the unit than an intention.
+// The maximum is one year, because a longer period is probably a mistake in the unit.
 inline constexpr std::uint32_t grace_seconds_max = 31'536'000;
 inline constexpr std::string_view grace_action = "grace_period";
 
-// What is appended to state.db in place of a log entry.
+// The changes that are written directly to state.db, without a log entry.
 struct Gap {
   Counters counters;  // the counters after the changes
   Revision revision;  // the revision of the last change
@@ -55,10 +59,10 @@ Gap make_gap(const Counters& counters, Revision last, std::uint64_t size, std::s
 // replicated clock, the period begins at the replicated time.
 GracePeriod grace_period(const Counters& counters, TimeMs wall_now, std::uint32_t seconds);
 
-// Moves the end of each of these active allocations and quarantines to the end of the period, if it
-// would end earlier. This includes those that are already overdue, because a lease can be renewed
-// until its expiry is applied. Permanent allocations are left alone. A large state can be passed in
-// several calls.
+// Extends each of these active allocations and quarantines to the end of the period, if it would
+// otherwise expire earlier. This includes those that are already overdue, because a lease can be
+// renewed until its expiry is applied. Permanent allocations are left alone. A large state can be
+// passed in several calls.
 //
 // The result is revision `last + 1` with one audit entry. It moves the replicated clock to the
 // beginning of the period, so that a point-in-time read for an earlier time shows the old ends. If

@@ -54,7 +54,7 @@ template <class Stored, class Object, class VisitCurrent>
 void PinnedView::visit_by_id(decltype(Stored::id) from, const VisitCurrent& visit_current,
                              const Visit<Object>& visit) const {
   const auto& index = superseded_->versions<Stored>().by_id;
-  // Ids only grow, so the first new object ends the walk.
+  // Ids only grow, so the walk ends at the first object that was created after the view was opened.
   const auto visit_existing = [&](const Visit<Object>& take) {
     visit_current([&](const Object& one) { return existed(one.id, counters_) && take(one); });
   };
@@ -148,7 +148,7 @@ const Network* PinnedView::parent_of(VrfId vrf, const Prefix& prefix) const {
   return longest_match(vrf, wider);
 }
 
-// The ranges of one view do not overlap, so only the last one that starts at or below the address
+// The ranges in one view do not overlap, so only the last range that starts at or below the address
 // can contain it.
 template <class Range>
 const Range* PinnedView::old_range_of(NetworkId id, const Address& address) const {
@@ -193,7 +193,8 @@ NetworkStats PinnedView::stats(NetworkId id) const {
 }
 
 NetworkStats PinnedView::stats_within(NetworkId id) const {
-  // A new network changes its parent, so nothing that contributes has changed in this case.
+  // If no network within this one has an old version, the current statistics are still right. This
+  // also covers new subnets, because creating a subnet changes its parent.
   const Network& whole = *network(id);
   const auto& changed = superseded_->versions<NetworkVersion>().by_place;
   const auto first = changed.lower_bound({place_of(whole), NetworkId(), 0});

@@ -1,7 +1,7 @@
 // The objects of the address plan exactly as they were when the view was opened, however they are
 // changed, split, merged or moved afterwards. A read that takes several steps uses it instead of
 // the state machine. Opening a view copies nothing: unchanged objects come from the state machine,
-// and the others from superseded.hpp. Pure; lives on the io thread.
+// and the others from superseded.hpp. This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <functional>
@@ -14,14 +14,14 @@ namespace ipam {
 
 class PinnedView {
  public:
-  // REQUIRES: the state machine stays at its address for as long as the view is queried.
+  // REQUIRES: the state machine is neither moved nor destroyed while the view is queried.
   explicit PinnedView(const StateMachine& state);
   ~PinnedView();
   PinnedView(const PinnedView&) = delete;
   PinnedView& operator=(const PinnedView&) = delete;
 
-  // Returns false if more than superseded_bytes_max has changed or a snapshot has replaced the
-  // state. The read must then fail. All other functions require a valid view.
+  // Returns false if the old versions have exceeded superseded_bytes_max, or if a snapshot has
+  // replaced the state. The read must then fail. All other functions require a valid view.
   bool is_valid() const;
   // The state machine as it is now.
   const StateMachine& current() const { return state_; }

@@ -1,4 +1,5 @@
-// The data of a StateMachine. Only the files that define its functions include this. Pure.
+// The data of a StateMachine. Only the files that define its functions include this. This code does
+// no I/O.
 #pragma once
 
 #include "ipam/index/address_plan.hpp"

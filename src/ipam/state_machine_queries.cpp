@@ -190,8 +190,8 @@ void StateMachine::for_each_allocation(const std::function<void(const Allocation
   }
 }
 
-// Only the most specific network of a VRF hands the address out (address_plan.hpp), so it is asked
-// alone.
+// Only the most specific network of each VRF is checked, because only that network can allocate the
+// address (address_plan.hpp).
 std::vector<Allocation> StateMachine::allocations_holding(const Address& address) const {
   std::vector<Allocation> holding;
   for (const auto& [id, vrf] : implementation_->plan.vrfs()) {

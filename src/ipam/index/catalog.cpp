@@ -100,7 +100,8 @@ void Catalog::update_terms(const Object& object, Update update) {
     for (const Term prefix : Term::owner_prefixes(owner)) changes_use(prefix);
   }
   if constexpr (std::is_same_v<Object, Network>) {
-    // In command version 3, any of its networks can change the name of an implicit VLAN.
+    // The VLAN is always marked as touched, because in command version 3 any network of an implicit
+    // VLAN can change the VLAN's name.
     if (auto place = vlan_place_of(metadata_of(object))) {
       changes_use(Term::link(*place));
       touch(*std::move(place));

@@ -1,6 +1,7 @@
 // The records of CatalogKinds, such as VLANs and labels, and the indexes that tell which objects
-// use them. It decides nothing: rules/implied_records.hpp creates and deletes the implicit records.
-// Pure; part of AddressPlan, which makes all changes to it.
+// use them. This class only stores records. rules/implied_records.hpp creates and deletes the
+// implicit records. This code does no I/O. The object is part of AddressPlan, which makes all
+// changes to it.
 //
 // The templates keep the records of a kind in a map by id. A kind with further indexes overloads
 // add() and remove(). Labels overload all four functions, because they have a compact table.
@@ -29,12 +30,13 @@ enum class Table : std::uint8_t { networks, allocations, reservations, vlans };
 inline constexpr std::array tables = {Table::networks, Table::allocations, Table::reservations,
                                       Table::vlans};
 
-// The `role` of an address is something like "loopback". It is unrelated to the roles of networks.
+// Returns true if objects of this table refer to labels of this kind. The `role` of an address,
+// such as "loopback", is not a label, because it is unrelated to the roles of networks.
 constexpr bool uses_labels(Table table, LabelKind kind) {
   return table != Table::allocations || kind != LabelKind::role;
 }
 
-// A search in more VRFs than this uses the terms of all VRFs together.
+// A search in more VRFs than this uses the global terms instead of the terms of each VRF.
 inline constexpr std::size_t searched_vrfs_max = 64;
 
 template <class Record>
@@ -49,7 +51,8 @@ class Catalog {
     return it != records.end() ? std::optional(it->second) : std::nullopt;
   }
   std::optional<Label> find(LabelId id) const { return labels_.find(id); }
-  // Visits the records of one kind from this id on, until the callback returns false.
+  // Visits the records of one kind in id order, starting at `from`, until the callback returns
+  // false.
   template <class Id>
   void visit(Id from, const std::function<bool(const RecordOf<Id>&)>& take) const {
     const auto& records = std::get<RecordMap<RecordOf<Id>>>(records_);
@@ -64,19 +67,21 @@ class Catalog {
   const Vlan* vlan_of(const Network& network) const;
   const RecordMap<Vlan>& vlans() const { return std::get<RecordMap<Vlan>>(records_); }
   const std::map<VlanPlace, const Vlan*>& vlans_by_place() const { return vlans_by_place_; }
-  // Returns the lowest VID from `from` on that the group does not have. It may exceed vid_max.
+  // Returns the lowest VID, starting at `from`, that is unused in the group. The result may exceed
+  // vid_max.
   std::uint32_t next_free_vid(const std::string& group, std::uint32_t from) const;
   const LabelTable& labels() const { return labels_; }
 
-  // The tags and documented metadata keys of each table. Networks also have Term::link, and a VLAN
-  // in a VLAN group has the term of that label. An implicit VLAN lacks that term. Allocations also
-  // have the terms of their owner.
+  // Returns the index of one table's tags and documented metadata keys. Networks are also indexed
+  // by Term::link, and allocations by their owner. A VLAN in a VLAN group is indexed by the group's
+  // label, unless the VLAN is implicit.
   const TermIndex& terms(Table table) const { return terms_.at(static_cast<std::size_t>(table)); }
-  // Visits the ids of the networks that have the term in these VRFs, or in all if there are none,
-  // in ascending order until the callback returns false. The caller must still check the VRF.
+  // Visits the ids of the networks in `vrfs` that have the term, in ascending order, until the
+  // callback returns false. An empty `vrfs` means all VRFs. Networks of other VRFs may be visited
+  // too, so the caller must check the VRF.
   void visit_networks(Term term, std::span<const VrfId> vrfs,
                       const std::function<bool(NetworkId)>& take) const;
-  // Counts the networks that have the term in these VRFs, or in all if there are none.
+  // Counts the networks in `vrfs` that have the term. An empty `vrfs` means all VRFs.
   std::uint64_t network_count(Term term, std::span<const VrfId> vrfs) const;
   // The number of networks, allocations and reservations that have each metadata key.
   using KeyCounts = std::map<std::string, std::uint64_t>;
@@ -84,14 +89,15 @@ class Catalog {
   // Counts the objects that use a label. It stops as soon as the result exceeds `limit`.
   std::uint64_t use_count(LabelKind kind, std::string_view name,
                           std::uint64_t limit = UINT64_MAX) const;
-  // The labels that refer to a label have its term here. use_count() does not include them.
+  // Finds the labels whose metadata refers to a given label, by the term of that label. use_count()
+  // does not count these references.
   const TermIndex& label_references() const { return label_references_; }
 
-  // A reader may extend this index, because it does not affect any decision.
+  // The hostname index is mutable, so that reads can build it. That is safe because no decision of
+  // the state machine depends on it.
   HostnameLookup& hostnames() const { return hostnames_; }
 
-  // ---- changes ----
-  // Each is defined for Network, Allocation and Reservation.
+  // ---- Changes. The templates are defined for Network, Allocation and Reservation. ----
   template <class Object>
   void add_terms(const Object& object);
   template <class Object>
@@ -109,7 +115,7 @@ class Catalog {
   void add_in_vrf(Term term, const Network& network);
   void remove_in_vrf(Term term, const Network& network);
 
-  // REQUIRES: its id is free.
+  // REQUIRES: no record has this id.
   template <CatalogRecord Record>
   const Record& add(Record record) {
     const auto id = record.id;
@@ -118,26 +124,28 @@ class Catalog {
     ASSERT(is_new);
     return it->second;
   }
-  // REQUIRES: it exists.
+  // REQUIRES: the record exists.
   template <class Id>
   RecordOf<Id> remove(Id id) {
     auto node = std::get<RecordMap<RecordOf<Id>>>(records_).extract(id);
     ASSERT(node);
     return std::move(node.mapped());
   }
-  // REQUIRES: its id and its place are free.
+  // REQUIRES: no VLAN has this id, or this group and VID.
   const Vlan& add(Vlan vlan);
   Vlan remove(VlanId id);
-  // REQUIRES: its id, name and slug are free.
+  // REQUIRES: no label has this id, and no label of the same kind has this name or slug.
   void add(const Label& label);
   Label remove(LabelId id);
 
-  // The names that may need a record, or no longer need one, in the order of the changes.
+  // The label names and VLAN places whose use has changed, in the order of the changes. Their
+  // implicit records may have to be created or deleted.
   using Name = std::variant<LabelName, VlanPlace>;
   const std::vector<Name>& touched() const { return touched_; }
   void touch(Name name) { touched_.push_back(std::move(name)); }
-  // Only command version 4 reads these two. They list the networks that were written with a
-  // `vlan_name`, and the labels that a label or a VLAN with an inherited name has stopped using.
+  // Only command version 4 reads these two lists. naming_networks() has the networks that were
+  // written with a `vlan_name`. unreferenced() has the labels that are no longer used by some other
+  // label, or by a VLAN with an inherited name.
   const std::vector<NetworkId>& naming_networks() const { return naming_networks_; }
   const std::vector<LabelName>& unreferenced() const { return unreferenced_; }
   void forget_touched() {
@@ -163,9 +171,10 @@ class Catalog {
   template <class Object>
   void update_terms(const Object& object, Update update);
 
-  CatalogKinds::Tuple<RecordMap> records_;  // The map of labels stays empty.
+  // The map for labels stays empty, because `labels_` stores them.
+  CatalogKinds::Tuple<RecordMap> records_;
   std::map<VlanPlace, const Vlan*> vlans_by_place_;
-  // Each entry has one bit for each of 64 VIDs, beginning with the VID in its key.
+  // A bitmap of the VIDs in use. Each entry covers 64 VIDs, beginning with the VID in its key.
   std::map<VlanPlace, std::uint64_t> used_vids_;
   KeyCounts metadata_keys_;
   LabelTable labels_;

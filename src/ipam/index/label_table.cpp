@@ -9,8 +9,9 @@
 namespace ipam {
 namespace {
 
-// A block is its size and then the encoded label, without a slug that equals the name. The two
-// times follow as varints, which take less than half of the bytes of their usual encoding.
+// A block consists of its size, the encoded label, and the label's two timestamps. The slug is
+// omitted if it equals the name. The timestamps are varints, which take less than half the space of
+// their usual encoding.
 using LabelBlockSize = std::uint16_t;
 constexpr unsigned label_encoding_without_times = 3;
 
@@ -48,7 +49,8 @@ Label unpack_label(const char* block) {
   return label;
 }
 
-// No label has an empty name, so that term is free to stand for the whole kind.
+// Returns the term under which all labels of a kind are indexed. It uses the empty name, which no
+// label can have.
 Term term_of_kind(LabelKind kind) { return Term::label(kind, {}); }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// The labels in memory. Each is one block of encoded bytes, because every allocation may have a tag
-// of its own. Pure; part of Catalog.
+// Stores the labels in memory. Each label is encoded as one compact block of bytes, because there
+// may be as many tags as allocations. This code does no I/O. The object is part of Catalog.
 #pragma once
 
 #include <functional>
@@ -22,16 +22,16 @@ class LabelTable {
   std::optional<Label> find(LabelId id) const;
   std::optional<Label> find_name(LabelKind kind, std::string_view name) const;
   std::optional<Label> find_slug(LabelKind kind, std::string_view slug) const;
-  // Visits the labels from this id on, until the callback returns false.
+  // Visits the labels in id order, starting at `from`, until the callback returns false.
   void visit(LabelId from, const std::function<bool(const Label&)>& visit) const;
-  // The same for one kind.
+  // Like the function above, but visits only the labels of one kind.
   void visit(LabelKind kind, LabelId from, const std::function<bool(const Label&)>& visit) const;
   std::size_t size() const { return by_id_.size(); }
   LabelId last_id() const;  // 0 if the table is empty
 
   // REQUIRES: the id is new.
   void add(const Label& label);
-  // REQUIRES: it exists.
+  // REQUIRES: the label exists.
   Label remove(LabelId id);
 
  private:

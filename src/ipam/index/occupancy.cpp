@@ -85,7 +85,8 @@ std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& 
     if (is_beside && first <= end && end <= last && network.first_allocation_in(end, end))
       ++parts[static_cast<std::size_t>((end - first) / size)].allocated;
   }
-  // Counts addresses that no allocation of this network holds.
+  // Counts a range that is in use for something other than an allocation under `as`, and subtracts
+  // it from `allocated`.
   const auto take = [&](const Range& taken, U128 PartUse::*as) {
     const auto number = [&](U128 value) {
       return static_cast<std::size_t>((value - first) / size);

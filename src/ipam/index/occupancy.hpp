@@ -1,5 +1,5 @@
 // Counts how each part of a network is used, for the address map. The cost is the same for a /24
-// and a /8. Pure.
+// and a /8. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -18,8 +18,8 @@ struct PartUse {
   friend bool operator==(const PartUse&, const PartUse&) = default;
 };
 
-// Divides [first, last] into parts of `size` addresses and counts each one. The last part may be
-// shorter. The cost is O(parts * log n + children and quarantines in the range).
+// Divides [first, last] into parts of `size` addresses and counts how each part is used. The last
+// part may be shorter. The cost is O(parts * log n + children and quarantines in the range).
 // REQUIRES: the range is inside the network.
 std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& network, U128 first,
                                    U128 last, U128 size);

@@ -1,8 +1,9 @@
 // Old versions of the objects that changed while a PinnedView (pinned_view.hpp) is open. The
-// address plan reports each object before it changes it. Nothing is kept while no view is open, and
-// all views share one copy, so the cost of a write does not grow with the number of readers.
-// The history in state.db was rejected for this job because it has no statistics.
-// This is not part of the replicated state. Pure; lives on the io thread.
+// address plan passes each object to this class before changing the object. Nothing is kept while
+// no view is open, and all views share one copy, so the cost of a write does not grow with the
+// number of readers. The history in state.db was rejected for this job because it has no
+// statistics. This is not part of the replicated state. This code does no I/O and runs on the io
+// thread.
 #pragma once
 
 #include <cstdint>
@@ -16,19 +17,21 @@
 
 namespace ipam {
 
-// Beyond this much memory, the oldest view is invalidated. It is enough for about 200,000 objects.
+// If the old versions take more memory than this, the oldest view is invalidated. The limit is
+// enough for about 200,000 objects.
 inline constexpr std::size_t superseded_bytes_max = 128u << 20;
 
 // Numbers the views in the order in which they were opened.
 using Pin = std::uint64_t;
 
-// A network and the figures that change with its contents.
+// A network together with its statistics, which change when its contents change.
 struct NetworkVersion : Network {
   NetworkStats stats;
   std::uint64_t children_count = 0;
 };
 
-// The sort key of an object among its neighbours. The first part identifies its container.
+// The keys by which objects are sorted by address. The first element identifies the network or VRF
+// that contains the object.
 using RangePlace = std::pair<NetworkId, U128>;
 using NetworkPlace = std::pair<VrfId, Prefix>;
 inline NetworkPlace place_of(const Network& network) { return {network.vrf, network.prefix}; }
@@ -46,7 +49,8 @@ struct Versions {
   std::map<std::pair<Id, Pin>, Object> by_id;
   std::map<std::tuple<Place, Id, Pin>, const Object*> by_place;
 
-  // Returns nullptr if the object has not changed since the view was opened.
+  // Returns the version that the view `pin` sees, or nullptr if the object has not changed since
+  // that view was opened.
   const Object* find(Id id, Pin pin) const {
     const auto it = by_id.lower_bound({id, pin});
     return it != by_id.end() && it->first.first == id ? &it->second : nullptr;

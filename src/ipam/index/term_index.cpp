@@ -10,7 +10,7 @@
 namespace ipam {
 namespace {
 
-// The parts of an entry, from its lowest bit. The remaining 55 bits are the hash.
+// The bit fields of an entry, starting at its lowest bit. The remaining 55 bits are the hash.
 constexpr unsigned ids_per_block = 24;
 constexpr unsigned block_bits = 49;  // enough for ids up to 2^53
 constexpr unsigned term_hash_bits = 128 - block_bits - ids_per_block;

@@ -1,8 +1,10 @@
-// Finds the ids of the objects that have a term, such as the tag "prod" or the site "London". Pure.
+// Finds the ids of the objects that have a term, such as the tag "prod" or the site "London". This
+// code does no I/O.
 //
 // An entry has 16 bytes: a hash of the term, the number of a block of 24 consecutive ids, and one
-// bit for each of these ids. A tag that most allocations have therefore costs about one byte for
-// each. Two terms can share a hash, so a caller that needs certainty checks the objects it finds.
+// bit for each of these ids. If most allocations have a tag, that tag therefore costs about one
+// byte per allocation. Two terms can share a hash, so a caller that needs certainty checks the
+// objects it finds.
 #pragma once
 
 #include <cstdint>
@@ -20,17 +22,18 @@ namespace ipam {
 class Term {
  public:
   static Term tag(std::string_view name);
-  // Returns nullopt if the key is not indexed (vlan.hpp). All notations of a MAC are one term.
+  // Returns nullopt if the key is not indexed (vlan.hpp). All notations of a MAC give the same
+  // term.
   static std::optional<Term> metadata(std::string_view key, std::string_view value);
-  // Objects whose `vlan` is this VID with leading zeros have this term besides that of the text.
-  // One term for all notations was rejected, because it would change the steps that a command of
-  // version 3 counts.
+  // An object whose `vlan` is this VID with leading zeros has this term, in addition to the term of
+  // the literal text. Using one term for all notations would change the number of steps that a
+  // command of version 3 counts.
   static Term padded_vid(std::uint32_t vid);
   // Objects that use the label have this term.
   static Term label(LabelKind kind, std::string_view name);
   static Term owner(std::string_view name);
-  // Allocations have one of these for each of the first segments of their owner, such as "a/" and
-  // "a/b/" for "a/b/c". The result is empty if the text has no slash.
+  // Returns the terms for the leading segments of an owner, such as "a/" and "a/b/" for "a/b/c".
+  // Allocations are indexed under these terms. The result is empty if the text has no slash.
   static std::vector<Term> owner_prefixes(std::string_view text);
   // The networks of the VLAN have this term.
   static Term link(const VlanPlace& place);
@@ -39,10 +42,11 @@ class Term {
   static Term vlan_group(std::string_view group);
   static Term vlan_name(std::string_view name);
 
-  // A network of this VRF that has this term also has the returned one.
+  // Returns the variant of this term that selects only the networks in one VRF.
   Term in_vrf(VrfId vrf) const;
-  // The next four are in the index only with in_vrf(). They select all networks, those that have a
-  // VLAN, those that also have this `vlan_name`, and those of one VLAN that have any `vlan_name`.
+  // The next four terms are indexed only in their in_vrf() variants. any_network() selects all
+  // networks, any_link() those that have a VLAN, link_with_name() those that have a VLAN and this
+  // `vlan_name`, and named_link() the networks of one VLAN that have any `vlan_name`.
   static Term any_network();
   static Term any_link();
   static Term link_with_name(std::string_view name);
@@ -67,7 +71,7 @@ class Term {
   std::uint64_t hash_;
 };
 
-// Visits the terms of a network without in_vrf(). A term may be visited twice.
+// Visits the terms of a network, but not their in_vrf() variants. A term may be visited twice.
 void for_each_term_of(const Network& network, const std::function<void(Term)>& visit);
 
 class TermIndex {
@@ -77,13 +81,15 @@ class TermIndex {
   // Returns true if no id has the term afterwards.
   bool remove(Term term, std::uint64_t id);
 
-  // Returns 0 if no id has the term.
+  // Returns the lowest id that has the term, or 0 if there is none.
   std::uint64_t first(Term term) const;
-  // Returns the lowest id from `from` on that has one of the terms, or number_max.
+  // Returns the lowest id, starting at `from`, that has one of the terms, or number_max if there is
+  // none.
   std::uint64_t next(std::span<const Term> terms, std::uint64_t from) const;
-  // Stops counting as soon as the result exceeds `limit`.
+  // Counts the ids that have the term, and stops as soon as the count exceeds `limit`.
   std::uint64_t count(Term term, std::uint64_t limit = UINT64_MAX) const;
-  // Visits the ids from `from` on in ascending order, until the callback returns false.
+  // Visits the ids that have the term in ascending order, starting at `from`, until the callback
+  // returns false.
   void visit(Term term, std::uint64_t from, const std::function<bool(std::uint64_t)>& visit) const;
 
  private:

@@ -1,9 +1,11 @@
 // Decides whether an idempotency key is known, and which keys expire or are evicted, for command
-// version 3 and later. The outcomes are not in memory, because only a retry needs one. Pure.
+// version 3 and later. The outcomes are not in memory, because only a retry needs one. This code
+// does no I/O.
 //
 // The keys of one owner with one retention form a queue in revision order, which is also the order
 // in which they expire. Keys leave only from the front of a queue. A key that has expired in the
-// middle of its queue is ignored until then, and can be stored a second time meanwhile.
+// middle of its queue is ignored until it reaches the front, and can be stored a second time
+// meanwhile.
 #pragma once
 
 #include <compare>
@@ -24,7 +26,8 @@
 
 namespace ipam {
 
-// A key counts as the size of its outcome plus this estimate for the rest of its row.
+// The size of a key is counted as the size of its outcome plus this estimate for the rest of its
+// database row.
 inline constexpr std::size_t key_row_bytes = 64;
 
 // REQUIRES: the owner contains no line feed.
@@ -33,18 +36,21 @@ KeyFingerprint fingerprint_of(std::string_view owner, std::string_view key);
 class KeyIndex {
  public:
   KeyIndex() = default;
-  KeyIndex(const KeyIndex&) = delete;  // Its members refer to each other.
+  KeyIndex(const KeyIndex&) = delete;  // The members hold references to each other.
   KeyIndex& operator=(const KeyIndex&) = delete;
 
-  // The entry may have expired. It is valid until the index changes.
+  // Returns the key's entry, which may have expired, or nullptr. The pointer is valid until the
+  // index changes.
   const KeyEntry* find(const KeyFingerprint& fingerprint) const { return table_.find(fingerprint); }
   TimeMs expiry_of(const KeyEntry& entry) const;
   bool has_owner(std::string_view owner) const { return owners_.contains(owner); }
 
-  // Removes a few keys that have expired by `now`, so that no command waits for many.
+  // Removes some of the keys that have expired by `now`. The number per call is limited, so that no
+  // command is delayed for long.
   void expire(TimeMs now, std::vector<Change>& changes);
-  // Sets the record's deadline and stores it. Above `keys_max` keys, or the bytes that go with that
-  // limit, the owner with the largest share loses the keys that would expire first.
+  // Sets the record's deadline and stores the record. If there are more than `keys_max` keys, or
+  // they exceed the corresponding limit on bytes, keys are evicted from the owner that uses the
+  // largest share, starting with those that would expire first.
   // REQUIRES: the revision is higher than that of all stored keys.
   void store(KeyRecord record, TimeMs now, std::size_t keys_max, std::vector<Change>& changes);
   // Moves the expiry of all keys with a revision above `after`.
@@ -58,9 +64,10 @@ class KeyIndex {
   std::size_t size() const { return table_.size(); }
   std::size_t bytes() const { return bytes_; }
   std::size_t memory_bytes() const { return table_.memory_bytes(); }
-  // Returns when the oldest key was stored. It takes one step for each queue.
+  // Returns the time at which the oldest key was stored. The cost is proportional to the number of
+  // queues.
   std::optional<TimeMs> oldest_stored_at() const;
-  // An index that has never had a key adds nothing.
+  // Adds the index to the digest. An index that has never had a key leaves the digest unchanged.
   void add_to(Digest& digest) const;
 
  private:
@@ -73,7 +80,8 @@ class KeyIndex {
     std::size_t keys = 0;
     std::size_t bytes = 0;
 
-    std::size_t share() const;  // It is the larger of the shares of the two limits.
+    // Returns the owner's share of the key limit or of the byte limit, whichever is larger.
+    std::size_t share() const;
   };
   using Owners = std::map<std::string, Owner, std::less<>>;
   struct Front {
@@ -95,7 +103,7 @@ class KeyIndex {
 
   KeyTable table_;
   Owners owners_;
-  std::set<Front> fronts_;  // It has the first key of every queue.
+  std::set<Front> fronts_;  // the first key of every queue
   std::set<std::pair<std::size_t, std::string_view>> owners_by_share_;
   std::map<Revision, TimeMs> offsets_;
   std::size_t bytes_ = 0;

@@ -15,7 +15,8 @@ const StoredOutcome* find_legacy(const IdempotencyKeys& keys, const CommandKey& 
   return owned != nullptr || !key.command.token ? owned : keys.find(key.command.idempotency.key);
 }
 
-// The holder of local.token has this name. Before version 4, its keys belonged to everybody.
+// The actor name of a client that uses local.token. Before command version 4, that client's keys
+// had no owner.
 constexpr std::string_view local_token_owner = "cli";
 constexpr CommandVersion local_token_owns_keys = 4;
 
@@ -26,7 +27,7 @@ std::string_view key_owner(const Command& command, CommandVersion version) {
 
 const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
   const KeyEntry* const owned = index.find(key.fingerprint);
-  // During an upgrade, a node that lags can write the retry in an earlier version.
+  // During an upgrade, a node that lags behind can propose the retry in an earlier command version.
   if (owned == nullptr && key.owner.empty() && key.command.actor == local_token_owner)
     return index.find(fingerprint_of(local_token_owner, key.command.idempotency.key));
   if (owned != nullptr || key.owner.empty() || !index.has_owner("")) return owned;
@@ -39,7 +40,8 @@ const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
 CommandKey::CommandKey(const Command& keyed, CommandVersion written_in, const Token* token)
     : command(keyed),
       version(written_in),
-      // No name has a control character, so this owner cannot be mistaken for one.
+      // The owner of a person's keys begins with a newline. Names have no control characters, so it
+      // cannot collide with the name of a token.
       person(token != nullptr && token->owner ? '\n' + token->owner->identity : std::string()),
       owner(person.empty() ? key_owner(keyed, written_in) : person),
       fingerprint(fingerprint_of(owner, keyed.idempotency.key)) {}

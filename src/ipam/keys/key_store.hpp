@@ -1,6 +1,6 @@
 // The idempotency keys of all command versions. Versions 1 and 2 store theirs in IdempotencyKeys,
-// and later versions in KeyIndex. Every version searches both, because a retry can be written in
-// another version than its first request. Pure.
+// and later versions in KeyIndex. Every version searches both stores, because a retry can have a
+// different command version than its first request. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,14 +15,16 @@ namespace ipam {
 
 // The idempotency key of one command. It refers to the command, which must outlive it.
 struct CommandKey {
-  // `token` is that of the command, or nullptr.
+  // `token` is the command's token, or nullptr if it has none.
   CommandKey(const Command& keyed, CommandVersion written_in, const Token* token);
   CommandKey(const CommandKey&) = delete;
   CommandKey& operator=(const CommandKey&) = delete;
 
   const Command& command;
   CommandVersion version;
-  std::string person;  // It holds `owner` for a signed-in person, whose keys follow their identity.
+  // For a signed-in person, keys belong to the person's identity, and `owner` points into this
+  // string.
+  std::string person;
   std::string_view owner;
   KeyFingerprint fingerprint;
 };

@@ -18,7 +18,8 @@ std::uint32_t short_hash(const KeyFingerprint& fingerprint) {
 
 }  // namespace
 
-// The homes are in the order of the hashes, so a shard that grows is written from front to back.
+// Returns the cell at which probing starts. The mapping preserves the order of the hashes, so
+// rehashing writes a shard from front to back.
 std::size_t KeyTable::Shard::home_of(std::uint32_t hash) const {
   return static_cast<std::size_t>(std::uint64_t{hash} * cells.size() >> 32);
 }
@@ -29,7 +30,7 @@ void KeyTable::Shard::place(Cell cell) {
   cells[index] = cell;
 }
 
-// A shard grows by only a quarter, which keeps a key under 64 bytes at every size.
+// A shard grows by only a quarter, so that the memory per key always stays below 64 bytes.
 void KeyTable::Shard::insert(Cell cell) {
   if (4 * ++used > 3 * cells.size()) {
     const std::size_t size = std::max(shard_cells_min, cells.size() + cells.size() / 4);
@@ -39,7 +40,8 @@ void KeyTable::Shard::insert(Cell cell) {
   place(cell);
 }
 
-// Each later cell of the run moves into the gap, unless that would put it before its home.
+// Backward-shift deletion: each following cell moves into the gap, unless that would put it before
+// the cell at which its probing starts.
 void KeyTable::Shard::erase(Cell cell) {
   const auto distance = [this](std::size_t from, std::size_t to) {
     return from <= to ? to - from : to + cells.size() - from;

@@ -1,6 +1,7 @@
 // A hash table of idempotency keys with about 60 bytes per key. Cache misses dominate its cost. The
-// entries therefore never move, and an index with linear probing finds them, so a new key touches
-// only one random place. The index has shards that grow separately, so no pause is long. Pure.
+// entries therefore never move, and an index with linear probing finds them, so inserting a key
+// makes only one random memory access. The index is divided into shards that grow separately, so
+// that rehashing never causes a long pause. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -23,7 +24,7 @@ struct KeyEntry {
   Revision revision;
   TimeMs deadline = 0;
   std::uint32_t bytes = 0;
-  KeySlot next = no_key_slot;  // The table's user links the entries with this field.
+  KeySlot next = no_key_slot;  // The user of the table links entries into lists with this field.
 };
 
 class KeyTable {

@@ -1,7 +1,8 @@
 // The attributes of an allocation, which are its optional free-text fields. Each is one row of the
 // table below. Encoding, validation, state.db, JSON, search, the audit log, OpenAPI, import, export
 // and the CLI loop over the table. A field with a syntax or with behavior, such as `hostname` or
-// `expires_at`, is written by hand. "A new field" in src/ipam/README.md has the steps. Pure.
+// `expires_at`, has its own code instead. "A new field" in src/ipam/README.md has the steps. This
+// code does no I/O.
 #pragma once
 
 #include <array>
@@ -29,7 +30,8 @@ struct MetadataPatch {
 };
 Metadata patched(Metadata metadata, const MetadataPatch& patch);
 
-// The fields that few allocations have. They take no memory in the others.
+// The fields that few allocations have. They are stored separately, so that they take no memory in
+// other allocations.
 struct AllocationExtras {
   std::string owner = {};
   Metadata metadata = {};
@@ -41,7 +43,8 @@ struct AllocationExtras {
 };
 
 struct Attribute {
-  std::string_view name;  // the JSON field and CSV column, and with hyphens the CLI option
+  // The name of the JSON field and the CSV column. With hyphens, it is also the CLI option.
+  std::string_view name;
   std::string AllocationExtras::*member;
   std::size_t bytes_max;
   unsigned since;  // the command version that introduced it

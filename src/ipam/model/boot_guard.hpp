@@ -1,7 +1,8 @@
 // Protects stored deadlines while a standalone server cannot trust its machine's clock yet. The
-// clock may be wrong at boot until NTP corrects it, so nothing from before the boot expires in that
-// time, and a correction moves only the deadlines that the wrong clock has set. The guard travels
-// in each command, which keeps every decision reproducible from the log. Pure.
+// clock may be wrong at boot until NTP corrects it, so nothing that was created before the boot
+// expires until then. A correction of the clock moves only the deadlines that were set with the
+// wrong clock. The guard is included in each command, which keeps every decision reproducible from
+// the log. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -11,11 +12,12 @@
 namespace ipam {
 
 struct BootGuard {
-  Revision revision;     // the latest one that was stored when the server started
+  Revision revision;     // the latest stored revision when the server started
   TimeMs stored_at = 0;  // the replicated time at that revision
   // Leases with this id or a higher one were created after the boot.
   AllocationId first_allocation;
-  // A quarantine has no revision. It is new if it began at most this long ago.
+  // A quarantine has no revision, so it counts as created after the boot if it began at most this
+  // long ago.
   TimeMs uptime_ms = 0;
 
   static void fields(auto& it, auto visit) {

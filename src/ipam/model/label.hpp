@@ -1,5 +1,6 @@
 // A label gives a stable id and a slug to the name of a site, tenant, role, VLAN group or tag.
-// Objects keep the name as text, so renaming a label rewrites the objects that use it. Pure.
+// Objects keep the name as text, so renaming a label rewrites the objects that use it. This code
+// does no I/O.
 #pragma once
 
 #include <array>
@@ -12,7 +13,7 @@
 
 namespace ipam {
 
-// Values are written to disk and to the log: never reuse one.
+// These values are written to disk and to the log, so a value must never be reused.
 enum class LabelKind : std::uint8_t { site = 1, tenant = 2, role = 3, vlan_group = 4, tag = 5 };
 inline constexpr LabelKind label_kind_last = LabelKind::tag;
 inline constexpr std::array label_kinds = {LabelKind::site, LabelKind::tenant, LabelKind::role,
@@ -20,7 +21,8 @@ inline constexpr std::array label_kinds = {LabelKind::site, LabelKind::tenant, L
 constexpr bool is_valid(LabelKind kind) {
   return kind >= LabelKind::site && kind <= label_kind_last;
 }
-// Except for `tag`, this is also the metadata key under which objects have the name.
+// Returns the name of the kind. Except for `tag`, it is also the metadata key in which objects
+// store the label's name.
 std::string_view to_string(LabelKind kind);
 std::optional<LabelKind> parse_label_kind(std::string_view text);
 std::string_view noun_of(LabelKind kind);  // for messages, such as "VLAN group"
@@ -32,12 +34,14 @@ struct Label {
   std::string slug = {};  // unique within the kind
   std::string description = {};
   Metadata metadata = {};
-  Revision revision = {};  // of its last change; 0 if an earlier release stored its users
-  // It exists only because objects use the name, and it is deleted with the last of them. An edit
-  // makes it permanent.
+  // The revision of the last change. It is 0 if the label was derived from objects that an earlier
+  // release stored.
+  Revision revision = {};
+  // True if the label exists only because objects use its name. Such a label is deleted with the
+  // last of those objects, unless an edit has made it permanent.
   bool is_implicit = false;
-  TimeMs created_at = 0;  // It is 0 if the record is older than command version 4.
-  TimeMs updated_at = 0;  // It is 0 until an edit.
+  TimeMs created_at = 0;  // 0 if the record is older than command version 4
+  TimeMs updated_at = 0;  // 0 until the first edit
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.kind, it.name, it.slug, it.description, it.metadata, it.revision,

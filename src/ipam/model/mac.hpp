@@ -1,5 +1,5 @@
 // MAC addresses. The `mac` field of an allocation is a view of its `metadata.mac`, which may hold
-// any text. Pure.
+// any text. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -21,11 +21,11 @@ bool is_interface_mac(std::string_view mac);
 // Returns nullopt if the allocation has no `metadata.mac`, or one that is not a MAC address.
 std::optional<std::string> mac_of(const Allocation& allocation);
 
-using MacNumber = std::uint64_t;  // It has 48 bits, and 0 means that there is no MAC address.
+using MacNumber = std::uint64_t;  // a 48-bit MAC address, or 0 for none
 inline constexpr MacNumber mac_number_max = 0xffff'ffff'ffff;
 // REQUIRES: parse_mac() returned the text.
 MacNumber to_number(std::string_view mac);
-// Returns the address in the form of parse_mac().
+// Formats the address in lower case with colons, as parse_mac() does.
 std::string mac_text(MacNumber mac);
 
 }  // namespace ipam

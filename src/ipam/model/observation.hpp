@@ -1,5 +1,5 @@
 // Observations record which hosts were seen on the network, independently of the address plan. They
-// are keyed by VRF and address, and have a resolution of one day. Pure.
+// are keyed by VRF and address, and have a resolution of one day. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,8 @@ constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / 86'400'000); 
 inline constexpr Day observation_days_max = 30;
 inline constexpr std::size_t observations_max = 1'000'000;
 inline constexpr std::size_t observe_sightings_max = 10'000;  // per command
-// One command deletes at most this many old records. That always makes room for its own.
+// One command deletes at most this many old records, which always makes enough room for the records
+// that it adds.
 inline constexpr std::size_t observations_pruned_max = 20'000;
 
 constexpr bool is_recent(Day seen, Day today) { return seen + observation_days_max >= today; }
@@ -30,8 +31,9 @@ struct Observation {
   Day first_seen = 0;
   Day last_seen = 0;
   std::string hostname = {};
-  // The two latest MAC addresses. The day of an absent one is 0. If both were seen on the same day,
-  // `mac` is the one that was reported first.
+  // The two most recently seen MAC addresses, and the days on which they were seen. The day is 0 if
+  // there is no MAC address. If both were seen on the same day, `mac` is the one that was reported
+  // first.
   MacNumber mac = 0;
   Day mac_seen = 0;
   MacNumber other_mac = 0;
@@ -44,7 +46,8 @@ struct Observation {
   friend bool operator==(const Observation&, const Observation&) = default;
 };
 
-// Returns true if two MAC addresses used the address on the latest day on which any did.
+// Returns true if the two most recent MAC addresses were last seen at this IP address on the same
+// day.
 constexpr bool is_conflict(const Observation& seen) {
   return seen.other_mac != 0 && seen.other_mac_seen == seen.mac_seen;
 }
@@ -61,7 +64,8 @@ struct Sighting {
 };
 
 // Returns the record after the sighting, or nullopt if the sighting changes nothing. `known` is
-// nullptr for a new address. The decision and the node that receives a report both use this rule.
+// nullptr for a new address. The state machine and the node that receives a report both use this
+// rule.
 //
 // Only a later day, a new MAC address or a first hostname changes a record. A hostname is replaced
 // at most once a day, so two sources that disagree about it do not cause a write with each report.

@@ -7,14 +7,16 @@
 namespace ipam {
 
 inline constexpr std::size_t description_bytes_max = 1024;
-inline constexpr std::size_t hostname_bytes_max = 253;  // RFC 1035 §2.3.4 as text
+// The limit of RFC 1035 §2.3.4, in text form.
+inline constexpr std::size_t hostname_bytes_max = 253;
 inline constexpr std::size_t tags_max = 64;
 inline constexpr std::size_t tag_bytes_max = 128;
 inline constexpr std::uint64_t subnets_max = 1000;  // networks that one command creates or merges
-// The allocations and quarantines that one command moves or ends, plus the networks that it creates
-// for them. This equals the number of records that a transaction may create.
+// The limit on the allocations and quarantines that one command moves or ends, plus the networks
+// that it creates for them. It equals the number of records that a transaction may create.
 inline constexpr std::size_t moves_max = 20'000;
-inline constexpr std::size_t releases_max = 10'000;  // Each release has its own audit entry.
+// Per command, because each release has an audit entry.
+inline constexpr std::size_t releases_max = 10'000;
 // The bytes that one transaction or import may write, and the objects that it may visit. Both are
 // checked between operations, and each corresponds to about 0.2 seconds on the io thread.
 inline constexpr std::size_t change_bytes_max = 32u << 20;
@@ -24,13 +26,15 @@ inline constexpr std::size_t token_name_bytes_max = 128;
 inline constexpr std::size_t token_vrfs_max = 64;
 inline constexpr std::size_t token_groups_max = 64;
 inline constexpr std::size_t group_name_bytes_max = 256;
-// One response lists all grants.
+// The number of grants is limited because a single response lists all of them.
 inline constexpr std::size_t grants_max = 10'000;
-// An address lookup and a list of all networks visit every VRF.
+// The number of VRFs is limited because an address lookup and a list of all networks visit every
+// VRF.
 inline constexpr std::size_t vrfs_max = 10'000;
-// One response lists all tokens, and one command records the use of all of them.
+// The number of tokens is limited because a single response lists all of them, and a single command
+// records when they were last used.
 inline constexpr std::size_t tokens_max = 1000;
-// Sessions and personal tokens do not count against tokens_max, but against these limits.
+// Sessions and personal tokens count against the following limits instead of tokens_max.
 inline constexpr std::size_t people_tokens_max = 100'000;
 inline constexpr std::size_t sessions_per_person_max = 20;
 inline constexpr std::size_t personal_tokens_per_person_max = 20;
@@ -43,12 +47,14 @@ inline constexpr TimeMs token_use_interval_ms = 60'000;
 inline constexpr std::size_t metadata_entries_max = 32;
 inline constexpr std::size_t metadata_key_bytes_max = 64;
 inline constexpr std::size_t metadata_value_bytes_max = 256;
-// Networks hold these names as metadata values.
+// These names have the same limit as metadata values, because networks store them in their
+// metadata.
 inline constexpr std::size_t label_name_bytes_max = metadata_value_bytes_max;
 inline constexpr std::size_t vlan_name_bytes_max = metadata_value_bytes_max;
 inline constexpr std::size_t slug_bytes_max = 100;     // as in NetBox
 inline constexpr std::size_t vid_ranges_max = 64;      // per request for the next free VID
-inline constexpr std::size_t exclude_max = 256;        // addresses or ranges
+// The addresses or ranges that one request excludes.
+inline constexpr std::size_t exclude_max = 256;
 inline constexpr std::uint64_t scattered_max = 1000;   // records that one command creates
 inline constexpr std::size_t operations_max = 10'000;  // per transaction
 inline constexpr std::size_t references_max = 8;       // per operation
@@ -69,9 +75,11 @@ inline constexpr std::size_t idempotency_bytes_per_key_max = 512;
 // These two limits apply to the keys of command versions 1 and 2.
 inline constexpr std::size_t legacy_keys_max = 100'000;
 inline constexpr std::size_t legacy_key_bytes_max = 64 << 20;
-// Above this limit (about 200 MB), the addresses that were released longest ago are forgotten.
+// The maximum number of released addresses whose last holder is remembered (about 200 MB). Beyond
+// it, the addresses that were released longest ago are forgotten.
 inline constexpr std::size_t last_held_max = 1'000'000;
-// The limit is per network, because deleting a network deletes its reservations in one log entry.
+// The maximum number of reservations per network. It exists because deleting a network deletes all
+// of its reservations in one log entry.
 inline constexpr std::size_t reservations_max = 10'000;
 inline constexpr std::uint32_t quarantine_seconds_max = 365 * 86400;
 inline constexpr std::uint64_t ttl_seconds_max = 10ull * 365 * 86400;  // ten years

@@ -1,5 +1,6 @@
 // The kinds of records in the address plan, an object of any of these kinds, and its id. Code that
-// concerns all kinds loops over the lists below, and reads records/kinds.hpp for details. Pure.
+// concerns all kinds loops over the lists below, and reads records/kinds.hpp for details. This code
+// does no I/O.
 #pragma once
 
 #include <compare>
@@ -19,8 +20,8 @@
 
 namespace ipam {
 
-// The records that belong to no VRF and hold no addresses. They share their storage in memory and
-// in state.db, their changes and their routes. Add a new kind at the end.
+// The kinds of records that belong to no VRF and hold no addresses. They share the code for
+// storage, changes and routes. Add a new kind at the end.
 using CatalogKinds = KindList<Vlan, Label>;
 // All records that have a history and can be undone.
 using PlanKinds = CatalogKinds::After<Vrf, Network, Allocation, Reservation>;
@@ -34,7 +35,8 @@ concept PlanRecord = PlanKinds::has<Type>;
 template <class Id>
 using RecordOf = decltype(PlanKinds::record_of(std::declval<Id>()));
 
-// One more than the index in PlanObject. Values are written to the log: never reuse one.
+// Each value is the kind's index in PlanObject plus one. The values are written to the log, so a
+// value must never be reused.
 enum class ObjectKind : std::uint8_t { vrf = 1, network, allocation, reservation, vlan, label };
 constexpr bool is_valid(ObjectKind kind) {
   return kind >= ObjectKind::vrf &&
@@ -75,11 +77,12 @@ Revision revision_of(const PlanObject& object);
 std::optional<ObjectId> container_of(const PlanObject& object);
 // REQUIRES: the object has a container.
 void set_container(PlanObject& object, std::uint64_t number);
-// What users call it, such as "10.0.0.0/24", "10.0.0.7" or "VLAN 120 in London".
+// Returns the name by which users know the object, such as "10.0.0.0/24", "10.0.0.7" or "VLAN 120
+// in London".
 std::string display_name(const PlanObject& object);
-// Whether it is a VLAN or a label that exists only because other objects name it.
+// Returns true for a VLAN or a label that exists only because other objects name it.
 bool is_implied(const PlanObject& object);
-// Whether it is an allocation that was released or has expired.
+// Returns true for an allocation that was released or has expired.
 bool has_ended(const PlanObject& object);
 // Compares everything except the id, the revision and the times of creation and of the last change.
 bool has_same_content(PlanObject a, PlanObject b);

@@ -16,8 +16,9 @@ struct Date {
   unsigned day;
 };
 
-// Days since 1970-01-01 to the proleptic Gregorian calendar, with years that begin in March so that
-// the leap day comes last (H. Hinnant, "chrono-compatible low-level date algorithms").
+// Converts days since 1970-01-01 to a date in the proleptic Gregorian calendar. Internally, years
+// begin in March so that the leap day comes last (H. Hinnant, "chrono-compatible low-level date
+// algorithms").
 Date date_of(std::int64_t days) {
   constexpr std::int64_t days_of_era = 146097;  // 400 years
   days += 719468;                               // since 0000-03-01
@@ -53,7 +54,7 @@ std::int64_t days_of(std::int64_t year, std::int64_t month, std::int64_t day) {
   return era * 146097 + day_of_era - 719468;
 }
 
-// "Z" or "+01:30", in minutes.
+// Parses a UTC offset such as "Z" or "+01:30", and returns it in minutes.
 std::optional<std::int64_t> parse_offset(std::string_view text) {
   if (text == "Z" || text == "z") return 0;
   if (text.size() != 6 || (text[0] != '+' && text[0] != '-') || text[3] != ':')
@@ -96,7 +97,7 @@ std::optional<TimeMs> parse_rfc3339(std::string_view text) {
       minute > 59 || second > 60)
     return std::nullopt;
   const std::int64_t days = days_of(year, month, day);
-  const Date back = date_of(days);  // the 30th of February converts to another day
+  const Date back = date_of(days);  // An invalid date such as February 30 does not convert back.
   if (back.month != month || back.day != day) return std::nullopt;
   const TimeMs time =
       (((days * 24 + hour) * 60 + minute - *offset_minutes) * 60 + second) * 1000 + ms;
@@ -114,7 +115,8 @@ char* write_rfc3339(char* at, TimeMs time) {
   const Date date = date_of(days);
   const auto year = static_cast<unsigned>(std::max<std::int64_t>(date.year, 0) % 10'000);
   const auto ms_of_day = static_cast<unsigned>(ms);
-  // A lease that was made on the last days of RFC 3339 ends after them.
+  // A year can have more than four digits, because a lease created late in 9999 ends after that
+  // year.
   if (date.year > 9999) at = std::to_chars(at, at + 8, date.year / 10'000).ptr;
   at = write_two(write_two(at, year / 100), year % 100);
   *at++ = '-';

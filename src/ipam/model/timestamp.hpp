@@ -1,4 +1,4 @@
-// Points in time, and their text form (RFC 3339). Pure.
+// Points in time, and their text form (RFC 3339). This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ using TimeMs = std::int64_t;
 inline constexpr TimeMs time_ms_max = 253'402'300'799'999;
 
 std::string to_rfc3339(TimeMs time);  // 2024-01-15T10:30:00Z, with milliseconds if there are any
-inline constexpr std::size_t rfc3339_bytes_max = 32;  // 24, and more for a year after 9999
+inline constexpr std::size_t rfc3339_bytes_max = 32;  // 24 bytes, or more for a year after 9999
 // Writes at most rfc3339_bytes_max bytes and returns the end of the text.
 char* write_rfc3339(char* at, TimeMs time);
 // Accepts any offset and the years 1970 to 9999. Digits after the milliseconds are ignored.

@@ -1,8 +1,8 @@
-// A VLAN, and the link from a network to it. Pure.
+// A VLAN, and the link from a network to it. This code does no I/O.
 //
-// The link is the network's metadata: its VLAN is the one with the VID in `vlan`, in the group that
-// `vlan_group` or else `site` names. A separate field was rejected, because programs already read
-// and write these keys.
+// The link is stored in the network's metadata. The key `vlan` gives the VID, and `vlan_group`, or
+// else `site`, gives the group. A separate field was rejected, because programs already read and
+// write these keys.
 #pragma once
 
 #include <compare>
@@ -36,7 +36,7 @@ const Metadata& metadata_of(const Reservation& reservation);
 inline constexpr std::uint32_t vid_min = 1;
 inline constexpr std::uint32_t vid_max = 4094;
 
-// Values are written to disk and to the log: never reuse one.
+// These values are written to disk and to the log, so a value must never be reused.
 enum class VlanStatus : std::uint8_t { active = 1, reserved = 2, deprecated = 3 };
 inline constexpr VlanStatus vlan_status_last = VlanStatus::deprecated;
 constexpr bool is_valid(VlanStatus status) {
@@ -45,7 +45,8 @@ constexpr bool is_valid(VlanStatus status) {
 std::string_view to_string(VlanStatus status);
 std::optional<VlanStatus> parse_vlan_status(std::string_view text);
 
-// No two VLANs have the same place.
+// The group and VID of a VLAN, which together are called its place. No two VLANs have the same
+// place.
 struct VlanPlace {
   std::string group;
   std::uint32_t vid = 0;
@@ -63,12 +64,15 @@ struct Vlan {
   std::string description = {};
   std::vector<std::string> tags = {};
   Metadata metadata = {};
-  Revision revision = {};  // of its last change; 0 if an earlier release stored its networks
-  // It exists because networks name it. Without a name, it is deleted with the last of them, unless
-  // an edit has made it permanent. catalog/named_vlan.hpp explains the flag of one with a name.
+  // The revision of the last change. It is 0 if the VLAN was derived from networks that an earlier
+  // release stored.
+  Revision revision = {};
+  // True if the VLAN was created because networks refer to it. If it has no name, it is deleted
+  // with the last of those networks, unless an edit has made it permanent. catalog/named_vlan.hpp
+  // explains what the flag means for a VLAN with a name.
   bool is_implicit = false;
-  TimeMs created_at = 0;  // It is 0 if the record is older than command version 4.
-  TimeMs updated_at = 0;  // It is 0 until an edit.
+  TimeMs created_at = 0;  // 0 if the record is older than command version 4
+  TimeMs updated_at = 0;  // 0 until the first edit
 
   VlanPlace place() const { return {group, vid}; }
   // Whether `group` is the VLAN's site and not a VLAN group.

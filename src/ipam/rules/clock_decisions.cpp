@@ -11,7 +11,8 @@ namespace ipam {
 
 namespace {
 
-// Two leaders may have proposed the same advance. What remains of the second one is ignored.
+// A smaller advance of the clock is ignored. Two leaders may have proposed the same advance, and
+// little remains of the second proposal once the first is applied.
 constexpr TimeMs clock_advance_min_ms = 500;
 constexpr CommandVersion tokens_move_with_clock = 3;
 // The difference that is tolerated between replicated time and the time since the boot.
@@ -21,8 +22,8 @@ bool is_guarded(const ExpiryClock& clock, AllocationId lease) {
   return clock.guard && lease < clock.guard->first_allocation;
 }
 
-// A quarantine that began after the boot moves with every correction, so its beginning stays
-// between the boot and now.
+// Returns true if the quarantine began before the boot. A quarantine that began after the boot
+// moves with every clock correction, so its start always lies between the boot and now.
 bool is_guarded(const ExpiryClock& clock, const AddressPlan& plan, NetworkId network,
                 TimeMs ends_at) {
   if (!clock.guard) return false;
@@ -42,8 +43,8 @@ std::size_t move_leases(Decision& decision, const ExpiryClock& clock, TimeMs by)
   std::size_t count = 0;
   for (const AllocationId id : leases) {
     Allocation allocation = decision.plan.allocation(id).unpacked();
-    // An old lease that changed after the boot may have been renewed or only edited. It gets the
-    // later of the two possible deadlines.
+    // If a lease from before the boot has changed since, it may have been renewed or only edited.
+    // It therefore gets the later of the two possible deadlines.
     const bool stays =
         is_guarded(clock, id) && (by < 0 || allocation.revision <= clock.guard->revision);
     if (stays && !NODE_MUTANT(step_moves_old_deadlines)) continue;
@@ -78,8 +79,9 @@ void move_tokens(Decision& decision, const ExpiryClock& clock, TimeMs by) {
   }
 }
 
-// All deadlines move in one entry, however many there are, because one that moved later could
-// expire in between. StateMachine::apply moves the idempotency keys. Returns the number of leases.
+// Moves the clock and all deadlines, and returns the number of leases that moved. They all move in
+// one log entry, however many there are, because otherwise a deadline could expire before it is
+// moved. StateMachine::apply moves the idempotency keys.
 std::size_t move_time(Decision& decision, TimeMs by) {
   const ExpiryClock before{decision.counters.now, decision.boot_guard};
   decision.counters.now += by;
@@ -121,7 +123,7 @@ Outcome Decision::decide(const AdvanceClock& command) {
 }
 
 Outcome Decision::decide(const StepClock& command) {
-  // A time of 0 would mean that nothing is stored.
+  // The time must stay above 0, because 0 means that the database is empty.
   const TimeMs by = std::clamp(command.by, 1 - counters.now, time_ms_max - counters.now);
   if (by == 0) return std::monostate();
   const std::size_t leases = move_time(*this, by);

@@ -33,7 +33,7 @@ void put_quarantine(Decision& decision, Quarantine quarantine, const Home& home)
   }
 }
 
-// A network remembers one address for each owner, which is the one released last.
+// A network remembers only the most recently released address of each owner.
 void put_last_held(Decision& decision, LastHeld held, const Home& home) {
   const Network* const network = home(held.address);
   if (network == nullptr) return;

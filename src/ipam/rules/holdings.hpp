@@ -1,7 +1,7 @@
 // Moves the contents of a network to other networks when it is split, merged, created over hosts of
 // its parent, or deleted into its parent. Everything is removed before anything is inserted, so the
 // address plan is consistent at each step. Moving one allocation directly to a child was rejected,
-// because two networks would briefly hold its addresses. Pure.
+// because two networks would briefly hold its addresses. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -12,7 +12,7 @@
 
 namespace ipam {
 
-// The contents of the network's children are not included.
+// The contents of one network, without those of its subnets.
 struct Holdings {
   std::vector<Allocation> allocations;
   std::vector<Quarantine> quarantines;
@@ -20,19 +20,20 @@ struct Holdings {
   std::vector<Reservation> reservations;
 };
 
-// The lowest reservation of the network.
+// Returns the network's reservation with the lowest address, or nullptr.
 const Reservation* any_reservation(const NetworkState& state);
 
 // Removes and returns everything that the network holds. It reports no changes, because the network
 // is deleted next.
 void take_out(AddressPlan& plan, const NetworkState& state, Holdings& holdings);
 // Removes and returns what the parent holds inside the prefix of a new network. The parent keeps
-// its record of earlier holders, because their owners send their requests to the parent.
-// REQUIRES: check_cut() has no complaint.
+// its LastHeld records, because those owners will keep allocating from the parent.
+// REQUIRES: check_cut() returns no error.
 Holdings take_from_parent(Decision& decision, VrfId vrf, const Prefix& prefix);
 
 // Returns the network that contains the address from now on, or nullptr if there is none.
 using Home = std::function<const Network*(const Address&)>;
+// Puts each of the holdings into the network that `home` returns for it.
 // REQUIRES: each destination network has room for what it receives.
 void put_in(Decision& decision, Holdings holdings, const Home& home);
 // Moves all holdings into one network, which must have room for them, and reports the changes.
@@ -42,7 +43,7 @@ std::uint64_t take_in(Decision& decision, Holdings holdings, const Network& netw
 // Returns an error if moving the network's contents and creating `made` networks would exceed the
 // command's limit, together with what the command has already moved.
 std::optional<Error> count_moves(Decision& decision, const NetworkState& state, std::uint64_t made);
-// Does the same for the part of the network that is inside the prefix.
+// Like count_moves(), but only for the part of the network that is inside the prefix.
 std::optional<Error> count_moves_of(Decision& decision, const NetworkState& state,
                                     const Prefix& prefix);
 

@@ -11,7 +11,8 @@
 namespace ipam {
 namespace {
 
-// The index counts only explicit VLANs as users of their group, as command version 3 requires.
+// Returns true if a VLAN with an inherited name is in this group. The index cannot tell, because
+// for compatibility with command version 3 it lists only explicit VLANs under their group.
 bool is_group_of_named_vlan(const Catalog& catalog, const LabelName& name) {
   if (name.kind != LabelKind::vlan_group || name.name.empty()) return false;
   const auto& vlans = catalog.vlans_by_place();
@@ -89,7 +90,8 @@ void ImpliedRecords::create_referenced(const Label& label) {
   }
 }
 
-// A reference from a label creates nothing, so that a client can create the other label afterwards.
+// A name that only another label refers to gets no implicit label, so that a client can still
+// create that label explicitly.
 void ImpliedRecords::create_if_missing(const LabelName& name) {
   const Catalog& catalog = plan_.catalog();
   // The index counts the VLANs without a group as users of the empty name, which has no label.
@@ -111,7 +113,8 @@ void ImpliedRecords::create_label(const LabelName& name) {
 void ImpliedRecords::create_if_missing(const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const NetworkId oldest(catalog.terms(Table::networks).first(Term::link(place)));
-  // An undo can restore a VLAN with an inherited name after its group has ended.
+  // An undo can restore a VLAN with an inherited name after the label of its group has been
+  // deleted.
   if (!oldest && has_version_4_ && catalog.vlan(place) != nullptr)
     create_if_missing(LabelName{LabelKind::vlan_group, place.group});
   if (!oldest) return;
@@ -149,8 +152,9 @@ void ImpliedRecords::delete_if_unused(const VlanPlace& place) {
   if (changes_ != nullptr) changes_->push_back(VlanDeleted{id, true});
 }
 
-// Command version 3 did not store the site of a VLAN with an inherited name, because its networks
-// had it. When the last of them has left, the labels that they used still show what its group is.
+// Stores the site in a VLAN with an inherited name when its last network has left. Command version
+// 3 did not store that site, because the networks had it. The labels that those networks used still
+// show whether the group is a site.
 void ImpliedRecords::keep_site(const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const Vlan* const vlan = catalog.vlan(place);

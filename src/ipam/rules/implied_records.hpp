@@ -1,12 +1,13 @@
-// Keeps one VLAN or label for every name that objects use, and no implicit one for any other name.
-// Implicit records add no audit entry. From command version 4 on, a VLAN with a name is never
-// changed or deleted here (vlan_naming.hpp). Pure; lives for the length of one command or load.
+// Creates an implicit VLAN or label for every name that objects use, and deletes it when the name
+// is no longer used. Implicit records get no audit entry. From command version 4 on, a VLAN with a
+// name is never changed or deleted here (vlan_naming.hpp). This code does no I/O. The object lives
+// for the length of one command or load.
 //
-// Commands before version 3 must not change the digest or state.db, yet their names need records.
-// These records are *provisional*: they exist only in memory, and their ids are at or above the
-// counters. Nodes may number them differently, so the next command of version 3 begins by numbering
-// them again in sorted order and saving them. A load numbers them in the same order, which keeps
-// the ids that clients have seen since the start.
+// Commands before version 3 must not add these records to the digest or to state.db, but the names
+// that they use still need records. Such records are *provisional*: they exist only in memory, and
+// their ids are at or above the id counters. Nodes may number them differently, so the next command
+// of version 3 first renumbers them in sorted order and saves them. Loading state.db numbers them
+// in the same order, so the ids that clients have seen since the node started stay valid.
 #pragma once
 
 #include <vector>
@@ -19,7 +20,8 @@ namespace ipam {
 
 class ImpliedRecords {
  public:
-  // Without `changes`, it creates provisional records and never changes a saved one.
+  // If `changes` is nullptr, the object creates provisional records and never changes a saved
+  // record.
   ImpliedRecords(AddressPlan& plan, Counters& counters, Revision revision,
                  std::vector<Change>* changes, CommandVersion version = 0)
       : plan_(plan),
@@ -32,10 +34,11 @@ class ImpliedRecords {
   void renumber_provisional();
   // Creates the records for the names that have come into use, and deletes the implicit records
   // that nothing uses any more. It runs after a whole operation, so that a record keeps its id
-  // while a split or a merge replaces its users.
+  // while a split or a merge replaces the networks that use it.
   void update();
 
-  // Creates the missing labels that an imported label refers to. An export omits implicit ones.
+  // Creates the missing labels that an imported label refers to. They can be missing because an
+  // export omits implicit labels.
   void create_referenced(const Label& label);
   // Returns true if anything uses or refers to the label, by the rules of the command's version.
   bool is_used(const LabelName& name) const;

@@ -27,7 +27,8 @@ std::optional<Error> check_unique(const LabelTable& labels, const Label& label) 
   return std::nullopt;
 }
 
-// Returns at most one more than moves_max, and none before command version 4.
+// Returns the labels that refer to this label, up to moves_max + 1 of them. The result is empty
+// before command version 4.
 std::vector<LabelId> referrers_of(const Decision& decision, const LabelName& name) {
   std::vector<LabelId> ids;
   if (decision.version < command_version_with_address_rules) return ids;
@@ -39,7 +40,8 @@ std::vector<LabelId> referrers_of(const Decision& decision, const LabelName& nam
   return ids;
 }
 
-// Copies into the survivor of a merge what only the other record has.
+// Copies the description and the metadata keys that `survivor` lacks from the record that is merged
+// into it.
 template <class Record>
 std::optional<Error> inherit_missing(Record& survivor, const Record& merged) {
   if (survivor.description.empty()) survivor.description = merged.description;
@@ -47,8 +49,9 @@ std::optional<Error> inherit_missing(Record& survivor, const Record& merged) {
   return patch_metadata(survivor.metadata, {});
 }
 
-// Rewrites the users of a label, each as its own update would. Every network keeps its VLAN. If the
-// two labels have different ids, this is a merge, in which VLANs with the same VID become one.
+// Rewrites the objects that use a renamed label, each through its normal update command. Every
+// network keeps its VLAN. If the two labels have different ids, this is a merge, which also merges
+// VLANs that have the same VID.
 class Renaming {
  public:
   Renaming(Decision& decision, const Label& before, const Label& after)
@@ -59,7 +62,7 @@ class Renaming {
         to_(after.name),
         is_merge_(before.id != after.id) {}
 
-  // After an error, the caller undoes what has changed.
+  // After an error, the caller must roll back the changes.
   std::optional<Error> run() {
     std::set<NetworkId> networks = users<NetworkId>(Table::networks);
     std::set<VlanId> vlans = users<VlanId>(Table::vlans);
@@ -98,7 +101,7 @@ class Renaming {
   }
 
  private:
-  // Returns at most one more than moves_max.
+  // Returns the objects of this table that use the label, up to moves_max + 1 of them.
   template <class Id>
   std::set<Id> users(Table table) const {
     std::set<Id> ids;
@@ -110,7 +113,8 @@ class Renaming {
     return ids;
   }
 
-  // A site and a VLAN group of the same name share their VIDs, but each is renamed separately.
+  // Returns the VLANs whose group is the renamed label. A site and a VLAN group with the same name
+  // share one space of VIDs, but renaming one must not move the VLANs of the other.
   std::set<VlanId> vlans_of_group() const {
     std::set<VlanId> ids;
     if (kind_ != LabelKind::site && kind_ != LabelKind::vlan_group) return ids;
@@ -141,7 +145,7 @@ class Renaming {
 
   std::optional<Error> merge_vlans(Vlan survivor, const Vlan& merged) {
     survivors_.emplace(merged.id, survivor.id);
-    // A VLAN that is not permanent has nothing to pass on, and it ends with its last network.
+    // A VLAN that is not permanent has no data to merge, and is deleted with its last network.
     if (!is_permanent(merged)) return std::nullopt;
     const std::string title = to_string(plan_.catalog().vlan(merged.id)->place());
     delete_record(decision_, merged.id);
@@ -193,7 +197,7 @@ class Renaming {
     const auto survivor = survivors_.find(link);
     const bool is_relinked = survivor != survivors_.end();
     const Vlan* const vlan = plan_.catalog().vlan(is_relinked ? survivor->second : link);
-    // The network must not keep the name of the VLAN that it leaves.
+    // A network that leaves its VLAN must not keep that VLAN's name.
     if (const std::string* const name = find_value(metadata, vlan_name_key);
         is_relinked && name != nullptr && *name != vlan->name)
       metadata.erase(std::string(vlan_name_key));
@@ -230,7 +234,7 @@ Outcome merge_label(Decision& decision, const Label& merged, LabelId into) {
     attempt.undo();
     return *std::move(error);
   }
-  // The deletion is refused if a grant names the label, which then stays.
+  // If a grant names the label, the deletion fails and the label is kept.
   if (!merged.is_implicit) decision.decide(DeleteLabel{merged.id});
   attempt.keep();
   decision.plan.touch(LabelName{merged.kind, merged.name});
@@ -275,7 +279,7 @@ Outcome Decision::decide(const UpdateLabel& command) {
     return Error{ErrorCode::invalid_argument,
                  fmt::format("a tag is longer than {} bytes", tag_bytes_max)};
   if (auto error = apply_update(after, command)) return *std::move(error);
-  // A slug that was derived from the name follows it.
+  // If the slug was derived from the old name, it is derived again from the new name.
   const bool is_renamed = after.name != before->name;
   if (!command.slug && is_renamed && before->slug == slug_of(before->name)) after.slug.clear();
   if (after.slug.empty()) after.slug = implied.free_slug(after.kind, after.name, after.id);
@@ -294,7 +298,7 @@ Outcome Decision::decide(const UpdateLabel& command) {
     return *std::move(error);
   }
   attempt.keep();
-  // A network may still need the old name as the group of its VLAN.
+  // The old name is checked again, because a network may still need it as the group of its VLAN.
   if (is_renamed) plan.touch(LabelName{before->kind, before->name});
   return after;
 }

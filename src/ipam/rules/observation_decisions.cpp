@@ -13,12 +13,12 @@ namespace {
 constexpr CommandVersion findings_are_audited = 4;
 constexpr std::size_t audited_addresses_max = 10;
 
-// Keeps the two MAC addresses with the latest days. On a tie, those that are already there stay.
+// Keeps the two most recently seen MAC addresses. On a tie, the stored addresses are kept.
 void merge_mac(Observation& record, MacNumber mac, Day day) {
   if (mac == record.mac) {
     record.mac_seen = std::max(record.mac_seen, day);
   } else if (record.mac == 0 || day > record.mac_seen) {
-    // The hostname belonged to the device that had the address before.
+    // The hostname is cleared, because it belonged to the device that had the address before.
     if (record.mac != 0) record.hostname.clear();
     record.other_mac = std::exchange(record.mac, mac);
     record.other_mac_seen = std::exchange(record.mac_seen, day);
@@ -28,7 +28,8 @@ void merge_mac(Observation& record, MacNumber mac, Day day) {
   }
 }
 
-// What an Observe will change. It is worked out first, because the command may still be refused.
+// The changes that an Observe command will make. They are computed before anything is stored,
+// because the command may still be refused.
 struct ObservedChanges {
   std::map<Address, Observation> records;
   std::map<NetworkId, const NetworkState*> networks;  // the networks that contain the sightings
@@ -58,7 +59,8 @@ ObservedChanges merge_sightings(const AddressPlan& plan, VrfId vrf, const Observ
   return found;
 }
 
-// Returns the unallocated addresses of those networks whose records are old and stay unchanged.
+// Returns the addresses whose records can be deleted: those in the reported networks that are
+// unallocated, not recently seen, and not changed by this command.
 std::vector<Address> find_outdated(const AddressPlan& plan, VrfId vrf, const ObservedChanges& found,
                                    Day today) {
   std::vector<Address> outdated;

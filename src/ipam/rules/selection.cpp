@@ -12,10 +12,12 @@
 namespace ipam {
 namespace {
 
-// Earlier versions count a step for every network with the rarest term. They also compare `vlan` as
-// a string, so "20" does not select "020".
+// From this command version on, networks are searched in address order. Earlier versions count a
+// step for every network with the rarest term. They also compare `vlan` as a string, so "20" does
+// not select "020".
 constexpr CommandVersion selects_in_order = 4;
-// If more networks than this have the rarest term, those versions walk all in address order.
+// If more networks than this have the rarest term, the earlier command versions walk all networks
+// in address order instead.
 constexpr std::uint64_t indexed_candidates_max = 10'000;
 // A transaction remembers where the search has ended for this many different requests.
 constexpr std::size_t earlier_choices_max = 64;
@@ -29,7 +31,8 @@ std::optional<std::uint32_t> selected_vid(const Metadata::value_type& entry,
   return parse_vid(entry.second);
 }
 
-// A network that matches a selector has at least one term of each of the selector's lists.
+// Alternative terms for one condition of a selector. A matching network has at least one term from
+// each TermChoice.
 using TermChoice = std::vector<Term>;
 
 std::vector<TermChoice> terms_of(const NetworkSelector& selector, CommandVersion version) {
@@ -124,7 +127,8 @@ class NetworkChoice {
   const NetworkState* best() const { return best_; }
   // Returns a network that matches but in which the caller lacks the role, or nullptr.
   const Network* uncovered() const { return uncovered_; }
-  std::uint64_t matches() const { return matches_; }  // all of them, if none was chosen
+  // Returns the number of matching networks, which is complete only if no network was chosen.
+  std::uint64_t matches() const { return matches_; }
 
  private:
   bool admits(VrfId vrf) const {
@@ -132,7 +136,8 @@ class NetworkChoice {
            (decision_.vrfs.empty() || std::ranges::binary_search(decision_.vrfs, vrf));
   }
 
-  // One search for all VRFs is cheaper, unless the caller can use only a part of the networks.
+  // Returns true if each VRF is searched separately. A single search of all VRFs is cheaper, unless
+  // the caller can use only some of the networks.
   bool searches_each_vrf() const {
     if (!decision_.vrfs.empty()) return decision_.vrfs.size() <= searched_vrfs_max;
     return decision_.permissions != nullptr && !decision_.permissions->edits_everything() &&
@@ -168,7 +173,7 @@ class NetworkChoice {
     }
   }
 
-  // Returns the first network from this rank on that has one of the terms, or nullptr.
+  // Returns the first network, starting at the rank `from`, that has one of the terms, or nullptr.
   const NetworkState* first_with(const TermChoice& choice, VrfId vrf, const NetworkRank& from) {
     const NetworkState* first = nullptr;
     for (const Term term : choice) {
@@ -179,8 +184,9 @@ class NetworkChoice {
     return first;
   }
 
-  // Each list of terms in turn moves the position on to its next network, until all have the same.
-  // This searches all VRFs if `vrf` is 0.
+  // Visits the networks that satisfy every TermChoice. Each TermChoice in turn advances the
+  // position to its next network, until they all agree on one network. If `vrf` is 0, all VRFs are
+  // searched.
   void walk_terms(VrfId vrf, NetworkRank from) {
     std::size_t agreeing = 0;
     for (std::size_t i = 0;; i = (i + 1) % terms_.size()) {
@@ -239,17 +245,21 @@ void search_after_earlier_choice(NetworkChoice& choice, EarlierChoices& earlier,
     earlier.erase(same);
   }
   choice.search(own.from, std::nullopt);
-  // The error counts all networks that match.
+  // If nothing was found, the skipped networks are searched too, because the error message counts
+  // all matching networks.
   if (choice.best() == nullptr) return choice.search(first_rank, own.from);
   own.from = rank_of(choice.best()->network);
-  // The new subnets come after their parent, and they may suit the other requests.
+  // New subnets sort after their parent and may suit the other requests, so those searches must
+  // resume no later than at the parent.
   if (own.room.prefix_length != 0)
     for (EarlierChoice& other : earlier) other.from = std::min(other.from, own.from);
   if (earlier.size() == earlier_choices_max) earlier.erase(earlier.begin());
   earlier.push_back(std::move(own));
 }
 
-// Grants follow the site and the tenant of enclosing networks, so users expect a filter to do so.
+// Returns the error for a filter that matches only networks outside the caller's grants. Grants
+// inherit the site and the tenant of enclosing networks but filters do not, so the message points
+// that out.
 Error no_covered_match(const Decision& decision, const NetworkSelector& selector, Role role,
                        const Network& uncovered) {
   std::string reason = fmt::format(
@@ -266,7 +276,8 @@ Error no_covered_match(const Decision& decision, const NetworkSelector& selector
 Error no_match(const Decision& decision, const NetworkSelector& selector) {
   std::string detail =
       "no network matches the filter; check the spelling and the letter case of its values";
-  // The text is stored under an idempotency key, so the earlier versions must keep theirs.
+  // The message is stored under an idempotency key, so it must stay unchanged for earlier command
+  // versions.
   if (decision.version >= command_version_with_address_rules)
     for (const auto& [key, value] : selector.metadata)
       if (const auto kind = parse_label_kind(key))

@@ -1,5 +1,5 @@
 // Chooses a network by its attributes, for `where` in an allocation or in a request for subnets.
-// Pure.
+// This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -9,10 +9,10 @@
 
 namespace ipam {
 
-// Returns the first network that matches, in which the caller has `role`, and that `has_room`. The
-// order is IPv4 before IPv6, then the address, the prefix length and the VRF. `wanted` completes
-// "has room for …" in the error.
-// REQUIRES: the result of `has_room` depends on nothing in the command that `room` lacks.
+// Returns the first matching network in which the caller has `role` and for which `has_room`
+// returns true. Networks are ordered by family (IPv4 first), address, prefix length and VRF.
+// `wanted` completes "has room for …" in the error message.
+// REQUIRES: `room` includes every part of the command on which `has_room` depends.
 base::Result<const NetworkState*, Error> select_network(
     Decision& decision, const NetworkSelector& selector, Role role, const WantedRoom& room,
     std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room);

@@ -1,4 +1,5 @@
-// The ranges from which a group's next free VID is taken, written as "100-199,300-399". Pure.
+// The ranges from which a group's next free VID is taken, written as "100-199,300-399". This code
+// does no I/O.
 #pragma once
 
 #include <optional>

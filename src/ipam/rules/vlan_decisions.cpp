@@ -12,7 +12,8 @@
 namespace ipam {
 namespace {
 
-// Earlier versions count a step for each used VID below the chosen one.
+// From this command version on, skipping used VIDs costs no steps. Earlier versions count a step
+// for each used VID below the chosen VID.
 constexpr CommandVersion skips_used_vids = 4;
 
 std::optional<std::uint32_t> lowest_free_vid(Decision& decision, const std::string& group,
@@ -73,7 +74,7 @@ std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id
   const AddressPlan& plan = decision.plan;
   const Vlan* const vlan = plan.catalog().vlan(id);
   if (vlan == nullptr) return record_not_found(id);
-  // A network without a site joins the site of its VLAN.
+  // A network without a site gets the site of its VLAN.
   if (const std::string* const site = find_value(vlan->metadata, site_key))
     metadata.emplace(site_key, *site);
   else if (is_grouped_by_site(plan, *vlan))
@@ -116,7 +117,7 @@ Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_n
   if (plan.catalog().vlan(command.id) == nullptr) return record_not_found(command.id);
   const Vlan before = *plan.catalog().vlan(command.id);
   Vlan after = before;
-  // Only a new name makes an inherited one visible to limited tokens.
+  // An inherited name stays hidden from limited tokens until the VLAN is explicitly given a name.
   after.is_implicit = decision.version >= command_version_with_address_rules && !states_name &&
                       has_inherited_name(before) &&
                       command.name.value_or(before.name) == before.name;

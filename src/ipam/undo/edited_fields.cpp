@@ -38,7 +38,8 @@ struct ThreeVersions {
 
 template <class Visit, HasFieldTable Record>
 void list_editable(const ThreeVersions<Visit, Record>& field) {
-  // A split, a merge or a new subnet moves a reservation to another network.
+  // `network_id` can change too, because a split, a merge or a new subnet moves a reservation to
+  // another network.
   if constexpr (std::is_same_v<Record, Reservation>) field("network_id", &Record::network_id);
   RecordKind<Record>::for_each_field([&]<class Row>(const Row& row) {
     if constexpr (Row::is_editable) field(row.name, row.member);
@@ -63,7 +64,7 @@ void list_editable(const ThreeVersions<Visit, Network>& field) {
   });
 }
 
-// The end of a lease has a rule of its own.
+// `expires_at` is not listed, because revert_lease() handles it.
 template <class Visit>
 void list_editable(const ThreeVersions<Visit, Allocation>& field) {
   field("network_id", &Allocation::network_id);
@@ -137,7 +138,8 @@ struct OmitUnchanged {
     } else if constexpr (std::is_same_v<Value, Metadata>) {
       std::erase_if(earlier, [&later](const auto& entry) {
         const auto& [key, value] = entry;
-        // These keys name a network's VLAN only together.
+        // These keys are kept even if they are unchanged, because together they identify a
+        // network's VLAN.
         if (key == site_key || key == vlan_group_key || key == vlan_key) return false;
         return entry_of(later, key) == value && later.erase(key) == 1;
       });
@@ -163,7 +165,8 @@ template <class Object>
 void revert_object(Object& now, Object& earlier, Object& later, Reverted& result) {
   RevertField revert;
   if constexpr (std::is_same_v<Object, Network>) {
-    // Keys from two writes would name a third VLAN, in which the network has never been.
+    // It is a conflict if the VLAN has changed again, because mixing the keys from two writes could
+    // name a third VLAN, in which the network has never been.
     const auto place = [](const Network& network) { return vlan_place_of(metadata_of(network)); };
     if (place(earlier) != place(later) && place(now) != place(later))
       revert.changed_again.emplace_back("vlan");
@@ -172,7 +175,7 @@ void revert_object(Object& now, Object& earlier, Object& later, Reverted& result
   list_editable(ThreeVersions<RevertField, Object>{revert, now, earlier, later});
   if constexpr (std::is_same_v<Object, Allocation>)
     revert_lease(now, earlier, later, revert, result);
-  // A later edit keeps a record permanent.
+  // The record becomes implicit again only if no later write has edited it.
   if constexpr (requires { now.is_implicit; })
     if (is_as_left) now.is_implicit = earlier.is_implicit;
   // A name that came from a network stays hidden from the tokens of other VRFs.

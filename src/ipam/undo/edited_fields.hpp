@@ -1,5 +1,5 @@
-// Takes one edit back out of an object that later writes may have edited too. Tags and metadata are
-// compared entry by entry. Pure.
+// Reverts one edit of an object that later writes may have edited too. Tags and metadata are
+// compared entry by entry. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -11,9 +11,11 @@ namespace ipam {
 
 struct Reverted {
   PlanObject object;
-  // The fields that the edit changed and that have changed again. `object` is then meaningless.
+  // The fields that the edit changed and that a later write has changed again. If there are any,
+  // `object` must not be used.
   std::vector<std::string> changed_again = {};
-  // The edit extended a lease or made it permanent. That stays, because the holder relies on it.
+  // True if the edit extended a lease or made it permanent. That change is not reverted, because
+  // the holder relies on it.
   bool keeps_lease = false;
 };
 

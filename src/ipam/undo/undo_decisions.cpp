@@ -1,6 +1,7 @@
 // Decides an Undo. Several objects may have swapped their names or places in the write that is
 // undone, so everything that moves is first taken out of the address plan and then put back.
-// Replaying inverse commands was rejected, because no order of them is valid for every transaction.
+// Replaying inverse commands was rejected, because no single order of those commands is valid for
+// every transaction.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -37,7 +38,8 @@ bool Undoing::may_see(const PlanObject& object) const {
   return may_use(plan_.network(NetworkId(container->number))->network.vrf);
 }
 
-// The label of a grant must stay, and must stay permanent.
+// Returns a grant that names the label, or nullptr. An undo must not delete such a label or make it
+// implicit.
 const Grant* Undoing::grant_with(LabelId label) const {
   return label ? plan_.grants().first_with_label(label) : nullptr;
 }
@@ -74,7 +76,7 @@ bool Undoing::revert(Step& step, PlanObject& earlier, PlanObject later) {
   return earlier != now;
 }
 
-// Works out what the object is to become, and returns false if it stays as it is.
+// Computes the object's target state. Returns false if the object needs no change.
 bool Undoing::choose_target(Step& step) {
   const Reversal& reversal = *step.reversal;
   step.target = reversal.earlier;
@@ -116,7 +118,8 @@ void Undoing::check_preconditions() {
     }
   }
   const auto is_empty = [](const std::vector<Step>& steps) { return steps.empty(); };
-  // If only leases were extended, the reasons why they stay are the reasons for the refusal.
+  // If the write only extended leases, there is nothing to undo, and the warnings about those
+  // leases become the reasons for refusing the undo.
   if (conflict_count_ == 0 && std::ranges::all_of(steps_, is_empty))
     for (const std::string& warning : report_.warnings) conflict(warning);
 }
@@ -149,7 +152,8 @@ std::uint64_t Undoing::number_now(const ObjectId& id) const {
 }
 
 void Undoing::put_vrfs() {
-  // No VRF can have its id as its name, so this frees the names without a collision.
+  // Each VRF is temporarily named after its id, which frees the real names. That cannot collide,
+  // because users cannot give a VRF such a name.
   for (const Step& step : steps_of(ObjectKind::vrf)) {
     const Vrf* const now = step.current<Vrf>();
     if (now == nullptr || now->id == vrf_default) continue;
@@ -191,8 +195,8 @@ void Undoing::remove_vrfs() {
   }
 }
 
-// Returns false if another record is in the way. An implicit one is replaced, unless later writes
-// have begun to use it.
+// Returns false if another record has the VID or the name. An implicit record is replaced instead,
+// unless later writes have begun to use it.
 template <>
 bool Undoing::make_room_for_record(Vlan& vlan) {
   const Vlan* const other = plan_.catalog().vlan(vlan.place());
@@ -239,7 +243,8 @@ void Undoing::put_records() {
     }
     Record earlier = *step.earlier<Record>();
     if (!make_room_for_record(earlier)) continue;
-    // Watchers see only permanent records, so for them this one ends here.
+    // Watchers see only permanent records, so a record that becomes implicit is reported to them as
+    // deleted.
     if (has_address_rules() && now != nullptr && is_permanent(*now) && !is_permanent(earlier))
       decision_.changes.push_back(RecordDeleted<Record>{now->id, false});
     earlier.id = now != nullptr ? now->id : decision_.implied.next_id<Record>();
@@ -250,7 +255,7 @@ void Undoing::put_records() {
   }
 }
 
-// Later writes may have begun to use a VID or a name that the undo takes away.
+// Reports a conflict if later writes have begun to use a VID or a name that the undo removes.
 void Undoing::check_records_unused() {
   const Catalog& catalog = plan_.catalog();
   for (const Step& step : steps_of(ObjectKind::vlan)) {

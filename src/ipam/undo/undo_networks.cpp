@@ -16,7 +16,8 @@ bool has_same_place(const Network& a, const Network& b) {
 
 }  // namespace
 
-// Such a subnet would stay behind when the network returns to its former VRF.
+// Reports a conflict for each subnet that was added after the write, because it would stay behind
+// when the network returns to its former VRF.
 void Undoing::check_no_later_subnet(const Network& network) {
   plan_.vrf(network.vrf)->tree.for_each_child_of(network.prefix, [&](const NetworkState& child) {
     plan_.note_steps(1);
@@ -27,7 +28,8 @@ void Undoing::check_no_later_subnet(const Network& network) {
   });
 }
 
-// The direct request does not move a network around the networks of another VRF either.
+// Reports a conflict if networks that were added later would become subnets of this network. A
+// normal move to another VRF is refused in that case too.
 void Undoing::check_nothing_within(const Network& network) {
   plan_.vrf(network.vrf)->tree.for_each_child_of(network.prefix, [&](const NetworkState& child) {
     plan_.note_steps(1);
@@ -45,8 +47,9 @@ void Undoing::displace(const NetworkState& state, VrfId vrf, bool is_removed) {
     decision_.changes.push_back(QuarantineEnded{quarantine.network_id, quarantine.first});
   for (const LastHeld& held : holdings.last_held)
     decision_.changes.push_back(LastHeldForgotten{held.network_id, held.owner});
-  // These end with their network, as they do when it is deleted. From command version 4 on, the
-  // parent of a deleted network gets its quarantines.
+  // The quarantines and LastHeld records that this undo has created are dropped with a removed
+  // network, as in a normal deletion. From command version 4 on, the parent gets the quarantines
+  // instead.
   const auto is_new = [this](const auto& one) { return released_.contains(one.allocation_id); };
   if (is_removed) {
     if (!has_address_rules()) std::erase_if(holdings.quarantines, is_new);

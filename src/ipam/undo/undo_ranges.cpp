@@ -19,7 +19,7 @@ bool is_usable_in(const UsableRange& usable, const Allocation& allocation) {
   return usable.first <= allocation.first && allocation.last <= usable.last;
 }
 
-// Continues a sentence about the allocation.
+// Describes an obstacle in words that continue a sentence whose subject is the allocation.
 struct ConflictText {
   const NetworkState& state;
 
@@ -42,7 +42,8 @@ struct ConflictText {
   std::string operator()(obstacle::Reserved found) const {
     return "has since been reserved by " + to_string(found.reservation->id);
   }
-  // home_for() has found any child, and an undo names its addresses, which overrides the others.
+  // The other obstacles cannot occur. home_for() has already reported child networks, and the rest
+  // are overridden because an undo asks for specific addresses.
   std::string operator()(const auto&) const { UNREACHABLE(); }
 };
 
@@ -74,8 +75,8 @@ void Undoing::take_out_ranges() {
   }
 }
 
-// Each part goes to the most specific network that has it. A part without a network ends only with
-// a network that is deleted, as it does in the direct request.
+// Puts each part of the quarantine into the most specific network that contains it. A part outside
+// all networks is dropped only if its network is being deleted, as in a normal deletion.
 void Undoing::put_quarantine(const Quarantine& quarantine, const Displaced& from) {
   const VrfId vrf = from.vrf;
   Quarantine part = quarantine;
@@ -147,7 +148,8 @@ bool Undoing::make_room_for(const Reservation& reservation, bool is_listed) {
   return other == nullptr && !is_full;
 }
 
-// Returns a reservation that has come to cover some of the addresses after the write.
+// Returns a reservation that has covered some of the allocation's addresses only since after the
+// write, or nullptr.
 const Reservation* Undoing::later_reservation_over(const Allocation& allocation) const {
   const NetworkState& state = *plan_.network(allocation.network_id);
   for (U128 from = allocation.first.value;;) {
@@ -166,8 +168,8 @@ const Reservation* Undoing::later_reservation_over(const Allocation& allocation)
   }
 }
 
-// A released allocation overrides the checks that it had already passed or overridden before the
-// write, and no others.
+// Returns the overrides for restoring a released allocation. They cover only the checks that the
+// allocation had already passed or overridden before the write.
 Overrides Undoing::overrides_to_restore(const Allocation& allocation,
                                         const NetworkState& state) const {
   Overrides overrides = overrides_of_records;
@@ -185,7 +187,8 @@ Overrides Undoing::overrides_to_restore(const Allocation& allocation,
   return overrides;
 }
 
-// `subject` is the allocation under the id that a conflict names.
+// Allocates the addresses, or reports a conflict and returns false. `subject` is the same
+// allocation under the id that the conflict should name.
 bool Undoing::take(const Allocation& allocation, const Allocation& subject,
                    const Overrides& overrides) {
   const NetworkState& state = *plan_.network(allocation.network_id);
@@ -208,7 +211,8 @@ void Undoing::put_back(const Allocation& allocation, const Displaced& from) {
   take(allocation, allocation, overrides);
 }
 
-// The direct request may reserve addresses that are in use, but the user should hear of them.
+// Warns about hosts that were allocated in the range after the write. This is not a conflict,
+// because a normal request may also reserve addresses that are in use.
 void Undoing::warn_of_later_hosts(const NetworkState& state, const AddressRange& range,
                                   std::string_view what) {
   if (!has_address_rules()) return;
@@ -282,7 +286,8 @@ void Undoing::put_allocation(const Step& step) {
   allocation.revision = decision_.revision;
   allocation.updated_at = now != nullptr ? now->updated_at : 0;
   if (now != nullptr) note_change(allocation, *now, decision_.counters.now, decision_.version);
-  // An active allocation has held these addresses since before the write.
+  // An allocation that is still active has held these addresses since before the write, so it needs
+  // fewer checks.
   const Overrides overrides =
       now != nullptr ? overrides_of_records : overrides_to_restore(allocation, state);
   if (now == nullptr && decision_.permissions != nullptr &&

@@ -1,6 +1,6 @@
-// Objects refer to labels and VLANs by name and VID, and an earlier version has the names of its
-// time. This part of an Undo (undoing.hpp) finds out what those names meant, and keeps that
-// meaning.
+// Objects refer to labels by name and to VLANs by VID, so an earlier version of an object may
+// contain names that have changed since. This part of an Undo (undoing.hpp) updates those
+// references, so that they point to the same labels and VLANs as they did then.
 #include <fmt/format.h>
 
 #include "ipam/model/catalog/named_vlan.hpp"
@@ -35,8 +35,8 @@ void Undoing::index_surroundings() {
   }
 }
 
-// Returns the present name of the label that had this name. Sets `is_lost` if that label has ended
-// and another one was renamed to its name.
+// Returns the current name of the label that had this name before the write. Sets `is_lost` if that
+// label has been deleted and another label has been renamed to its name.
 std::string Undoing::name_now(LabelKind kind, const std::string& name, bool& is_lost) const {
   const auto before = labels_before_.find({kind, name});
   if (before == labels_before_.end()) return name;
@@ -62,9 +62,11 @@ bool Undoing::follow_labels(PlanObject& object) const {
     }
     std::vector<std::string> renamed;
     for (const std::string& tag : tags) {
-      bool ignored = false;  // A tag is only a word, so it cannot come to mean something else.
+      // A tag is only a word, so it does not matter if its label was replaced.
+      bool ignored = false;
       std::string name = name_now(LabelKind::tag, tag, ignored);
-      // A rename adds no duplicate, but the duplicates that the object had come back.
+      // A renamed tag is dropped if the object already has the new name. Duplicates that the object
+      // already had are kept.
       if (name == tag || std::ranges::find(tags, name) == tags.end())
         renamed.push_back(std::move(name));
     }
@@ -78,7 +80,8 @@ bool Undoing::follow_labels(PlanObject& object) const {
   return !is_lost;
 }
 
-// A network that this undo lists leaves the VLAN or has been in it before.
+// Returns true if the VLAN has networks that this undo does not change. The networks that the undo
+// changes either leave the VLAN or were in it before the write.
 bool Undoing::has_other_networks(const VlanPlace& place) const {
   const auto is_other = [this](const Network& network) {
     return network.revision != decision_.revision &&
@@ -87,7 +90,9 @@ bool Undoing::has_other_networks(const VlanPlace& place) const {
   return find_network_of(plan_, place, is_other) != nullptr;
 }
 
-// `network` has its labels' present names, and `place` is where its VLAN was before the write.
+// Keeps the network linked to the VLAN that was at `place` before the write, even if that VLAN has
+// changed since.
+// REQUIRES: `network` has the current names of its labels.
 void Undoing::follow_vlan(Network& network, const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const auto is_listed = [this](const Vlan& vlan) {
@@ -134,7 +139,8 @@ void Undoing::follow_references(PlanObject& earlier, PlanObject* later) {
     follow_vlan(std::get<Network>(earlier), *place);
 }
 
-// The audit entry lets the undo of an earlier write recognize the VLAN under its new id.
+// Recreates the deleted implicit VLANs to which networks return. The audit entry lets the undo of
+// an earlier write recognize such a VLAN under its new id.
 void Undoing::restore_ended_vlans() {
   for (const auto& [place, before] : ended_vlans_) {
     if (plan_.catalog().vlan(place) != nullptr) continue;
@@ -148,7 +154,8 @@ void Undoing::restore_ended_vlans() {
   }
 }
 
-// Networks that joined later have a copy of the name that the undo takes away.
+// Updates `vlan_name` in the networks that joined a VLAN later, because they have a copy of the
+// name that the undo reverts.
 void Undoing::update_vlan_names() {
   if (!has_address_rules()) return;
   for (const Step& step : steps_of(ObjectKind::vlan)) {
@@ -160,7 +167,7 @@ void Undoing::update_vlan_names() {
       const std::string* const name = find_value(metadata_of(network), vlan_name_key);
       if (network.revision == decision_.revision || name == nullptr || *name != now->name) continue;
       Metadata metadata = metadata_of(network);
-      // An inherited name may belong to another VRF.
+      // An inherited name is not copied, because it may belong to another VRF.
       if (has_inherited_name(*earlier)) metadata.erase(std::string(vlan_name_key));
       link_to(*earlier, metadata);
       decision_.decide(UpdateNetwork{.id = id, .metadata = replacing_with(metadata)});

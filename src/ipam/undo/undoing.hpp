@@ -1,7 +1,8 @@
-// The state of one Undo while it is decided. undo_decisions.cpp has the order of the phases, and
-// those for VRFs, VLANs and labels. undo_networks.cpp has those for networks, undo_ranges.cpp those
-// for their contents, and undo_references.cpp follows labels and VLANs that have changed since.
-// Pure; lives for the length of one decision, which rolls everything back after an error.
+// The state of one Undo while it is being decided. undo_decisions.cpp runs the phases and
+// implements those for VRFs, VLANs and labels. undo_networks.cpp implements the phases for
+// networks, and undo_ranges.cpp those for allocations and reservations. undo_references.cpp updates
+// references to labels and VLANs that have changed since the write. The decision rolls everything
+// back after an error. This code does no I/O. The object lives for the length of one decision.
 #pragma once
 
 #include <array>
@@ -24,13 +25,13 @@ class Undoing {
   Outcome run();
 
  private:
-  // An undo names at most this many conflicts, and gives as many warnings.
+  // An undo reports at most this many conflicts, and at most this many warnings.
   static constexpr std::size_t sentences_max = 100;
 
   struct Step {
     const Reversal* reversal = nullptr;
-    std::optional<PlanObject> now;     // as the undo found it; absent if it is to be restored
-    std::optional<PlanObject> target;  // what it is to become; absent if it is to be removed
+    std::optional<PlanObject> now;     // the current object; absent if the undo restores it
+    std::optional<PlanObject> target;  // the object after the undo; absent if it is removed
 
     template <class Object>
     const Object* current() const {
@@ -65,7 +66,8 @@ class Undoing {
   template <CatalogRecord Record>
   void put_records();
   // Reports a conflict and returns false if the record cannot come back, for example because
-  // another one has its name. There is no default, so that no kind can forget its own rule.
+  // another one has its name. There is no generic implementation, so that every kind of record must
+  // define this rule.
   template <CatalogRecord Record>
   bool make_room_for_record(Record& record);
   void check_no_later_subnet(const Network& network);
@@ -88,16 +90,19 @@ class Undoing {
                            std::string_view what);
 
   void index_surroundings();
-  // Gives both versions the present names of their labels, and `earlier` the place of its VLAN.
+  // Updates the label names in both versions to the current names, and links `earlier` to its
+  // VLAN's current group and VID.
   void follow_references(PlanObject& earlier, PlanObject* later);
-  // Returns false if one of the names has come to mean another label.
+  // Updates the label names in the object. Returns false if one of the names now belongs to a
+  // different label.
   bool follow_labels(PlanObject& object) const;
   std::string name_now(LabelKind kind, const std::string& name, bool& is_lost) const;
   void follow_vlan(Network& network, const VlanPlace& place);
   bool has_other_networks(const VlanPlace& place) const;
   void restore_ended_vlans();
   void update_vlan_names();
-  // Returns nullptr unless the object is one of the command's surroundings.
+  // Returns the object as it was before the write, or nullptr if the command's `surroundings` do
+  // not include it.
   template <class Object>
   const Object* before_write(const ObjectId& id) const {
     const auto found = surroundings_.find(id);
@@ -111,7 +116,7 @@ class Undoing {
   bool may_use(VrfId vrf) const;
   bool may_see(const PlanObject& object) const;
   const Grant* grant_with(LabelId label) const;
-  // Returns the new number if this undo has restored the object.
+  // Returns the object's numeric id, which is a new one if this undo has restored the object.
   std::uint64_t number_now(const ObjectId& id) const;
   // `text` continues a sentence whose subject is the object.
   void conflict(const PlanObject& object, std::string_view text);
@@ -128,7 +133,7 @@ class Undoing {
   std::set<ObjectId> listed_;
   std::map<ObjectId, std::uint64_t> new_numbers_;
   std::vector<Displaced> displaced_;
-  // Each group has its destination VRF.
+  // The observations that move, grouped by their destination VRF.
   std::vector<std::pair<VrfId, std::vector<Observation>>> observations_;
   std::map<ObjectId, const PlanObject*> surroundings_;
   std::map<VlanPlace, const Vlan*> vlans_before_;

@@ -56,7 +56,8 @@ GroupGrants::Bucket& GroupGrants::bucket_of(const Grant& grant) {
 
 void GroupGrants::add(const Grant& grant) {
   by_id_.emplace(grant.id, &grant);
-  // A rollback adds an old grant again, and the order must not depend on that.
+  // The bucket is kept sorted by id, so that the order stays the same when a rollback adds an old
+  // grant again.
   Bucket& bucket = bucket_of(grant);
   bucket.insert(std::ranges::upper_bound(bucket, grant.id, {}, &Grant::id), &grant);
   if (grant.within) ++prefix_lengths_[grant.within->length];

@@ -1,5 +1,6 @@
 // The grants, by id and by group. Within a group they are indexed by their scope, so that a check
-// visits only the grants that can cover its network. Pure; owned by AddressPlan.
+// visits only the grants that can cover its network. This code does no I/O. The object is owned by
+// AddressPlan.
 #pragma once
 
 #include <functional>
@@ -16,7 +17,7 @@ namespace ipam {
 // A union of the VRFs of grants.
 struct VrfSet {
   bool has_all = false;
-  std::vector<VrfId> ids = {};  // They are sorted, and there are none if `has_all` is set.
+  std::vector<VrfId> ids = {};  // in ascending order; empty if `has_all` is set
 
   // An empty list stands for all VRFs, as it does in a grant.
   void add(const std::vector<VrfId>& vrfs);
@@ -28,8 +29,8 @@ struct VrfSet {
 // What several grants allow together.
 struct GrantSummary {
   VrfSet readable = {};
-  VrfSet allocatable = {};  // Grants without a scope allow allocating in these VRFs.
-  VrfSet editable = {};     // Grants without a scope allow every edit in these VRFs.
+  VrfSet allocatable = {};  // the VRFs in which a grant without a scope allows allocating
+  VrfSet editable = {};     // the VRFs in which a grant without a scope allows every edit
   Role highest = Role::viewer;
 
   void add(const Grant& grant);
@@ -40,11 +41,12 @@ class GroupGrants {
  public:
   using Visit = std::function<bool(const Grant&)>;
 
-  // The grant must stay at its address until it is removed.
+  // Only a pointer is stored, so the grant must not move in memory until it is removed.
   void add(const Grant& grant);
   void remove(const Grant& grant);
 
-  // Visits at least the grants that cover the position, and returns true as soon as `visit` does.
+  // Visits the grants that cover the position, and possibly some others. Returns true as soon as
+  // `visit` returns true.
   bool any_near(const Position& position, const Visit& visit) const;
   // Returns a grant that differs from this one only in its id and its times, or nullptr.
   const Grant* find_equal(const Grant& grant) const;
@@ -53,14 +55,14 @@ class GroupGrants {
   const GrantSummary& summary() const;
 
  private:
-  // A grant is filed under its CIDR, or else its site, or else its tenant. Without a scope, it is
-  // filed under the label 0.
+  // A grant is indexed by its CIDR, or else its site, or else its tenant. A grant without a scope
+  // is indexed under the label id 0.
   using Bucket = std::vector<const Grant*>;
   Bucket& bucket_of(const Grant& grant);
 
   std::map<GrantId, const Grant*> by_id_;
   std::map<Prefix, Bucket> by_prefix_;
-  std::map<int, std::size_t> prefix_lengths_;  // It counts the grants of each length.
+  std::map<int, std::size_t> prefix_lengths_;  // the number of grants for each prefix length
   std::map<LabelId, Bucket> by_label_;
   mutable std::optional<GrantSummary> summary_;
 };
@@ -80,7 +82,7 @@ class GrantTable {
 
   // REQUIRES: the id is new.
   void add(Grant grant);
-  // REQUIRES: it exists.
+  // REQUIRES: the grant exists.
   Grant remove(GrantId id);
 
  private:

@@ -8,8 +8,8 @@
 namespace ipam {
 namespace {
 
-// Between the steps of one operation, a new name may not have its label yet. This id stands for it,
-// so that such a name still differs from having none.
+// A placeholder id for a site or tenant whose label does not exist yet, which can happen in the
+// middle of an operation. It distinguishes such a name from having no site or tenant.
 constexpr LabelId label_without_record{UINT64_MAX};
 
 LabelId label_named(const AddressPlan& plan, LabelKind kind, const std::string* name) {
@@ -52,7 +52,8 @@ Permissions::Permissions(const AddressPlan& plan, const Token* token,
     reading.readable = std::move(summary_.readable);
     summary_ = std::move(reading);
   }
-  // A grant keeps the ids of deleted VRFs, which are never used again.
+  // A grant keeps the ids of deleted VRFs, so they are filtered out here. Such ids are never
+  // reused.
   std::erase_if(summary_.readable.ids, [&](VrfId id) { return plan.vrf(id) == nullptr; });
   if (token != nullptr && !has_owner)
     summary_.add(own_.emplace(Grant{.role = token->role, .vrfs = token->vrfs}));

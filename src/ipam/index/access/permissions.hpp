@@ -1,6 +1,6 @@
 // What one caller may do, which is the union of its token and the grants of its groups. The API and
-// the state machine both ask this class, so that they cannot disagree. Pure. It points into the
-// address plan, and must not be used after a token or a grant has changed.
+// the state machine both ask this class, so that they cannot disagree. This code does no I/O. It
+// points into the address plan, and must not be used after a token or a grant has changed.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +27,9 @@ inline bool needs_permissions(const Token& token) {
 
 class Permissions {
  public:
-  // `token` may be nullptr. Its role and VRFs count as one more grant, and its groups are added to
-  // those of the person. A token that has an owner has only the grants of its groups and of `*`.
+  // `token` may be nullptr. The token's role and VRFs count as an additional grant, and the token's
+  // groups are added to the person's `groups`. A session or personal token has only the grants of
+  // its groups and of the group `*`.
   Permissions(const AddressPlan& plan, const Token* token, std::span<const std::string> groups);
 
   const Token* token() const { return token_; }
@@ -39,7 +40,7 @@ class Permissions {
   Role common_role() const;
   // Returns the highest role that applies anywhere.
   Role highest_role() const { return summary_.highest; }
-  // Returns true if one editor's or admin's grant has neither a scope nor VRFs.
+  // Returns true if some grant with the role editor or admin has no scope and applies to all VRFs.
   bool edits_everything() const { return summary_.editable.has_all; }
 
   // Returns true if a grant covers the position, has the role and satisfies `accepts`, which may be
@@ -47,7 +48,8 @@ class Permissions {
   bool any(const Position& position, Role role, const GroupGrants::Visit& accepts,
            std::uint64_t& steps) const;
   Role role_at(const Position& position) const;
-  // Returns the grants of the groups by id, without the token's own.
+  // Returns the grants of the caller's groups, sorted by id. The token's own role and VRFs are not
+  // included.
   std::vector<const Grant*> grants() const;
   // Returns the groups of the person and then those of the token.
   std::vector<std::string_view> group_names() const;

@@ -1,6 +1,6 @@
-// Maintains what only speeds up queries: the networks of a term by VRF and in address order, the
-// sums of the networks within a prefix, and the recent changes. Nothing here counts steps(),
-// because nodes build their caches at different times.
+// Maintains the caches that only speed up queries: the networks of each term by VRF and by address,
+// the totals of the networks within a prefix, and the recent changes. This work is not counted in
+// steps(), because nodes build their caches at different times and must all count the same steps.
 #include "ipam/index/address_plan.hpp"
 
 namespace ipam {
@@ -47,7 +47,8 @@ void AddressPlan::remove_lookups(const NetworkState& state) {
 void AddressPlan::note_changed(const Network& network) {
   if (!recent_changes_->is_recording()) return;
   recent_changes_->note({ObjectKind::network, network.vrf.value(), network.prefix});
-  // The networks of a VLAN decide who sees it, and they give an implicit one its site.
+  // The VLAN counts as changed too, because its networks determine who may see it and, if it is
+  // implicit, what its site is.
   if (const Vlan* const vlan = catalog_.vlan_of(network))
     recent_changes_->note({ObjectKind::vlan, vlan->id.value()});
 }

@@ -3,7 +3,8 @@
 // Indexing every allocation from the start was rejected, because it would slow down each restart
 // and each write of a node that never gets such a request.
 //
-// This is not part of the replicated state, so no decision may read it. Pure; part of Catalog.
+// This is not part of the replicated state, so no decision may read it. This code does no I/O. The
+// object is part of Catalog.
 #pragma once
 
 #include <algorithm>
@@ -20,13 +21,14 @@ namespace ipam {
 
 class HostnameLookup {
  public:
-  // Letter case and final dots make no difference. The index has no tags, so their terms are free.
+  // Returns the term of a hostname, ignoring letter case and trailing dots. It reuses Term::tag(),
+  // which is safe because this index contains no real tags.
   static Term term_of(std::string_view hostname) {
     const std::string folded = base::fold_case(hostname);
     return Term::tag(std::string_view(folded).substr(0, folded.find_last_not_of('.') + 1));
   }
 
-  // Returns the lowest id from `from` on that has one of the terms or is not indexed yet. The
+  // Returns the lowest id, starting at `from`, that has one of the terms or is not indexed yet. The
   // result is number_max if there is none.
   std::uint64_t next(std::span<const Term> terms, std::uint64_t from) const {
     return std::min(terms_.next(terms, from), std::max(from, end_.value()));
@@ -34,13 +36,15 @@ class HostnameLookup {
 
   // Every allocation with a lower id is indexed.
   AllocationId end() const { return end_; }
-  // REQUIRES: this is the first allocation from end() on.
+  // Indexes one more allocation.
+  // REQUIRES: it has the lowest id that is at least end().
   void extend(const Allocation& allocation) {
     ASSERT(end_ <= allocation.id);
     end_ = allocation.id + 1;
     add(allocation);
   }
-  // REQUIRES: there is no allocation from end() on.
+  // Marks the index as complete.
+  // REQUIRES: all allocations have ids below end().
   void finish() { end_ = AllocationId(number_max); }
 
   void add(const Allocation& allocation) {

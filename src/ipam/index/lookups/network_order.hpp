@@ -1,5 +1,5 @@
 // The order in which `where` considers networks: IPv4 before IPv6, then by address, prefix length
-// and VRF. Pure.
+// and VRF. This code does no I/O.
 #pragma once
 
 #include <utility>

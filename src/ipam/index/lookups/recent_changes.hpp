@@ -1,7 +1,8 @@
 // Remembers where the most recent changes to the address plan took place, so that a cache can
 // repair the affected parts instead of starting again. A PinnedView was rejected for this job,
 // because a long-lived one makes every write copy its objects. This is not part of the replicated
-// state, and it also lists changes that were rolled back. Pure; lives on the io thread.
+// state, and it also lists changes that were rolled back. This code does no I/O and runs on the io
+// thread.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +18,11 @@ inline constexpr std::size_t recent_changes_max = 32'768;
 
 struct ChangedPlace {
   ObjectKind kind = ObjectKind::vrf;
-  // Networks, allocations and reservations have the id of their VRF here, and others their own.
+  // The id of the VRF for a network, an allocation or a reservation. For other kinds, the id of the
+  // record itself.
   std::uint64_t id = 0;
-  // This is the prefix of a network, or it contains the first address of each changed allocation or
-  // reservation.
+  // For a network, this is its prefix. For allocations and reservations, it is a prefix that
+  // contains the first address of each changed object.
   Prefix block = {};
 };
 
@@ -44,7 +46,8 @@ class RecentChanges {
     ++count_;
   }
 
-  // Returns false, and visits nothing, if some of the changes have been forgotten.
+  // Visits the changes after `mark`. Returns false, and visits nothing, if some of them are no
+  // longer stored.
   bool visit_since(Mark mark, const std::function<void(const ChangedPlace&)>& visit) const {
     if (count_ - mark > ring_.size()) return false;
     for (; mark < count_; ++mark) visit(ring_[mark % recent_changes_max]);

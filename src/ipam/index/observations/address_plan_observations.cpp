@@ -1,5 +1,6 @@
-// The changes to observations, and each network's cache of the free addresses that have no recent
-// observation. Nothing here counts steps(), because nodes build their caches at different times.
+// Changes observations, and maintains each network's cache of the free addresses that have no
+// recent observation. This work is not counted in steps(), because nodes build their caches at
+// different times and must all count the same steps.
 #include <algorithm>
 #include <vector>
 
@@ -8,7 +9,7 @@
 namespace ipam {
 namespace {
 
-// Maintains the cache of one set of a network.
+// Maintains `cache`, which holds the addresses of `source` that have no recent observation.
 struct UnobservedUpkeep {
   const ObservationTable& observations;
   const NetworkState& state;
@@ -29,8 +30,8 @@ struct UnobservedUpkeep {
     return cache.set ? *cache.set : source;
   }
 
-  // This reads each record of the network, but changes the set only for those that crossed the
-  // limit.
+  // Updates the cache for a new day. It reads every observation of the network, but changes the set
+  // only for those whose is_recent() result has changed.
   void age(Day today) const {
     const Day before = std::exchange(cache.day, today);
     bool has_any = false;

@@ -19,7 +19,8 @@ void append_number(base::Bytes& bytes, Number number) {
   bytes.append(reinterpret_cast<const char*>(&number), sizeof number);
 }
 
-// The other days are written as distances from the last one, which mostly take one byte.
+// All other dates are stored as the number of days before `last_seen`, which usually takes one
+// byte.
 base::Bytes pack_observation(const Observation& one) {
   base::Bytes rest;
   base::ByteWriter out(rest);

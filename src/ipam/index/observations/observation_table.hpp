@@ -1,5 +1,6 @@
-// All observations, ordered by VRF and address. Each one is a single block of bytes, because an
-// Observation would take 112 bytes and a million of them must fit. Pure; owned by the address plan.
+// All observations, ordered by VRF and address. Each observation is packed into one block of bytes,
+// because the struct Observation takes 112 bytes and a million observations must fit into memory.
+// This code does no I/O. The object is owned by the address plan.
 #pragma once
 
 #include <map>
@@ -41,10 +42,12 @@ class ObservationTable {
 
   std::size_t size() const { return size_; }
   PackedObservation find(VrfId vrf, const Address& address) const;
-  // Returns the lowest record from `first` to the address with the value `last`, if there is one.
+  // Returns the record with the lowest address between `first` and `last`, or an empty handle if
+  // there is none.
   PackedObservation first_in(VrfId vrf, const Address& first, U128 last) const;
 
-  // Visits that range in ascending order until `visit` returns false. It must not change the table.
+  // Visits the records between `first` and `last` in ascending order, until `visit` returns false.
+  // `visit` must not change the table.
   template <class Visit>
   void visit(VrfId vrf, const Address& first, U128 last, const Visit& visit) const {
     const auto space = spaces_.find({vrf, first.family});
@@ -54,9 +57,9 @@ class ObservationTable {
       if ((*it).value() > last || !visit(*it)) return;
   }
 
-  // Adds the record, or replaces the one of its address.
+  // Adds the record, or replaces the existing record for its address.
   void put(const Observation& observation);
-  // REQUIRES: it exists.
+  // REQUIRES: the address has a record.
   void remove(VrfId vrf, const Address& address);
 
  private:

@@ -1,5 +1,5 @@
 // A grant gives one role to one group, in all or a part of the address plan. Like a token, it has
-// no history and cannot be undone. Pure.
+// no history and cannot be undone. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -19,7 +19,7 @@ struct Grant {
   GrantId id = {};
   std::string group = {};
   Role role = Role::viewer;
-  std::vector<VrfId> vrfs = {};  // They are sorted. An empty list means all VRFs.
+  std::vector<VrfId> vrfs = {};  // in ascending order; empty means all VRFs
   // The next three fields are the scope. A network must match each one that is set.
   std::optional<Prefix> within = {};
   LabelId site = {};

@@ -1,4 +1,4 @@
-// The commands that add and delete grants. They belong to command version 4. Pure.
+// The commands that add and delete grants. They belong to command version 4. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -16,10 +16,10 @@ using VrfReference = std::variant<VrfId, std::string>;
 struct CreateGrant {
   std::string group = {};
   Role role = Role::viewer;
-  // An empty list means the VRF default if the grant has a scope, and otherwise all VRFs.
+  // An empty list means the VRF named "default" if the grant has a scope, and otherwise all VRFs.
   std::vector<VrfReference> vrfs = {};
   std::optional<Prefix> within = {};
-  std::string site = {};  // These two name labels that must exist, or are empty.
+  std::string site = {};  // `site` and `tenant` are each empty or the name of an existing label.
   std::string tenant = {};
 
   bool has_scope() const { return within || !site.empty() || !tenant.empty(); }

@@ -1,5 +1,5 @@
-// The commands for the sessions and personal tokens of people. They belong to command version 4.
-// No command holds a secret, only its hash. Pure.
+// The commands for the sessions and personal tokens of people. They belong to command version 4. No
+// command holds a secret, only its hash. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +14,16 @@ namespace ipam {
 // Names a token by its id or by its name.
 using TokenReference = std::variant<TokenId, std::string>;
 
-// A node has verified this person at the identity provider. The command gives the person's tokens
-// the name and the groups. Its outcome is the new session, or std::monostate if no grant applies,
-// if the name is that of a program's token, or if the name is empty. A node sends an empty name
-// for a person whom it refuses, because the groups must be replaced even then.
+// Signs in a person whom a node has verified with the identity provider. The command updates the
+// name and the groups in all of the person's tokens. Its outcome is the new session, or
+// std::monostate if no grant applies, if an API token has the same name, or if the name is empty. A
+// node sends an empty name when it refuses the person, because the groups must be updated even
+// then.
 struct SignIn {
   std::string issuer = {};
   std::string subject = {};
   std::string name = {};
-  std::vector<std::string> groups = {};  // It has at most person_groups_max.
+  std::vector<std::string> groups = {};  // at most person_groups_max groups
   base::Sha256 hash{};
   std::uint64_t ttl_seconds = 0;
 
@@ -32,7 +33,7 @@ struct SignIn {
   friend bool operator==(const SignIn&, const SignIn&) = default;
 };
 
-// The token of the command must be a session.
+// Creates a personal token. The command must be sent with a session.
 struct CreatePersonalToken {
   std::string name = {};
   bool is_read_only = false;

@@ -1,5 +1,5 @@
 // A DHCP pool is a reservation with a certain tag. A DHCP server leases its addresses to hosts that
-// ipam does not know. Pure.
+// ipam does not know. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +15,8 @@ inline bool is_dhcp_pool(const Reservation& reservation) {
   return std::ranges::find(reservation.tags, dhcp_pool_tag) != reservation.tags.end();
 }
 
-// Returns true if the addresses wait because they left a pool, and not after an allocation.
+// Returns true if the addresses are in quarantine because they left a DHCP pool, rather than
+// because an allocation ended.
 inline bool follows_dhcp_pool(const Quarantine& quarantine) { return !quarantine.allocation_id; }
 
 }  // namespace ipam

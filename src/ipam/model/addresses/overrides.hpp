@@ -1,5 +1,6 @@
-// The checks that a caller may override when it gives an address a holder. Nothing overrides the
-// check for another holder or for a child network. ipam/rules/addresses/taking.hpp runs them. Pure.
+// The checks that a caller may override when it allocates an address. An address that is already
+// allocated or lies in a child network is always refused. ipam/rules/addresses/taking.hpp runs the
+// checks. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -10,12 +11,12 @@
 namespace ipam {
 
 struct Overrides {
-  bool status = false;        // The network is not active.
-  bool usable_range = false;  // The address is the network address or the broadcast address.
-  bool quarantine = false;    // The quarantine ends for this address.
+  bool status = false;        // Allows a network that is not active.
+  bool usable_range = false;  // Allows the network address and the broadcast address.
+  bool quarantine = false;    // Allows a quarantined address, and ends its quarantine.
   bool reservation = false;
   bool gateway = false;
-  bool observation = false;  // A host was recently seen at the address.
+  bool observation = false;  // Allows an address at which a host was recently seen.
 
   static void fields(auto& it, auto visit) {
     visit(base::flags(it.status, it.usable_range), base::flags(it.quarantine, it.reservation),
@@ -24,18 +25,19 @@ struct Overrides {
   friend bool operator==(const Overrides&, const Overrides&) = default;
 };
 
-// The meaning of `force`.
+// `force` overrides every check.
 inline constexpr Overrides overrides_of_force{true, true, true, true, true, true};
-// A file or another tool states that a host has the address. A quarantine still applies, because it
-// means that the statement may be out of date.
+// The overrides for recording a host that an imported file or another tool reports. A quarantine
+// still applies, because it suggests that the report is out of date.
 inline constexpr Overrides overrides_of_records{.status = true,
                                                 .usable_range = true,
                                                 .reservation = true,
                                                 .gateway = true,
                                                 .observation = true};
 
-// The names that clients use. A request that names an address always overrides the other two
-// checks, because that is how a router or a discovered host is recorded.
+// The names by which clients select overrides. `gateway` and `observation` have no names, because a
+// request for a specific address always overrides them. That is how a router or a discovered host
+// is recorded.
 struct OverrideName {
   std::string_view name;
   bool Overrides::*member;

@@ -11,9 +11,10 @@
 namespace ipam {
 namespace {
 
-// The value is "a;b", or a JSON array of strings if a tag would be ambiguous in that form. Imports
-// and the NetBox API write it with transfer::join_tags(). Their lenient parser is not used here,
-// because a decision must stay the same when that parser learns another notation.
+// A label's tags are stored as "a;b", or as a JSON array of strings if a tag would be ambiguous in
+// that form. Imports and the NetBox API write this value with transfer::join_tags(). Their lenient
+// parser is not used here, because the state machine's decisions must not change when that parser
+// is extended.
 constexpr std::string_view label_tags_key = "tags";
 
 // A tag has no control characters, so only quotes and backslashes are escaped.

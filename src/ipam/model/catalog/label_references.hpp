@@ -1,5 +1,5 @@
-// The references from one label to others, which are stored in its metadata. A site has a tenant,
-// a VLAN group has a site and a tenant, and every label except a tag has tags. Pure.
+// The references from one label to others, which are stored in its metadata. A site has a tenant, a
+// VLAN group has a site and a tenant, and every label except a tag has tags. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -18,7 +18,7 @@ struct LabelName {
 
 // The result is sorted and has no duplicates.
 std::vector<LabelName> references_of(const Label& label);
-// Returns the label's metadata with `to` in every reference to `from`.
+// Returns the label's metadata with every reference to `from` replaced by `to`.
 Metadata with_renamed_reference(const Label& label, const LabelName& from, const std::string& to);
 
 }  // namespace ipam

@@ -1,4 +1,4 @@
-// A VLAN that took its name from the `vlan_name` of a network. Pure.
+// A VLAN that took its name from the `vlan_name` of a network. This code does no I/O.
 //
 // Such a VLAN is permanent, but it keeps Vlan::is_implicit until somebody renames it. The flag then
 // means that the name belongs to one VRF and must not be shown in another. A separate field was
@@ -22,7 +22,7 @@ inline bool is_unedited(const Vlan& vlan) {
          vlan.tags.empty() && vlan.metadata.size() == (vlan.is_grouped_by_site() ? 1U : 0U);
 }
 
-// Returns true if an imported VLAN row replaces the VLAN instead of conflicting with it.
+// Returns true if an imported VLAN row replaces the existing VLAN instead of conflicting with it.
 inline bool yields_to_row(const Vlan& vlan, bool row_has_inherited_name) {
   return !is_permanent(vlan) || (is_unedited(vlan) && !row_has_inherited_name);
 }

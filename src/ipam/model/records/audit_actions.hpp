@@ -1,5 +1,5 @@
 // The actions of the audit log. Filters refuse an action that is not listed here, so that a
-// misspelled one cannot silently match nothing. Pure.
+// misspelled one cannot silently match nothing. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -8,8 +8,8 @@
 
 namespace ipam {
 
-// A report of observations has these entries from command version 4 on. Their resource is the
-// network, which they do not change.
+// From command version 4 on, a report of observations writes audit entries with these actions. The
+// entries name the network as their resource, although the network does not change.
 inline constexpr std::string_view unknown_hosts_action = "unknown_hosts_found";
 inline constexpr std::string_view conflict_action = "conflict_found";
 

@@ -1,4 +1,4 @@
-// One row of the table of fields in a RecordKind (kinds.hpp). Pure.
+// One row of the table of fields in a RecordKind (kinds.hpp). This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -26,9 +26,10 @@ struct RecordField {
   std::string_view name;
   Type Record::*member;
   Type Create::*in_create;
-  UpdateMember in_update;  // It is nullptr if the field cannot be changed.
-  std::string_view help;   // It is a noun phrase in lower case.
-  std::size_t max = 0;     // It limits the bytes of a string or the value of a number.
+  UpdateMember in_update;  // nullptr if the field cannot be changed
+  std::string_view help;   // a noun phrase in lower case
+  // The maximum size of a string in bytes, or the maximum value of a number.
+  std::size_t max = 0;
   // A required field must be given at creation, and a required string is never empty.
   Presence presence = Presence::optional;
 

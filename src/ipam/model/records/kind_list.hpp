@@ -1,5 +1,5 @@
 // A list of record types, from which other code derives its variants, its tuples and its loops.
-// plan_object.hpp defines the lists. Pure.
+// plan_object.hpp defines the lists. This code does no I/O.
 #pragma once
 
 #include <tuple>
@@ -21,10 +21,11 @@ struct KindList : RecordById<Records>... {
   template <class Type>
   static constexpr bool has = (std::is_same_v<Type, Records> || ...);
 
-  // This list, after other kinds.
+  // The list that has the kinds `First`, followed by the kinds of this list.
   template <class... First>
   using After = KindList<First..., Records...>;
-  // One `Each<Record>` for every kind. The variant has the types `First` before them.
+  // A variant and a tuple with one `Each<Record>` for every kind. The variant's alternatives begin
+  // with the types `First`.
   template <template <class> class Each, class... First>
   using Variant = std::variant<First..., Each<Records>...>;
   template <template <class> class Each>

@@ -1,6 +1,6 @@
 // Describes each kind of record once. The limits, the decisions, undo, history, state.db, JSON, the
 // change stream, OpenAPI and the CLI read these descriptions. "A new record" in src/ipam/README.md
-// has the steps for adding one. Pure.
+// has the steps for adding one. This code does no I/O.
 //
 // Every RecordKind has these members:
 //

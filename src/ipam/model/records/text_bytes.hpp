@@ -1,5 +1,6 @@
 // Estimates the memory that the strings of a record take. The limits on a transaction use the
-// result, so it is the same on every node and must not change. Pure.
+// result, so it must be the same on every node, and the formula must not change. This code does no
+// I/O.
 #pragma once
 
 #include <string>

@@ -53,7 +53,8 @@ std::string editor_purpose_of_metadata(const Decision& decision, const Metadata&
 
 std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
                                      const AddressRange& range) {
-  // Recording a host that a scan has found is daily work, and its address counts as free.
+  // An observed address counts as free, because recording a host that a scan has found is routine
+  // work for an allocator.
   const auto found = find_obstacle(plan, network, range, {.overrides = {.observation = true}});
   if (!found) return {};
   if (std::holds_alternative<obstacle::NotActive>(*found))

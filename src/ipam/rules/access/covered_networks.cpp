@@ -7,7 +7,8 @@
 namespace ipam {
 namespace {
 
-// For a caller with more grants, checking the next network is cheaper than looking ahead.
+// If the caller has more grants than this, no networks are skipped, because checking the next
+// network is cheaper than examining every grant.
 constexpr std::size_t looked_ahead_grants_max = 64;
 
 std::size_t grant_count_of(const Decision& decision) {
@@ -20,7 +21,7 @@ std::size_t grant_count_of(const Decision& decision) {
   return count;
 }
 
-// Returns the first rank from `from` on at which a network can have or inherit the label.
+// Returns the first rank, starting at `from`, at which a network can have or inherit the label.
 std::optional<NetworkRank> next_with_label(AddressPlan& plan, LabelId id, const Network& network,
                                            const NetworkRank& from) {
   const auto label = plan.catalog().labels().find(id);
@@ -37,7 +38,7 @@ std::optional<NetworkRank> next_with_label(AddressPlan& plan, LabelId id, const 
   return next != labeled.end() ? std::optional(rank_of((*next)->network)) : std::nullopt;
 }
 
-// Returns the first rank from `from` on that every part of the grant's scope allows.
+// Returns the first rank, starting at `from`, that every part of the grant's scope allows.
 std::optional<NetworkRank> next_in_scope(AddressPlan& plan, const Grant& grant,
                                          const Network& network, const NetworkRank& from) {
   if (grant.within && grant.within->last() < network.prefix.base) return std::nullopt;

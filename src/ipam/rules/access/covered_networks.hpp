@@ -1,4 +1,5 @@
-// Lets a search in address order skip the networks that no grant of the caller can cover. Pure.
+// Lets a search in address order skip the networks that no grant of the caller can cover. This code
+// does no I/O.
 #pragma once
 
 #include <optional>
@@ -8,9 +9,10 @@
 
 namespace ipam {
 
-// Returns a rank after this network such that the caller lacks the role in all networks of the same
-// VRF between the two. Returns nullopt if it lacks the role in all later ones.
-// REQUIRES: the caller has grants, and lacks the role in this network.
+// Returns the next position in the search order (NetworkRank) at which the caller may have the
+// role. The caller lacks the role in all networks of this VRF between `network` and that position.
+// Returns nullopt if the caller lacks the role in all later networks of the VRF.
+// REQUIRES: the caller has grants, and lacks the role in `network`.
 std::optional<NetworkRank> next_covered_rank(Decision& decision, Role role, const Network& network);
 
 }  // namespace ipam

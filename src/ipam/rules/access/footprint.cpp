@@ -29,7 +29,7 @@ bool can_change_networks(const CommandBody& body) {
          std::holds_alternative<MergeNetworks>(body) || std::holds_alternative<Undo>(body);
 }
 
-// Returns true if smaller prefixes of the set contain every address of this one, as the pieces of a
+// Returns true if smaller prefixes of the set contain every address of `whole`, as the pieces of a
 // split do. The set is ordered by address, and a prefix comes before those within it.
 bool is_filled_by_others(const std::set<PrefixInVrf>& prefixes,
                          std::set<PrefixInVrf>::const_iterator whole) {
@@ -58,7 +58,9 @@ std::string stated_vlan_name(const CommandBody& body) {
   return name != nullptr ? *name : std::string();
 }
 
-// REQUIRES: the address plan is as the command leaves it, and may lack the label of a new name.
+// Describes a change of site or tenant for an error message.
+// REQUIRES: the command has been applied to the address plan. The label for a new name may not
+// exist yet.
 std::string describe_relabeling(const AddressPlan& plan, const Position& before,
                                 const Position& after) {
   const LabelKind kind = before.site != after.site ? LabelKind::site : LabelKind::tenant;
@@ -89,7 +91,7 @@ class Footprint {
     if (decision_.took_withheld_address) role_ = Role::editor;
   }
 
-  // Looks at the address plan before the command.
+  // Returns what a grant must cover in the address plan as it is before the command.
   Needs needs_before() {
     Needs needs{.role = role_};
     const AddressPlan& plan = decision_.plan;
@@ -104,7 +106,8 @@ class Footprint {
     if (!needs.purpose.empty()) needs.role = Role::editor;
     needs.vlan_refusal = vlan_refusal();
     for (const auto& [vrf, prefix] : prefixes_) needs.add(decision_, vrf, prefix);
-    // A network that gets hosts without changing itself must be covered too.
+    // The grant must also cover a network whose allocations or reservations change, even if the
+    // network itself does not.
     for (const NetworkId id : homes_)
       if (!networks_.contains(id)) needs.add(decision_, plan.network(id)->network);
     return needs;
@@ -129,7 +132,8 @@ class Footprint {
   bool has_networks() const { return !networks_.empty(); }
 
  private:
-  // Returns why an allocator could not have made the changes of the allocations.
+  // Returns why the changes to allocations require the role editor, or an empty string if an
+  // allocator may make them.
   std::string editor_purpose() const {
     for (const auto& [id, metadata] : allocations_) {
       const PackedAllocation old = decision_.plan.allocation(id);
@@ -187,18 +191,21 @@ class Footprint {
     role_ = Role::editor;
     homes_.insert(deleted.network_id);
   }
-  // The other changes follow from these, such as quarantines and implicit records.
+  // Other changes, such as those of quarantines and implicit records, need no check, because they
+  // follow from the changes above.
   void note(const auto&) {}
 
   Decision& decision_;
   const std::string stated_name_;
   Role role_ = Role::allocator;
   bool renames_vlan_ = false;
-  std::map<NetworkId, VrfId> networks_;  // It has the VRF afterwards, or 0 for a deleted network.
-  std::set<PrefixInVrf> prefixes_;       // These are their old and new prefixes.
-  std::set<NetworkId> homes_;            // These have changed allocations or reservations.
-  std::map<AllocationId, std::optional<Metadata>> allocations_;  // A released one has no metadata.
-  std::vector<std::pair<Network, Position>> vlan_members_;  // The written networks with a VLAN.
+  // The changed networks, each with its VRF after the command, or 0 if it is deleted.
+  std::map<NetworkId, VrfId> networks_;
+  std::set<PrefixInVrf> prefixes_;       // the old and new prefixes of the changed networks
+  std::set<NetworkId> homes_;            // the networks whose allocations or reservations change
+  // The changed allocations, each with its new metadata, or nullopt if it is released.
+  std::map<AllocationId, std::optional<Metadata>> allocations_;
+  std::vector<std::pair<Network, Position>> vlan_members_;  // the written networks that have a VLAN
 };
 
 // Decides the command, calls `look` with its changes if it succeeds, and rolls everything back.
@@ -224,8 +231,8 @@ std::optional<Error> check_footprint(Decision& decision, const CommandBody& body
   if (auto error = run_trial(decision, body, [&](auto changes) { footprint.take(changes); }))
     return error;
   Needs needs = footprint.needs_before();
-  // The former prefixes are known only after the rollback, so a second trial shows what becomes of
-  // them.
+  // The old prefixes are known only after the rollback, so a second trial is needed to find their
+  // positions after the command.
   if (footprint.has_networks()) {
     const auto error = run_trial(decision, body, [&](auto) { footprint.add_needs_after(needs); });
     ASSERT(!error);

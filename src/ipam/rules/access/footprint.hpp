@@ -1,7 +1,7 @@
-// Checks everything that a change of networks or an undo would touch. The command is decided once
-// as a trial and rolled back, and its changes show which prefixes a grant must cover before and
-// after it. A list of checks in each decision was rejected, because a new way to move hosts or
-// networks would then be allowed by default. Pure.
+// Checks the caller's grants against everything that a change of networks or an undo would touch.
+// The command is executed as a trial and then rolled back. The trial's changes show which prefixes
+// a grant must cover before and after the command. With separate checks in each command, any new
+// way to move hosts or networks would be allowed by default. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -10,8 +10,9 @@
 
 namespace ipam {
 
-// Returns the refusal, or the command's own error if the trial fails. It changes nothing, and it
-// accepts every command that cannot change a network. REQUIRES: decision.permissions is set.
+// Returns an error if the grants do not allow the command, or the command's own error if the trial
+// fails. The state is left unchanged. Commands that cannot change a network are always accepted.
+// REQUIRES: decision.permissions is set.
 std::optional<Error> check_footprint(Decision& decision, const CommandBody& body);
 
 }  // namespace ipam

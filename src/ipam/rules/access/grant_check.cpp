@@ -44,7 +44,8 @@ std::string misspelled_scope(Decision& decision, Role role, const Position& posi
   const LabelTable& labels = decision.plan.catalog().labels();
   for (const auto member : {&Position::site, &Position::tenant}) {
     const auto actual = labels.find(position.*member);
-    // Of two such labels, the older one has the plain slug and the other one has a suffix.
+    // If two labels differ only in case, the older label has the plain slug and the newer label has
+    // the suffix "-2".
     for (const std::string_view suffix : {"", "-2"}) {
       if (!actual) break;
       const auto granted = labels.find_slug(actual->kind, slug_of(actual->name).append(suffix));
@@ -84,7 +85,7 @@ struct GrantCheck {
     const NetworkState* const state = plan.network(id);
     return state != nullptr ? check_role_at(decision, role, state->network, address) : std::nullopt;
   }
-  // An empty purpose requires nothing (allocator_limits.hpp).
+  // Requires the role editor unless `purpose` is empty (see allocator_limits.hpp).
   Result as_editor(NetworkId id, std::string_view purpose) const {
     return purpose.empty() ? std::nullopt : in(id, Role::editor, purpose);
   }
@@ -128,7 +129,7 @@ struct GrantCheck {
     return as_editor(held.network_id(), editor_purpose_of_metadata(decision, before, after));
   }
 
-  // An import resolves the network of a row first, and then checks the row again.
+  // For an imported row, the import first finds the network and then repeats this check.
   Result operator()(const CreateReservation& command) const {
     return at(command.network_id, Role::editor, command.first);
   }
@@ -176,7 +177,8 @@ struct GrantCheck {
     Needs needs;
     needs.add(decision, vrf->vrf.id, command.within);
     if (auto error = check_needs(decision, needs)) return error;
-    // Only a subnet with a site or a tenant of its own can be outside the same grant.
+    // The subnets are checked only if they set a site or a tenant, because all other subnets are
+    // covered by the same grant as their parent.
     vrf->tree.for_each_within(command.within, [&](const NetworkState& state) {
       const Metadata& metadata = metadata_of(state.network);
       if (find_value(metadata, site_key) != nullptr || find_value(metadata, tenant_key) != nullptr)
@@ -243,7 +245,7 @@ Error grant_refusal(const Decision& decision, std::string_view reason) {
                       decision.actor, names)};
 }
 
-// The slug of a name is in lower case, so it finds the other spelling without a scan.
+// Slugs are in lower case, so looking up the slug finds the other spelling without a scan.
 std::string letter_case_hint(const Decision& decision, LabelKind kind, std::string_view name) {
   const auto other = decision.plan.catalog().labels().find_slug(kind, slug_of(name));
   if (!other || !differs_only_in_case(other->name, name) || !may_see_label(decision, *other))
@@ -292,7 +294,8 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
     const auto is_same_prefix = [&](const Position& one) {
       return one.vrf == outside->vrf && one.prefix == outside->prefix;
     };
-    // A prefix that is covered before the operation can lose that only with its site or tenant.
+    // If the same prefix was covered before the operation, then the operation has removed the site
+    // or tenant on which the grant depends.
     if (std::none_of(needs.positions.begin(), outside, is_same_prefix))
       return missing_role(decision, needs.role, *outside, needs.purpose);
     return grant_refusal(

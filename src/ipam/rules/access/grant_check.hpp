@@ -1,6 +1,6 @@
 // Checks a command against the grants of its caller. These functions run only if
 // Decision::permissions is set, and after check_scope() has hidden the VRFs that the caller cannot
-// read. docs/security.md states the rules for users. Pure.
+// read. docs/security.md states the rules for users. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,18 +13,19 @@
 
 namespace ipam {
 
-// What one operation requires of a single grant.
+// The requirements of one operation, all of which a single grant must satisfy.
 struct Needs {
   Role role = Role::editor;
   std::vector<Position> positions = {};  // The grant must cover all of them.
-  // The effective site or tenant changes here, which a grant with a site or a tenant forbids.
+  // A position whose effective site or tenant changes. A grant that is scoped to a site or a tenant
+  // does not allow that.
   std::optional<Position> relabeled = {};
-  std::string relabeling = {};  // It describes that change.
-  // This network moves to another VRF, which a grant with a scope forbids.
+  std::string relabeling = {};  // a description of that change for the error message
+  // The position of a network that moves to another VRF. A grant with a scope does not allow that.
   std::optional<Position> moved = {};
-  // If it is not empty, it says why a grant with a scope does not allow this use of a VLAN.
+  // Why a grant with a scope does not allow this use of a VLAN, or an empty string if it does.
   std::string vlan_refusal = {};
-  std::string purpose = {};  // It may say what `role` is required for.
+  std::string purpose = {};  // what `role` is required for, if the error message should say so
 
   void add(Decision& decision, VrfId vrf, const Prefix& prefix);
   void add(Decision& decision, const Network& network);
@@ -33,11 +34,12 @@ struct Needs {
 // Returns the refusal unless one grant satisfies all needs.
 std::optional<Error> check_needs(Decision& decision, const Needs& needs);
 
-// Checks the objects that the command names. A command that is not listed there is refused. An
-// object that does not exist is left to the decision, and so is the network of an Allocate.
+// Checks the grants for the objects that the command names. A kind of command that has no rule in
+// grant_check.cpp is refused. Objects that do not exist, and the network of an Allocate, are
+// checked later by the command's decision.
 std::optional<Error> check_grants(Decision& decision, const CommandBody& body);
 
-// These two count their steps. `accepts` may be empty.
+// These two functions add their work to the command's step count. `accepts` may be empty.
 Position counted_position(Decision& decision, VrfId vrf, const Prefix& prefix);
 bool has_grant(Decision& decision, const Position& position, Role role,
                const GroupGrants::Visit& accepts = {});
@@ -47,12 +49,14 @@ Error grant_refusal(const Decision& decision, std::string_view reason);
 // Returns a remark in parentheses if a label has this name in another letter case.
 std::string letter_case_hint(const Decision& decision, LabelKind kind, std::string_view name);
 
-// Returns true if the caller has the role in the network. It also accepts a caller without grants.
+// Returns true if the caller has the role in the network, or if grants do not apply to the caller.
 bool has_role_in(Decision& decision, Role role, const Network& network);
-// The same as an error. `purpose` may be empty, and otherwise completes "is required".
+// Like has_role_in(), but returns an error if the caller lacks the role. `purpose`, which may be
+// empty, follows the words "is required" in the message.
 std::optional<Error> check_role_in(Decision& decision, Role role, const Network& network,
                                    std::string_view purpose = {});
-// The same for a request about one address. The error explains if only a subnet is missing.
+// Like check_role_in(), but for a request about one address. If the grant would apply once a subnet
+// around the address exists, the error says so.
 std::optional<Error> check_role_at(Decision& decision, Role role, const Network& network,
                                    const Address& address);
 

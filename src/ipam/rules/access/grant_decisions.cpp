@@ -26,7 +26,8 @@ std::string grant_title(const AddressPlan& plan, const Grant& grant) {
   return fmt::format("{} for the group {}{}", to_string(grant.role), grant.group, scope);
 }
 
-// An empty name leaves `id` unchanged.
+// Sets `id` to the label with this name, or returns an error if there is none. An empty name leaves
+// `id` unchanged.
 std::optional<Error> find_scope_label(const Decision& decision, LabelKind kind,
                                       const std::string& name, LabelId& id) {
   if (name.empty()) return std::nullopt;
@@ -40,7 +41,8 @@ std::optional<Error> find_scope_label(const Decision& decision, LabelKind kind,
   return std::nullopt;
 }
 
-// An implicit label would end with its last network, and the grant would then point nowhere.
+// Makes the label permanent. An implicit label would be deleted with its last network, which would
+// leave the grant with a dangling id.
 void keep_scope_label(Decision& decision, LabelId id) {
   auto label = decision.plan.catalog().labels().find(id);
   if (!label || !label->is_implicit) return;

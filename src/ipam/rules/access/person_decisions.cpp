@@ -69,12 +69,13 @@ Token issue_person_token(Decision& decision, Token token, std::uint64_t ttl_seco
   return token;
 }
 
-// Gives all tokens of the person the groups, and also the name unless it is empty.
+// Sets the groups in all of the person's tokens. It also sets the name, unless `name` is empty.
 void update_person(Decision& decision, const std::string& identity, const std::string& name,
                    const std::vector<std::string>& groups) {
   const std::vector<const Token*> tokens = decision.plan.tokens().of_person(identity);
   if (tokens.empty()) return;
-  // Every sign-in updates all tokens of the person, so they agree in the name and the groups.
+  // One token is enough for the comparison, because every sign-in gives all of the person's tokens
+  // the same name and groups.
   const Token before = *tokens.front();
   const std::string new_name = name.empty() ? before.owner->name : name;
   if (before.groups == groups && before.owner->name == new_name) return;
@@ -108,7 +109,8 @@ Outcome Decision::decide(const SignIn& command) {
   const bool has_usable_name =
       !command.name.empty() && tokens.find(std::string_view(command.name)) == nullptr;
   if (auto error = check_new_hash(*this, command.hash)) return *std::move(error);
-  // A person who has tokens is never refused here, because their groups must be replaced.
+  // A person who has tokens is never refused here, because the groups in those tokens must be
+  // updated.
   if (!has_room_for_people(*this) && tokens.of_person(identity).empty())
     return no_room_for_people();
   drop_expired_of_people(*this);

@@ -13,7 +13,8 @@
 namespace ipam {
 namespace {
 
-// The VLAN need not exist yet. Its own site or tenant comes before that of its VLAN group.
+// Returns the site or the tenant of the VLAN at this place, which need not exist yet. The VLAN's
+// own value takes precedence over that of its VLAN group.
 std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind) {
   if (const Vlan* const vlan = catalog.vlan(place))
     if (const std::string* const own = find_value(vlan->metadata, to_string(kind))) return *own;
@@ -26,7 +27,7 @@ std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, Labe
 
 // How the site and the tenant of a VLAN compare with those of a network.
 struct VlanOwnership {
-  std::string foreign = {};  // It names the site or the tenant that differs.
+  std::string foreign = {};  // the site or the tenant that differs, if any
   bool matches = false;      // The VLAN has a site or a tenant, and the network has the same.
   bool is_managed = false;   // The caller's grant covers the VLAN's whole site.
 };
@@ -96,7 +97,8 @@ bool edits_network_in_vlan_group(Decision& decision, const std::string& group) {
   });
 }
 
-// A grant inherits the site of an enclosing network, but the group of a VLAN does not.
+// Explains why the network would create a duplicate VLAN. Grants use the site of an enclosing
+// network, but only the network's own site selects the group of its VLAN.
 std::string why_vlan_is_duplicate(const Catalog& catalog, const VlanMember& member,
                                   std::uint32_t vid) {
   const auto site = catalog.labels().find(member.position.site);
@@ -160,7 +162,7 @@ std::string why_name_is_ignored(Decision& decision, const VlanMember& member) {
     return refusal(
         "only an editor of the whole address plan can rename a VLAN that was created "
         "or renamed directly");
-  // Such a caller sees an inherited name only if one of its own networks has it.
+  // A limited caller sees an inherited name only if a network in the caller's VRFs has that name.
   const auto is_same = [vlan](std::string_view own) { return own == vlan->name; };
   if (!decision.vrfs.empty() &&
       find_naming_network(decision.plan, place, decision.vrfs, is_same) == nullptr)

@@ -1,6 +1,7 @@
-// Which VLANs an editor with a scope may use and name. A VLAN has no position of its own, so its
-// site, its tenant and its networks show whose it is. Each function returns the reason for a
-// refusal, or an empty string. Pure. REQUIRES: Decision::permissions is set.
+// Decides which VLANs an editor with a scoped grant may use and name. A VLAN has no prefix, so its
+// site, its tenant and its networks determine who owns it. The why_ functions return the reason for
+// a refusal, or an empty string. This code does no I/O.
+// REQUIRES: Decision::permissions is set.
 #pragma once
 
 #include <string>
@@ -10,13 +11,15 @@
 
 namespace ipam {
 
-// A network and its position, as an operation leaves them. REQUIRES: the network has a VLAN.
+// A network and its position after an operation.
+// REQUIRES: the network has a VLAN.
 struct VlanMember {
   const Network& network;
   Position position;
 };
 
-// These two look at the address plan before the operation.
+// Explains why the network may not join its VLAN. This function and the next must be called before
+// the operation changes the address plan.
 std::string why_not_joinable(Decision& decision, const VlanMember& member);
 // Explains why the member's `vlan_name` would not become the name of its VLAN.
 std::string why_name_is_ignored(Decision& decision, const VlanMember& member);

@@ -1,6 +1,6 @@
 // Lets an operation of a transaction continue the search for a network where an earlier operation
-// with the same `where` has found one. Otherwise each operation would pass all full networks again.
-// Pure; lives for the length of one transaction.
+// with the same `where` has found one. Otherwise each operation would examine all full networks
+// again. This code does no I/O. The object lives for the length of one transaction.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@ namespace ipam {
 // Everything in a command that decides whether a network has room for it.
 struct WantedRoom {
   std::uint64_t count = 1;
-  int prefix_length = 0;  // It is 0 for addresses.
+  int prefix_length = 0;  // This is 0 if addresses are requested instead of subnets.
   std::optional<Address> range_start = {};
   std::optional<Address> range_end = {};
   std::vector<AddressRange> exclude = {};
@@ -28,7 +28,7 @@ struct EarlierChoice {
   NetworkSelector selector;
   Role role = Role::allocator;
   WantedRoom room;
-  NetworkRank from;  // No network before this one can be chosen.
+  NetworkRank from;  // No network before this rank can be chosen.
 };
 
 // The most recently used choice comes last.

@@ -9,7 +9,8 @@
 namespace ipam {
 namespace {
 
-// `former` is the allocation that held the addresses, or 0 if they were in a DHCP pool.
+// Puts the addresses into quarantine if the network has a quarantine period. `former` is the
+// allocation that held them, or 0 if they were in a DHCP pool.
 void free_addresses(Decision& decision, const Network& network, const AddressRange& range,
                     AllocationId former) {
   if (network.quarantine_seconds == 0) return;
@@ -17,7 +18,8 @@ void free_addresses(Decision& decision, const Network& network, const AddressRan
   decision.put_quarantine({network.id, range.first, range.last, ends_at, former});
 }
 
-// The strategy `sticky` gives a single address back to its owner.
+// Remembers the owner of a single address, so that the strategy `sticky` can allocate it to that
+// owner again.
 void remember_owner(Decision& decision, const Allocation& ended) {
   if (!ended.extras || ended.extras->owner.empty() || ended.first != ended.last) return;
   AddressPlan& plan = decision.plan;
@@ -39,7 +41,8 @@ void append_runs(const AddressSet& set, const FreeRun& within, std::vector<FreeR
   }
 }
 
-// A DHCP server leased neither the gateway, nor allocated addresses, nor those in quarantine.
+// Frees only the addresses that a DHCP server may have leased. That excludes the gateway, allocated
+// addresses and quarantined addresses.
 void free_leasable(Decision& decision, const NetworkState& state, const FreeRun& part) {
   std::vector<FreeRun> runs;
   append_runs(state.free, part, runs);

@@ -1,5 +1,6 @@
 // Observations follow a network to another VRF, because its hosts move with it. They are taken out
-// first and put in later, so that an undo can exchange the networks of two VRFs. Pure.
+// first and put in later, so that an undo can exchange the networks of two VRFs. This code does no
+// I/O.
 #pragma once
 
 #include <optional>
@@ -14,10 +15,11 @@ inline constexpr std::size_t observations_moved_max = 100'000;
 
 // Returns an error if the network has too many observations to move.
 std::optional<Error> check_observations_movable(Decision& decision, const Network& network);
-// Removes and returns the observations of the network and its subnets. Before command version 4,
-// they stay where they are.
+// Removes and returns the observations of the network and its subnets. Before command version 4, it
+// removes nothing.
 std::vector<Observation> take_observations(Decision& decision, const Network& network);
-// If the VRF has a record of the same address, the one that was seen later stays.
+// Adds the observations to the VRF. If the VRF already has a record for an address, the more recent
+// of the two records is kept.
 void put_observations(Decision& decision, VrfId vrf, std::vector<Observation> observations);
 
 }  // namespace ipam

@@ -17,7 +17,7 @@ const Quarantine* find_foreign_quarantine(const AddressPlan& plan, NetworkId net
   }
 }
 
-// Explains a range that is not completely free.
+// Returns the obstacle in a range that is not completely free.
 std::optional<Obstacle> find_occupant(const AddressPlan& plan, const NetworkState& network,
                                       const AddressRange& range, const Claim& claim) {
   const auto& [first, last] = range;

@@ -1,5 +1,5 @@
-// Every command that gives addresses a holder calls take_addresses(). freeing.hpp is the
-// counterpart for releasing. Pure.
+// Every command that allocates addresses calls take_addresses(). freeing.hpp is the counterpart for
+// releasing addresses. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -14,7 +14,8 @@ namespace ipam {
 // Lists the checks that a caller may override when it takes addresses.
 struct Claim {
   Overrides overrides = {};
-  // May be empty. It returns true for the quarantines that this same holder left behind.
+  // An optional function that returns true for the quarantines that this same holder left behind.
+  // Those quarantines are not obstacles.
   std::function<bool(const Quarantine&)> is_own = {};
 };
 
@@ -39,20 +40,22 @@ using Obstacle =
     std::variant<obstacle::NotActive, obstacle::NotUsable, obstacle::Holder, obstacle::Child,
                  obstacle::InQuarantine, obstacle::Reserved, obstacle::Gateway, obstacle::Observed>;
 
-// Returns the first obstacle in the order above that the claim does not override. A range that ends
-// before it begins has run past the last address, and is not usable.
+// Returns the first obstacle, in the order of the variant above, that the claim does not override.
+// If the range ends before it begins, it has wrapped around the address space and is reported as
+// NotUsable.
 std::optional<Obstacle> find_obstacle(const AddressPlan& plan, const NetworkState& network,
                                       const AddressRange& range, const Claim& claim);
 
 // Adds the allocation to the address plan, and ends the quarantines that the claim overrides. If
-// there is an obstacle, it returns that and changes nothing. The caller reports the change.
+// there is an obstacle, it returns the obstacle and changes nothing. On success, the caller must
+// record the new allocation as a change.
 [[nodiscard]] std::optional<Obstacle> take_addresses(Decision& decision,
                                                      const NetworkState& network,
                                                      const Allocation& allocation,
                                                      const Claim& claim);
 
-// Returns the lowest addresses of the reservation, from `from` on, that only the reservation keeps
-// from automatic allocation.
+// Returns up to `limit` addresses of the reservation, starting at `from`, that could be allocated
+// automatically if they were not reserved.
 std::vector<Address> free_addresses_in(const AddressPlan& plan, const Reservation& reservation,
                                        U128 from, std::size_t limit);
 

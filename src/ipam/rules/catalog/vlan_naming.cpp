@@ -41,7 +41,7 @@ bool may_name_vlan_of(Decision& decision, const Network& network, const VlanPlac
          !(has_delegated_caller(decision) && has_foreign_vlan(decision, network));
 }
 
-// Returns true if the name is all that differs.
+// Returns true if the two VLANs differ in their names and in nothing else.
 bool is_same_but_for_name(Vlan earlier, const Vlan& later) {
   if (earlier.name == later.name) return false;
   earlier.id = later.id;
@@ -108,7 +108,7 @@ const Network* find_naming_network(AddressPlan& plan, const VlanPlace& place,
 
 void name_vlans(Decision& decision) {
   if (decision.version < command_version_with_address_rules) return;
-  // An operation that was rolled back may have noted a network that does not exist.
+  // The network may not exist, because the operation that noted it may have been rolled back.
   for (const NetworkId id : decision.plan.catalog().naming_networks())
     if (const NetworkState* const state = decision.plan.network(id))
       name_vlan_of(decision, state->network);
@@ -151,7 +151,8 @@ void join_vlan(const Decision& decision, VrfId vrf, const Vlan& vlan, Metadata& 
   stay_in_vlan(decision, vlan, metadata);
   if (decision.version < command_version_with_address_rules || !vlan.is_implicit) return;
   if (!before || before == vlan.place() || vlan_name_in(metadata).empty()) return;
-  // The name of the network's former VLAN gives way to the one that its VRF has for this VLAN.
+  // The name of the network's former VLAN is replaced by the name that another network in this VRF
+  // gives to the new VLAN.
   const Network* const neighbor =
       find_naming_network(decision.plan, vlan.place(), {&vrf, 1}, [](auto) { return true; });
   metadata.erase(std::string(vlan_name_key));
@@ -197,9 +198,10 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
     const Vlan* const found = plan.catalog().vlan(VlanId(reversal.id.number));
     if (found == nullptr || !has_same_content(*found, reversal.later.value())) continue;
     const Vlan vlan = *found;
-    // A limited caller reaches a VLAN only through the networks that its undo changes.
+    // A limited caller may change a VLAN only if the undo changes one of that VLAN's networks.
     if (has_limited_caller(decision) && !relinked.contains(vlan.place())) continue;
-    // Every network needs a VLAN that the write created. An older VLAN only loses its name.
+    // If the write created the VLAN, any network that uses it prevents the reversal. An older VLAN
+    // only loses its name, so only a network with that name prevents the reversal.
     const auto needs_it = [&](const Network& network) {
       return !reversal.earlier || vlan_name_in(metadata_of(network)) == vlan.name;
     };
@@ -222,7 +224,8 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
     const std::string title = display_name(vlan);
     decision.audit(stays ? "vlan_updated" : "vlan_deleted", to_string(vlan.id),
                    fmt::format("{} {}", stays ? "Reverted" : "Deleted", title));
-    // What happens to the VLAN would tell a limited token whether another VRF uses it.
+    // The VLAN is not reported to a limited token, because the result would reveal whether another
+    // VRF uses it.
     if (!decision.vrfs.empty()) continue;
     report.push_back({stays ? UndoAction::reverted : UndoAction::removed, reversal.id,
                       reversal.id.number, title});

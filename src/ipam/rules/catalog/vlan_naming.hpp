@@ -1,5 +1,5 @@
 // How a VLAN gets its name from a network from command version 4 on, and how an undo takes that
-// name back (model/catalog/named_vlan.hpp). Pure.
+// name back (model/catalog/named_vlan.hpp). This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -24,28 +24,30 @@ const Network* find_naming_network(AddressPlan& plan, const VlanPlace& place,
                                    std::span<const VrfId> vrfs,
                                    const std::function<bool(std::string_view)>& predicate);
 
-// Gives each implicit VLAN without a name the `vlan_name` of a network that the operation wrote,
-// which makes the VLAN permanent. Only an editor of all of its networks can name a VLAN.
+// Gives each unnamed implicit VLAN the `vlan_name` of a network that the operation wrote, which
+// makes the VLAN permanent. The caller must be an editor of all networks of that VLAN.
 void name_vlans(Decision& decision);
 
-// A team cannot edit a VLAN, so it corrects an inherited name by changing the `vlan_name` of a
-// network that has that name. Returns true if this edit of a network is such a correction.
+// Returns true if this edit of a network corrects the name of its VLAN. A caller who may not edit
+// VLANs directly can correct an inherited name by changing `vlan_name` in a network that has that
+// name.
 bool corrects_vlan_name(Decision& decision, const Network& before, const Network& after);
 // Renames the VLAN, and updates its other networks that have the former name.
 // REQUIRES: corrects_vlan_name() was true for the edit that has just written the network.
 void correct_vlan_name(Decision& decision, const Network& network);
 
-// These two change the metadata of a network, and never copy a name from another VRF into it.
-// The first is for a network in `vrf` that joins the VLAN, and the second for one whose VLAN has
-// changed.
+// These two functions link a network's metadata to the VLAN, without copying a VLAN name from
+// another VRF. join_vlan() is for a network in `vrf` that joins the VLAN. stay_in_vlan() is for a
+// network whose VLAN has been edited.
 void join_vlan(const Decision& decision, VrfId vrf, const Vlan& vlan, Metadata& metadata);
 void stay_in_vlan(const Decision& decision, const Vlan& vlan, Metadata& metadata);
 
-// Decides a VLAN row of an import. An export marks the rows whose name came from a network.
+// Applies a VLAN row of an import. `is_name_inherited` is true if the export marked the row's name
+// as coming from a network.
 Outcome import_vlan(Decision& decision, const CreateVlan& row, bool is_name_inherited);
 
-// Returns true if the reversal undoes what name_vlans() or correct_vlan_name() did. Its
-// `later` is the complete VLAN.
+// Returns true if the reversal undoes what name_vlans() or correct_vlan_name() did. In such a
+// reversal, `later` holds the complete VLAN.
 bool is_naming(const Reversal& reversal);
 // Returns true if the reversal is about a VRF, or about a VLAN or a label that somebody has edited.
 inline bool changes_vrf_or_catalog(const Reversal& reversal) {

@@ -1,5 +1,6 @@
-// Which derived values of an imported row must not replace what an object has (RowTerms::derived).
-// The state machine applies this rule, and so do dry runs and imports in command version 3. Pure.
+// Decides which derived values of an imported row (RowTerms::derived) must not replace the values
+// of an existing object. The state machine applies this rule. The API also applies it, for dry runs
+// and for imports in command version 3. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -27,9 +28,10 @@ inline FieldNames kept_fields(const Reservation& held, FieldNames derived) {
   return derived;
 }
 
-// A row is a DHCP lease if its expiry is derived. It replaces the values of an earlier lease, which
-// expires and has a MAC address if the row has one. In other allocations it only fills empty
-// fields.
+// Returns the fields of `held` that the row must not replace. A row with a derived expiry time is a
+// DHCP lease. Such a row replaces the values of an earlier lease, meaning an allocation that
+// expires and that has a MAC address if the row has one. In any other allocation, derived values
+// only fill empty fields.
 inline FieldNames kept_fields(const Allocation& held, const Metadata& of_row, FieldNames derived) {
   const bool has_mac = find_value(metadata_of(held), mac_key) != nullptr;
   if (held.expires_at) {

@@ -1,5 +1,5 @@
 // The times at which objects were created and last edited. Command versions 1 to 3 record them only
-// for VRFs and networks, and leave those of other objects as they are. Pure.
+// for VRFs and networks, and leave those of other objects as they are. This code does no I/O.
 #pragma once
 
 #include "ipam/model/command.hpp"
@@ -10,13 +10,15 @@ inline constexpr CommandVersion command_version_with_change_times = 4;
 // A time that is more than this far ahead of the clock was set before the clock was corrected.
 inline constexpr TimeMs change_time_lead_ms_max = 60'000;
 
-// Clients detect an edit by comparing times, so two edits must not get the same millisecond.
+// Returns the time to record for an edit. It is later than `previous` even within one millisecond,
+// because clients detect an edit by comparing times.
 constexpr TimeMs time_of_change(TimeMs previous, TimeMs now) {
   const bool is_ahead = previous >= now && previous - now < change_time_lead_ms_max;
   return is_ahead && previous < time_ms_max ? previous + 1 : now;
 }
 
-// Gives `object` the time of an edit. `before` is its current version, and may be the same object.
+// Sets `updated_at` of an edited object. `before` is its current version, and may be the same
+// object.
 template <class Object>
 void note_change(Object& object, const Object& before, TimeMs now, CommandVersion version) {
   if (version >= command_version_with_change_times)
@@ -25,8 +27,8 @@ void note_change(Object& object, const Object& before, TimeMs now, CommandVersio
     object.updated_at = now;
 }
 
-// Gives a VLAN or a label both of its times. `before` is its current version, or nullptr if it gets
-// a new id. A record that an undo restores keeps the time of its creation.
+// Sets `created_at` and `updated_at` of a VLAN or a label. `before` is its current version, or
+// nullptr if it gets a new id. A record that an undo restores keeps its original `created_at`.
 template <class Record>
 void note_record_times(Record& record, const Record* before, TimeMs now, CommandVersion version) {
   if (before != nullptr) {

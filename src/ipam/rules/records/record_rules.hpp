@@ -1,5 +1,5 @@
 // The steps that the decisions about all kinds of records share. They follow the tables of fields
-// in model/records/kinds.hpp. Pure.
+// in model/records/kinds.hpp. This code does no I/O.
 #pragma once
 
 #include <optional>

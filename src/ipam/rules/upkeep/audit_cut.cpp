@@ -1,5 +1,5 @@
-// Decides a cut of the audit log. The state machine keeps only the checkpoint. state.db deletes the
-// entries before it in the background.
+// Decides the command that deletes the oldest part of the audit log (a cut). The state machine
+// stores only the checkpoint of the cut. state.db deletes the entries before it in the background.
 #include <fmt/format.h>
 
 #include "ipam/rules/decision.hpp"
@@ -8,7 +8,7 @@ namespace ipam {
 
 Outcome Decision::decide(const CutAudit& command) {
   const AuditCut& cut = command.cut;
-  // Two leaders may have proposed a cut.
+  // An outdated cut is ignored, because two leaders may each have proposed one.
   if (cut.id <= counters.audit_cut.id || cut.id.value() >= counters.next_audit)
     return std::monostate();
   counters.audit_cut = cut;

@@ -8,8 +8,9 @@
 namespace ipam {
 namespace {
 
-// Nodes may number and name provisional records differently, so those must not influence a saved
-// one. A provisional record that is in the way is removed here and created again afterwards.
+// Nodes may number and name provisional records differently, so provisional records must not
+// influence a saved record. A provisional record that conflicts with it is removed here and created
+// again afterwards.
 class RecordSaver {
  public:
   explicit RecordSaver(Decision& decision)

@@ -1,7 +1,7 @@
 // Data from before command version 3 has provisional VLANs and labels (implied_records.hpp). The
 // first later command saves all of them, which would hold up every node if there are very many. The
 // leader therefore saves them in small batches first, while the nodes still write in version 2.
-// Pure.
+// This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,8 @@ namespace ipam {
 
 // Returns true if the unsaved records do not fit into one batch.
 bool has_many_unsaved_records(const Catalog& catalog, const Counters& counters);
-// Returns the batch with the lowest ids, which therefore keep their ids on this node.
+// Returns the next batch to save. It has the records with the lowest ids, so that their ids do not
+// change on this node.
 SaveRecords next_unsaved_records(const Catalog& catalog, const Counters& counters);
 
 }  // namespace ipam
