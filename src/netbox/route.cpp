@@ -59,7 +59,7 @@ bool is_open(const http::Request& request) {
 api::Action route(const http::Request& request, const api::Identity& identity,
                   Bookmarks* bookmarks, bool is_strict) {
   const auto* const caller = std::get_if<api::Caller>(&identity);
-  // This refuses the request, whatever its path is.
+  // If authentication has failed, the native router returns the error, whatever the path is.
   if (caller == nullptr) return api::route(request, identity);
   std::string_view path = std::string_view(request.path).substr(root.size());
   if (path.ends_with('/')) path.remove_suffix(1);

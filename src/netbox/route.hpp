@@ -1,5 +1,5 @@
 // Routes the IPAM part of NetBox's API, which is served under /api next to /api/v1. Requests become
-// the same actions as in api::route(). Pure.
+// the same actions as in api::route(). This code does no I/O.
 #pragma once
 
 #include <span>
@@ -13,13 +13,13 @@ class Bookmarks;
 
 // Returns true if the path is below /api but not below a version of the native API.
 bool has_path(std::string_view path);
-// Returns true if the request needs no authentication. pynetbox requests the version without its
-// token.
+// Returns true if the request needs no authentication. This is needed because pynetbox requests the
+// version without sending its token.
 bool is_open(const http::Request& request);
 
-// Without `bookmarks`, each page scans its whole list. They must outlive the action.
-// docs/netbox.md describes the strict mode.
-// REQUIRES: has_path().
+// Returns the action for a request. If `bookmarks` is nullptr, each page scans its whole list.
+// Otherwise the bookmarks must outlive the action. docs/netbox.md describes the strict mode.
+// REQUIRES: has_path(request.path).
 api::Action route(const http::Request& request, const api::Identity& identity,
                   Bookmarks* bookmarks = nullptr, bool is_strict = false);
 // Converts a problem document to NetBox's error format. Every response passes through here,

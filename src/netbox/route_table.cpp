@@ -122,7 +122,8 @@ void add_catalog_routes(api::Routes& routes) {
     if (list != "/ipam/vlan-groups") continue;
     const std::string available = object + "/available-vlans";
     routes.push_back(available_route(available, list_available_vlans));
-    routes.back().access = api::for_viewers_of_all_vrfs;  // The gaps show the VIDs of other VRFs.
+    // VRF-limited tokens are refused, because the free VIDs would reveal which VIDs other VRFs use.
+    routes.back().access = api::for_viewers_of_all_vrfs;
     routes.push_back(write_route(Method::post, available, take_available_vlans, editors));
   }
 }

@@ -1,11 +1,12 @@
-// The table of the NetBox-compatible API. Pure.
+// The route table of the NetBox-compatible API. This code does no I/O.
 #pragma once
 
 #include "api/router/matcher.hpp"
 
 namespace netbox {
 
-// The release of NetBox whose API this is. Terraform's provider warns about unknown releases.
+// The NetBox release that this API reports. It must be a real release, because Terraform's provider
+// warns about unknown releases.
 inline constexpr const char* api_version = "4.6";
 inline constexpr const char* netbox_version = "4.6.5";
 

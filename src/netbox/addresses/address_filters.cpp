@@ -129,8 +129,8 @@ constexpr Choice prefix_scope_types[] = {{"dcim.site", "Site"}};
 
 constexpr FilterRow family_filter{"family", FilterType::family, api::object_fields::family};
 constexpr FilterRow vrf_id_filter{"vrf_id", FilterType::vrf_id, api::object_fields::vrf_id};
-// NetBox selects a VRF by its route distinguisher here, and ours have only a name. Without route
-// targets, an object is present only in its own VRF.
+// NetBox's `vrf` filter takes a route distinguisher, but ipam's VRFs have none, so it takes the
+// name. There are no route targets either, so `present_in_vrf` is the same as `vrf`.
 constexpr FilterRow vrf_name_filter{"vrf", FilterType::vrf_name, api::object_fields::vrf_id};
 constexpr FilterRow present_in_vrf_filter{"present_in_vrf", FilterType::vrf_name,
                                           api::object_fields::vrf_id};

@@ -1,4 +1,5 @@
-// The filters of the lists of prefixes, aggregates, IP addresses, IP ranges and VRFs. Pure.
+// The filters of the lists of prefixes, aggregates, IP addresses, IP ranges and VRFs. This code
+// does no I/O.
 #pragma once
 
 #include "netbox/core/filter_parameters.hpp"
@@ -9,7 +10,8 @@ enum class Listed : std::uint8_t { prefixes, aggregates, addresses, ranges, vrfs
 
 FilterTable filters_of(Listed listed);
 
-// This field is an IP address or the start of an IP range, with the prefix length that it shows.
+// The field for an IP address, or for the start of an IP range, including the prefix length that
+// the API shows with it.
 api::Field first_address_field;
 
 }  // namespace netbox

@@ -1,5 +1,5 @@
 // NetBox's aggregates, which are a read-only view of the top-level containers of the VRF `default`.
-// An aggregate has the id of its prefix. Pure.
+// An aggregate has the id of its prefix. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"

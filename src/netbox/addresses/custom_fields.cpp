@@ -12,9 +12,9 @@
 namespace netbox {
 namespace {
 
-// netbox-operator does not start unless the first page has this field.
+// This field is listed first, because netbox-operator does not start unless the first page has it.
 constexpr const char* restoration_field = "netboxOperatorRestorationHash";
-// This bounds the memory of one request.
+// The maximum number of custom fields in the list, which bounds the memory of one request.
 constexpr std::size_t custom_fields_max = 1000;
 
 class CustomFieldList : public Walk {
@@ -44,7 +44,8 @@ class CustomFieldList : public Walk {
     return response();
   }
 
-  // These two return false if the step ends first.
+  // These two functions collect metadata keys. They return false if the step ends before they have
+  // finished.
   bool scan_vrf(const ipam::PinnedView& plan, ipam::VrfId vrf) {
     const auto visit = [&](const ipam::Network& network) {
       if (std::exchange(network_, network.prefix) != network.prefix) {
@@ -101,8 +102,8 @@ class CustomFieldList : public Walk {
   const Display display_;
   Page page_;
   std::optional<std::uint64_t> wanted_id_;
-  bool is_scanning_ = true;  // It is false if the request names the fields.
-  // The scan for a limited caller continues at these positions.
+  bool is_scanning_ = true;  // false if the request names the fields
+  // The scan for a VRF-limited caller continues at these positions.
   std::size_t vrf_ = 0;
   ipam::Prefix network_;
   ipam::U128 reservation_ = 0;

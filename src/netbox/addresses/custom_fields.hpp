@@ -1,5 +1,5 @@
 // NetBox's definitions of custom fields. Metadata needs no definition, so the list has the keys
-// that are in use, and a lookup by name always finds a field. Pure.
+// that are in use, and a lookup by name always finds a field. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"

@@ -15,11 +15,12 @@
 namespace netbox {
 namespace {
 
-// Showing so much of an object counts as a visit.
+// Rendering this many bytes of an object counts as one visit toward the limit of a step.
 constexpr std::size_t bytes_per_visit = 64;
-// With this length a position is behind all networks that begin at its address.
+// A position with this prefix length sorts after all networks that begin at the same address.
 constexpr int beyond_all_lengths = 129;
-// Each of these addresses is looked up in every VRF within one step.
+// The maximum number of addresses whose ranges are looked up directly. Each address is looked up in
+// every VRF within one step.
 constexpr std::size_t ranges_looked_up_max = 16;
 
 class List : public CountedWalk {
@@ -50,7 +51,8 @@ class List : public CountedWalk {
 
   void begin() override {
     if (listed_ == Listed::vrfs) return;
-    // A walk by address skips the other addresses itself.
+    // The condition on addresses is removed for a walk by address, which applies that condition
+    // itself.
     candidates_ = api::Candidates(
         table(), is_by_id() ? filter() : filter().without(api::object_fields::addresses),
         caller_.vrfs);
@@ -204,7 +206,7 @@ class List : public CountedWalk {
         const bool is_in = is_exact_ ? window == network.prefix : window.contains(network.prefix);
         if (!is_in || !reaches(position_of(network))) return false;
         offer(network);
-        // No aggregate lies in another network.
+        // The subnets are skipped, because an aggregate is never inside another network.
         if (listed_ == Listed::aggregates) from = {network.prefix.last(), beyond_all_lengths};
         return !from;
       };
@@ -212,7 +214,8 @@ class List : public CountedWalk {
     }
   }
 
-  // In stretches that one network hands out, or none: each ends with it, or where another begins.
+  // Walks the addresses in segments that each belong to one most specific network, or to none. A
+  // segment ends where that network ends or where another network begins.
   void walk_addresses(ipam::VrfId vrf, ipam::Address at, ipam::U128 last) {
     while (reaches({vrf.value(), {at, 0}})) {
       ipam::U128 end = last;
@@ -277,8 +280,9 @@ class List : public CountedWalk {
   api::Candidates candidates_;
   // If this is set, it has the ids of the only objects that can match.
   std::optional<std::map<ListPosition, std::uint64_t>> places_;
-  std::vector<ipam::Prefix> windows_;  // where to look in each VRF, ascending
-  bool is_exact_ = false;              // at these themselves, not within them
+  std::vector<ipam::Prefix> windows_;  // the prefixes to search in each VRF, in ascending order
+  // If true, only these exact prefixes match, and not their subnets.
+  bool is_exact_ = false;
 };
 
 api::Body read_list(Listed listed, const api::Call& call) {

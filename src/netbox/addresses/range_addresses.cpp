@@ -16,7 +16,8 @@ bool offers_addresses(const ipam::StateMachine& state, const ipam::Reservation& 
          ipam::hands_out_blocks(state.network(range.network_id)->status());
 }
 
-// Returns the next address after the one that the previous object of the request has named.
+// Returns the next free address of the range, after the address that was chosen for the previous
+// object of the request.
 std::optional<ipam::Address> next_in_range(const Item& item, const ipam::Reservation& range) {
   ipam::U128 from = range.first.value;
   if (!item.operations.empty()) {

@@ -41,7 +41,7 @@ ipam::UpdateReservation read_range_fields(Item& item, const ipam::Reservation& b
   Form& form = item.form;
   ipam::MetadataPatch patch = form.custom_fields();
   const RangeFields had(before);
-  // An empty field must not remove an ordinary custom field of the same name.
+  // An empty field must not remove an ordinary custom field that has the same name.
   const auto keep = [&](const std::string& key, const std::string& value, bool was_set) {
     if (was_set || !value.empty()) item.keep(patch, key, value);
   };
@@ -108,7 +108,8 @@ void update_range(Item& item) {
     item.form.complain("vrf", "cannot be changed: delete this IP range and create a new one");
   ipam::UpdateReservation command =
       read_range_fields(item, *range, network, length_of_range(item, start, end));
-  // A PUT repeats both ends, and must also work while an older command version is active.
+  // Only the ends that change are set, because a PUT repeats both ends and must also work while an
+  // older command version is active.
   if (first != range->first) command.first = first;
   if (last != range->last) command.last = last;
   item.add(std::move(command));

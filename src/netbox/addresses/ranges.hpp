@@ -1,13 +1,13 @@
-// NetBox's IP ranges, which are a view of reservations. Pure.
+// NetBox's IP ranges, which are a view of reservations. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"
 
 namespace netbox {
 
-// ranges.cpp
+// These are defined in ranges.cpp.
 api::Handler get_range, create_ranges, update_ranges, delete_ranges;
-// range_addresses.cpp: the route `available-ips`
+// These handle the route `available-ips`, and are defined in range_addresses.cpp.
 api::Handler list_range_ips, take_range_ips;
 
 // Returns nullptr if the range does not exist or the caller may not see it.

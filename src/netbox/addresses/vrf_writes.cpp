@@ -1,4 +1,5 @@
-// Creates, changes and deletes VRFs. A VRF has only a name and a description here. Pure.
+// Creates, changes and deletes VRFs. A VRF has only a name and a description here. This code does
+// no I/O.
 #include <algorithm>
 
 #include "netbox/core/handlers.hpp"

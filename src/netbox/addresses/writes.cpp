@@ -20,11 +20,11 @@ namespace {
 
 // This is enough for an array of results_max objects, which is the maximum.
 constexpr std::size_t objects_bytes_max = 1 << 20;
-// From this version on, an operation can refer to a carved network, and a parent can take over the
-// addresses of a deleted network.
+// From this command version on, an operation can refer to a subnet that an earlier operation
+// created, and a parent can take over the addresses of a deleted network.
 constexpr ipam::CommandVersion version_of_netbox = 2;
 
-// Returns the networks that the response to a write reads.
+// Returns the networks that are needed to render the response to a write.
 api::WantedNetworks networks_shown_in(const ipam::Outcome& outcome) {
   const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
   api::WantedNetworks wanted;
@@ -130,7 +130,8 @@ void take_prefix(Item& item) {
     return;
   }
   ipam::UpdateNetwork fields = read_prefix_fields(item, {});
-  // A subnet inherits these keys from its parent, but NetBox's clients expect only what they sent.
+  // A subnet would inherit these keys from its parent. They are removed, because NetBox's clients
+  // expect only what they sent.
   for (const std::string_view key : {ipam::site_key, ipam::tenant_key})
     if (ipam::find_value(ipam::metadata_of(*parent), key) != nullptr)
       fields.metadata->entries.try_emplace(std::string(key));
@@ -155,7 +156,7 @@ std::optional<Interface> read_address(Item& item) {
   return address;
 }
 
-// Returns true if the name is a hostname with a final dot.
+// Stores `dns_name` in `fields`. Returns true if the name is a hostname with a trailing dot.
 bool put_dns_name(Form& form, const std::string& name, const ipam::Allocation& before,
                   ipam::UpdateAllocation& fields) {
   const std::string old_name = before.extras ? before.extras->name : "";
@@ -186,7 +187,8 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
   fields.tags = item.tags(before.tags, before.revision);
   fields.metadata = form.custom_fields();
   const AddressFields had(before);
-  // A user's own value under such a key is neither removed nor overwritten.
+  // Stores a NetBox field in the metadata, but never removes or overwrites a user's custom field
+  // with the same key.
   const auto keep = [&](const std::string& key, const std::string& value, bool was_ours) {
     const bool is_theirs = !was_ours && before.extras && before.extras->metadata.contains(key) &&
                            !fields.metadata->entries.contains(key);
@@ -260,8 +262,8 @@ void update_address(Item& item) {
   item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
 }
 
-// The state machine reports a missing address, because only it knows whether this request is a
-// retry.
+// An address that does not exist is left for the state machine to report, because only the state
+// machine knows whether this request is a retry.
 void delete_address(Item& item) {
   const auto held = item.state.allocation(ipam::AllocationId(item.id));
   if (held && held->first != held->last && item.caller.network(item.state, held->network_id))
@@ -271,8 +273,8 @@ void delete_address(Item& item) {
 
 // ---- the request ----
 
-// Returns the field for the errors that NetBox reports with status 400, and otherwise an empty
-// string.
+// Returns the field under which NetBox reports this error with status 400, or an empty string for
+// other errors.
 std::string_view field_of(ipam::ErrorCode code) {
   switch (code) {
     case ipam::ErrorCode::network_exists: return "prefix";
@@ -293,7 +295,7 @@ class Submission {
     if (!call.id.empty()) id_ = id_of(call);
   }
 
-  // Returns the response if the body is invalid or there is nothing to do.
+  // Parses the body. Returns a response if the body is invalid or there is nothing to do.
   std::optional<http::Response> read(const http::Request& request) {
     json::value body = json::object();
     if (!request.body.empty() && !(id_ && method_ == http::Method::delete_)) {
@@ -359,7 +361,7 @@ class Submission {
     const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
     json::array all;
     ipam::Revision revision;
-    // A carved network is shown by the update that follows it.
+    // A new subnet is rendered from the outcome of the update that follows its creation.
     for (const ipam::Outcome& one :
          several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
       if (const auto* network = std::get_if<ipam::NetworkView>(&one)) {
@@ -438,7 +440,8 @@ api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody 
   if (!call.id.empty()) write.command.body = std::move(target);
   write.prepare = api::in_one_step(std::bind_front(&Submission::prepare, submission));
   write.render = [submission](const ipam::Outcome& outcome) { return submission->render(outcome); };
-  if (call.request.method == http::Method::delete_) return write;  // Its response has no body.
+  // The response to a DELETE has no body.
+  if (call.request.method == http::Method::delete_) return write;
   api::replay_with_plan(write, api::PlanMoment::after,
                         [submission](const ipam::StateMachine& plan, const ipam::Outcome& outcome) {
                           return submission->render(plan, outcome);

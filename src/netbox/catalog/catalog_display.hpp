@@ -1,4 +1,4 @@
-// Renders labels and VLANs in NetBox's format. Pure.
+// Renders labels and VLANs in NetBox's format. This code does no I/O.
 #pragma once
 
 #include "netbox/catalog/catalog_schema.hpp"
@@ -16,7 +16,8 @@ class CatalogDisplay {
  public:
   CatalogDisplay(const api::Call& call, const CatalogModel& model);
 
-  // `visits` receives the work of counting the label's users, in the unit of api::list_visits_max.
+  // If `visits` is given, it receives the number of objects visited to count the label's uses, for
+  // comparison with api::list_visits_max.
   json::object object(const ipam::StateMachine& state, const ipam::Label& label,
                       std::size_t* visits = nullptr) const;
   json::object object(const ipam::StateMachine& state, const ipam::Vlan& vlan) const;

@@ -1,4 +1,5 @@
-// The filters of the lists of sites, tenants, roles, VLAN groups, VLANs and tags. Pure.
+// The filters of the lists of sites, tenants, roles, VLAN groups, VLANs and tags. This code does no
+// I/O.
 #pragma once
 
 #include "netbox/catalog/catalog_schema.hpp"
@@ -8,7 +9,8 @@ namespace netbox {
 
 FilterTable filters_of(const CatalogModel& model);
 
-// This is the VLAN group of a VLAN as clients see it, which is empty if its site groups it.
+// The field for a VLAN's group as NetBox clients see it. It is empty if the VLAN is grouped by its
+// site.
 api::Field vlan_group_field;
 
 }  // namespace netbox

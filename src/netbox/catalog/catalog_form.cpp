@@ -167,7 +167,8 @@ void CatalogForm::create_label(ipam::LabelKind kind, const std::string& slug) {
   store_tags(patch);
 }
 
-// The tags of a label are only a metadata value, which does not create them.
+// Creates permanent labels for the tags of a label. Those tags are only a metadata value, so they
+// are not created automatically.
 void CatalogForm::store_tags(const ipam::MetadataPatch& patch) {
   const auto entry = patch.entries.find("tags");
   if (request_.model.kind == ipam::LabelKind::tag || entry == patch.entries.end()) return;
@@ -184,7 +185,8 @@ void CatalogForm::store_tags(const ipam::MetadataPatch& patch) {
 }
 
 // Command version 3 does not track references between labels, such as the site of a VLAN group.
-// This function rewrites them for a new name, and refuses a deletion (nullopt) while any exist.
+// This function rewrites those references when a label is renamed. If `new_name` is nullopt, the
+// label is being deleted, which is refused while any references exist.
 void CatalogForm::follow(const ipam::Label& label, const std::optional<std::string>& new_name) {
   if (request_.version >= ipam::command_version_with_address_rules) return;
   const auto rewrite = [&](const ipam::Label& user, const StoredField& field) {
@@ -224,7 +226,7 @@ void CatalogForm::change_label(const ipam::Label& label) {
   metadata_before_ = label.metadata;
   ipam::UpdateLabel command = read_label();
   command.id = label.id;
-  if (!command.slug) command.slug = label.slug;  // In NetBox, a slug does not follow the name.
+  if (!command.slug) command.slug = label.slug;  // In NetBox, a rename keeps the slug.
   add(command);
   if (command.metadata) store_tags(*command.metadata);
   if (command.name && *command.name != label.name) follow(label, command.name);

@@ -1,4 +1,4 @@
-// Translates one label or VLAN that a NetBox client sent into operations. Pure.
+// Translates one label or VLAN that a NetBox client sent into operations. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -15,10 +15,12 @@ struct CatalogRequest {
   const api::Caller& caller;
   const CatalogModel& model;
   http::Method method;
-  ipam::CommandVersion version;  // the active one
-  // Only the first operation of an object has a result of the request's model.
+  ipam::CommandVersion version;  // the active command version
+  // The operations of all objects. Only the first operation of each object returns a record of the
+  // request's model.
   std::vector<ipam::Operation> operations = {};
-  std::map<ipam::LabelId, ipam::Metadata> rewritten = {};  // labels that follow a renamed label
+  // The new metadata of the labels that refer to a renamed label.
+  std::map<ipam::LabelId, ipam::Metadata> rewritten = {};
   std::vector<std::string> new_tags = {};
 };
 
@@ -29,7 +31,7 @@ class CatalogForm {
   // Each function appends operations to the request, or records an error.
   void create();
   void take_vlan(std::uint64_t group_id);
-  void change(std::uint64_t id);  // updates or deletes
+  void change(std::uint64_t id);  // updates or deletes the record, depending on the method
   // Ansible addresses a tag that is not stored yet by its slug. An update creates the tag.
   void change_tag(const std::string& slug);
 
@@ -55,7 +57,7 @@ class CatalogForm {
   CatalogRequest& request_;
   const json::object& object_;
   Form form_;
-  ipam::Metadata metadata_before_;  // of the label that is being updated
+  ipam::Metadata metadata_before_;  // the metadata of the label before the update
   std::optional<http::Response> refusal_;
 };
 

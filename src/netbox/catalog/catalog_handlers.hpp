@@ -1,14 +1,14 @@
 // The handlers for sites, tenants, roles, VLAN groups, VLANs and tags. Each finds its model by the
-// path of the request. Pure.
+// path of the request. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"
 
 namespace netbox {
 
-// catalog_reads.cpp
+// These are defined in catalog_reads.cpp.
 api::Handler list_catalog, get_from_catalog, describe_catalog, list_available_vlans;
-// catalog_writes.cpp. These accept one object or an array.
+// These are defined in catalog_writes.cpp. They accept one object or an array.
 api::Handler write_catalog, take_available_vlans;
 
 }  // namespace netbox

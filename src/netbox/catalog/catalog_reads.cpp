@@ -63,7 +63,8 @@ class CatalogList : public CountedWalk {
       if (reads_tags_ || is_lookup()) return outdate({}, list_end);
       outdate({change.id}, {change.id});
     } else if (change.kind == Kind::network || change.kind == Kind::allocation) {
-      // A limited caller sees the labels that its own objects use.
+      // A VRF-limited caller sees the labels that the objects in its VRFs use, so any change in
+      // those VRFs can affect the whole list.
       if (caller.is_limited() && caller.may_see(ipam::VrfId(change.id))) outdate({}, list_end);
     }
   }
@@ -101,7 +102,8 @@ class CatalogList : public CountedWalk {
     });
   }
 
-  // Uses the index, because there may be a tag for every address.
+  // Finds labels by name or slug in the index. A scan would be too slow, because there may be a tag
+  // for every address.
   void look_up(ipam::LabelKind kind, ipam::LabelId from) {
     const ipam::StateMachine& state = plan().current();
     const ipam::LabelTable& labels = state.catalog().labels();
@@ -127,9 +129,10 @@ class CatalogList : public CountedWalk {
     }
   }
 
-  // Tags need not be created before they are used, but Terraform and Ansible look them up first.
-  // A lookup therefore always finds one, except in strict mode. Ansible looks up a slug and sends
-  // back only the id, so the slug takes the place of the id, unless it could be mistaken for one.
+  // Returns a placeholder for a tag that does not exist yet. Tags need not be created before use,
+  // but Terraform and Ansible look them up first, so a lookup always succeeds except in strict
+  // mode. Ansible looks up a slug and sends back only the id. The slug is therefore shown as the
+  // id, unless it looks like a number.
   std::optional<ipam::Label> unstored_tag(const std::string& text, bool is_name) const {
     if (is_strict_ || display_.model().kind != ipam::LabelKind::tag) return std::nullopt;
     if (api::check_tag("tag", text) ||
@@ -164,7 +167,7 @@ class CatalogList : public CountedWalk {
   }
 
   const CatalogDisplay display_;
-  const std::vector<std::string> names_;  // If the filter requires names or slugs, these are set.
+  const std::vector<std::string> names_;  // the names and slugs that the filter requires, if any
   const std::vector<std::string> slugs_;
   const bool is_strict_;
   const bool reads_tags_;     // Whether a label matches depends on the labels of its tags.
@@ -199,7 +202,7 @@ api::Body get_from_catalog(const api::Call& call) {
   return api::Read{call.consistency, std::move(render)};
 }
 
-// Ansible looks up a status here before it sends one.
+// Responds to OPTIONS. Ansible looks up the valid statuses here before it sends a status.
 api::Body describe_catalog(const api::Call& call) {
   json::array choices;
   for (const Choice& choice : catalog_model_of(call).statuses)

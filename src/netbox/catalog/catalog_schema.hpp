@@ -1,5 +1,5 @@
 // The six NetBox models that are views of our labels and VLANs, and the NetBox fields that they
-// store in metadata. The keys are those that an import uses. Pure.
+// store in metadata. The keys are those that an import uses. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -34,10 +34,12 @@ enum class StoredType : std::uint8_t {
 };
 
 struct StoredField {
-  std::string_view name;  // the metadata key; except for a scope, also NetBox's name of the field
+  // The metadata key. Except for a scope, it is also the name of the NetBox field.
+  std::string_view name;
   StoredType type = StoredType::text;
   std::string_view otherwise = {};               // the default, which is not stored
-  ipam::LabelKind kind = ipam::LabelKind::site;  // what a label, a scope or tags refer to
+  // The kind of label that the field refers to, if any.
+  ipam::LabelKind kind = ipam::LabelKind::site;
 
   bool refers_to(ipam::LabelKind other) const {
     return kind == other &&
@@ -47,7 +49,7 @@ struct StoredField {
 
 struct CatalogModel {
   std::string_view path;                // below /api/
-  std::optional<ipam::LabelKind> kind;  // none for VLANs
+  std::optional<ipam::LabelKind> kind;  // nullopt for VLANs
   std::span<const StoredField> fields;
   Choices statuses = {};
   // NetBox has these fields, but ipam does not.
@@ -63,7 +65,8 @@ const CatalogModel& vlan_model();
 
 // Returns the stored value of the field, or its default.
 std::string stored_value(const ipam::Metadata& metadata, const StoredField& field);
-// Returns a VLAN group's ranges in their stored order and unmerged, or none if they are invalid.
+// Returns a VLAN group's ranges in their stored order and unmerged, or an empty vector if they are
+// invalid.
 std::vector<ipam::VidRange> stored_vid_ranges(const ipam::Metadata& metadata);
 // Returns the lowest and the highest VID of those ranges.
 ipam::VidRange stored_vid_bounds(const ipam::Metadata& metadata);

@@ -21,7 +21,7 @@ class CatalogSubmission {
   CatalogSubmission(const api::Call& call, const CatalogModel& model)
       : display_(call, model), method_(call.request.method), id_(call.id) {}
 
-  // Returns the response if the body is invalid or there is nothing to do.
+  // Parses the body. Returns a response if the body is invalid or there is nothing to do.
   std::optional<http::Response> read(const http::Request& request) {
     json::value body = json::object();
     if (!request.body.empty() && (id_.empty() || method_ != http::Method::delete_)) {

@@ -44,7 +44,8 @@ std::uint64_t LabelCounter::networks_with(ipam::Term term) {
   return state_.catalog().network_count(term, caller_.vrfs);
 }
 
-// The index lacks the site or the group of an implicit VLAN, so such a VLAN is found by its place.
+// Counts the VLANs that use the label. The term index does not list implicit VLANs under their site
+// or group, so those are found by their group name.
 std::uint64_t LabelCounter::vlans_with(const ipam::Label& label) {
   const ipam::Catalog& catalog = state_.catalog();
   const bool is_group = label.kind == ipam::LabelKind::vlan_group;

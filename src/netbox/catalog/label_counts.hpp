@@ -1,5 +1,5 @@
 // Counts the objects that use a label. Each count is the length of the list that the same caller
-// gets by filtering for that label. Pure.
+// gets by filtering for that label. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +9,8 @@
 
 namespace netbox {
 
-// Millions of addresses can have one tenant, so at most this many are checked for being a block or
-// in another VRF. The rest count for a caller of all VRFs, and do not count for a limited one.
+// A tenant can have millions of allocations, so only this many are inspected to exclude blocks and
+// other VRFs. The rest are counted if the caller can read all VRFs, and omitted otherwise.
 inline constexpr std::uint64_t counted_addresses_max = 10'000;
 
 class LabelCounter {
@@ -23,7 +23,7 @@ class LabelCounter {
   void add_counts(const ipam::Label& label, json::object& object);
   std::uint64_t networks_with(ipam::Term term);
 
-  // Returns the work done so far, in the unit of api::list_visits_max.
+  // Returns the number of objects visited so far, for comparison with api::list_visits_max.
   std::size_t visits() const { return visits_; }
 
  private:

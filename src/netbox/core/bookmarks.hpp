@@ -1,8 +1,8 @@
 // Remembers how many objects of a recently read list lie in each section of it, so that only the
 // first page has to scan the whole list. After a write, only the sections in which something has
 // changed are counted again (counted_walk.hpp). A position in the `next` link was rejected, because
-// many clients compute the offsets themselves. This is not part of the replicated state. Pure;
-// lives on the io thread.
+// many clients compute the offsets themselves. This is not part of the replicated state. This code
+// does no I/O and runs on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -15,19 +15,20 @@
 
 namespace netbox {
 
-// A section ends after this many matching objects. It takes half a byte for each of them.
+// A section ends after this many matching objects, so the bookmarks take about half a byte per
+// object.
 inline constexpr std::uint32_t objects_per_bookmark = 128;
 inline constexpr std::size_t bookmarked_lists_max = 32;
 
 // A place in the order of a list.
 struct ListPosition {
-  std::uint64_t id = 0;      // It is that of the object, or of its VRF in a list by address.
-  ipam::Prefix prefix = {};  // An address has the length 0.
+  std::uint64_t id = 0;      // the id of the object, or of its VRF if the list is sorted by address
+  ipam::Prefix prefix = {};  // For a single address, the prefix length is 0.
 
   friend auto operator<=>(const ListPosition&, const ListPosition&) = default;
 };
 
-// A section reaches from its first position to that of the next one.
+// One section of a list. It extends from `first` up to the start of the next section.
 struct Bookmark {
   ListPosition first;
   std::uint32_t count = 0;
@@ -35,10 +36,11 @@ struct Bookmark {
 
 struct BookmarkedList {
   std::string key;  // identifies the filters and the VRFs that the caller may see
-  // The counts describe the state in which these changes had reached `mark`.
+  // The counts were correct when `changes` was at the position `mark`.
   std::weak_ptr<ipam::RecentChanges> changes;
   ipam::RecentChanges::Mark mark = 0;
-  std::shared_ptr<const std::vector<Bookmark>> bookmarks;  // The first is at the lowest position.
+  // The sections of the list, in ascending order.
+  std::shared_ptr<const std::vector<Bookmark>> bookmarks;
 };
 
 class Bookmarks {
@@ -56,7 +58,7 @@ class Bookmarks {
   }
 
  private:
-  std::deque<BookmarkedList> lists_;  // The most recently read one comes first.
+  std::deque<BookmarkedList> lists_;  // the most recently read list first
 };
 
 }  // namespace netbox

@@ -18,7 +18,8 @@ void append_to_key(std::string& key, std::string_view text) {
   key += fmt::format("&{}:{}", text.size(), text);
 }
 
-// A slug, an id or the name of a VRF can come to mean something else between two requests.
+// Appends the filter's resolved values to the key of the bookmarks, because a slug, an id or a VRF
+// name can refer to a different record in the next request.
 void append_resolved_values(std::string& key, const api::Filter& filter) {
   for (const api::Condition& condition : filter.conditions())
     for (const api::FilterValue& value : condition.any_of) {
@@ -49,13 +50,13 @@ CountedWalk::CountedWalk(std::string_view name, const api::Call& call, api::Filt
   for (const auto& [parameter, value] : parameters) {
     append_to_key(list_.key, parameter);
     append_to_key(list_.key, value);
-    // Apart from a search, only a lookup on a label becomes a condition without a field.
+    // A condition without a field is either a search or a lookup on a label.
     if (without_lookup(parameter) != parameter && filter_.has(nullptr)) reads_labels_ = true;
   }
 }
 
 std::optional<http::Response> CountedWalk::go_on(const ipam::PinnedView& plan) {
-  // Nothing has changed yet in the first step.
+  // The setup runs in the first step, when the pinned view still equals the current state.
   if (std::exchange(plan_, &plan) == nullptr) {
     filter_.resolve(plan.current());
     begin();
@@ -69,7 +70,7 @@ std::optional<http::Response> CountedWalk::go_on(const ipam::PinnedView& plan) {
 void CountedWalk::find_outdated_sections() {
   const ListPosition first{page_.start().value_or(0)};
   list_.bookmarks = std::make_shared<const std::vector<Bookmark>>(1, Bookmark{first, 1});
-  if (page_.start()) return;  // Such a page has no count.
+  if (page_.start()) return;  // Paging by `start` needs no total count.
   is_outdated_ = {true};
   if (bookmarks_ == nullptr) return;
   append_resolved_values(list_.key, filter_);
@@ -110,7 +111,7 @@ bool CountedWalk::count_outdated_sections() {
       section_visits_ = 0;
     }
     if (!walk_section()) return false;
-    // The previous section takes over one in which nothing is left.
+    // An empty section is merged into the previous section.
     if (section_visits_ == 0 && counted_.back().count == 0 && counted_.size() > 1)
       counted_.pop_back();
   }
@@ -123,7 +124,7 @@ bool CountedWalk::count_outdated_sections() {
 void CountedWalk::finish_counting() {
   is_outdated_.clear();
   const std::vector<Bookmark>& bookmarks = *list_.bookmarks;
-  // A short list is not worth the place of another one.
+  // A list with only one section is not cached, so that it does not evict a longer list.
   if (bookmarks_ != nullptr && bookmarks.size() > 1) bookmarks_->keep(list_);
   std::uint64_t length = 0;
   std::uint64_t skipped = 0;
@@ -161,7 +162,8 @@ bool CountedWalk::walk_section() {
 
 bool CountedWalk::reaches(const ListPosition& position) {
   if (has_stopped()) return false;
-  // A walk can only pause when it first arrives at a position, because it resumes there.
+  // A walk can pause only when it first arrives at a position, because it resumes at the start of
+  // that position.
   if (position <= *position_) return true;
   const bool is_counting = !is_outdated_.empty();
   if (position >= end_ || (!is_counting && page_.is_whole())) {

@@ -1,6 +1,7 @@
-// Reads one page of a list together with the length of the list. It first counts the sections that
-// the bookmarks lack or that have changed, and then walks only the sections that hold the page.
-// A subclass walks its objects in order, and says which positions a change affects. Pure.
+// Reads one page of a list and computes the list's total length. It first counts the sections
+// (bookmarks.hpp) that have no count yet or have changed, and then walks only the sections that
+// contain the page. A subclass walks its objects in order and reports which positions a change
+// affects. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -16,7 +17,7 @@ namespace netbox {
 
 inline constexpr ListPosition list_end{UINT64_MAX};
 
-// Returns true if the query has this filter, with or without a lookup.
+// Returns true if the query has this filter, with or without a lookup suffix such as `__ic`.
 bool has_filter(const api::Query& query, std::string_view name);
 
 class CountedWalk : public Walk {
@@ -25,13 +26,13 @@ class CountedWalk : public Walk {
   void use(Bookmarks& bookmarks) { bookmarks_ = &bookmarks; }
 
  protected:
-  // `name` tells this kind of list from the others.
+  // `name` identifies this kind of list in the key of its bookmarks.
   CountedWalk(std::string_view name, const api::Call& call, api::Filter filter, Page page);
 
   // This is called once, in the first step, after the filter was resolved.
   virtual void begin() = 0;
-  // Calls reaches() for ascending positions from `from` on until it returns false, and counts() for
-  // each match at the position last reached.
+  // Walks the list in ascending order, starting at `from`. It must call reaches() for each position
+  // and stop when that returns false. It must call counts() for each match at that position.
   virtual void walk_from(const ListPosition& from) = 0;
   // Reports the positions from `first` to `last` at which the change may add or remove a match.
   using Outdate = std::function<void(const ListPosition& first, const ListPosition& last)>;
@@ -40,7 +41,8 @@ class CountedWalk : public Walk {
   // Returns false if the walk has to stop before this position.
   bool reaches(const ListPosition& position);
   bool has_stopped() const { return stop_ != Stop::none; }
-  // Returns true if the object is on the page. The caller then adds it to page().
+  // Counts a matching object. Returns true if it belongs on the page, in which case the caller must
+  // add it to page().
   bool counts(std::uint64_t id);
 
   const ipam::PinnedView& plan() const { return *plan_; }
@@ -66,11 +68,11 @@ class CountedWalk : public Walk {
   const ipam::PinnedView* plan_ = nullptr;
 
   BookmarkedList list_;
-  std::vector<bool> is_outdated_;  // It has one element for each bookmark while they are counted.
-  std::vector<Bookmark> counted_;  // These replace the bookmarks.
+  std::vector<bool> is_outdated_;  // While counting, this has one element for each bookmark.
+  std::vector<Bookmark> counted_;  // the new bookmarks, which replace the old ones
   std::size_t section_visits_ = 0;
   std::size_t section_ = 0;  // The index of the bookmark whose section is being walked.
-  std::optional<ListPosition> position_;  // It is empty between two sections.
+  std::optional<ListPosition> position_;  // This is nullopt between two sections.
   ListPosition end_;
   Stop stop_ = Stop::none;
 };

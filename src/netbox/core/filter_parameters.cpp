@@ -187,7 +187,8 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
                                 ? takes_lookup(row.type, *lookup)
                                 : !suffix || (*suffix == "n" && can_be_negated(row.type));
   if (!is_supported) return base::fail(unsupported_lookup(row));
-  // The plain filter on a hostname ignores letter case already, and a final dot as well.
+  // The plain hostname filter already ignores letter case and a trailing dot, so it also serves for
+  // `__ie`.
   if (row.type == FilterType::hostname && wanted == "ie") lookup = nullptr;
   if (row.type == FilterType::catalog_search) lookup = nullptr;
 
@@ -195,7 +196,8 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
   api::Condition condition{row.field, std::string(key.empty() ? row.name : key),
                            lookup != nullptr ? lookup->comparison : row.comparison};
   for (const std::string& text : texts) {
-    // NetBox ignores an empty filter, so a script whose variable is not set would get everything.
+    // An empty value is refused. NetBox ignores it, so a script with an unset variable would get
+    // every object.
     if (text.empty())
       return base::fail(std::string("must have a value. Give one, or omit the parameter"));
     auto value =
@@ -261,7 +263,7 @@ base::Result<api::Filter, http::Response> read_filter(const api::Query& query, F
     const FilterRow row = filter_row_of(without_lookup(parameter), table);
     std::optional<std::string_view> suffix;
     if (row.name != parameter) suffix = parameter.substr(row.name.size() + lookup_separator.size());
-    // Each tag is a condition of its own.
+    // Each tag is a separate condition, because all tags are required.
     const std::size_t step = row.kind == ipam::LabelKind::tag ? 1 : texts.size();
     for (std::size_t first = 0; first < texts.size(); first += step) {
       auto condition = read_condition(row, suffix, std::span(texts).subspan(first, step));

@@ -1,8 +1,10 @@
 // Reads the filters of a NetBox list into the conditions that the native API uses too. Each list
-// has a table with one row for each filter, which the route table reads as well. Pure.
+// has a table with one row for each filter, which the route table reads as well. This code does no
+// I/O.
 //
-// Repeated values match any of them, except that every tag is required. A filter that compares a
-// string, a number or a label takes every lookup, as in `description__ic=web` or `vid__lt=200`.
+// If a filter is repeated, an object must match one of the values, except that all tags are
+// required. A filter on a string, a number or a label accepts NetBox's lookup suffixes, as in
+// `description__ic=web` or `vid__lt=200`.
 #pragma once
 
 #include <span>
@@ -19,16 +21,16 @@ namespace netbox {
 enum class FilterType : std::uint8_t {
   text,
   nullable_text,  // "null" finds the objects that have no value.
-  custom,         // It is like nullable_text, and "True" also finds "true".
+  custom,         // Like nullable_text, but "True" also finds "true".
   hostname,
   choice,
   boolean,
   number,
   family,
-  time,        // The field has milliseconds, and the value is a date or a time.
-  vrf_id,      // "null" is the VRF `default`, also for the next type.
+  time,        // The field is in milliseconds, and the filter value is a date or a time.
+  vrf_id,      // For vrf_id and vrf_name, "null" means the VRF named `default`.
   vrf_name,
-  label_slug,  // "null" finds the objects without a label, also for the next three types.
+  label_slug,  // For this and the next three types, "null" finds the objects without a value.
   label_id,
   label_id_or_slug,
   vlan_id,
@@ -36,7 +38,8 @@ enum class FilterType : std::uint8_t {
   host,       // 10.0.0.5/24 means 10.0.0.5.
   interface,  // 10.0.0.5/24 means 10.0.0.5 with that prefix length.
   search,     // FilterRow::predicate gets the folded text.
-  // It is a search that can be negated. Released versions accept and ignore a string lookup on it.
+  // A search that can be negated. A string lookup suffix is accepted and ignored, for compatibility
+  // with released versions.
   catalog_search,
   in_ranges,  // FilterRow::predicate gets the digits of a number.
 };
@@ -46,10 +49,12 @@ struct FilterRow {
   FilterType type = FilterType::text;
   api::Field* field = nullptr;
   api::Comparison comparison = api::Comparison::equal;
-  std::string_view key = {};  // The field gets this metadata key, or the name if this is empty.
+  // The metadata key that is passed to `field`. If it is empty, `name` is used.
+  std::string_view key = {};
   ipam::LabelKind kind = ipam::LabelKind::site;
   Choices choices = {};
-  api::Predicate (*predicate)(const std::string& value) = nullptr;  // It replaces the field.
+  // If this is set, it is used instead of `field`.
+  api::Predicate (*predicate)(const std::string& value) = nullptr;
 };
 using FilterTable = std::span<const FilterRow>;
 
@@ -104,8 +109,10 @@ inline constexpr std::string_view custom_filter_prefix = "cf_";
 // Returns "description" for "description__ic".
 std::string_view without_lookup(std::string_view parameter);
 
-// The error is the response. The subjects of the filter need their network and Subject::plan.
-// REQUIRES: every parameter selects the page, or is a filter of the table or on a custom field.
+// Builds the filter from the query. On failure, it returns the HTTP error response. The Subjects
+// passed to the filter must have `network` and `plan` set.
+// REQUIRES: every parameter is a paging parameter, a filter of the table, or a filter on a custom
+// field.
 base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table);
 
 }  // namespace netbox

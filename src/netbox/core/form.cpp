@@ -40,7 +40,8 @@ bool is_null_reference(const json::value& value) {
                              [](const auto& field) { return is_empty(field.value()); });
 }
 
-// Returns the reference itself, or the `id` of an object, which may be nullptr.
+// Returns the member `id` if the value is an object, or nullptr if that member is missing. Any
+// other value is itself the id.
 const json::value* id_in_reference(const json::value& value) {
   return value.is_object() ? member(value, "id") : &value;
 }
@@ -224,7 +225,7 @@ std::optional<FieldError> Form::error() {
   // A client may send read-only fields back with an object that it has read.
   pass_over({"id", "url", "display", "display_url", "family", "created", "last_updated", "children",
              "_depth"});
-  pass_over({changelog_message_field});  // It belongs to the request.
+  pass_over({changelog_message_field});  // use_changelog_message() reads this field.
   for (const auto& field : object_)
     if (!is_empty(field.value()))
       complain(field.key(), "this server has no such field, and its value would be lost: omit the "

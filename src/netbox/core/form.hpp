@@ -1,5 +1,5 @@
 // Reads one object sent by a NetBox client. Each getter consumes its field and returns nothing if
-// the field is absent. The first error is recorded. Pure.
+// the field is absent. The first error is recorded. This code does no I/O.
 #pragma once
 
 #include <initializer_list>
@@ -14,8 +14,8 @@ struct FieldError {
   std::string detail;
 };
 
-// Returns 400 with {"field": ["…"]}. For an array of `count` objects, the body is an array that has
-// this at `index` and empty objects elsewhere.
+// Returns a 400 response with the body {"field": ["…"]}. If the request was an array of `count`
+// objects, the body is an array with that object at `index` and empty objects elsewhere.
 http::Response field_refusal(const FieldError& error, bool is_array, std::size_t index,
                              std::size_t count);
 
@@ -26,7 +26,8 @@ class Form {
   // Returns the string without surrounding spaces. Null gives an empty string.
   std::optional<std::string> text(std::string_view name,
                                   std::size_t bytes_max = ipam::description_bytes_max);
-  std::optional<std::string> choice(std::string_view name, Choices choices);  // or empty
+  // The result is one of `choices`, or an empty string.
+  std::optional<std::string> choice(std::string_view name, Choices choices);
   std::optional<bool> boolean(std::string_view name);
   std::optional<std::uint64_t> number(std::string_view name);
   std::optional<ipam::VrfId> vrf(const ipam::StateMachine& state, const api::Caller& caller);
@@ -34,7 +35,7 @@ class Form {
   // `name` or `slug`. The name is empty for null.
   std::optional<std::string> label(std::string_view field, ipam::LabelKind kind,
                                    const ipam::StateMachine& state, const api::Caller& caller);
-  // Reads the field `vlan`. The pointer is nullptr for null.
+  // Reads the field `vlan`. If the field is null, the result holds nullptr.
   std::optional<const ipam::Vlan*> vlan(const ipam::StateMachine& state, const api::Caller& caller);
   // Returns the names of the tags. A name or slug that no tag has yet creates a tag.
   std::optional<std::vector<std::string>> tags(const ipam::StateMachine& state,

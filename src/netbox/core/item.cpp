@@ -7,8 +7,8 @@
 namespace netbox {
 namespace {
 
-// Takes the copy of a NetBox field out of the custom fields of a request. If the request lacks the
-// field, the copy sets it instead, except in strict mode.
+// Removes the copy of a NetBox field from the custom fields of a request. If the request lacks the
+// field itself, the copy is kept and sets the value, except in strict mode.
 void drop_copy(Item& item, std::string_view key, bool has_field, const ipam::Metadata& metadata,
                ipam::MetadataPatch& patch) {
   const auto copy = patch.entries.find(std::string(key));
@@ -21,16 +21,17 @@ void drop_copy(Item& item, std::string_view key, bool has_field, const ipam::Met
   patch.entries.erase(copy);
 }
 
-// A site has several fields, and a client that sends back what it has read changes only one of
-// them. A new name therefore wins over the current one. Null wins over the current name only in an
-// object that was read from the server, because other clients send null for every field that they
-// do not use. An empty string in `names` stands for null.
+// Stores the label that the request names. Several fields can name a site, and a client that sends
+// back an object it has read changes only one of them. A new name therefore takes precedence over
+// the current name. Null takes precedence over the current name only if the object was read from
+// the server, because other clients send null for every field that they do not use. An empty string
+// in `names` stands for null.
 void put_label_name(Item& item, ipam::LabelKind kind, std::vector<std::string> names,
                     const ipam::Metadata& metadata, ipam::MetadataPatch& patch) {
   const std::string key(ipam::to_string(kind));
   drop_copy(item, key, !names.empty(), metadata, patch);
   const std::string* const stored = ipam::find_value(metadata, key);
-  // A value without a label is shown as null, so null must not remove it.
+  // A stored value that has no label is shown as null, so a null in the request must not remove it.
   const bool is_shown = stored != nullptr && item.state.catalog().labels().find_name(kind, *stored);
   const std::string current = is_shown ? *stored : "";
   const bool has_null = std::erase(names, "") > 0;
@@ -142,7 +143,8 @@ void Item::read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork&
       patch.entries[std::string(key)] = std::nullopt;
     return;
   }
-  // The site is part of the link, so a new site would otherwise select another VLAN.
+  // The site is part of the link to the VLAN, so a new site requires linking the network again.
+  // Otherwise it would select another VLAN.
   if (wanted == linked && place_after() == linked->place()) return;
   const bool stays_without_site =
       (is_strict || !sites.empty()) &&

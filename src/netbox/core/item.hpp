@@ -1,4 +1,4 @@
-// One object of a write request, while it is translated into operations. Pure.
+// One object of a write request, while it is translated into operations. This code does no I/O.
 #pragma once
 
 #include "netbox/core/form.hpp"
@@ -9,10 +9,10 @@ struct Item {
   const ipam::StateMachine& state;
   ipam::CommandVersion version;
   const api::Caller& caller;
-  std::vector<ipam::Operation>& operations;  // These belong to the whole request.
+  std::vector<ipam::Operation>& operations;  // the operations of the whole request
   Form form;
-  std::uint64_t id;  // It comes from the path or from the array element.
-  bool is_partial;   // The method is PATCH.
+  std::uint64_t id;  // the object's id, from the path or from the array element
+  bool is_partial;   // true for PATCH
   std::optional<http::Response> refusal = {};
   // The object must still have this revision, because the operation was computed from it.
   std::optional<ipam::Revision> if_revision = {};
@@ -27,8 +27,9 @@ struct Item {
   // Reads `tags`, `add_tags` and `remove_tags`, given the object's current tags and revision.
   std::optional<std::vector<std::string>> tags(const std::vector<std::string>& current,
                                                ipam::Revision revision);
-  // Reads `tenant` or `role` into a patch that already has the request's custom fields. A field of
-  // the request wins over its copy among them, also if it is null.
+  // Reads `tenant` or `role` into a patch that already has the request's custom fields. If the
+  // custom fields have a key of the same name, the request's own field takes precedence, even if it
+  // is null.
   void read_label(ipam::LabelKind kind, const ipam::Metadata& current, ipam::MetadataPatch& patch);
   // Reads the scope, site and VLAN of a prefix. REQUIRES: `fields` has a metadata patch.
   void read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork& fields);

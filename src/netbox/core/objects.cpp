@@ -261,7 +261,8 @@ void Display::add_site_and_vlan(const ipam::StateMachine& state, json::object& o
     object["vlan"] = nested_vlan(base_url_, vlan);
     return;
   }
-  // The stored name of an implicit VLAN may come from a network in another VRF.
+  // The name is taken from this network, because the stored name of an implicit VLAN may come from
+  // a network in another VRF.
   ipam::Vlan own = *vlan;
   const std::string* const name = ipam::find_value(metadata, ipam::vlan_name_key);
   own.name = name != nullptr ? *name : "";

@@ -1,6 +1,6 @@
 // Renders our objects in NetBox's format. A NetBox id is the number in our id, and the VRF
 // `default` is null. NetBox fields that we lack are stored in metadata, under the keys that an
-// import uses. Pure.
+// import uses. This code does no I/O.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -32,8 +32,9 @@ inline constexpr Choice address_statuses[] = {{"active", "Active"},
 inline constexpr Choice address_roles[] = {
     {"loopback", "Loopback"}, {"secondary", "Secondary"}, {"anycast", "Anycast"}, {"vip", "VIP"},
     {"vrrp", "VRRP"},         {"hsrp", "HSRP"},           {"glbp", "GLBP"},       {"carp", "CARP"}};
-const Choice* find_choice(Choices choices, std::string_view value);  // It ignores letter case.
-std::string must_be_one_of(Choices choices);                         // "must be one of a, b"
+const Choice* find_choice(Choices choices, std::string_view value);  // ignores letter case
+// Returns a text such as "must be one of a, b".
+std::string must_be_one_of(Choices choices);
 
 // These render the value of one field. An absent choice or label is null.
 json::value shown(const Choice* choice);
@@ -47,8 +48,8 @@ void add_times(json::object& object, const auto& record) {
   add_times(object, ipam::creation_of(record), ipam::last_change_of(record));
 }
 
-// Returns the id of something that has only a name. All nodes agree on it, and it fits a signed
-// 32-bit integer.
+// Derives an id from a name, for objects that have no stored id. The id is the same on all nodes
+// and fits a signed 32-bit integer.
 std::uint64_t id_of_name(std::string_view name);
 
 // Returns the NetBox field, such as "vlan", whose value this metadata key stores. The result is
@@ -68,7 +69,7 @@ struct Interface {
   std::optional<int> length;
 
   ipam::Prefix host() const { return {address, ipam::bits_of(address.family)}; }
-  ipam::Prefix network() const;  // Without a length, it is the prefix of the single host.
+  ipam::Prefix network() const;  // Without a length, this returns host().
 };
 std::optional<Interface> parse_interface(std::string_view text);
 
@@ -77,9 +78,9 @@ std::optional<Interface> parse_interface(std::string_view text);
 struct AddressFields {
   explicit AddressFields(const ipam::Allocation& allocation);
 
-  const Choice* status = nullptr;  // none: active
+  const Choice* status = nullptr;  // nullptr means active
   const Choice* role = nullptr;
-  std::optional<int> prefix_length;  // The default is the prefix length of its network.
+  std::optional<int> prefix_length;  // by default, the prefix length of the allocation's network
   bool has_final_dot = false;        // The DNS name was given with a dot at its end.
 };
 inline constexpr const char* final_dot_key = "dns_name_final_dot";
@@ -95,11 +96,13 @@ std::string dns_name_of(const ipam::Allocation& allocation);
 std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
                                              const api::Caller& caller, std::uint64_t id);
 
-// Shows objects as one request wants them: its URL, `brief`, `fields` and `omit`.
+// Renders objects for one request, using its base URL and its parameters `brief`, `fields` and
+// `omit`.
 class Display {
  public:
   explicit Display(const api::Call& call);
-  // Takes labels and VLANs from this state from now on, because a past plan has none.
+  // Makes the display read labels and VLANs from this state, because the address plan of an earlier
+  // revision does not contain them.
   void use_catalog_of(const ipam::StateMachine& state) { catalog_state_ = &state; }
   bool is_strict() const { return is_strict_; }
 
@@ -138,13 +141,13 @@ class Display {
   const ipam::StateMachine* catalog_state_ = nullptr;
   api::Caller caller_;
   std::string base_url_;
-  std::string fields_;   // They are separated by commas. An empty string means all fields.
+  std::string fields_;   // the fields to show, separated by commas; empty for all fields
   std::string omitted_;  // The fields to leave out, with a comma before and after each.
   bool is_brief_ = false;
   bool is_strict_;
 };
 
 http::Response answer(int status, const json::value& body);
-http::Response not_found(std::string_view kind, std::uint64_t id);  // 404
+http::Response not_found(std::string_view kind, std::uint64_t id);  // Returns a 404 response.
 
 }  // namespace netbox

@@ -95,7 +95,8 @@ api::ListReader::Step Page::take_piece(bool is_last) {
     out.begin_object();
     write_links(out);
     out.end_object();
-    bytes.append("],").append(links, 1);  // The object is already open.
+    // Skips the "{" of `links`, because the object is already open.
+    bytes.append("],").append(links, 1);
   }
   return api::ListReader::Piece{std::move(bytes), is_last};
 }

@@ -1,5 +1,6 @@
-// One page of a NetBox list. Paging by `offset` counts all matches, and paging by `start` (an id)
-// does not. A page shows one revision. Pure.
+// One page of a NetBox list. The total number of matches is computed when paging by `offset`, but
+// not when paging by `start` (an id). All objects of a page are read at the same revision. This
+// code does no I/O.
 #pragma once
 
 #include "api/core/json_writer.hpp"
@@ -14,10 +15,11 @@ inline constexpr std::uint64_t results_max = 1000;
 // A page that grows beyond this size is streamed, with its count and links after the results.
 inline constexpr std::size_t results_bytes_max = 2 << 20;
 
-// Whether the parameter selects a page or its form, as opposed to being a filter.
+// Returns true if the parameter controls paging or the output format, and is therefore not a
+// filter.
 bool is_page_parameter(std::string_view name);
 
-// A limit of 0 or above the maximum means the maximum. The error is the response.
+// A limit of 0 or above the maximum means the maximum. On failure, returns the HTTP error response.
 base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
                                                        std::uint64_t otherwise);
 
@@ -60,14 +62,14 @@ class Page {
 // A reader that uses only memory. Each step ends after a limited amount of work.
 class Walk : public api::PinnedReader {
  protected:
-  // If it returns nothing, it is called again in the next step.
+  // Performs one step. If it returns nullopt, it is called again in the next step.
   virtual std::optional<http::Response> go_on(const ipam::PinnedView& plan) = 0;
   // Returns the page that go_on() fills, if it may be streamed.
   virtual Page* page_to_stream() { return nullptr; }
-  // Returns false if the current step must end before this work. Each step may do at least one unit
-  // of work.
+  // Counts one unit of work. Returns false if the current step must end first. Each step can do at
+  // least one unit of work.
   bool may_visit() { return ++visits_ <= api::list_visits_max; }
-  // It is true once may_visit() has returned false.
+  // Returns true once may_visit() has returned false in this step.
   bool is_spent() const { return visits_ > api::list_visits_max; }
   void charge(std::size_t visits) { visits_ = std::min(visits_ + visits, api::list_visits_max); }
 

@@ -38,8 +38,8 @@ struct NamedRecords {
         labels.try_emplace({kind, *name});
   }
 
-  // Each of these two takes the records that have not changed since `at` from the current catalog.
-  // It returns false if others remain.
+  // These two functions copy the records that have not changed since `at` from the current catalog.
+  // They return false if some records are still missing.
   bool take_unchanged_labels(const ipam::Catalog& catalog, ipam::Revision at) {
     for (auto& [key, found] : labels) {
       auto label = catalog.labels().find_name(key.first, key.second);
@@ -79,7 +79,7 @@ api::Reading<http::Response> replay_after_catalog(api::Steps& steps, ipam::Revis
                                                   std::shared_ptr<api::ListReader> replay) {
   const bool has_labels = named.take_unchanged_labels(steps.state().catalog(), at);
   const bool has_vlans = named.take_unchanged_vlans(steps.state().catalog(), at);
-  co_await steps.yield();  // The entry of the retry is still being applied.
+  co_await steps.yield();  // Waits until the log entry of the retry has been completely applied.
   const auto keep = [&named](const auto& record) { named.keep_if_named(record); };
   bool has_history = true;
   if (!has_labels) has_history = co_await api::visit_at<ipam::Label>(steps, at, keep);

@@ -1,5 +1,5 @@
 // Gives a retry with an Idempotency-Key the labels and VLANs that its first response showed. They
-// may have been renamed or deleted since. Pure.
+// may have been renamed or deleted since. This code does no I/O.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// The fields of a NetBox IP range that a reservation keeps in its metadata. Pure.
+// The fields of a NetBox IP range that a reservation keeps in its metadata. This code does no I/O.
 #pragma once
 
 #include "netbox/core/objects.hpp"
@@ -8,7 +8,8 @@ namespace netbox {
 inline constexpr Choice range_statuses[] = {
     {"active", "Active"}, {"reserved", "Reserved"}, {"deprecated", "Deprecated"}};
 
-// Any other value under one of these keys is an ordinary custom field.
+// Parses those fields from the metadata. An invalid value under one of these keys is treated as an
+// ordinary custom field.
 struct RangeFields {
   explicit RangeFields(const ipam::Reservation& range) {
     for (const auto& [key, value] : range.metadata) {
@@ -28,7 +29,8 @@ struct RangeFields {
   bool is_utilized = false;
 };
 
-// NetBox's clients decode `size` as a 32-bit integer, so a larger range shows the highest one.
+// Returns the number of addresses in the range, capped at INT32_MAX because NetBox's clients decode
+// `size` as a 32-bit integer.
 inline std::uint64_t size_of_range(const ipam::Reservation& range) {
   const ipam::U128 others = range.last.value - range.first.value;
   return others < INT32_MAX ? static_cast<std::uint64_t>(others) + 1 : INT32_MAX;

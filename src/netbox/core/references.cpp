@@ -28,7 +28,8 @@ bool is_on_visible_network(const ipam::StateMachine& state, const api::Caller& c
   return is_found;
 }
 
-// Only the oldest users are checked, because millions of addresses can have one tag.
+// Returns true if an allocation that the caller may see has the term. Only the oldest allocations
+// are checked, because millions can have the same tag.
 bool is_on_visible_address(const ipam::StateMachine& state, const api::Caller& caller,
                            ipam::Term term) {
   bool is_found = false;

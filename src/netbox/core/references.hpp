@@ -1,5 +1,5 @@
 // Finds the labels and VLANs that NetBox objects refer to, and renders their nested forms. The
-// NetBox id of a label or VLAN is the number in its id. Pure.
+// NetBox id of a label or VLAN is the number in its id. This code does no I/O.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -29,10 +29,12 @@ std::optional<ipam::Label> find_label_by_slug(const ipam::StateMachine& state,
 const ipam::Vlan* find_vlan(const ipam::StateMachine& state, const api::Caller& caller,
                             std::uint64_t id);
 
-// Returns null if no label has the name. A tag without a label has the id 0 instead, which happens
-// only during a rolling upgrade or if the tag is deleted while a list is being read.
+// Returns the nested JSON form of a label, or null if no label has the name. A tag without a label
+// is rendered with the id 0 instead. That happens only during a rolling upgrade, or if the tag is
+// deleted while a list is being read.
 json::value nested_label(const ipam::StateMachine& state, std::string_view base_url,
                          ipam::LabelKind kind, std::string_view name);
-json::value nested_vlan(std::string_view base_url, const ipam::Vlan* vlan);  // null for nullptr
+// Returns JSON null if `vlan` is nullptr.
+json::value nested_vlan(std::string_view base_url, const ipam::Vlan* vlan);
 
 }  // namespace netbox
