@@ -10,14 +10,14 @@
 namespace state {
 
 void Worker::set_damage(std::string what) {
-  if (what.empty() == !is_damaged_) return;  // The first finding remains the reported one.
+  if (what.empty() == !is_damaged_) return;  // Only the first damage that is found is reported.
   is_damaged_ = !what.empty();
   if (listeners_.on_damage) deliver(listeners_.on_damage, std::move(what));
 }
 
 base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::HistoryQuery& query) {
   if (std::holds_alternative<ipam::VerifyQuery>(query)) commit();
-  database_->flush();  // A failed write ends the store, so this is outside of the try block.
+  database_->flush();  // This is outside the try block, because a failed write must stop the store.
   try {
     ipam::HistoryAnswer answer = database_->query(query);
     if (const auto* verified = std::get_if<ipam::Verification>(&answer))
@@ -54,7 +54,8 @@ void Worker::survive_damage(const std::runtime_error& error) {
   set_damage(error.what());
 }
 
-// SQLite refuses to commit a transaction in which any statement has read a malformed page.
+// Reopens the database and repeats the uncommitted writes, because SQLite refuses to commit a
+// transaction in which any statement has read a malformed page.
 void Worker::repeat_transaction() {
   if (!database_->in_transaction()) return;
   fail_copies("state.db is damaged");

@@ -18,7 +18,8 @@ void Worker::start_verification(Answered done) {
     deliver(std::move(done), query(ipam::VerifyQuery{}));
     return;
   }
-  // A verification that has already begun does not cover the latest writes.
+  // The request waits for the next verification, because a running verification does not cover the
+  // latest writes.
   next_verifiers_.push_back(std::move(done));
   if (!verifying_) begin_verification();
 }
@@ -44,7 +45,7 @@ void Worker::continue_verification() {
   if (verifying.check && verifying.check->can_finish()) {
     try {
       finish_verification(verifying.check->finish());
-    } catch (const std::exception&) {  // The copy cannot be read, which says nothing of state.db.
+    } catch (const std::exception&) {  // An unreadable copy does not mean that state.db is damaged.
       verifying.check.reset();
       verifying.scans_rows = true;
     }
@@ -63,7 +64,7 @@ void Worker::finish_verification(const base::Result<ipam::Verification, std::str
   try {
     sqlite::remove_database(files_, directory_ / verification_file);
   } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch)
-    // The next verification or the next start removes it.
+    // If the copy cannot be removed now, the next verification or the next start removes it.
   }
   using Answer = base::Result<ipam::HistoryAnswer, std::string>;
   if (found && (found->has_checked_structure || !found->intact)) set_damage(found->problem);

@@ -62,8 +62,8 @@ RowCheck value_check_of(std::string_view table) {
   return check;
 }
 
-// The reported count of an address plan stays what it was in format 8, which had none of the rows
-// that count as 0 here, and one row for each idempotency key.
+// Returns how much this row adds to the reported count. The count stays the same as in format 8,
+// which had one row for each idempotency key and none of the rows that count as 0 here.
 std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "outcomes") return count_keys(row);
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
@@ -125,7 +125,7 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
 
 void RowScan::follow_chain(const Row& row, MessageLookup* messages) {
   ipam::AuditEntry entry = read_audit(row);
-  if (entry.id < cut_.id) return;  // It is about to be deleted.
+  if (entry.id < cut_.id) return;  // The entry is before the cut and will be deleted soon.
   if (entry.id == cut_.id) {
     if (entry.hash != cut_.hash)
       throw Damage(fmt::format("the hash of {} does not match the checkpoint of the audit log",

@@ -28,7 +28,8 @@ class RowScan {
   bool step(sqlite::Connection& connection, std::size_t rows_max, const ipam::AuditCut& cut = {});
 
   std::uint64_t rows() const { return rows_; }
-  // The count for users. It omits the bookkeeping of format 9, and counts each idempotency key.
+  // The number of rows that is reported to users. It omits the bookkeeping rows added since format
+  // 9, and counts each idempotency key as one row.
   std::uint64_t reported_rows() const { return reported_rows_; }
   // The id of the last audit entry that was verified.
   std::uint64_t audit_entries() const { return audit_entries_; }
@@ -41,7 +42,7 @@ class RowScan {
     std::int64_t integer = 0;
     std::string bytes;
   };
-  // `messages` is nullptr if the format has none.
+  // `messages` is nullptr if the file's format has no table of messages.
   void follow_chain(const Row& row, MessageLookup* messages);
 
   std::vector<Table> tables_;

@@ -47,7 +47,7 @@ void execute_migration(sqlite::Connection& connection, const Migration& migratio
 
 std::vector<Table> list_tables(sqlite::Connection& connection) {
   std::vector<Table> tables;
-  // History comes first, because a start has not verified it.
+  // The history tables are verified first, because a node does not verify them at startup.
   sqlite::Statement names = connection.prepare(
       "SELECT name, sql FROM sqlite_schema WHERE type = 'table' AND name <> 'meta' "
       "ORDER BY name = 'audit', name NOT GLOB 'old_*', rowid");

@@ -16,7 +16,7 @@ struct Table {
   std::string name;
   std::string sql;
   std::string key;               // The columns of the primary key, separated by commas.
-  std::vector<int> key_columns;  // Their positions in a row.
+  std::vector<int> key_columns;  // The positions of those columns in a row.
 
   bool operator==(const Table&) const = default;
 };

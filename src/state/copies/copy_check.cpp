@@ -13,7 +13,8 @@ CopyCheck::CopyCheck(sqlite::FileSystem& files, const std::filesystem::path& pat
   auto opened = Database::open_copy(files, path, migrations);
   if (!opened) throw std::runtime_error(opened.error());
   copy_ = std::move(opened).value();
-  // Unlike sqlite3_interrupt(), a progress handler also ends statements that start later.
+  // The check is cancelled through a progress handler, because sqlite3_interrupt() would not stop
+  // the statements that start after the call.
   constexpr int instructions_between_calls = 10'000;
   sqlite3_progress_handler(
       copy_->connection().handle(), instructions_between_calls,

@@ -14,7 +14,8 @@ namespace state {
 
 class CopyCheck {
  public:
-  // With Execution::caller, finish() does the work. Throws if the copy cannot be opened.
+  // Starts the check. With Execution::caller, no thread is started and finish() does the work.
+  // Throws if the copy cannot be opened.
   CopyCheck(sqlite::FileSystem& files, const std::filesystem::path& path, Execution execution,
             Migrations migrations);
   ~CopyCheck();  // Interrupts the thread and joins it.

@@ -21,7 +21,8 @@ void find_network(sqlite::Connection& connection, AuditPlaces& places, ipam::Net
   for (cidrs.start(id.value()); cidrs.step();)
     if (const auto prefix = ipam::parse_prefix(cidrs.text(0)))
       places.find(Place::of_network(id, *prefix), found);
-  // Its own entries remain after its old versions have been forgotten.
+  // The network's own audit entries are also found by its id, because they remain after its old
+  // versions have been deleted.
   const ipam::AuditQuery own{.limit = found.limit(),
                              .before = ipam::AuditId(found.end()),
                              .from = ipam::AuditId(found.begin()),
@@ -30,7 +31,7 @@ void find_network(sqlite::Connection& connection, AuditPlaces& places, ipam::Net
     found.add(entry.id.value());
 }
 
-// Returns the places of each condition, and those of the VRFs.
+// Returns one set of places for each condition of the query, and one for its VRFs.
 std::vector<std::vector<Place>> sets_of_places(const ipam::AuditPlacesQuery& wanted) {
   std::vector<std::vector<Place>> sets;
   for (const ipam::AuditCondition& condition : wanted.conditions) {

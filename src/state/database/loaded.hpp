@@ -17,8 +17,9 @@ struct Position {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   base::Bytes configuration;
-  // A command version that all members know as of this position. A file that is written or
-  // installed at the position goes through its migrations. The value itself is not stored.
+  // A command version that all members support at this position. When a file is written or
+  // installed at this position, the migrations up to that version are run. The value itself is not
+  // stored.
   ipam::CommandVersion command_version = 0;
 };
 
@@ -33,7 +34,8 @@ struct Loaded {
 // Says whether a thread of the store or the caller of perform_due() does the work.
 enum class Execution : std::uint8_t { thread, caller };
 
-// Ends every error that means that state.db is lost. A caller may replace it with its own advice.
+// This advice is appended to every error that means that state.db is lost. A caller may replace it
+// with different advice.
 inline constexpr std::string_view lost_database_remedy =
     "Move the data directory away. Then restore a backup, or add the node to the cluster under a "
     "new node id.";

@@ -13,12 +13,14 @@ namespace {
 constexpr std::uint64_t entries_per_block = 64;
 constexpr std::int64_t kind_of_vrf = 1;
 constexpr std::int64_t kind_of_cover = 2;
-constexpr std::int64_t kind_of_fields = 10;  // The number of the AuditField is added.
-// The kind of a network is one of these plus its prefix length, of which only 64 bits count.
+// The kind of a field is this plus the AuditField's value.
+constexpr std::int64_t kind_of_fields = 10;
+// The kind of a network is one of these constants plus its prefix length, which is capped at 64.
 constexpr std::int64_t kind_of_ipv4 = 100;
 constexpr std::int64_t kind_of_ipv6 = 200;
 constexpr int prefix_bits_max = 64;
-// Each one costs a search. With more of them, most entries of the log are likely to match.
+// The maximum number of overlapping networks to look up, each of which costs one search. With more
+// networks, most entries of the log are likely to match anyway.
 constexpr std::size_t networks_around_max = 2000;
 // One search for several sets of places reads about this many rows, which takes milliseconds.
 constexpr std::size_t intersected_rows_max = 5000;
@@ -92,7 +94,8 @@ void AuditPlaces::add(ipam::AuditId entry, const Place& place) {
   bits |= std::uint64_t{1} << (entry.value() % entries_per_block);
 }
 
-// A damaged row is replaced by one that names every entry, which a search tolerates.
+// Returns the stored bits of the place in the current block. For a damaged row it returns all bits,
+// which is safe because searches tolerate false matches.
 std::uint64_t AuditPlaces::stored_bits(const Place& place) {
   std::uint64_t bits = 0;
   select_.start(place.kind, place.value, place.network_id, block_, block_);
@@ -149,7 +152,8 @@ AuditPlaces::Block AuditPlaces::newest_block(const std::vector<Place>& places,
   return newest;
 }
 
-// Each set skips the blocks that it lacks, so the search costs about as much as its rarest set.
+// Each set in turn skips the blocks in which it has no entries, so the cost depends on the set with
+// the fewest entries.
 void AuditPlaces::find_in_all(const std::vector<std::vector<Place>>& sets, NewestIds& found) {
   ASSERT(waiting_.empty() && !sets.empty() && found.end() > 0);
   std::uint64_t block = (found.end() - 1) / entries_per_block;

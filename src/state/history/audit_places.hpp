@@ -18,19 +18,24 @@
 
 namespace state {
 
-// The first three columns of a row. The values are written to disk: never reuse one.
+// The first three columns of a row of `audit_places`. The values of `kind` are written to disk, so
+// a value must never be reused.
 struct Place {
-  std::int64_t kind = 0;  // 0 marks an entry whose place is unknown. Every search finds it.
+  // The kind 0 marks an entry whose place is unknown. Every search finds such an entry.
+  std::int64_t kind = 0;
   std::int64_t value = 0;
   std::int64_t network_id = 0;
 
   static Place of_vrf(ipam::VrfId vrf);
-  // The smallest prefix around an allocation or a reservation, or a network of one address. The
-  // entry that created an allocation has none, because `allocations` finds it.
+  // The place of the smallest prefix around an allocation or a reservation, or of a network with a
+  // single address. The entry that created an allocation is not indexed this way, because it can be
+  // found through the table `allocations`.
   static Place of_cover(std::uint64_t cover_key);
-  // A network and its contents, under the prefix that it had at that time.
+  // The place of a network and its contents. `prefix` is the network's prefix at the time of the
+  // entry.
   static Place of_network(ipam::NetworkId id, const ipam::Prefix& prefix);
-  // Two values can share a place, because it has only a hash of the value.
+  // The place of a value of an AuditField. Only a hash of the value is stored, so two values can
+  // share a place.
   static Place of_value(ipam::AuditField field, std::string_view value);
 
   friend bool operator==(const Place&, const Place&) = default;
@@ -45,7 +50,7 @@ class NewestIds {
   void add(std::uint64_t id);
   // Ends the search early. This id becomes the lowest one, so that the next search begins below it.
   void stop_at(std::uint64_t id);
-  // No lower id can still be among them.
+  // Returns the lowest id that can still be added to the result.
   std::uint64_t begin() const { return begin_; }
   std::uint64_t end() const { return end_; }
   std::size_t limit() const { return limit_; }
@@ -62,9 +67,9 @@ class AuditPlaces {
  public:
   explicit AuditPlaces(sqlite::Connection& connection);
 
-  // Saves looking for rows of blocks that cannot have any yet.
+  // Sets the id of the next audit entry, which avoids lookups of blocks that cannot have rows yet.
   void set_next_entry(std::uint64_t entry);
-  // The entry waits in memory until flush(), which must precede a commit and a search.
+  // Buffers the entry in memory. Call flush() before a commit or a search.
   void add(ipam::AuditId entry, const Place& place);
   void flush();
   // Deletes the blocks that lie completely before this entry.
@@ -73,7 +78,7 @@ class AuditPlaces {
   void find(const Place& place, NewestIds& found);
   // Finds the entries that concern at least one place of every set.
   void find_in_all(const std::vector<std::vector<Place>>& sets, NewestIds& found);
-  // Returns the networks that have ever overlapped the prefix, or nothing if there are too many.
+  // Returns the networks that have ever overlapped the prefix, or nullopt if there are too many.
   std::optional<std::vector<Place>> networks_around(const ipam::Prefix& prefix);
 
  private:
@@ -83,7 +88,8 @@ class AuditPlaces {
   };
 
   std::uint64_t stored_bits(const Place& place);
-  // Returns the highest block up to `highest` that concerns one of the places, or one without bits.
+  // Returns the highest block, up to `highest`, that has an entry for one of the places. If there
+  // is none, the result has no bits set.
   Block newest_block(const std::vector<Place>& places, std::uint64_t highest);
 
   sqlite::Statement put_, select_, select_next_, delete_;

@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::size_t cached_networks_max = 65'536;
 
-// VRFs, VLANs and labels have no place in the address space.
+// Returns the entry's object if it is a network, an allocation or a reservation. VRFs, VLANs and
+// labels have no place in the address space.
 std::optional<ipam::ObjectId> placed_object_of(const ipam::AuditEntry& entry) {
   const auto id = ipam::parse_object_id(entry.resource);
   const bool has_place =
@@ -98,7 +99,7 @@ void AuditTables::flush() {
 void AuditTables::cut(const ipam::AuditCut& cut) {
   ASSERT(cut.id > cut_.id);
   if (!cut_.id) {
-    // The start of the node has verified this row.
+    // This row was verified when the node started.
     sqlite::Statement row = connection_.prepare(fmt::format("{} WHERE id=1", select_audit_sql));
     if (!row.step()) throw Damage("audit-1 is missing from the audit log");
     const ipam::AuditEntry first = read_audit(row);
@@ -153,7 +154,8 @@ void AuditTables::add(ipam::AuditId entry, const ipam::Network& network) {
     places_.add(entry, Place::of_cover(cover_key(network.prefix)));
 }
 
-// Returns false if the allocation's network has ended in the same write.
+// Indexes an entry about an allocation. Returns false if the same write deleted the allocation's
+// network.
 bool AuditTables::add(const ipam::AuditEntry& entry, const ipam::Allocation& allocation,
                       ObjectVersions& versions, const std::function<void()>& flush_rows) {
   const std::uint64_t network_id = allocation.network_id.value();
@@ -189,7 +191,8 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
       if (network) places_.add(entry.id, Place::of_network(network->id, network->prefix));
       if (network) add_labels(entry.id, ipam::metadata_of(*network));
       add_labels(entry.id, ipam::metadata_of(one));
-      // An allocation that has ended can outlive its network, or lie outside a smaller one.
+      // A released or expired allocation can outlive its network, or lie outside the network after
+      // that was resized.
       if (!network || !network->prefix.contains(cover))
         places_.add(entry.id, Place::of_network(one.network_id, cover));
     } else if constexpr (requires { one.metadata; }) {
@@ -199,9 +202,11 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
   std::visit(add_object, object);
 }
 
-// This reads the same versions as GET /history, which decides by them whether the entry matches.
+// Indexes the entry by the versions of its object before and after the write. GET /history uses the
+// same versions to decide whether the entry matches.
 void AuditTables::add_by_versions(const ipam::AuditEntry& entry, ObjectVersions& versions) {
-  if (entry.action == ipam::gap_end_action) places_.add(entry.id, Place());  // All VRFs see it.
+  // Readers of every VRF see this entry, so every search must find it.
+  if (entry.action == ipam::gap_end_action) places_.add(entry.id, Place());
   const auto id = ipam::parse_object_id(entry.resource);
   if (!id) return;
   for (const ipam::Revision at : {entry.revision - 1, entry.revision})
@@ -213,8 +218,8 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
                         std::set<ipam::VrfId>* vrfs) {
   vrfs_of_write_.reset();
   if (vrfs != nullptr) vrfs_of_write_.emplace();
-  // An allocation moves only in a write that changes a network. In any other write, the version
-  // before an entry says where the allocation is, so nothing has to be read.
+  // An allocation moves only in a write that changes a network. In any other write, the change that
+  // precedes an audit entry shows where the allocation is, so no old version has to be read.
   const bool may_move = std::ranges::any_of(changes, changes_network);
   const bool has_same_labels = std::ranges::none_of(changes, may_relabel);
   NewObjects created;
@@ -247,13 +252,14 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
     if (appended == nullptr) continue;
     add_actor_and_action(appended->entry);
     const auto id = placed_object_of(appended->entry);
-    // The last entry of an undo only sums up the others.
+    // The last entry of an undo only summarizes the other entries, so it does not affect the set of
+    // VRFs.
     if (!id && appended->entry.action != ipam::undone_action) vrfs_of_write_.reset();
     try {
       if (id && add_from_changes(appended->entry, *id)) continue;
       if (id) flush_rows();
       add_by_versions(appended->entry, versions);
-    } catch (const Damage&) {  // A query that needs the damaged row reports it.
+    } catch (const Damage&) {  // The damage is reported by the first query that needs the row.
       connection_.reset_statements();
       places_.add(appended->entry.id, Place());
       vrfs_of_write_.reset();

@@ -1,11 +1,13 @@
 // The tables of format 12, which keep the audit log bounded and searchable.
 //
-// `audit_meta` has the checkpoint of the latest cut. The entry at the cut stays in `audit` until
-// the next cut, so that its successor has a previous hash, but no query returns it. The row also
-// has the hash and time of the very first entry, which identify the cluster.
+// `audit_meta` has the checkpoint of the latest cut, which is the point up to which old entries
+// were deleted. The entry at the cut stays in `audit` until the next cut, so that its successor has
+// a previous hash, but no query returns it. The row also has the hash and time of the very first
+// entry, which identify the cluster.
 //
 // `audit_places` is the index of audit_places.hpp. A migration must not take long, so the entries
-// from before it are indexed later in small steps, newest first. Used by Database alone.
+// that existed before the migration are indexed later in small steps, newest first. Only Database
+// uses this class.
 #pragma once
 
 #include <functional>
@@ -28,25 +30,27 @@ class AuditTables {
   // Must be called once, in the transaction of the migration.
   void begin(std::uint64_t next_entry);
   void read_meta(ipam::Counters& counters);
-  // Writes what waits in memory. It must precede a commit.
+  // Writes the buffered changes. Call this before a commit.
   void flush();
 
   // ---- the cut ----
   void cut(const ipam::AuditCut& cut);
-  // Returns the id, time and hash of the first entry once that has been cut.
+  // Returns the id, time and hash of the very first audit entry if a cut has deleted it, and
+  // otherwise nullopt.
   std::optional<ipam::AuditEntry> cut_first_entry() const;
   // Deletes at most this many entries before the cut, and returns true if more are left.
   bool delete_cut_entries(std::size_t rows_max);
 
   // ---- the index ----
-  // Indexes the entries among the changes of one write, which the tables must already hold.
-  // `before` are the counters before it, and `flush_rows` makes buffered rows readable.
-  // Unless `vrfs` is nullptr, it receives the VRFs of the write, or none if the write also concerns
-  // something outside of VRFs.
+  //
+  // Indexes the audit entries among the changes of one write, which the tables must already hold.
+  // `before` holds the counters before the write, and `flush_rows` makes buffered rows readable.
+  // Unless `vrfs` is nullptr, it receives the VRFs that the write affects, or an empty set if the
+  // write also affects something that belongs to no VRF.
   void index(const std::vector<ipam::Change>& changes, const ipam::Counters& before,
              ObjectVersions& versions, const std::function<void()>& flush_rows,
              std::set<ipam::VrfId>* vrfs = nullptr);
-  // The entries from this one on are indexed.
+  // Returns the id of the oldest indexed entry. All later entries are indexed too.
   std::uint64_t indexed_from() const { return indexed_from_; }
   bool has_unindexed_entries() const { return indexed_from_ > cut_.id.value() + 1; }
   void index_older_entries(ObjectVersions& versions, std::size_t count);
@@ -78,7 +82,8 @@ class AuditTables {
   std::uint64_t indexed_from_ = 1;
   bool has_new_meta_ = false;
   std::unordered_map<std::uint64_t, NetworkPlaces> networks_;  // a cache, by id
-  std::optional<std::set<ipam::VrfId>> vrfs_of_write_;  // index() collects them only on request.
+  // This is set only if the caller of index() asks for the VRFs.
+  std::optional<std::set<ipam::VrfId>> vrfs_of_write_;
 };
 
 }  // namespace state

@@ -12,7 +12,8 @@ namespace state {
 
 class CatalogTables {
  public:
-  explicit CatalogTables(sqlite::Connection& connection);  // The connection outlives this object.
+  // The connection must outlive this object.
+  explicit CatalogTables(sqlite::Connection& connection);
 
   // Prepares the tables that this format has. It must be called again after a migration.
   void open(std::int32_t format);
@@ -42,7 +43,7 @@ class CatalogTables {
   ipam::CatalogKinds::Tuple<OptionalTable> tables_;
   sqlite::Statement put_meta_;
   ipam::Revision history_begins_;
-  std::uint64_t next_vlan_ = 0, next_label_ = 0;  // as stored
+  std::uint64_t next_vlan_ = 0, next_label_ = 0;  // the values stored in `catalog_meta`
 };
 
 }  // namespace state

@@ -5,8 +5,8 @@
 namespace state {
 namespace {
 
-// Follows the audit entries with which undo records the new ids. Such an entry is always the last
-// one about the former id.
+// Finds the current id of an object that undos have restored, by following the audit entries that
+// record each new id. Such an entry is always the last entry about the former id.
 ipam::ObjectId latest_id(sqlite::Statement& last_entry, ipam::ObjectId id) {
   while (true) {
     const std::string resource = ipam::to_string(id);

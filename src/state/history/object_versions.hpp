@@ -1,5 +1,6 @@
 // Answers the queries about what a revision changed. Each answer takes a few index lookups per
-// object, and nothing is stored for it. Used by Database alone, for the length of one query.
+// object and needs no additional stored data. Only Database uses this struct, for the length of one
+// query.
 #pragma once
 
 #include <optional>

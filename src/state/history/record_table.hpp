@@ -16,7 +16,7 @@ class RecordTable {
  public:
   using Id = ipam::IdOfRecord<Record>;
 
-  // The connection outlives this object.
+  // The connection must outlive this object.
   explicit RecordTable(sqlite::Connection& connection)
       : versions(connection),
         put_(connection.prepare(put_sql())),
@@ -43,7 +43,7 @@ class RecordTable {
     return sql + "?)";
   }
 
-  // A record that this entry created has no earlier version.
+  // Keeps the record's previous version as history, unless this log entry created the record.
   void keep_version(Id id, std::uint64_t revision, const ipam::Counters& before) {
     ASSERT(id);
     if (id.value() < before.*ipam::id_counter<Id>) versions.supersede(id.value(), revision, {});

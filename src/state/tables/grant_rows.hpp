@@ -16,7 +16,7 @@ namespace state {
 
 class GrantRows {
  public:
-  explicit GrantRows(sqlite::Connection& connection);  // The connection outlives this object.
+  explicit GrantRows(sqlite::Connection& connection);  // The connection must outlive this object.
 
   void write(const ipam::Grant& grant);
   void erase(ipam::GrantId id) { delete_grant_.run(id.value()); }
@@ -34,7 +34,7 @@ class GrantRows {
   sqlite::Connection& connection_;
   sqlite::Statement put_grant_, delete_grant_, put_groups_, delete_groups_, put_meta_, put_owner_,
       delete_owner_, get_groups_, get_owner_;
-  std::uint64_t next_grant_ = 1;  // This is the stored value.
+  std::uint64_t next_grant_ = 1;  // the value stored in `grant_meta`
 };
 
 // These throw Damage if a value or the checksum is wrong.

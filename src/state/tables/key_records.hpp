@@ -1,6 +1,7 @@
 // The encoding of the column `records` of table `outcomes` (key_rows.hpp). The records follow each
 // other in revision order. Each has the fields of ipam::KeyRecord in their order (base/bytes.hpp).
-// The revision and the retention are varints, and the other numbers have eight bytes. Pure.
+// The revision and the retention are varints, and the other numbers have eight bytes. This code
+// does no I/O.
 #pragma once
 
 #include <functional>
@@ -12,9 +13,10 @@ namespace state {
 
 void append_key_record(base::Bytes& records, const ipam::KeyRecord& record);
 
-// The views refer to the records that are being read.
+// One decoded record. The views point into the bytes that are being read.
 struct StoredKey {
-  ipam::KeyRecord record;  // Its outcome is left empty, because most readers do not need a copy.
+  // `record.outcome` is left empty, because most readers do not need a copy.
+  ipam::KeyRecord record;
   base::BytesView outcome;
   base::BytesView encoded;  // This is the whole record.
 };

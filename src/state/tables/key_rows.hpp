@@ -2,9 +2,9 @@
 // idempotency keys of command version 3 and later (ipam::KeyRecord).
 //
 // A row of `outcomes` holds up to a page of records (key_records.hpp), so most keys are written and
-// deleted without a statement of their own. Its `last_revision` is the highest revision that it has
-// ever held. A key is therefore in the first row whose `last_revision` is not below its own
-// revision. Different nodes can divide the same keys into different rows.
+// deleted without a separate SQL statement. A row's `last_revision` is the highest revision that
+// the row has ever held. A key is therefore in the first row whose `last_revision` is at least the
+// key's revision. Different nodes can divide the same keys into different rows.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ namespace state {
 
 class KeyRows {
  public:
-  explicit KeyRows(sqlite::Connection& connection);  // The connection outlives this object.
+  explicit KeyRows(sqlite::Connection& connection);  // The connection must outlive this object.
 
   // REQUIRES: the revision is higher than that of all earlier records.
   void write(const ipam::KeyRecord& record);
@@ -46,7 +46,7 @@ class KeyRows {
 
   sqlite::Connection& connection_;
   sqlite::Statement insert_, replace_, delete_, select_, put_offset_;
-  KeyRow open_row_;  // It collects the records that are not in the table yet.
+  KeyRow open_row_;  // collects the records that are not in the table yet
   std::vector<ipam::Revision> erased_;
 };
 

@@ -84,7 +84,7 @@ constexpr std::array<Migration, 6> migration_table = {{
                               message TEXT NOT NULL, vrfs TEXT NOT NULL, crc INTEGER NOT NULL);)"},
 }};
 
-// The released binaries that know this command version open only format_first.
+// Released binaries with this command version can open only format_first.
 constexpr ipam::CommandVersion last_version_of_first_format = 2;
 
 static_assert(std::ranges::is_sorted(migration_table, {}, &Migration::command_version));

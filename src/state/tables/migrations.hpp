@@ -10,7 +10,8 @@
 
 namespace state {
 
-// The format of rows.hpp. Every new file starts in it, because other nodes may know no later one.
+// The format that rows.hpp defines. Every new file starts in this format, because other nodes may
+// not support a later format.
 inline constexpr std::int32_t format_first = 8;
 inline constexpr std::int32_t format_with_catalog = 9;        // catalog_tables.hpp
 inline constexpr std::int32_t format_with_observations = 10;  // observation_rows.hpp

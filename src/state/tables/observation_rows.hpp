@@ -11,7 +11,8 @@ namespace state {
 
 class ObservationRows {
  public:
-  explicit ObservationRows(sqlite::Connection& connection);  // The connection outlives this object.
+  // The connection must outlive this object.
+  explicit ObservationRows(sqlite::Connection& connection);
 
   void write(const ipam::Observation& observation);
   void erase(const ipam::ObservationsDeleted& range);

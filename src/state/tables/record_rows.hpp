@@ -3,8 +3,9 @@
 // numbers, enums and flags are INTEGER columns. Strings are TEXT, and so are tags and metadata,
 // which are stored as JSON. The schemas are in migrations.cpp.
 //
-// A released table cannot get another column, so a field that is marked with base::since() has
-// none. The two times of a VLAN or a label are stored next to its metadata (Extended in tags.hpp).
+// A released table cannot get another column, so a field that is marked with base::since() has no
+// column. The two timestamps of a VLAN or a label are stored next to its metadata (Extended in
+// tags.hpp).
 #pragma once
 
 #include <fmt/format.h>
