@@ -15,7 +15,7 @@ inline constexpr std::uint64_t subnets_max = 1000;  // networks that one command
 // The limit on the allocations and quarantines that one command moves or ends, plus the networks
 // that it creates for them. It equals the number of records that a transaction may create.
 inline constexpr std::size_t moves_max = 20'000;
-// Per command, because each release has an audit entry.
+// The releases of one command are limited, because each release has an audit entry.
 inline constexpr std::size_t releases_max = 10'000;
 // The bytes that one transaction or import may write, and the objects that it may visit. Both are
 // checked between operations, and each corresponds to about 0.2 seconds on the io thread.
