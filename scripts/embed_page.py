@@ -12,14 +12,16 @@ import sys
 
 TYPES = {'.html': 'text/html; charset=utf-8', '.css': 'text/css; charset=utf-8',
          '.js': 'text/javascript; charset=utf-8'}
-LITERAL_BYTES_MAX = 4000  # Longer literals are not portable.
+# The maximum length of one C++ string literal. Not all compilers accept longer ones.
+LITERAL_BYTES_MAX = 4000
 
 # A string or a regular expression could contain the start of a comment, so only these forms are
 # removed: a comment at the start of a line or after a statement, and a type annotation.
 COMMENT = re.compile(r'^ */\*(?s:.*?)\*/|^ *//.*|(?<=;) // .*|/\*\* @type \{.*?\} \*/ ?',
                      re.MULTILINE)
-# Spaces beside punctuation. The first group matches what must stay: a string, and the rest of a
-# line after a backtick or a slash, because templates and regular expressions are hard to match.
+# The following patterns remove spaces next to punctuation. The first group matches the text that
+# must stay unchanged: strings, and the rest of a line after a backtick or a slash, because template
+# literals and regular expressions are hard to match exactly.
 STRING = r"'(?:\\.|[^'\\])*'" + '|' + r'"(?:\\.|[^"\\])*"'
 SPACE = {'.js': re.compile(rf'({STRING}|[`/].*)| (?=[=?:&|{{(<>])|(?<=[=?:&|,;)<>]) '),
          '.css': re.compile(rf'({STRING})| (?=[{{}}])|(?<=[{{:;,]) ')}

@@ -15,7 +15,7 @@ COMPLETIONS = {
     'zsh': 'share/zsh/site-functions/_ipam',
     'fish': 'share/fish/vendor_completions.d/ipam.fish',
 }
-# These files are left behind by building the examples.
+# Building the examples creates these files, which must not be installed.
 BUILT = shutil.ignore_patterns('build*', 'ipam')
 
 

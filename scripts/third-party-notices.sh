@@ -4,7 +4,8 @@
 # With --built-using, prints the source packages and their versions for a Debian control file.
 set -euo pipefail
 
-# The name as `ipam version --verbose` prints it, the package, and the license under which we use it.
+# Each entry has the library's name as `ipam version --verbose` prints it, its Debian package, and
+# the license under which we use it.
 libraries=(
   'Asio|libasio-dev|Boost Software License 1.0'
   'Boost|libboost1.*-dev|Boost Software License 1.0'

@@ -6,9 +6,11 @@
 namespace raft {
 namespace {
 
-// A chunk may occupy the link for this fraction of the shortest timeout, by default 300 ms.
+// Sending one chunk may occupy the link for the shortest resend timeout divided by this number,
+// which is 300 ms with the default settings.
 constexpr std::uint64_t link_time_divisor = 6;
-// The next chunk may be twice as large, and the third round trip is a margin.
+// The resend timeout is this many round trips. Two are needed because the next chunk may be twice
+// as large, and the third is a safety margin.
 constexpr std::uint64_t round_trips_per_timeout = 3;
 
 }  // namespace
@@ -29,7 +31,8 @@ void ChunkPacing::restart() {
 }
 
 void ChunkPacing::on_acknowledged(std::uint64_t ticks) {
-  // The acknowledgement may belong to either copy, so it measures nothing (RFC 6298 §3).
+  // After a resend, the acknowledgement may be for the original chunk or for the copy, so it gives
+  // no valid round-trip time (RFC 6298 §3).
   if (std::exchange(was_resent_, false)) return;
   resend_ticks_ = timeout_ticks_ =
       std::clamp(round_trips_per_timeout * ticks, timeout_ticks_min_, timeout_ticks_max_);
@@ -42,7 +45,7 @@ void ChunkPacing::on_acknowledged(std::uint64_t ticks) {
     chunk_bytes_ = std::max(chunk_bytes_ / 2, chunk_bytes_min_);
 }
 
-// The first copy may still be on its way, so the second one is as small as possible.
+// The chunk that timed out may still occupy the link, so it is resent with the smallest chunk size.
 void ChunkPacing::on_timeout() {
   was_resent_ = true;
   chunk_bytes_ = chunk_bytes_min_;

@@ -14,7 +14,8 @@ namespace raft {
 
 class ChunkPacing {
  public:
-  // This size takes a quarter of a second at 128 kbit/s.
+  // The size of the first chunk of a transfer. Sending it takes a quarter of a second at 128
+  // kbit/s.
   static constexpr std::size_t first_chunk_bytes = 4096;
 
   ChunkPacing(std::size_t chunk_bytes_max, std::uint64_t timeout_ticks_min,
@@ -29,10 +30,12 @@ class ChunkPacing {
 
   // Forgets all measurements, for a transfer that starts at its first byte.
   void restart();
-  // `ticks` have passed since the chunk was last sent.
+  // Adjusts the chunk size and the timeout when a chunk is acknowledged. `ticks` is the time since
+  // that chunk was last sent.
   void on_acknowledged(std::uint64_t ticks);
   void on_timeout();
-  // The connection is down. Resending costs nothing then, so the backoff ends.
+  // Called when a chunk could not be sent because the connection is down. Further attempts put no
+  // load on the link, so the resend timeout returns to its value without backoff.
   void on_not_sent() { resend_ticks_ = timeout_ticks_; }
 
  private:

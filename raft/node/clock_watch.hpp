@@ -20,12 +20,12 @@ bool is_clock_off(std::int64_t offset_ms);
 class ClockWatch {
  public:
   struct News {
-    bool is_off = false;  // It is false if the clock has become correct again.
+    bool is_off = false;  // False if the clock has become correct again.
     std::string text;
   };
 
-  // Takes the offset of each member's clock from replicated time, for the members whose offset is
-  // known.
+  // Returns a report for each clock that has become wrong, or correct again, since the last call.
+  // `offsets_ms` has each member's offset from replicated time, if that offset is known.
   std::vector<News> look(NodeId self, const std::map<NodeId, std::int64_t>& offsets_ms);
 
  private:

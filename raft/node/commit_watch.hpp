@@ -17,7 +17,8 @@ class CommitWatch {
   CommitWatch(std::uint64_t patience_ticks, std::uint64_t interval_ticks)
       : patience_ticks_(patience_ticks), interval_ticks_(interval_ticks) {}
 
-  // Appends the messages that are due.
+  // Call this on every tick. On a stalled leader, it appends CommitStalled messages for the other
+  // members to `messages`.
   void tick(const RaftCore& core, std::vector<Message>& messages) {
     const bool has_advanced = std::exchange(commit_, core.commit()) != core.commit();
     const bool is_waiting = core.is_leader() && core.log().last_index() > commit_;
@@ -30,7 +31,8 @@ class CommitWatch {
       if (id != core.id()) messages.push_back({core.id(), id, core.term(), CommitStalled{}});
   }
 
-  // The report outlasts one lost message.
+  // Called when the leader reports that it is stalled. The report stays valid for three intervals,
+  // so that one lost message does not clear it.
   void on_leader_stalled() { reported_ticks_left_ = 3 * interval_ticks_; }
 
   bool is_stalled() const { return waiting_ticks_ >= patience_ticks_ || reported_ticks_left_ > 0; }

@@ -12,7 +12,8 @@
 namespace raft {
 namespace {
 
-// This is enough cached records for a few binary searches at a time.
+// The maximum number of this node's records that are cached. This is enough for a few concurrent
+// binary searches.
 constexpr std::size_t records_max = 512;
 
 }  // namespace
@@ -61,7 +62,8 @@ void Histories::receive(NodeId from, std::uint64_t run, const HistoryNews& news,
                         std::uint64_t incarnation) {
   Other& other = others_[from];
   if (other.run != run) {
-    // A new data directory is not expected to hold what the previous one held.
+    // If the other node has a new data directory, forget which records it was seen to hold. Lacking
+    // them is then no sign of a rollback.
     const std::uint64_t seen = other.incarnation == incarnation ? other.seen : 0;
     other = Other();
     other.run = run;
@@ -86,7 +88,8 @@ void Histories::on_record(const Record& own) {
   for (auto& [id, other] : others_) review(id, other);
 }
 
-// Every message that may have been lost is sent again.
+// Messages can be lost, so this schedules another message for each member whose comparison is
+// unfinished, and once per interval for all other members.
 void Histories::tick(const Configuration& members) {
   ++ticks_;
   for (const auto& [id, member] : members.members) {
@@ -98,7 +101,8 @@ void Histories::tick(const Configuration& members) {
   }
   for (auto& [id, other] : others_) {
     if (!other.fork_found_tick) continue;
-    // The other node needs this node's evidence even if it is not a member here.
+    // Send this node's evidence about the fork even if the other node is not in this node's
+    // configuration.
     if (other.verdict == Verdict::none || ticks_ % interval_ == 0) other.is_due = true;
     judge(id, other);
   }
@@ -121,7 +125,8 @@ std::uint64_t Histories::next_question(const Other& other) const {
 }
 
 void Histories::review(NodeId id, Other& other) {
-  bool waits = false;  // It waits for records of this node.
+  // True if the comparison needs a record of this node that has not been looked up yet.
+  bool waits = false;
   for (const Record& theirs : other.heard) {
     if (theirs.number == 0 || theirs.number > latest_.number) continue;
     const Record* const ours = own(theirs.number);
@@ -138,10 +143,13 @@ void Histories::review(NodeId id, Other& other) {
   const bool no_data = latest_.number == 0 || other.heard[0].number == 0;
   other.same = !other.different && (other.same || no_data || other.same_up_to > 0);
   if (other.same != was_same) other.is_due = true;
-  // While this node's latest record is not known, every history looks the same.
+  // Before this node knows its own latest record, every history appears to match, so such a match
+  // must not resolve an undecided fork.
   if (other.same && latest_.number != 0) undecided_.erase(id);
   if (other.question > latest_.number) {
-    other.question = 0;  // This node's latest record answers the question.
+    // This node does not have the requested record. Its latest record, which every message
+    // includes, serves as the response.
+    other.question = 0;
     other.is_due = true;
   } else if (const Record* const answer = other.question ? own(other.question) : nullptr) {
     other.answer = *answer;
@@ -165,9 +173,10 @@ void Histories::note_fork(NodeId id, Other& other) {
 
 // ---- deciding ----
 
-// Both nodes weigh the same facts, so their verdicts mirror each other. Missing evidence gets one
-// interval to arrive; nodes before protocol 4 send none. An undecided fork waits as long, because
-// the other node may learn from a third one that it was rolled back.
+// Decides which side of a fork was rolled back. Both nodes use the same facts, so they reach the
+// same conclusion. The decision waits up to one interval for the other node's evidence, which nodes
+// before protocol 4 never send. The verdict `undecided` is delayed by the same interval, because
+// the other node may still learn from a third node that it was rolled back.
 Verdict Histories::weigh(const Other& other) const {
   const auto& [ours, theirs] = *other.different;
   if (NODE_MUTANT(only_dates_tell))
@@ -190,7 +199,8 @@ Verdict Histories::weigh(const Other& other) const {
   return is_here ? Verdict::rolled_back_here : Verdict::rolled_back_there;
 }
 
-// The verdict is revised whenever the evidence changes: a client write may have been in flight.
+// Updates the verdict on a fork. A verdict can change when new evidence arrives, for example about
+// a client write that was still in flight.
 void Histories::judge(NodeId id, Other& other) {
   if (!other.fork_found_tick) return;
   const Verdict verdict = weigh(other);
@@ -225,8 +235,8 @@ std::vector<std::pair<NodeId, HistoryNews>> Histories::take_news() {
     HistoryNews news;
     news.latest = latest_;
     news.answer = std::exchange(other.answer, Record());
-    // This lets the other node find the difference too. It may not search on its own, because it
-    // does not count this node as a member.
+    // Send the first record that differs, so that the other node detects the fork too. If that node
+    // does not regard this node as a member, it does not search for the fork itself.
     if (other.fork_found_tick && news.answer.number == 0) news.answer = other.different->first;
     news.question = next_question(other);
     if (std::exchange(other.looks_again, false) && other.same) news.question = latest_.number;
@@ -270,8 +280,9 @@ bool Histories::stands_aside() const {
          (!undecided_.empty() && !NODE_MUTANT(undecided_goes_on));
 }
 
-// The other node may only lag behind a node of its own side that has client writes. That node needs
-// time to be found, and would make the fork undecided.
+// The wait is needed because the other node may merely lag behind a third node on its side of the
+// fork that has client writes. Finding that third node takes time, and its writes would make the
+// fork undecided.
 bool Histories::may_take_back(NodeId id) const {
   constexpr std::uint64_t patience_intervals = 3;
   return verdict_on(id) == Verdict::rolled_back_there &&

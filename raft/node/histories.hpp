@@ -32,12 +32,13 @@ enum class Verdict : std::uint8_t {
 // Two nodes with different histories.
 struct Fork {
   NodeId other;
-  // These are the first records that differ and the latest records of both nodes.
+  // own_first and other_first are the first records in which the two histories differ. own_last and
+  // other_last are the latest records of the two nodes.
   Record own_first, other_first;
   Record own_last, other_last;
-  // This node was rolled back, and the other one was not.
+  // True if this node was rolled back and the other node was not.
   bool is_here = false;
-  // Nothing shows which of the two was rolled back.
+  // True if the evidence does not show which of the two nodes was rolled back.
   bool is_undecided = false;
 
   // Describes the fork for the log and for clients whose writes are refused.
@@ -46,7 +47,7 @@ struct Fork {
 
 class Histories {
  public:
-  // `ticks` is the interval at which a node with a matching history is checked again.
+  // `interval_ticks` is the interval at which a node with a matching history is checked again.
   Histories(NodeId self, std::uint64_t interval_ticks) : self_(self), interval_(interval_ticks) {}
 
   // ---- inputs ----
@@ -59,9 +60,9 @@ class Histories {
   void receive(NodeId from, std::uint64_t run, const HistoryNews& news,
                std::uint64_t incarnation = 0);
   void receive(NodeId from, std::uint64_t run, const ForkEvidence& evidence);
-  // Called when is_open() has blocked a message from a process. A new process gets this node's
-  // history at once, because it may know records that this node has lost even if it does not count
-  // this node as a member.
+  // Called when is_open() has blocked a message. `run` identifies the sender's process. If that
+  // process is new, this node sends it its history at once. The sender may know of records that
+  // this node has lost, even if the sender does not regard this node as a member.
   void on_closed(NodeId from, std::uint64_t run);
   void tick(const Configuration& members);
   // Restores what an earlier process of this node had found.
@@ -69,52 +70,65 @@ class Histories {
 
   // ---- output ----
   std::set<std::uint64_t> take_lookups() { return std::exchange(lookups_, {}); }
-  // Returns the messages to send and their recipients. The driver adds the core's information.
+  // Returns the messages to send and their recipients. The driver fills in `committed` and
+  // `takes_back` from the Raft core.
   std::vector<std::pair<NodeId, HistoryNews>> take_news();
-  // What is sent after the news, if the histories have diverged.
+  // Returns the evidence to send to `other` after each message of take_news(). Returns nullopt
+  // unless the histories have diverged and this node's latest client write is known.
   std::optional<ForkEvidence> evidence_for(NodeId other) const;
   // Returns undecided() if it has changed since the last call.
   std::optional<std::set<NodeId>> take_undecided();
   // The forks that got a verdict, or a different one, since the last call.
   std::vector<Fork> take_forks() { return std::exchange(new_forks_, {}); }
 
-  // ---- queries ---- Whether messages of this process may pass, both ways. Programs that say
-  // nothing of their history (run 0) pass as they always did.
+  // ---- queries ----
+  // Returns true if Raft messages may be exchanged with the process `run` of the node `other`,
+  // which requires that both nodes have found their histories to match. Older versions do not
+  // report a history (their `run` is 0), and are exempt from this comparison.
   bool is_open(NodeId other, std::uint64_t run) const;
-  bool is_open(NodeId other) const;  // Checks the node's latest process; true if none was seen.
-  // This node was rolled back, and has since accepted writes or followed a leader.
+  // Like the overload above, for the latest known process of `other`. A node that has not reported
+  // a history yet is treated as having `run` 0.
+  bool is_open(NodeId other) const;
+  // Returns true if this node was rolled back to an old disk snapshot, and has since accepted
+  // writes or followed a leader.
   bool is_set_back() const { return set_back_; }
   // The nodes with which a fork is undecided. A node stays here until it shows the same history or
   // no data, or until new evidence decides the fork.
   const std::set<NodeId>& undecided() const { return undecided_; }
-  // This node must not vote, lead or accept entries.
+  // Returns true if this node must not vote, lead or accept entries, because it was rolled back or
+  // is part of an undecided fork.
   bool stands_aside() const;
-  // A fork was found, with or without a verdict.
+  // Returns true if a fork was found, whether or not it has a verdict yet.
   bool has_diverged() const;
   Verdict verdict_on(NodeId other) const;
-  // The other node counts as rolled back, and no contrary evidence has arrived for a while.
+  // Returns true if the other node counts as rolled back and the fork was found at least three
+  // intervals ago, which leaves time for contrary evidence to arrive.
   bool may_take_back(NodeId other) const;
   std::vector<Fork> forks() const;  // Returns only the forks that have a verdict.
 
  private:
   struct Other {
     std::uint64_t run = 0, incarnation = 0;
-    // These come from the other node's last message: its latest record and the requested record.
+    // The two records in the other node's last message: its latest record, and the record that this
+    // node had requested.
     std::array<Record, 2> heard;
-    std::uint64_t question = 0;  // the other node's open request; 0 if there is none
-    Record answer;               // to it
+    // The number of the record that the other node has requested, or 0 if no request is pending.
+    std::uint64_t question = 0;
+    Record answer;               // The requested record, which the next message sends.
     bool agrees = false;         // The other node has found that the histories match.
     std::uint64_t same_up_to = 0;
-    // Each node has seen the other one hold records up to these numbers. They survive restarts of
-    // the other node.
+    // `seen` is the highest record number that this node has seen the other node hold, and
+    // `was_seen` is the highest that the other node has seen this node hold. A restart of the other
+    // node does not reset `seen`.
     std::uint64_t seen = 0, was_seen = 0;
-    // The earliest known pair of different records has this node's record first.
+    // The earliest known pair of records that differ: this node's record, then the other node's.
     std::optional<std::pair<Record, Record>> different;
     bool same = false;
-    std::optional<std::uint64_t> fork_found_tick;  // `different` is the first record that differs
+    // The tick at which the search established that `different` is the very first difference.
+    std::optional<std::uint64_t> fork_found_tick;
     std::optional<ForkEvidence> evidence;
     Verdict verdict = Verdict::none;
-    bool is_due = false;       // A message must be sent.
+    bool is_due = false;       // A message must be sent to the other node.
     bool looks_again = false;  // The comparison is repeated although the histories matched.
   };
 

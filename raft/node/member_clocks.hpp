@@ -25,15 +25,16 @@ class MemberClocks {
   // Records a clock report that arrived at `monotonic_ms`. This node's own reports have no delay.
   void hear(NodeId from, const MemberClock& clock, std::int64_t monotonic_ms);
 
-  // Returns the wall clock of a member, or nullopt if the member is silent.
+  // Returns a member's wall clock as a base (see above), or nullopt if the member is silent.
   std::optional<std::int64_t> wall_base(NodeId id, std::int64_t monotonic_ms) const;
-  // Does the same for the member's replicated time. With `known`, the member must be certain of it.
+  // Like wall_base(), but for the member's replicated time. If `known` is true, it also returns
+  // nullopt if the member only has an estimate of that time.
   std::optional<std::int64_t> time_base(NodeId id, std::int64_t monotonic_ms, bool known) const;
 
  private:
   struct Heard {
-    // A message can be late but never early, so the greatest value of this interval and the
-    // previous one is used.
+    // A delayed report makes the sender's clock look behind, but never ahead. The best estimate is
+    // therefore the greatest base that was reported in the current interval or the previous one.
     std::int64_t wall_base = 0, wall_base_before = 0, span_end_ms = 0;
     std::int64_t time_base = 0;
     bool is_known = false;

@@ -27,7 +27,9 @@ class RemovalCheck {
     Term term;
     std::uint64_t round = 0;
     std::uint64_t asked_tick = 0;
-    std::uint64_t checked_tick = 0;  // If this is long ago, the requester has given up.
+    // The tick of the latest check() for this removal. After a long gap, the requester has given
+    // up, and the next check() starts again.
+    std::uint64_t checked_tick = 0;
   };
 
   const std::uint64_t patience_ticks_;

@@ -8,19 +8,23 @@
 namespace raft {
 namespace {
 
-// A write that waits for a checkpoint takes up to four syncs, and another one takes a single sync.
-// Equal disks can therefore differ by a factor of four at any moment.
+// Another member's storage counts as faster only if its delay is shorter by this factor. Identical
+// disks can differ by a factor of four, because a write that waits for a checkpoint takes up to
+// four syncs and a normal write takes one.
 constexpr std::uint64_t better_off_factor = 5;
-// A delay is noticeable from this fraction of the limit on.
+// A delay is noticeable, and is reported to other members, once it reaches the stall limit divided
+// by this number.
 constexpr std::uint64_t noticeable_divisor = 4;
-// These three are relative to disk_stall_ticks. A delay is remembered for one to two windows,
-// because the members do not write at the same moments.
+// The next three constants give the measurement window, the reporting rate and the lifetime of a
+// report, each relative to disk_stall_ticks. A delay is remembered for one to two windows, because
+// the members do not write at the same moments.
 constexpr std::uint64_t delay_window_stalls = 3;
 constexpr std::uint64_t reports_per_stall = 5;
 constexpr std::uint64_t report_life_stalls = 2;
-// The candidate and then a voter each finish the write in flight and write their vote.
+// An election can wait for this many consecutive disk writes: first the candidate and then a voter
+// must finish the write that is in flight and then write its vote.
 constexpr std::uint64_t writes_per_election = 4;
-// Longer delays count as one day, so that no report can cause an overflow.
+// Longer reported delays are capped at one day, so that no report can cause an overflow.
 constexpr std::uint64_t storage_delay_ms_max = 86'400'000;
 
 }  // namespace
@@ -98,7 +102,8 @@ bool StorageWatch::is_better_off(NodeId member) const {
          NODE_MUTANT(slow_successor_is_chosen);
 }
 
-// The fastest quorum decides, so a minority with hung disks does not delay an election.
+// Uses the write delay of the fastest majority of the voters, so that a minority with hung disks
+// does not delay an election.
 unsigned StorageWatch::election_delay_ticks() const {
   if (NODE_MUTANT(election_ignores_slow_disks)) return 0;
   std::uint64_t quorum_ticks = 0;

@@ -1,6 +1,7 @@
-// Measures how long this node waits for its storage, and knows the same of the other members. A
-// stalled leader uses this to find a successor that is better off, and an election uses it to wait
-// for votes that take long to write. Pure; part of Driver.
+// Measures how long this node waits for its storage, and collects the same measurements from the
+// other members. A leader with stalled storage uses them to find a successor with faster storage.
+// Elections use them to wait longer for votes that are slow to reach the disk. Pure; part of
+// Driver.
 //
 // A node reports its delays only while they are noticeable, so a silent member counts as fast. That
 // includes every node before protocol 5.
@@ -32,22 +33,28 @@ class StorageWatch {
     bool has_snapshot_to_send = false;
   };
 
-  // The core outlives this object. What it has applied so far counts as durable.
+  // `core` must outlive this object. The entries that it has applied so far are assumed to be
+  // durable.
   StorageWatch(const RaftCore& core, const Limits& limits)
       : core_(core), limits_(limits), loaded_(core.applied()) {}
 
   void on_write_begun() { write_began_tick_ = now_ticks_; }
   void on_write_done() { write_began_tick_.reset(); }
-  // Appends the reports that are due.
+  // Measures the current delays. If a report is due, appends a message for each other member to
+  // `messages`.
   void tick(const HostState& state, std::vector<Message>& messages);
   void hear(NodeId from, const StorageDelay& delay);
 
-  // Returns what is stalled on this node now, if anything is.
+  // Returns whether this node's log write or the saving of its state is stalled now, or nullopt if
+  // neither is.
   std::optional<HandOverCause> stall() const;
-  // A host saves its state before it makes a snapshot, so a later snapshot explains no delay.
+  // Returns true if the host already had a snapshot to send when the current delay in saving its
+  // state began. Only such a snapshot can explain the delay, because a host saves its state before
+  // it creates a snapshot.
   bool began_during_snapshot() const { return timed_during_snapshot_; }
   bool is_stalled(NodeId member) const;
-  // Returns true if the member's storage is so much faster that the difference is not chance.
+  // Returns true if the member's storage is so much faster than this node's that normal variation
+  // cannot explain the difference.
   bool is_better_off(NodeId member) const;
   // The time that slow disks may add to an election. It is 0 while the disks are fast.
   unsigned election_delay_ticks() const;
@@ -66,7 +73,8 @@ class StorageWatch {
   void report(std::vector<Message>& messages);
   // The longest recent delays of this node or of another member, if they are noticeable.
   Delay recent(NodeId member) const;
-  // Both delays on one scale, on which disk_stall_ticks is the limit.
+  // Combines the write delay and the state delay into one number. The storage counts as stalled
+  // when that number reaches disk_stall_ticks.
   std::uint64_t severity(const Delay& delay) const;
 
   const RaftCore& core_;
@@ -75,12 +83,14 @@ class StorageWatch {
   std::uint64_t now_ticks_ = 0;
 
   std::optional<std::uint64_t> write_began_tick_;
-  // One applied entry at a time is timed until it is durable in the host's state.
+  // The applied entry that is being timed. The state delay is measured for one entry at a time,
+  // until that entry is durable in the host's state.
   Index timed_;
   std::uint64_t timed_since_tick_ = 0;
   bool timed_during_snapshot_ = false;
   Delay current_;
-  Delay longest_, longest_before_;  // These cover the current window and the previous one.
+  // The longest delays in the current measurement window and in the previous one.
+  Delay longest_, longest_before_;
 
   std::uint64_t next_report_tick_ = 0;
   std::map<NodeId, Report> reports_;

@@ -10,9 +10,11 @@
 namespace raft {
 namespace {
 
-// A new leader that does not know the time waits this many intervals for silent voters.
+// A new leader that does not know the replicated time waits this many reporting intervals for the
+// voters that have not reported their clocks.
 constexpr std::uint64_t patience_intervals = 2;
-// It waits longer if no majority has reported yet. Nodes before protocol 3 never report.
+// The leader waits this many intervals instead if not even a majority has reported. Nodes before
+// protocol 3 never report their clocks.
 constexpr std::uint64_t majority_patience_intervals = 6;
 
 }  // namespace
@@ -21,8 +23,9 @@ void Timekeeping::hear(std::int64_t stamp_ms) {
   heard_stamp_ms_ = std::max(heard_stamp_ms_.value_or(stamp_ms), stamp_ms);
 }
 
-// The stamps that a node receives while it catches up say nothing about the present, because a
-// later entry may step the time back.
+// Takes the current time from the timestamp of the last command in the message. Entries before the
+// leader's commit index are ignored: their timestamps may be wrong by now, because a later entry
+// may have stepped the time back.
 void Timekeeping::hear(const AppendEntries& append) {
   leader_commit_ = std::max(leader_commit_, append.commit);
   for (auto entry = append.entries.rbegin(); entry != append.entries.rend(); ++entry) {
@@ -34,7 +37,8 @@ void Timekeeping::hear(const AppendEntries& append) {
 }
 
 void Timekeeping::hear(Term term, const LeaderTime& time) {
-  // This may be the first message of a leader that the core does not know yet.
+  // Ignore earlier leaders. A higher term is accepted, because this may be the first message from a
+  // new leader that the core does not know yet.
   if (term < std::max(core_.term(), heard_term_) && !NODE_MUTANT(earlier_leader_sets_time)) return;
   if (std::exchange(heard_term_, term) != term) heard_leader_ms_.reset();
   heard_leader_ms_ = std::max(heard_leader_ms_.value_or(time.time_ms), time.time_ms);
@@ -52,8 +56,9 @@ void Timekeeping::on_applied(Index index, std::int64_t stamp_ms) {
 void Timekeeping::on_state_time(std::int64_t timestamp_ms) {
   if (core_.applied() < step_index_) return;
   if (timestamp_ms > 0 && timestamp_ms != clock_.floor_ms()) clock_.set_floor(timestamp_ms);
-  // The time that the files held at the start may be of any age. A later increase, from a snapshot
-  // or from an entry that advanced the time, counts like a leader's timestamp.
+  // The first value comes from the files at startup and may be arbitrarily old, so it is not used
+  // as the current time. A later increase, caused by a snapshot or by an entry that advanced the
+  // time, is treated like a timestamp from the leader.
   const bool has_risen = state_time_ms_ && timestamp_ms > *state_time_ms_;
   if (has_risen && !leads_ && heard_term_ && core_.applied() >= leader_commit_) hear(timestamp_ms);
   state_time_ms_ = timestamp_ms;
@@ -75,7 +80,8 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
   is_caught_up_ = leads_ && (has_applied_earlier_commands() || NODE_MUTANT(stamps_before_replay));
   if (is_caught_up_ && !clock_.is_known()) agree(now);
   if (can_stamp()) clock_.continue_from_floor(now);
-  // A change is sent at once, because a new leader may be waiting for it.
+  // If the leader or this node's knowledge of the time has changed, report without waiting for the
+  // interval, because a new leader may be waiting for the report.
   const bool is_news = core_.leader() != told_leader_ || clock_.is_known() != told_known_ ||
                        can_stamp() != told_time_;
   if (now_ticks_ < tell_tick_ && !is_news) return;
@@ -94,8 +100,9 @@ bool Timekeeping::has_applied_earlier_commands() const {
   return true;
 }
 
-// A node that has heard from a leader since its start knows the time. If no node has, all of them
-// were down, and each voter has only an estimate.
+// Establishes the replicated time on a new leader that does not know it. Any member that has heard
+// from a leader since it started knows the time, so its value is adopted. If there is no such
+// member, the whole cluster was down, and the time is derived from the voters' estimates.
 void Timekeeping::agree(const ClockReading& now) {
   const Configuration& members = core_.configuration();
   if (NODE_MUTANT(first_leader_believes_itself))
@@ -158,8 +165,9 @@ std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
   }
   if (NODE_MUTANT(first_step_is_never_back) && by_ms < 0 && step_index_ == Index())
     return std::nullopt;
-  // The time lands at least as far behind the clock as it was before, and is then slewed. Otherwise
-  // the step would take that difference from the deadlines that it does not move.
+  // Step to a time slightly behind the wall clock, by at least the previous lag; the rest is
+  // corrected gradually. A larger step would shorten the deadlines that the step does not move by
+  // that lag.
   return TimeStep{by_ms - std::max(lag_ms_, ReplicatedClock::saved_offset_slack_ms), is_at_start};
 }
 

@@ -17,7 +17,7 @@ namespace raft {
 // The difference between the wall clock of a cluster's only member and replicated time.
 struct TimeStep {
   std::int64_t by_ms = 0;  // negative if the wall clock is behind
-  // The difference was already there when this process started.
+  // True if the difference already existed when this process started.
   bool is_at_start = false;
 };
 
@@ -31,7 +31,7 @@ class Timekeeping {
       lag_ms_ = -*saved_offset_ms;
   }
 
-  // ---- what is heard; it counts from the next advance(), which knows when that is ----
+  // ---- inputs; received times take effect in the next advance(), which has a clock reading ----
   void hear(const AppendEntries& append);
   void hear(Term term, const LeaderTime& time);
   void hear(NodeId from, const MemberClock& clock);
@@ -39,11 +39,12 @@ class Timekeeping {
   void on_applied(Index index, std::int64_t stamp_ms);
 
   void tick() { ++now_ticks_; }
-  // Appends the clock reports for the other members. It is called in each turn and on each tick.
+  // Processes the received times, and appends clock reports for the other members to `messages` if
+  // they are due. Driver calls this in each of its turns and on each tick.
   void advance(const ClockReading& now, std::vector<Message>& messages);
 
-  // A new leader stamps nothing until it knows the time and has applied the commands of earlier
-  // terms, because one of them may step the time.
+  // Returns true if this node may put timestamps on new entries. A new leader must first know the
+  // time and apply the commands of earlier terms, because one of those commands may step the time.
   bool can_stamp() const { return is_caught_up_ && clock_.is_known(); }
   std::int64_t stamp(const ClockReading& now) { return clock_.lead(now); }
 
@@ -54,14 +55,18 @@ class Timekeeping {
   std::optional<std::int64_t> take_offset_to_save(const ClockReading& now) {
     return clock_.take_offset_to_save(now);
   }
-  // Applies only to a leader. If replicated time is too far behind the wall clocks, the host must
-  // propose an entry that advances the time and all running deadlines.
+  // Returns the time to advance to if this node is the leader and replicated time is too far behind
+  // the members' wall clocks. The host must then propose an entry that advances the time and all
+  // running deadlines.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
-  // The step that the only member of a cluster needs to match its wall clock, if there is one.
+  // If this node is the cluster's only member and replicated time is too far from its wall clock,
+  // returns the step that corrects the difference.
   std::optional<TimeStep> wanted_step(const ClockReading& now);
-  // The entry at `index` makes that step. Later entries are stamped with the new time.
+  // Moves the time by `by_ms`, as the log entry at `index` orders. Later entries get timestamps in
+  // the new time.
   void step(std::int64_t by_ms, Index index);
-  // How far a member's wall clock is ahead of replicated time. nullopt: one of them is not known.
+  // Returns how far a member's wall clock is ahead of replicated time, or nullopt if either of the
+  // two is unknown.
   std::optional<std::int64_t> clock_offset_ms(NodeId id, const ClockReading& now) const;
 
  private:
@@ -91,7 +96,7 @@ class Timekeeping {
   bool leads_ = false;
   bool is_caught_up_ = false;  // This node leads and has applied all commands of earlier terms.
   std::uint64_t leads_since_tick_ = 0;
-  std::uint64_t tell_tick_ = 0;  // when the next interval begins
+  std::uint64_t tell_tick_ = 0;  // the tick at which the next clock reports are due
   NodeId told_leader_;
   bool told_known_ = false, told_time_ = false;
 };

@@ -25,7 +25,8 @@ class Dialer::Race : public std::enable_shared_from_this<Race> {
 
   asio::awaitable<void> run() {
     start_next();
-    asio::error_code ignored;  // Only end() ends the wait.
+    // The timer never expires. end() cancels it, so the error is expected.
+    asio::error_code ignored;
     if (!ended_) co_await over_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
   }
 
@@ -113,9 +114,10 @@ class Dialer::Race : public std::enable_shared_from_this<Race> {
   asio::io_context& io_;
   const TransportLimits limits_;
   const std::vector<Endpoint> endpoints_;
-  std::vector<std::unique_ptr<Attempt>> attempts_;  // in the order of the endpoints
+  std::vector<std::unique_ptr<Attempt>> attempts_;  // the attempts, in endpoint order
   asio::steady_timer next_;
-  asio::steady_timer over_;  // never expires
+  // run() waits on this timer, which never expires, until end() cancels it.
+  asio::steady_timer over_;
   Attempt* winner_ = nullptr;
   bool ended_ = false;
 };

@@ -62,7 +62,8 @@ class Dialer {
   // Fills `known_`, and returns the error if the lookup failed.
   asio::awaitable<asio::error_code> resolve();
   std::vector<Endpoint> in_order() const;
-  // Returns true if the endpoint is known only from seen_at().
+  // Returns true if the endpoint did not come from the node's configured address, but only from
+  // seen_at().
   bool is_guess(const std::optional<Endpoint>& endpoint) const;
 
   asio::io_context& io_;
@@ -75,7 +76,8 @@ class Dialer {
   std::optional<Endpoint> seen_;
   std::string seen_host_;
   std::optional<Endpoint> last_;
-  std::shared_ptr<Race> race_;  // It is set while dial() connects.
+  // The parallel connection attempts. This is set only while dial() is connecting.
+  std::shared_ptr<Race> race_;
 };
 
 }  // namespace raft

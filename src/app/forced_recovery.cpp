@@ -15,7 +15,8 @@ base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& 
                                                             const raft::Recovery& plan,
                                                             state::GapOptions gap) {
   const std::filesystem::path marker = spec.data_dir / recovery_marker_name;
-  // The node resumes at its saved offset from the wall clock, which must not shorten the period.
+  // After the restart, the node's time is the wall clock plus the saved offset. Add a positive
+  // offset here, because it would otherwise shorten the grace period.
   gap.wall_now += std::max<std::int64_t>(node.durable.clock_offset_ms.value_or(0), 0);
   state::WrittenGap written;
   try {

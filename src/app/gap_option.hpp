@@ -46,14 +46,15 @@ inline base::Result<state::GapOptions, cli::CommandError> read_gap(
   return state::GapOptions{*size, static_cast<std::uint32_t>(*seconds), now.count()};
 }
 
-// One line of the command's output.
+// Returns the output line that says how many IDs and revisions are skipped.
 inline std::string describe_gap(std::uint64_t gap) {
   if (gap == 0)
     return "Gap:   none. Ids, fencing tokens and revisions of lost writes are reused.\n";
   return fmt::format("Gap:   ids, fencing tokens and revisions skip ahead by {} (--gap).\n", gap);
 }
 
-// Lines of the command's output. `written` is empty if the command only shows what it would do.
+// Returns the output lines that describe the grace period. `written` is empty if the command only
+// shows what it would do.
 inline std::string describe_grace(const state::GapOptions& options,
                                   const std::optional<state::WrittenGap>& written) {
   if (options.grace_seconds == 0)
@@ -72,7 +73,7 @@ inline std::string describe_grace(const state::GapOptions& options,
       written->extended_quarantines);
 }
 
-// The same facts as fields of the JSON output.
+// Adds the facts that describe_grace() prints to the JSON output.
 inline void add_grace(boost::json::object& output, const state::GapOptions& options,
                       const std::optional<state::WrittenGap>& written) {
   output["grace_seconds"] = options.grace_seconds;

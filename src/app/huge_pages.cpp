@@ -1,11 +1,12 @@
 // Asks the kernel for transparent huge pages in two cases. This file is compiled only if the binary
 // is linked with tcmalloc.
 //
-// Before main(), tcmalloc clears a page map of 2 MiB in the first memory that it requests. The page
-// faults for that take a third of the start, which a container runtime waits for in every CNI call.
+// The first case is startup. Before main(), tcmalloc clears a page map of 2 MiB in the first memory
+// that it requests. With ordinary pages, the resulting page faults take a third of the startup
+// time, and a container runtime waits for that in every CNI call.
 //
-// A large heap has fewer TLB misses and page faults with huge pages. A small heap keeps ordinary
-// pages, so that clients and small servers do not use more memory.
+// The second case is a large heap, which has fewer TLB misses and page faults with huge pages. A
+// small heap keeps ordinary pages, so that clients and small servers do not use more memory.
 #include <gperftools/malloc_extension.h>
 #include <sys/mman.h>
 
@@ -45,7 +46,8 @@ class HugePageAllocator : public SysAllocator {
 
 }  // namespace
 
-// This replaces a weak function of tcmalloc. It runs before malloc works.
+// Overrides a weak symbol of tcmalloc to install the allocator above. This runs before malloc
+// works, so it must not use the heap.
 SysAllocator* tc_get_sysalloc_override(SysAllocator* system) {
   alignas(HugePageAllocator) static std::array<std::byte, sizeof(HugePageAllocator)> storage;
   return new (storage.data()) HugePageAllocator(system);

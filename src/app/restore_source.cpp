@@ -12,7 +12,8 @@
 namespace server {
 namespace {
 
-// SQLite keeps the write-ahead log beside the file itself, not beside a link to it.
+// Resolves symbolic links, because SQLite keeps the write-ahead log next to the real file and not
+// next to a link to that file.
 std::filesystem::path resolved(const std::filesystem::path& path) {
   std::error_code ec;
   return std::filesystem::weakly_canonical(std::filesystem::absolute(path, ec), ec);
@@ -44,7 +45,8 @@ base::Result<base::Ok, std::string> copy_bytes(sqlite::FileSystem& files, const 
 
 bool is_node_database(const std::string& source) {
   if (cli::is_stream(source)) return false;
-  // SQLite's file format §1.3: the write version is 2 in write-ahead mode.
+  // The offset of the "write version" byte in the database header. Its value is 2 in write-ahead
+  // mode (SQLite's file format §1.3).
   constexpr std::streamoff write_version_offset = 18;
   std::ifstream file(source, std::ios::binary);
   std::error_code ec;

@@ -13,7 +13,8 @@
 
 namespace server {
 
-// Returns false only if there is certainly no database. An unreadable directory counts as one.
+// Returns false only if there is certainly no database. A directory that cannot be read is assumed
+// to contain a database.
 bool has_database(const std::filesystem::path& directory);
 // Returns true if this user cannot even check whether the directory exists, for example because it
 // is inside another user's directory.
@@ -42,7 +43,7 @@ class UnmadeDatabase : public client::Connection {
   const Open open_;
   const std::function<void(const std::string&)> note_;
   std::filesystem::path empty_directory_;
-  // It leads to a temporary empty database until the real one exists.
+  // This connection uses a temporary empty database until the real database exists.
   std::unique_ptr<client::Connection> connection_;
   bool is_made_ = false;
 };

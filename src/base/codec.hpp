@@ -232,7 +232,7 @@ void get(Decoder& in, Boxed<T>& value) {
   if (!value) in.fail();  // A default value must be encoded as absent.
 }
 
-// ---- one of several; which one it is stands in a byte that the format chooses ----
+// ---- variants; the caller encodes the index of the alternative separately ----
 
 template <class... T>
 void put_alternative(Encoder& out, const std::variant<T...>& value) {

@@ -78,7 +78,7 @@ inline constexpr std::array table = {
 // One count for each row of the table.
 using Counts = std::array<std::uint64_t, table.size()>;
 
-// The counts belong to the process, because a simulator runs one cluster at a time on one thread.
+// In this build the macro does nothing, but the compiler still checks the name and the condition.
 inline Counts counts{};
 
 inline void count(Situation situation, bool occurred = true) {

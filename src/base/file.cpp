@@ -35,8 +35,8 @@ class OpenFile {
 
 std::error_code write_draft(const fs::path& draft, std::string_view text, Durability durability,
                             Permissions permissions) {
-  // A crashed process with the same ID may have left a draft. It is not reused, because it could
-  // have wider permissions or be a symbolic link.
+  // A crashed process with the same ID may have left a temporary file with this name. Delete that
+  // file instead of reusing it, because it could have wider permissions or be a symbolic link.
   ::unlink(draft.c_str());
   const mode_t mode = permissions ? static_cast<mode_t>(*permissions) : 0644;
   const OpenFile file(draft, O_WRONLY | O_CREAT | O_EXCL, mode);
@@ -55,7 +55,7 @@ std::error_code rename_over(const fs::path& from, const fs::path& to) {
 
 std::error_code write_and_rename(const fs::path& path, std::string_view text, Durability durability,
                                  Permissions permissions, decltype(rename_over)& rename) {
-  // The process ID keeps two processes from writing into the same draft.
+  // The name includes the process ID, so that two processes never write to the same temporary file.
   const fs::path draft = path.string() + "." + std::to_string(::getpid()) + ".tmp";
   std::error_code error = write_draft(draft, text, durability, permissions);
   if (!error) error = rename(draft, path);
@@ -113,7 +113,8 @@ std::error_code rename_new(const fs::path& from, const fs::path& to) {
     return {};
   }
   if (errno == EEXIST) return last_error();
-  // On a file system without hard links, the check and the renaming are two steps.
+  // The file system has no hard links. Check for an existing file and then rename, which is not
+  // atomic.
   struct stat existing {};
   if (::lstat(to.c_str(), &existing) == 0) return std::make_error_code(std::errc::file_exists);
   return errno == ENOENT ? rename_over(from, to) : last_error();

@@ -34,8 +34,10 @@ class LogQueue {
 
  private:
   struct Shared;
-  const std::shared_ptr<Shared> shared_;  // A thread that is stuck in write() outlives the queue.
-  std::thread thread_;                    // It starts with the first line.
+  // The state that is shared with the thread. It is reference-counted, because a thread that is
+  // stuck in write() outlives the queue.
+  const std::shared_ptr<Shared> shared_;
+  std::thread thread_;                    // The thread is started when the first line is pushed.
 };
 
 }  // namespace base

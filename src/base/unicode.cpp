@@ -86,7 +86,7 @@ constexpr auto folded_runs = std::to_array<FoldedRun>({
 static_assert(std::ranges::is_sorted(folded_runs, {}, &FoldedRun::last));
 
 char32_t folded_character(char32_t c) {
-  // The dotted and the dotless I of Turkish are both found as "i".
+  // Fold Turkish dotted and dotless I to "i", so that a search for "i" finds both.
   if (c == U'\u0130' || c == U'\u0131') return U'i';
   const auto* const run = std::ranges::lower_bound(folded_runs, c, {}, &FoldedRun::last);
   if (run == folded_runs.end() || c < run->first || (c - run->first) % run->step != 0) return c;

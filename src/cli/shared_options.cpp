@@ -25,7 +25,8 @@ constexpr std::string_view commands_with_network[] = {
     "network split",   "release",          "reservation add",  "reservation delete",
     "reservation edit", "reservation list", "stats"};
 
-// The commands with these first words add nothing to the history that could have a message.
+// Commands that begin with one of these words have no --message option, because they make no change
+// that is recorded with a message in the history.
 constexpr std::string_view groups_without_message[] = {"backup", "cluster", "demo",   "dhcp",
                                                        "dns",    "notify",  "service"};
 

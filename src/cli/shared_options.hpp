@@ -17,8 +17,9 @@ CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arg
 // Returns true for the commands that take --stale: lists, commands whose last word is "show", and
 // those that are named in shared_options.cpp.
 bool is_read_command(const CommandSpec& spec);
-// Returns true if this call changes no data in ipam. Besides the read commands, these are dry runs
-// and the synchronizations, which take no --stale because they would publish outdated data.
+// Returns true if this invocation changes no data in ipam. That is true for the read commands, for
+// dry runs, and for `dns sync` and `dhcp sync`. The last two do not accept --stale, because they
+// would then publish outdated data.
 bool only_reads(const CommandSpec& spec, const Arguments& arguments);
 
 // Returns true if the output is a table on a terminal. Output to a pipe must keep its layout.
@@ -27,7 +28,8 @@ bool is_for_terminal(const Context& context);
 bool is_arranged(const Arguments& arguments);
 // Returns the names in --sort or --columns.
 std::vector<std::string> names_in(const Arguments& arguments, const std::string& option);
-// Prints the JSON response of a list command that is an object, and rejects --sort and --columns.
+// Prints the response of a list command whose JSON output is an object instead of an array. It
+// fails if --sort or --columns is given.
 CommandResult print_json_object(Context& context, const std::string& response);
 
 // Prints every field of the object in a response.

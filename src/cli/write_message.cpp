@@ -28,7 +28,8 @@ CommandResult use_message(const Arguments& arguments, Client& client) {
     return base::fail(
         failed("the server's version cannot record a message, so nothing was changed. Upgrade the "
                "server, or omit --message"));
-  // The write itself reports any other failure, but it should not wait for a dead server again.
+  // If the server is unreachable, fail now, so that the write does not wait for it a second time.
+  // Any other failure of the probe is ignored, because the write itself reports it.
   if (!probe && probe.error().code == ExitCode::not_reachable) return base::fail(probe.error());
   client.set_message(std::move(message));
   return base::Ok{};

@@ -12,7 +12,8 @@ CommandResult check_message(const Arguments& arguments);
 // first sends a read that such a server refuses.
 CommandResult use_message(const Arguments& arguments, Client& client);
 
-// A table has this column only if a row has a message. In a CSV, a message is never a formula.
+// Returns the column for messages. A table shows it only if at least one row has a message. In CSV
+// output, a message that a spreadsheet would treat as a formula gets a leading apostrophe.
 Column message_column(OutputFormat format, Shown shown);
 
 }  // namespace cli

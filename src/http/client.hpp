@@ -1,6 +1,7 @@
-// A client is a token, a user or an address, however many connections it uses. All work for a
-// client runs in its turn, so that no client can monopolize the io thread (turns.hpp). Client is a
-// handle that is cheap to copy, and it is used only on the io thread.
+// A client is a token, a user or an IP address, regardless of how many connections it uses. All
+// work for a client is scheduled in turns with the work of other clients, so that no client can
+// monopolize the io thread (turns.hpp). Client is a handle that is cheap to copy, and it is used
+// only on the io thread.
 #pragma once
 
 #include <chrono>
@@ -19,27 +20,32 @@ struct Account;
 // Identifies the client of a request. The server's owner derives it from the request headers.
 struct Sender {
   std::string name;  // equal for all requests of one client
-  // No client pauses for an unauthenticated client, and all such clients share a small amount of
-  // memory for request bodies.
+  // True for an unauthenticated client. The scheduler never pauses other clients in its favor, and
+  // all such clients share a small amount of memory for request bodies.
   bool is_stranger = false;
 };
 
-// The work in one lane is done in order, and does not wait for the client's other lanes.
+// Each client has one queue of work for each lane. The work in a lane runs in order, and does not
+// wait for the client's other lanes.
 enum class Lane : std::uint8_t {
-  events,  // It runs first, so that a client's watches keep up with its writes.
+  events,  // Events have priority, so that a client's watches keep up with its writes.
   reads,
   lists,  // This includes all other work that may read the disk.
   writes,
 };
 inline constexpr std::size_t lane_count = 4;
 
-// A lane waits while it has this many records in flight. A newly arriving client therefore finds at
-// most this amount and one more request of that client ahead of it, in the log or at the disk.
+// The cost of a request is estimated as the number of records that it may touch. A lane starts no
+// more work while the total cost of its requests in flight is at least this number. This limits how
+// much of one client's work can be queued ahead of another client, in the Raft log or at the disk.
 inline constexpr std::size_t burden_max = 4000;
-// From this size on, the time that a request is in flight is charged to its client.
+// If a request may touch at least this many records, the time that it is in flight is charged to
+// its client as if it were time on the io thread.
 inline constexpr std::size_t burden_timed_min = 100;
 
-// Represents work that continues outside the client's turns for as long as this object lives.
+// Counts the estimated cost of a request against its client's lane for as long as this object
+// lives. It is used for work that continues outside the client's turns, such as a write that is
+// being committed.
 class Burden {
  public:
   Burden() = default;
@@ -61,7 +67,7 @@ class Client {
  public:
   using Work = base::UniqueFunction<void()>;
 
-  Client() = default;  // A client without a server never waits.
+  Client() = default;  // A default-constructed client has no scheduler, so its work runs at once.
   explicit Client(std::shared_ptr<Account> account) : account_(std::move(account)) {}
 
   std::string_view name() const;

@@ -9,9 +9,10 @@ namespace {
 // The overhead of a turn, which covers its system calls and its share of a write to the log.
 constexpr std::chrono::microseconds turn_overhead{50};
 constexpr std::chrono::nanoseconds time_per_byte{1};  // the cost of passing a byte through a socket
-// Short pauses are added up until they reach this length.
+// A client pauses only once its accumulated pause exceeds this length.
 constexpr std::chrono::milliseconds rest_min{1};
-// A request that takes longer was waiting for a leader, so its time is not charged.
+// At most this much of a request's time in flight is charged to its client. A request that takes
+// longer was probably waiting for a leader.
 constexpr std::chrono::seconds burden_time_max{1};
 
 Account::Queue& queue_of(Account& account, Lane lane) {
@@ -24,7 +25,8 @@ std::string_view Client::name() const { return account_ ? account_->name : std::
 
 void Client::in_turn(Lane lane, Work work, std::size_t bytes) const {
   if (!account_ || account_->turns == nullptr) return work();
-  const Turns::Pointer account = account_;  // The work may destroy the owner of this handle.
+  // Keep the account alive, because the work may destroy the owner of this handle.
+  const Turns::Pointer account = account_;
   account->turns->take(account, lane, {std::move(work), bytes});
 }
 
@@ -105,7 +107,8 @@ void Turns::charge(Account& account, Account::Queue& lane, Time cost, Time now) 
       std::max(account.rests_until, now + leapt_) + cost * static_cast<std::int64_t>(rests);
 }
 
-// The time of requests that were in flight together counts only once.
+// Removes a finished request's cost from its lane, and charges a large request's time in flight to
+// the client. Time during which several requests overlapped is charged only once.
 void Turns::relieve(Account& account, Lane lane, std::size_t records, Time began) {
   Account::Queue& queue = queue_of(account, lane);
   queue.burden -= records;

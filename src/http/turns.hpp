@@ -1,9 +1,10 @@
 // Fair scheduling of the io thread. Clients with pending work take turns, and each gets one time
-// slice before the sockets are polled again. A client with many requests in flight also pauses
-// after its work while another client is active, so a client that sends one request at a time
-// usually finds the node idle. No client pauses for one that has used more time, so busy clients
-// still share all of the time. Turns without pauses were rejected, because the light client would
-// wait for one piece of work at each of its steps. Pure: the owner supplies the clock.
+// slice before the sockets are polled again. In addition, a client with many requests in flight
+// pauses after its work while another client is active. A client that sends one request at a time
+// therefore usually finds the node idle. A client never pauses in favor of a client that has used
+// more time, so busy clients together still get all of the time. Taking turns without pauses was
+// rejected, because each step of a light client's request would then wait for one piece of a busy
+// client's work. Pure: the owner supplies the clock.
 #pragma once
 
 #include <array>
@@ -30,39 +31,43 @@ struct Account {
   struct Queue {
     std::list<Waiting> waiting;
     std::size_t burden = 0;
-    Time had{};  // The lane that has used the least time runs next.
+    Time had{};  // The time that this lane has used. The lane with the least runs next.
   };
 
   Turns* turns = nullptr;  // It is null once the server has stopped.
   std::string name;
 
-  // ---- kept by its sessions ----
-  std::size_t requests = 0;  // under way
-  // The requests that are watches, which count only while events are sent.
+  // ---- maintained by the client's HTTP sessions ----
+  std::size_t requests = 0;  // the number of requests in flight
+  // How many of those requests are watches. A watch makes the client pause only for the work of
+  // sending events.
   std::size_t watches = 0;
   std::size_t request_bytes = 0;
   std::size_t answer_bytes = 0;
-  // This request's body may exceed the quota, so that one of many concurrent uploads can complete.
+  // The session whose request body may exceed the client's quota. This ensures that one of many
+  // concurrent uploads can always complete.
   const Session* first_sender = nullptr;
 
-  // ---- kept by Turns ----
+  // ---- maintained by Turns ----
   std::array<Queue, lane_count> lanes;
   Time lane_had{};     // the time used by the lane that ran last
-  Time rests_until{};  // It is measured on the virtual clock of Turns.
+  Time rests_until{};  // The end of the client's pause, on the virtual clock of Turns.
   Time wants_until{};
   Time burden_counted_until{};
   Time slice_used{};
-  std::uint64_t round = 0;  // of slice_used
-  bool is_wanting = false;  // among Turns::wanting_
-  bool is_waiting = false;  // among Turns::waiting_
+  std::uint64_t round = 0;  // the scheduling round to which slice_used applies
+  bool is_wanting = false;  // The account is in Turns::wanting_.
+  bool is_waiting = false;  // The account is in Turns::waiting_.
 };
 
 inline constexpr std::chrono::milliseconds turn_slice{1};
 // A client counts as active for this long after one of its requests has begun or ended.
 inline constexpr std::chrono::milliseconds wanting_time{500};
-// For each group of this many requests in flight, a client pauses for as long as it has worked.
+// After a piece of work, a client pauses for the duration of that work multiplied by its number of
+// requests in flight, divided by this number and rounded down.
 inline constexpr std::size_t requests_per_rest = 4;
-inline constexpr std::size_t rests_max = 3;  // This cap leaves the client a quarter of the time.
+// The maximum of that multiplier. With this cap, a client keeps at least a quarter of the time.
+inline constexpr std::size_t rests_max = 3;
 
 class Turns {
  public:
@@ -82,7 +87,8 @@ class Turns {
   void run();
   // Deletes the accounts that are no longer in use. Call it periodically.
   void sweep();
-  // From now on, no client pauses or waits for its requests in flight.
+  // Turns off throttling: from now on, no client pauses, and no lane waits because of the cost of
+  // its requests in flight.
   void hurry();
   // Drops all waiting work.
   void close();

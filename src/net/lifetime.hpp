@@ -7,7 +7,7 @@
 namespace net {
 
 struct Lifetime {
-  std::string name;  // Such as "the certificate in server.pem".
+  std::string name;  // A description for messages: "the certificate in server.pem".
   std::time_t not_before = 0;
   std::time_t not_after = 0;
 

@@ -5,8 +5,8 @@
 
 namespace net {
 
-// Returns true if this name or address means the local machine on every machine, so that no other
-// host can reach it. /etc/hosts is not consulted, because it can map any name to loopback.
+// Returns true if this name or address always refers to the local machine, so that no other host
+// can connect to it. /etc/hosts is not consulted, because it can map any name to loopback.
 bool is_loopback(std::string_view host);
 
 }  // namespace net

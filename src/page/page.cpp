@@ -41,7 +41,8 @@ http::Response first_file(const http::Request& request) {
   else
     response = response_of(request, *find("index.html"));
   response.headers.push_back({"ETag", tag});
-  // After a sign-in, the query holds the provider's code, which no cache should keep.
+  // After a sign-in, the query string contains the identity provider's authorization code, so the
+  // response must not be cached.
   response.headers.push_back({"Cache-Control", request.query.empty() ? "no-cache" : "no-store"});
   response.headers.push_back({"Vary", "Accept, Accept-Encoding"});
   response.headers.push_back({"Content-Security-Policy", security_policy});

@@ -27,9 +27,10 @@
 #include <variant>
 #include <vector>
 
-// Clang loads only what a source uses, but g++ would instantiate the templates of these headers in
-// every group. Our own headers save about a fifth of a group's build time, but a change to one of
-// them rebuilds all groups.
+// Only clang gets the following headers. Clang loads just the parts of a precompiled header that a
+// source uses, whereas g++ would instantiate their templates in every unity group. Including our
+// own headers here saves about a fifth of a group's build time, but a change to one of them
+// rebuilds all groups.
 #ifdef __clang__
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
@@ -43,7 +44,8 @@
 #include "ipam/state_machine.hpp"
 #include "raft/node/host_loop.hpp"
 
-// This is never called. It instantiates once the templates that most groups use.
+// This code is never called. It instantiates the templates that most unity groups use, so that they
+// are compiled only once.
 namespace precompiled {
 
 template <class Type>

@@ -14,7 +14,8 @@ namespace {
 constexpr std::int64_t wal_header_bytes = 32;
 constexpr std::int64_t frame_header_bytes = 24;
 
-// Returns SQLite's own descriptor, because closing a second one would drop the locks.
+// Returns the file object that SQLite already has open. Opening the file again is unsafe, because
+// closing the second descriptor would release the process's POSIX locks.
 sqlite3_file& open_file_of(Connection& connection, int which) {
   sqlite3_file* file = nullptr;
   const int code = sqlite3_file_control(connection.handle(), "main", which,
@@ -70,7 +71,8 @@ void FileGuard::check() {
   if (is_replaced(path_, *file_id_)) fail_lost(path_, "deleted, moved or replaced");
   if (read_file_mark() != file_mark_) fail_overwritten(path_);
   if (read_frame_mark() != frame_mark_) fail_overwritten(wal_path_);
-  // Closing the connection copies the open log into the database file, so nothing is lost.
+  // If only the write-ahead log was replaced, no data is lost: closing the connection copies the
+  // log, which is still open, into the database file.
   if (is_replaced(wal_path_, *wal_id_)) fail_lost(wal_path_, "deleted, moved or replaced");
 }
 
@@ -102,7 +104,8 @@ bool FileGuard::is_replaced(const std::filesystem::path& path, const FileId& id)
   return files_.id_of(path).value_or(id) != id;
 }
 
-// A checkpoint at the end of the connection would mix two databases in one file.
+// Disables the checkpoint on close before failing, because that checkpoint would write this
+// database's pages into the file that now holds other data.
 void FileGuard::fail_overwritten(const std::filesystem::path& path) {
   connection_.checkpoint_on_close(false);
   fail_lost(path, "overwritten or truncated");

@@ -16,7 +16,7 @@
 
 namespace sqlite {
 
-// The message is a complete text for the user.
+// Thrown when a database file is lost. The exception's message can be shown to the user as it is.
 class FileLost : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
@@ -33,9 +33,11 @@ class FileGuard {
   // Call this after each commit, before the commit is reported as durable. It looks up two file
   // names and reads 48 cached bytes, and it syncs nothing.
   void after_commit();
-  // Also compares the contents of the database file. Call this about once a second.
+  // Makes the checks of after_commit(), and also verifies that the database file was not
+  // overwritten. Call this about once a second.
   void check();
-  // Replaces Connection::checkpoint(), which is the only writer of the database file.
+  // Call this instead of Connection::checkpoint(). A checkpoint is the only operation that writes
+  // the database file, so the guard must know about it.
   void checkpoint();
 
  private:

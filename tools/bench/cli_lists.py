@@ -52,7 +52,8 @@ def measure(binary: str, env: dict[str, str], command: str) -> tuple[float, floa
     """Returns the seconds, the peak resident memory in MB and a digest of the output."""
     with tempfile.NamedTemporaryFile() as memory, tempfile.TemporaryFile() as output:
         start = time.monotonic()
-        # A child of this script would inherit the script's own peak memory.
+        # Measure with GNU time, because a direct child of this script would inherit the script's
+        # own peak memory.
         subprocess.run(f'env time -f %M -o {memory.name} {shlex.quote(binary)} {command}',
                        shell=True, env=env, stdout=output, check=True)
         seconds = time.monotonic() - start

@@ -91,7 +91,8 @@ def main() -> None:
 
 
 if __name__ == '__main__':
-    # The mounts of a new namespace would reach the machine unless they are made private first.
+    # Make the mounts private first. Otherwise, mounts in the new namespace would propagate to the
+    # host.
     if 'IPAM_E2E_PRIVATE' not in os.environ:
         os.execvpe('unshare', ['unshare', '-n', '-m', sys.executable, *sys.argv],
                    {**os.environ, 'IPAM_E2E_PRIVATE': '1'})

@@ -38,7 +38,9 @@ class FilterPlan {
     apply(std::move(command));
   }
 
-  // Prints the round with the median total. Other requests wait for one step at most.
+  // Reads the first page several times, and prints the timing of the round with the median total
+  // time. The longest step is printed too, because it is the longest that another request would
+  // have to wait.
   void measure(const std::string& list, const std::string& filter) {
     std::vector<Timing> rounds(filter_rounds);
     for (Timing& round : rounds) round = read_page(list, filter);

@@ -12,7 +12,7 @@ import sys
 
 from observed_allocations import SHARE_MIN, allocations_per_second
 
-# observed_allocations has added tests/e2e to the search path.
+# Importing observed_allocations above has added tests/e2e to the module search path.
 from api.grants import bearer, create_token
 from cli.standalone import start_server
 from harness import Environment

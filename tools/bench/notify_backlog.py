@@ -20,7 +20,8 @@ from network_services.notify_lab import import_hosts, new_secret, once, write  #
 
 RATIO_MIN = 0.5
 WAIT_SECONDS_MAX = 600
-# GET returns the connections, requests and bytes since the previous GET.
+# A test receiver for the events. A GET request returns the numbers of connections, requests and
+# bytes that it has received since the previous GET.
 RECEIVER = '''
 const fs = require('node:fs');
 const [port, folder] = process.argv.slice(1);

@@ -1,6 +1,7 @@
-// `bench observations` measures the state machine's rate of next-free allocations with and without
-// observations, and their memory. All observations lie in the network that is allocated from, below
-// its first free address. The two machines take turns, and the fastest round of each one counts.
+// `bench observations` measures how fast the state machine allocates the next free address with and
+// without observations, and how much memory the observations use. All observed addresses are in the
+// network that is allocated from, below its first free address. The two state machines are measured
+// in alternating rounds, and the fastest round of each is reported.
 #include <fmt/format.h>
 #include <malloc.h>
 

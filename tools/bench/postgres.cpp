@@ -16,9 +16,11 @@ namespace bench {
 namespace {
 
 constexpr unsigned postgres_wait_seconds_max = 120;
-// The backends of the previous round may still be exiting, and psql needs a connection.
+// Extra connections beyond the number of clients. They are needed because the backends of the
+// previous round may still be exiting, and psql needs a connection too.
 constexpr std::size_t spare_connections = 20;
-// The time limit of pgbench includes connecting, so a run gets an extra second for this many.
+// The time limit of pgbench includes the time to connect, so a run gets one extra second for every
+// this many connections.
 constexpr std::size_t connections_per_second = 100;
 
 constexpr const char* postgres_schema =

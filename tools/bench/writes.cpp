@@ -53,7 +53,8 @@ class WriteComparison {
                 workload, {cluster, cluster.leader()});
       finish_background_work(cluster);
     };
-    // The first of the two runs meets a cold cluster, so they take turns in running first.
+    // The run that goes first finds the cluster cold, so the runs with and without idempotency keys
+    // alternate in going first.
     const auto rounds_of = [&](const Bed& bed, Workload& allocate, Rounds& keyed, Rounds& unkeyed) {
       WithRandomKeys with_keys(allocate, clients);
       const bool is_keyed_first = keyed.rates().size() % 2 == 0;

@@ -18,8 +18,8 @@
 namespace server {
 namespace {
 
-// Postpones or allows the signals that end the demo. They wait until the server handles them,
-// because the temporary directory would otherwise be left behind.
+// Blocks or unblocks the signals that end the demo. They are blocked until the server can handle
+// them, because the process would otherwise exit without removing the temporary directory.
 void mask_stop_signals(int how) {
   sigset_t signals;
   sigemptyset(&signals);
@@ -51,7 +51,8 @@ cli::CommandResult create_demo_plan(const std::string& directory) {
 
 cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, cli::Io& io) {
   if (auto created = create_demo_plan(directory); !created) return created;
-  // The demo reads no settings from the environment, so none can point it to real data.
+  // The demo ignores the settings in environment variables, so that no variable can make it use
+  // real data.
   ServerOptions options;
   options.host = "127.0.0.1";
   options.port = port;

@@ -16,7 +16,8 @@ struct Translation {
   std::string_view command_line;
 };
 
-// Longer phrases come first. Servers of earlier releases write "with force: true".
+// Phrases in the server's advice, and their replacements for the CLI. Longer phrases come first, so
+// that they are replaced before their parts. Servers of earlier releases write "with force: true".
 constexpr std::array advice_phrases{
     Translation{"ip and set force: true", "--ip and use --force"},
     Translation{"set force: true", "use --force"},
@@ -32,9 +33,10 @@ constexpr std::array advice_phrases{
     Translation{" or POST /api/v1/cluster/nodes", ""},
 };
 
-// A detail may mention these fields besides the refused one, and older servers do not say which
-// field they refused. They are translated only in validation errors, because other errors contain
-// user data without quotes.
+// JSON field names that are replaced with their options wherever they occur in an error detail. A
+// detail may mention these fields in addition to the invalid field, and older servers do not say
+// which field was invalid. The replacement applies only to validation errors, because other errors
+// contain unquoted user data.
 constexpr std::array field_options{
     Translation{"contiguous: false", "--scattered"},
     Translation{"contiguous is false", "--scattered is used"},
@@ -48,7 +50,7 @@ constexpr std::array field_options{
     Translation{"vid_ranges", "--range"},
 };
 
-// These options are not named after their field with dashes for underscores.
+// The options whose name is not simply the JSON field name with dashes in place of underscores.
 constexpr std::array renamed_options{
     Translation{"expires_at", "expires"},
     Translation{"quarantine_seconds", "quarantine"},
@@ -60,7 +62,8 @@ bool continues_name(char c) {
   return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
 }
 
-// Replaces each occurrence of `from` that is not part of a longer name, so net-1 spares net-12.
+// Replaces each occurrence of `from` that is not part of a longer name. For example, replacing
+// net-1 does not change net-12.
 void replace_words(std::string& text, std::string_view from, std::string_view to) {
   if (from.empty()) return;
   std::size_t at = text.find(from);
@@ -82,8 +85,9 @@ std::size_t opening_quote(std::string_view text) {
   return std::string_view::npos;
 }
 
-// Works like replace_words(), but spares quoted input. The server does not escape quotation marks
-// in the input, so everything from the first quotation mark to the last one counts as quoted.
+// Works like replace_words(), but leaves quoted user input unchanged. The server does not escape
+// quotation marks in the input, so everything from the first quotation mark to the last one counts
+// as quoted.
 void replace_phrase(std::string& text, std::string_view from, std::string_view to) {
   const std::size_t begin = opening_quote(text);
   if (begin == std::string::npos) return replace_words(text, from, to);
@@ -96,7 +100,7 @@ void replace_phrase(std::string& text, std::string_view from, std::string_view t
   text = before + text.substr(begin, end - begin) + after;
 }
 
-// The words with which a detail names the field that it is about.
+// The words at the start of an error detail that name the invalid field.
 struct Subject {
   std::size_t begin = 0;
   std::size_t end = 0;
@@ -128,7 +132,8 @@ std::string option_of(std::string field) {
   return field;
 }
 
-// A field may also come from an argument or from --where, so only a given option is named.
+// Makes the detail name the CLI option that corresponds to the invalid field. This happens only if
+// the user gave that option, because the value may also have come from an argument or from --where.
 void name_option(std::string& detail, const std::string& refused_field,
                  const std::function<bool(const std::string&)>& is_given) {
   const Subject subject = subject_of(detail);
@@ -141,7 +146,8 @@ void name_option(std::string& detail, const std::string& refused_field,
     detail += " (check --" + option + ")";
 }
 
-// Keeps the statement of the problem, which ends at the first semicolon or sentence end.
+// Replaces the server's advice in `detail` with `advice`. Only the statement of the problem is
+// kept, which ends at the first semicolon or at the end of the first sentence.
 std::string with_advice(std::string detail, std::string_view advice) {
   for (const std::string_view separator : {"; ", ". "}) {
     const std::size_t end = detail.find(separator);

@@ -20,7 +20,7 @@ std::string in_cli_terms(const client::Problem& problem,
 // Returns `message` with the network `id` replaced by `cidr`, unless it already has that CIDR.
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr);
 
-// Returns the id of the allocation that is in the way of a request, or an empty string.
+// Returns the id of the existing allocation that caused the request to fail, or an empty string.
 std::string blocking_allocation(const client::Problem& problem);
 
 // Returns `message` with the allocation `id` replaced by "NAME (id)". The name may be empty.

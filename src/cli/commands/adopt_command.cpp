@@ -17,7 +17,8 @@
 namespace cli {
 namespace {
 
-// One transaction holds up each node while it is applied, so it has the size of an import's batch.
+// A node does nothing else while it applies a transaction, so a transaction is limited to the size
+// of one batch of an import.
 constexpr std::size_t adoptions_per_transaction = 2000;
 
 using Adoptions = std::span<const boost::json::value>;
@@ -103,7 +104,8 @@ base::Result<std::set<std::string>, CommandError> networks_of_dhcp_subnet(Contex
   return ids;
 }
 
-// The pool addresses that each MAC address was seen with, or that an imported lease gave it.
+// Maps each MAC address to the DHCP pool addresses at which it was observed or for which it has an
+// imported lease.
 using PoolLeases = std::map<std::string, std::set<std::string>>;
 
 base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
@@ -132,7 +134,9 @@ base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
   return leases;
 }
 
-// The allocation becomes a host reservation, which is wrong if its address is a floating one.
+// Warns if the adopted host's MAC address also has another address in a DHCP pool. The new
+// allocation becomes a DHCP host reservation, which would wrongly move the host if the adopted
+// address is a floating (virtual) IP address.
 void warn_of_pool_lease(Context& context, const PoolLeases& leases,
                         const boost::json::object& adoption) {
   const std::string ip = text_of(adoption, "ip");
@@ -206,7 +210,8 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
   }
   if (tried.error().status != 409) return base::fail(tried.error());
   if (operations.size() == 1) {
-    // The same request outside a transaction gives the error in the terms of the command line.
+    // Repeat the request outside a transaction, so that its error message refers to command-line
+    // options.
     boost::json::object body = operations.front().as_object();
     body.erase("op");
     body["dry_run"] = true;

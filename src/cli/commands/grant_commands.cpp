@@ -70,7 +70,8 @@ CommandResult grant_add(Context& context) {
     if (const auto value = arguments.get(name)) body[name] = *value;
   if (const auto vrfs = arguments.get("vrf"))
     body["vrfs"] = boost::json::value_from(split_list(*vrfs));
-  // Read first, so that a failure cannot hide a grant that was added.
+  // Read the VRF names before adding the grant. If this read failed afterwards, the command would
+  // report an error although the grant was added.
   const auto names = read_vrf_names(context);
   if (!names) return base::fail(names.error());
   const auto response = context.client.post("/grants", body);

@@ -10,11 +10,12 @@ namespace cli {
 namespace {
 
 constexpr std::uint64_t history_limit_default = 50;
-// A write can have entries that are not undoable, such as a crossed threshold.
+// The number of audit entries to search for the user's last write. One is not enough, because a
+// write can also produce entries that cannot be undone, such as a crossed utilization threshold.
 constexpr std::uint64_t entries_searched_for_last_write = 1000;
 constexpr std::size_t undo_rows_on_terminal_max = 20;
 
-// "hostname: web-1 -> web-2; tags: (none) -> prod"
+// Describes the changed fields, such as "hostname: web-1 -> web-2; tags: (none) -> prod".
 std::string changes_text(const boost::json::object& item) {
   const boost::json::value* const changes = item.if_contains("changes");
   if (changes == nullptr || !changes->is_array() || changes->get_array().empty())

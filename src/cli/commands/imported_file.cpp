@@ -17,7 +17,8 @@
 namespace cli {
 namespace {
 
-// One cleanup renames files three times, and each renaming can spoil one attempt.
+// Kea's lease file cleanup renames files three times, and each rename can make one attempt to read
+// them fail.
 constexpr int lease_read_attempts_max = 4;
 constexpr std::size_t lease_header_bytes_max = 1024;
 
@@ -61,10 +62,12 @@ std::string_view lease_header(std::string_view text) { return take_lease_line(te
 
 struct JoinedLeases {
   std::string text;
-  std::vector<std::string> parts;  // Each names a file and its first line in `text`.
+  // For each joined file, a text with its name and the line of `text` at which it begins.
+  std::vector<std::string> parts;
 };
 
-// Newer versions of Kea append columns, so files from before an upgrade get empty ones.
+// Joins the lease files into one CSV text. Newer versions of Kea have additional columns, so the
+// rows of files from before an upgrade are padded with empty values.
 base::Result<JoinedLeases, std::string> join_lease_files(const std::vector<LeaseFile>& files) {
   std::vector<std::string> texts;
   std::string header;
@@ -125,7 +128,8 @@ base::Result<ImportedFile, CommandError> ImportedFile::open(Context& context,
   if (!input) return base::fail(input.error());
   ImportedFile file(*std::move(input));
   std::error_code error;
-  // A pipe cannot be examined, because its content can be read only once.
+  // Only a regular file is checked for being a Kea lease file, because a pipe can be read only
+  // once.
   if (name == "-" || !std::filesystem::is_regular_file(name, error)) return file;
   const std::string path = std::filesystem::is_symlink(name, error)
                                ? std::filesystem::canonical(name, error).string()

@@ -16,7 +16,8 @@ namespace cli {
 
 class ImportedFile {
  public:
-  // The name "-" means standard input. If several files are joined, a note names them.
+  // Opens the file. The name "-" means standard input. If several Kea lease files are joined, this
+  // prints a note that lists them.
   static base::Result<ImportedFile, CommandError> open(Context& context, const std::string& name);
 
   std::istream& stream() { return joined_ ? *joined_ : input_.stream(); }

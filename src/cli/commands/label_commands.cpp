@@ -108,7 +108,7 @@ CommandResult check_label_edit(const Arguments& arguments) {
   return check_changes<ipam::Label>(label_body(arguments, true), "--description");
 }
 
-// `label rename` gives the new name as a third word.
+// Implements both `label edit` and `label rename`, which takes the new name as its third argument.
 CommandResult label_edit(Context& context) {
   boost::json::object body = *label_body(context.arguments, true);
   if (context.arguments.positionals().size() > 2) body["name"] = context.arguments.positional(2);

@@ -30,7 +30,8 @@ CommandResult check_observation_import(const Arguments& arguments) {
   return base::Ok{};
 }
 
-// Reading stops just beyond the limit, which the reader then reports.
+// Reads the file, but stops just beyond the size limit. The parser then reports that the file is
+// too large.
 base::Result<std::string, CommandError> read_observed_bytes(Context& context) {
   const std::string name = context.arguments.positional(0);
   auto input = ImportedFile::open(context, name);
@@ -88,7 +89,8 @@ CommandResult check_observation_list(const Arguments& arguments) {
 CommandResult observation_list(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
-  std::string own_id;  // It stays empty if the list spans several networks.
+  // The ID of the listed network. It stays empty if the list spans several networks.
+  std::string own_id;
   if (!arguments.positionals().empty()) {
     const auto id = find_observed_network(context, arguments.positional(0));
     if (!id) return base::fail(id.error());

@@ -12,7 +12,8 @@ std::vector<Command> observation_commands();
 std::vector<Command> adopt_commands();
 
 // Returns the id of a network that is given by its id or CIDR. Unlike find_network(), it looks only
-// in the default VRF if there is no --vrf, because that is where hosts are recorded without it.
+// in the VRF named 'default' if there is no --vrf, because hosts are recorded in that VRF if --vrf
+// is omitted.
 base::Result<std::string, CommandError> find_observed_network(Context& context,
                                                               const std::string& name);
 

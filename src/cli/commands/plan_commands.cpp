@@ -37,7 +37,7 @@ base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
   return map;
 }
 
-// Returns one row for each cell.
+// Converts the map to output rows, one for each cell of the map.
 boost::json::array map_rows(const AddressMap& map) {
   const std::size_t count = std::max(map.cells.size(), map.states.size());
   const ipam::U128 size = (map.network.last().value - map.network.base.value) / count + 1;

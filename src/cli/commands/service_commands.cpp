@@ -74,7 +74,8 @@ CommandResult list_services(Context& context, std::string_view kind) {
   return base::fail(failed(printable(fmt::to_string(fmt::join(faults, ", ")))));
 }
 
-// An ID wins over a name, so that every entry can be removed.
+// Finds a service by ID or by name. A matching ID takes precedence, so that every service can be
+// selected even if another service has that ID as its name.
 base::Result<std::string, CommandError> find_service(Client& client, const std::string& wanted) {
   const auto body = client.get("/services");
   if (!body) return base::fail(body.error());

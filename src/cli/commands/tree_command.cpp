@@ -72,7 +72,8 @@ TreeRow unpack_tree_row(std::string_view packed) {
 struct PlanNetwork {
   std::string vrf;
   ipam::Prefix prefix;
-  std::string output;  // A line of CSV, a JSON object, or the packed id and TreeRow.
+  // The network's output: a CSV line, a JSON object, or its id and TreeRow packed into a string.
+  std::string output;
 
   bool contains(const PlanNetwork& other) const {
     return vrf == other.vrf && prefix.contains(other.prefix);
@@ -165,9 +166,9 @@ class SortedPlan {
 };
 
 struct FreeBlocks {
-  std::vector<ipam::Prefix> shown;  // by address
+  std::vector<ipam::Prefix> shown;  // sorted by address
   std::size_t others = 0;
-  bool are_all = true;  // It is false if the server has more than were requested.
+  bool are_all = true;  // False if the network has more free blocks than were requested.
 };
 
 base::Result<FreeBlocks, CommandError> free_blocks(Client& client, const std::string& id) {
@@ -194,8 +195,8 @@ base::Result<FreeBlocks, CommandError> free_blocks(Client& client, const std::st
   return free;
 }
 
-// Makes the rows of the tree, which are the networks and the free blocks between them, and prints
-// them once the width of the names is known.
+// Builds the rows of the tree, which are the networks and the free blocks between them. The rows
+// are printed once the width of the name column is known.
 class TreePrinter {
  public:
   TreePrinter(Context& context, SortedPlan& plan)

@@ -14,7 +14,7 @@
 namespace cli {
 namespace {
 
-// "Total IPs", "total-ips" and "total_ips" are the same name.
+// Normalizes a column name, so that "Total IPs", "total-ips" and "total_ips" compare equal.
 std::string normal_name(std::string_view name) {
   std::string normal = base::lower_case(name);
   std::ranges::replace_if(normal, [](char c) { return c == ' ' || c == '-'; }, '_');
@@ -74,7 +74,8 @@ void append_number_key(std::string& key, double number) {
   append_big_endian(key, number < 0 ? ~bits : bits | sign);
 }
 
-// Cells of different kinds have this order in both directions.
+// If a column mixes kinds of values, the kinds are sorted in this order, whether the sort is
+// ascending or descending.
 enum class CellKind : std::uint8_t { number, address, text, empty };
 
 CellKind append_cell_key(std::string& key, const std::string& text) {
@@ -145,7 +146,8 @@ const boost::json::value* value_named(const boost::json::object& row, std::strin
 }
 
 std::string used_share(const boost::json::object& row) {
-  // A server of an earlier release reports only the allocated share.
+  // Servers of earlier releases do not send used_percent. Their utilization_percent counts only
+  // allocated addresses.
   for (const char* name : {"used_percent", "utilization_percent"}) {
     const boost::json::value* share = row.if_contains(name);
     if (share == nullptr) share = nested_member(row, "stats", name);
@@ -157,7 +159,8 @@ std::string used_share(const boost::json::object& row) {
 
 Column column_named(const std::vector<Column>& columns, const std::string& name) {
   if (means_used_share(name)) return {"Utilization", used_share, Shown::always, false, true};
-  // A column that only tables show may leave out usual values, so its CSV form is preferred.
+  // If two columns have this title, prefer the one that CSV output uses, because a table-only
+  // column may leave common values blank.
   const Column* found = nullptr;
   for (const Column& column : columns)
     if (normal_name(column.title) == normal_name(name) &&
@@ -171,7 +174,8 @@ Column column_named(const std::vector<Column>& columns, const std::string& name)
           }};
 }
 
-// A zero byte ends the text, so the bytes 0 and 1 are escaped.
+// Appends `text` to a sort key. A zero byte marks the end of the text, so the bytes 0 and 1 are
+// escaped within it.
 void append_text_key(std::string& key, std::string_view text) {
   for (const char c : text) {
     const bool is_escaped = c == 0 || c == 1;

@@ -11,7 +11,8 @@
 
 namespace cli {
 
-// `columns` are the command's own. The name metadata.KEY always means a metadata key.
+// Returns the column for a name in --sort or --columns. `columns` are the columns that the command
+// defines. A name of the form metadata.KEY always means a metadata key.
 Column column_named(const std::vector<Column>& columns, const std::string& name);
 
 // Sorts by each name in turn, in descending order if the name starts with "-". Addresses, numbers
@@ -20,7 +21,7 @@ class RowOrder {
  public:
   RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names);
   bool is_empty() const { return terms_.empty(); }
-  // Rows are in order if their keys are in ascending byte order.
+  // Returns the row's sort key. Comparing these keys byte by byte gives the requested order.
   std::string key_of(const boost::json::object& row) const;
 
  private:
@@ -31,15 +32,17 @@ class RowOrder {
   std::vector<Term> terms_;
 };
 
-// These append one part of a sort key. No encoded part is a prefix of another one.
+// These functions append one value to a sort key. No encoded value is a prefix of another, so keys
+// of several values compare correctly.
 void append_text_key(std::string& key, std::string_view text);
 void append_address_key(std::string& key, const ipam::Address& address);
 
 // Returns the JSON value that a name means in a row, or nullptr.
 const boost::json::value* value_named(const boost::json::object& row, std::string_view name);
 
-// Returns the share of a network that is no longer free, such as "28.6%". The row holds statistics
-// either directly or in its `stats` field. Otherwise the result is empty.
+// Returns the percentage of a network that is no longer free, such as "28.6%". The statistics are
+// read from the row itself or from its `stats` field. The result is empty if the row has no
+// statistics.
 std::string used_share(const boost::json::object& row);
 
 // Prints one line for each field. The fields of a nested object are indented.

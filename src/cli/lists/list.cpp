@@ -34,7 +34,8 @@ CommandResult copy_json_list(Context& context, const ListRequest& request) {
   return base::Ok{};
 }
 
-// Stops early, without an error, once `is_unwanted` returns true.
+// Requests the list and parses its rows as they arrive. It stops early, without an error, once
+// `is_unwanted` returns true.
 CommandResult parse_list(Client& client, const ListRequest& request, const RowParser::TakeRow& take,
                          const std::function<bool()>& restart,
                          const std::function<bool()>& is_unwanted) {
@@ -105,7 +106,8 @@ void print_rows(Context& context, const std::vector<Column>& columns,
   ASSERT(context.format != OutputFormat::json);
   ListPrinter printer(context, {columns});
   for (const boost::json::value& row : rows) printer.add(row.as_object());
-  if (!printer.finish()) context.io.out.setstate(std::ios::badbit);  // run() reports this.
+  // run() reports the output error.
+  if (!printer.finish()) context.io.out.setstate(std::ios::badbit);
 }
 
 }  // namespace cli

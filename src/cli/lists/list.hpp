@@ -20,7 +20,8 @@ CommandResult print_list(Context& context, const ListRequest& request, const Lis
 CommandResult print_returned_list(Context& context, const std::string& body,
                                   const ListLayout& layout);
 
-// Passes each row to `take`. Before another node sends the list again, `discard` is called.
+// Passes each row to `take`. If the request is retried on another node, `discard` is called first,
+// so that the caller can drop the rows that it has received so far.
 CommandResult read_rows(Client& client, const ListRequest& request, const RowParser::TakeRow& take,
                         const std::function<void()>& discard);
 

@@ -119,7 +119,8 @@ CommandResult ListPrinter::finish() {
     emit(*encoded);
   }
   if (sorter_.has_failed()) return base::fail(unreadable_spool());
-  // Unset fields are missing from responses, so a misspelled name cannot be treated as an error.
+  // A name in --sort or --columns that matches nothing is not an error. It may be a valid field
+  // that is unset in all rows, because responses omit unset fields.
   if (emitted_ > 0 && !output_.has_failed())
     for (const UnusedName& unused : unused_names_)
       context_.io.err << fmt::format("Note: no row has a value for '{}' in --{}\n", unused.name,

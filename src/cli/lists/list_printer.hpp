@@ -19,8 +19,9 @@ namespace cli {
 struct ListLayout {
   std::vector<Column> columns;
   std::string if_empty = {};            // If it is set, it replaces a table that has no rows.
-  std::vector<std::string> order = {};  // These sort names apply after those of --sort.
-  std::function<void(boost::json::object&)> prepare = {};  // It sees each row that is parsed.
+  std::vector<std::string> order = {};  // Default sort columns, applied after those of --sort.
+  // If set, this is called for each parsed row.
+  std::function<void(boost::json::object&)> prepare = {};
 };
 
 class ListPrinter {
@@ -28,7 +29,7 @@ class ListPrinter {
   ListPrinter(Context& context, const ListLayout& layout);
 
   void add(const boost::json::object& row);
-  // Prints the rows that had to wait for their order or for the widths of the columns.
+  // Prints the rows that were buffered for sorting or for computing the column widths.
   CommandResult finish();
   OutputQueue& output() { return output_; }
 

@@ -22,7 +22,7 @@ class OutputQueue {
   explicit OutputQueue(std::ostream& out) : out_(out) {}
   OutputQueue(const OutputQueue&) = delete;
   OutputQueue& operator=(const OutputQueue&) = delete;
-  // Discards the text if none of it has been printed, and otherwise prints the rest.
+  // If output has already begun, prints the remaining text. Otherwise discards all of the text.
   ~OutputQueue();
 
   void write(std::string_view text);

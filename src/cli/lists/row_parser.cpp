@@ -5,7 +5,8 @@
 namespace cli {
 namespace {
 
-constexpr std::size_t row_arena_bytes = std::size_t{16} << 10;  // A larger row uses the heap too.
+// The size of the preallocated memory for parsing one row. A larger row also uses the heap.
+constexpr std::size_t row_arena_bytes = std::size_t{16} << 10;
 
 }  // namespace
 

@@ -16,7 +16,8 @@ class RowParser {
   using TakeRow = std::function<void(boost::json::object&)>;
   explicit RowParser(TakeRow take);
 
-  // Returns false if the bytes so far cannot begin an array of objects.
+  // Parses the next bytes. Returns false if the input so far is not the beginning of an array of
+  // objects.
   bool feed(std::string_view bytes);
   bool is_complete() const { return state_ == State::after_array; }
 

@@ -36,7 +36,7 @@ class Sorter {
   void advance(std::size_t run);
 
   const std::size_t run_bytes_;
-  std::string unsorted_;  // Packed keys and values alternate.
+  std::string unsorted_;  // The records that are not sorted yet, packed as key, value, key, value.
   Spool spool_;
   std::deque<SpoolReader> runs_;
   std::vector<Head> heads_;  // A heap with the next record of each run.

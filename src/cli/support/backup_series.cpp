@@ -17,7 +17,7 @@
 namespace cli {
 namespace {
 
-// A zero stands for any digit.
+// The pattern for the start of a backup's file name. Each 0 stands for any digit.
 constexpr std::string_view series_name_begin = "ipam-00000000T000000Z-";
 
 std::optional<std::uint64_t> number_in_series(std::string_view name, std::string_view extension) {
@@ -42,7 +42,8 @@ base::Result<std::unique_ptr<BackupSeries>, std::string> BackupSeries::open(
     return base::fail(
         fmt::format("cannot open the directory {}: {}", directory.string(), std::strerror(errno)));
   std::unique_ptr<BackupSeries> series(new BackupSeries(directory, descriptor));
-  // Some network file systems cannot lock a directory. A backup is still made there.
+  // Some network file systems cannot lock a directory. On those, the backup proceeds without the
+  // lock.
   const bool is_locked = ::flock(descriptor, LOCK_EX | LOCK_NB) == 0;
   if (!is_locked && errno == EWOULDBLOCK)
     return base::fail(fmt::format("another `ipam backup` is writing to {}. Wait for it to finish",

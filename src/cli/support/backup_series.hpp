@@ -43,7 +43,7 @@ class BackupSeries {
 
   const std::filesystem::path directory_;
   const int descriptor_;
-  std::vector<File> earlier_;  // The newest comes first.
+  std::vector<File> earlier_;  // The existing backups, newest first.
 };
 
 }  // namespace cli

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t stream_piece_bytes = 256 << 10;
 
-// False if `source` could not be read.
+// Passes `source` to the callback piece by piece. Returns false if `source` could not be read.
 bool for_each_piece(std::istream& source, const std::function<bool(std::string_view)>& take) {
   std::string piece(stream_piece_bytes, '\0');
   while (source) {
@@ -29,7 +29,7 @@ bool for_each_piece(std::istream& source, const std::function<bool(std::string_v
 
 // True if the name leads into /proc/PID/fd, as /dev/stdout and /dev/fd/3 do.
 bool names_descriptor(std::filesystem::path path) {
-  constexpr int links_max = 40;  // as in Linux
+  constexpr int links_max = 40;  // the limit on nested symbolic links that Linux uses
   std::error_code ec;
   for (int links = 0; links < links_max && std::filesystem::is_symlink(path, ec); ++links) {
     const auto folder =

@@ -21,7 +21,8 @@ bool is_stream(const std::string& name);
 base::Result<base::Ok, std::string> read_pieces(
     const std::string& name, Io& io, const std::function<bool(std::string_view)>& take);
 
-// Turns a message about a temporary copy into one about the file or stream that the user named.
+// Replaces the path of the temporary copy in an error message with the name of the file or stream
+// that the user gave.
 std::string about_source(std::string message, const std::string& copy, const std::string& source);
 
 // A private directory in TMPDIR, which is removed with its contents by the destructor.

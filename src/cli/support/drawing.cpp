@@ -20,8 +20,8 @@ constexpr std::size_t map_lines = 16;
 constexpr std::size_t map_row_cells_max = 64;
 constexpr std::size_t map_row_cells_min = 8;  // On a narrower terminal, the lines wrap.
 
-// The kinds of use in the order of a bar, each with its symbol, its color (ECMA-48 SGR) and its
-// name.
+// A kind of address use, with its symbol, its color (ECMA-48 SGR) and its name. The kinds are
+// listed in the order in which a utilization bar shows them.
 struct Kind {
   std::string_view mark;
   std::string_view color;
@@ -51,7 +51,8 @@ std::string repeat(std::string_view mark, std::size_t count) {
   return text;
 }
 
-// Each part gets a proportional width, but a part that exists is never left out.
+// Draws a utilization bar. Each kind of use gets a proportional width, but at least one character
+// if it occurs at all.
 std::string bar_of(const Use& use, const Canvas& canvas) {
   const auto parts = parts_of(use);
   std::array<std::size_t, 4> cells{};
@@ -111,8 +112,9 @@ std::size_t row_cells(const ipam::Prefix& network, const Canvas& canvas) {
   return std::bit_floor(std::clamp(room, map_row_cells_min, map_row_cells_max));
 }
 
-// Returns one of five shades for the use of a cell. The first and last mean exactly empty and
-// exactly full. A cell that mostly belongs to subnets may be free there.
+// Returns one of five shades that shows how full a map cell is. The lightest shade means completely
+// empty, and the darkest completely full. A cell that mostly belongs to subnets is shown as "d"
+// instead, because its addresses may be free within those subnets.
 std::string_view shade_of(const Use& use) {
   constexpr std::array<std::string_view, 3> between = {"░", "▒", "▓"};
   const double used = used_of(use);
@@ -122,7 +124,7 @@ std::string_view shade_of(const Use& use) {
   return between.at(static_cast<std::size_t>(used * between.size()));
 }
 
-// The color is that of the largest part.
+// Returns the color of the kind of use that occupies most of the cell.
 std::string_view color_of(const Use& use) {
   if (used_of(use) <= 0) return kinds.back().color;
   const auto parts = parts_of(use);

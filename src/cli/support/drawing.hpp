@@ -30,7 +30,7 @@ struct Use {
 struct TreeRow {
   std::size_t depth = 0;  // at most one more than the depth of the previous row
   std::string name;
-  std::optional<Use> use = {};  // Without it, the row has no utilization bar.
+  std::optional<Use> use = {};  // If this is empty, the row has no utilization bar.
   std::string text = {};        // It is truncated if the line is too long.
 };
 
@@ -46,7 +46,7 @@ class TreeDrawing {
  private:
   const Canvas canvas_;
   std::size_t name_width_ = 0;
-  std::vector<bool> has_next_sibling_;  // It is indexed by row.
+  std::vector<bool> has_next_sibling_;  // One flag for each row.
   std::vector<std::size_t> path_;       // The current row and its ancestors, indexed by depth.
   std::size_t drawn_ = 0;
 };
@@ -54,7 +54,8 @@ class TreeDrawing {
 struct AddressMap {
   ipam::Prefix network;
   std::string states = {};      // one letter for each address, as the API returns it
-  std::vector<Use> cells = {};  // Without `states`, these are 2^n equal parts of the network.
+  // If `states` is empty, the map shows these cells, which divide the network into 2^n equal parts.
+  std::vector<Use> cells = {};
 };
 
 // Returns the number of cells in a map of about sixteen lines on this terminal. It is a power of

@@ -24,8 +24,8 @@ std::optional<std::filesystem::path> ImportIncludes::locate(const std::filesyste
   const std::filesystem::path whole = name.has_filename() ? name : name.parent_path();
   std::vector<std::filesystem::path> candidates = {includer.directory / whole,
                                                    main_.directory / whole};
-  // A configuration that was copied from a server still names its files as /etc/dhcp/conf.d/lab.
-  // Such a file may be conf.d/lab or lab next to the main file.
+  // A configuration that was copied from a server still includes files by absolute paths, such as
+  // /etc/dhcp/conf.d/lab. Look for such a file as conf.d/lab and as lab, relative to the main file.
   if (whole.is_absolute())
     for (std::string rest = whole.relative_path().string(); !rest.empty();
          rest.erase(0, std::min(rest.find_first_not_of('/', rest.find('/')), rest.size())))

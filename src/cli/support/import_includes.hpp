@@ -18,14 +18,15 @@ class ImportIncludes {
  public:
   static constexpr std::size_t include_depth_max = 16;
   static constexpr std::size_t included_files_max = 10'000;
-  // The total size of all included files.
+  // The maximum total size of all included files.
   static constexpr std::size_t included_bytes_max = 64 << 20;
 
-  // If `main_file` is "-", paths are relative to the working directory. `encoding` may be nullptr
-  // and outlives this object.
+  // If `main_file` is "-", paths are relative to the working directory. `encoding` may be nullptr;
+  // otherwise it must outlive this object.
   ImportIncludes(const std::string& main_file, const transfer::Encoding* encoding);
 
-  // `source` is the path by which the including file was read, or empty for the main file.
+  // Returns the content of an included file. `source` is the path of the file that includes it, or
+  // empty if the main file does.
   base::Result<std::string, std::string> read(std::string_view path, const std::string& source);
   // Returns the sorted paths of a directory's files, in a form that read() accepts.
   base::Result<std::vector<std::string>, std::string> list(std::string_view path,

@@ -19,7 +19,7 @@ std::string with_import_advice(std::string_view detail) {
   return printable(detail);
 }
 
-// "description: Old → New, gateway: → 10.0.0.1"
+// Describes the changed fields, such as "description: Old → New, gateway: → 10.0.0.1".
 std::string changed_fields_text(const boost::json::object& change) {
   std::string text;
   const boost::json::value* fields = change.if_contains("fields");
@@ -35,7 +35,8 @@ std::string changed_fields_text(const boost::json::object& change) {
   return text;
 }
 
-// Returns the changes with a text that has the changed fields, or the values of a new object.
+// Returns the changes of a dry run, each with an added description. It lists the changed fields of
+// an updated object, or the values of a new object.
 boost::json::array described_changes(const ImportTotals& totals) {
   const auto key_of = [](const boost::json::object& row) {
     return fmt::format("{} {} {}", text_of(row, "position"), text_of(row, "object"),

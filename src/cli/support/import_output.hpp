@@ -12,7 +12,8 @@
 
 namespace cli {
 
-// The sum of the server's reports. The lists have the positions and sources of the user's file.
+// The totals of the server's reports for all batches of an import. Row positions and sources in the
+// lists refer to the user's file.
 struct ImportTotals {
   std::uint64_t rows = 0;
   std::uint64_t created = 0;
@@ -27,7 +28,7 @@ struct ImportTotals {
 
 // Returns a line such as "Berlin, row 3: the text".
 std::string import_message(const transfer::ReadError& message);
-// Prints the format, the columns and the warnings.
+// Prints how the file was interpreted: its format, its columns, and the reader's warnings.
 void print_how_read(std::ostream& out, const transfer::Reader& reader);
 void print_import_report(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader);

@@ -27,7 +27,8 @@ bool ImportSpool::spill() {
   return true;
 }
 
-// The position and the sizes come first, because a value may contain line breaks.
+// Writes a row to a temporary file. The row's position and the lengths of its strings come first,
+// because the strings may contain line breaks and so cannot be delimited by them.
 bool ImportSpool::write(std::size_t rank, const Line& line) {
   auto& file = files_[rank];
   if (!file) file.reset(std::tmpfile());

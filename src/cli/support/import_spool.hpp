@@ -19,7 +19,7 @@ class ImportSpool {
  public:
   struct Line {
     std::uint64_t position = 0;  // the position of the row in its file
-    std::string json;            // It includes the line break.
+    std::string json;            // The row as JSON, with a final line break.
     std::string source = {};     // as in transfer::Row
   };
   ImportSpool(std::size_t rows_max, std::size_t bytes_max)
@@ -51,7 +51,7 @@ class ImportSpool {
   const std::size_t bytes_max_;
   const transfer::Writer writer_{transfer::ExportFormat::json};
   std::vector<Held> held_;
-  std::size_t bytes_ = 0;                                                        // of held_
+  std::size_t bytes_ = 0;                                                        // size of held_
   std::array<std::unique_ptr<std::FILE, Close>, transfer::rank_max + 1> files_;  // by rank
   std::uint64_t count_ = 0;
   bool spilled_ = false;

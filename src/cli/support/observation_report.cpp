@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t report_hosts_max = 65'536;  // in one request
 constexpr std::size_t report_bytes_max = 7u << 20;  // The server accepts 8 MiB by default.
-// These are the largest sizes of a host in JSON, without the characters of its hostname.
+// The maximum size of one host in the JSON request, not counting the characters of its hostname.
 constexpr std::size_t report_ipv4_bytes = 104, report_ipv6_bytes = 128;
 constexpr std::size_t report_hostname_bytes_max = 254;  // A longer name is invalid anyway.
 
@@ -29,8 +29,9 @@ std::uint64_t reported_count(const boost::json::object& response, std::string_vi
   return number ? *number : 0;
 }
 
-// Returns how many of the sorted hosts the next request takes. The server looks for false responses
-// within one request, so the request ends at the largest prefix boundary near its limit.
+// Returns how many of the sorted hosts go into the next request. The server detects false replies,
+// such as proxy ARP, only within one request. To keep the hosts of a network together, the request
+// ends at the largest prefix boundary near the size limit.
 std::size_t next_report_size(SeenHosts hosts) {
   std::size_t limit = 0;
   for (std::size_t bytes = 0; limit < std::min(hosts.size(), report_hosts_max) &&

@@ -90,7 +90,8 @@ base::Result<boost::json::object, CommandError> record_body(const Arguments& arg
   return body;
 }
 
-// Refuses an edit whose options are invalid or change nothing. `example` is one of its options.
+// Fails if the options of an edit command are invalid or change nothing. `example` is an option
+// that the error message suggests.
 template <class Record>
 CommandResult check_changes(const base::Result<boost::json::object, CommandError>& body,
                             std::string_view example) {

@@ -15,9 +15,11 @@ using ResponseBody = base::Result<std::string, CommandError>;
 using RecordPath = base::Result<std::string, CommandError>;
 
 struct RecordLayout {
-  std::string_view noun;           // It is written as inside a sentence, such as "label" or "VLAN".
-  std::vector<Column> columns;     // Lists and CSV output have these.
-  std::vector<Column> lines = {};  // A single record has these instead, unless there are none.
+  // The name of the kind as written in mid-sentence: "label", "VLAN".
+  std::string_view noun;
+  std::vector<Column> columns;     // The columns of lists and of CSV output.
+  // The fields that are shown for a single record. If this is empty, `columns` is used.
+  std::vector<Column> lines = {};
 };
 
 // Returns one value of the record's metadata, or an empty string.
@@ -27,7 +29,8 @@ std::function<std::string(const boost::json::object&)> metadata_field(std::strin
 CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,
                            std::string_view message = "");
 
-// These send one request and print the result. They pass on --dry-run, and show_record() --at.
+// Each of these functions sends one request and prints the result. The writes honor --dry-run, and
+// show_record() honors --at.
 CommandResult add_record(Context& context, const RecordLayout& layout, const RecordPath& collection,
                          boost::json::object body);
 CommandResult show_record(Context& context, const RecordLayout& layout, const RecordPath& path);

@@ -20,7 +20,7 @@
 namespace cli {
 namespace {
 
-// A node that does not respond within this time is left for the next one.
+// If a node does not respond to a report within this time, the next node is tried.
 constexpr std::chrono::seconds service_report_timeout{3};
 constexpr std::size_t service_hash_digits = 6;
 
@@ -98,7 +98,8 @@ class ServiceReporter::Sender {
     const auto token = choose_token(context_.arguments, context_.environment);
     Client client(*target->connection, target->name,
                   token && !token->empty() ? *token : target->token);
-    // The schedule repeats a failed report with the status of that later moment.
+    // Do not retry here. ServiceSchedule repeats a failed report later, with the status that is
+    // current then.
     client.connection().set_retry_policy({.time = std::chrono::milliseconds(0)});
     std::unique_lock lock(mutex_);
     while (!is_stopping_) {
@@ -152,7 +153,8 @@ class ServiceReporter::Sender {
         client::with_body(client::api_request(http::Method::put, "/services/" + name_),
                           "application/json", std::move(body)));
     if (!response) {
-      // A long-running command tries again, and it logs an outage of the server itself.
+      // Only a single run prints a warning. A long-running command retries the report, and its main
+      // work already logs that the server is unreachable.
       if (description_.is_single_run) warn(response.error().message);
       return Outcome::unavailable;
     }
@@ -164,7 +166,8 @@ class ServiceReporter::Sender {
                                                               : Outcome::refused;
   }
 
-  // One insertion writes the complete line, so that it cannot mix with the command's output.
+  // Prints the warning with a single `<<`, so that the line cannot be interleaved with the
+  // command's own output.
   void warn(const std::string& reason) {
     if (std::exchange(warning_, reason) == reason) return;
     context_.io.err << fmt::format("Warning: the status of {} was not reported: {}\n", name_,
@@ -176,7 +179,7 @@ class ServiceReporter::Sender {
   const std::string name_;
   const std::uint64_t interval_seconds_;
   const Clock::time_point started_ = Clock::now();
-  std::string warning_;  // Only the thread that sends the reports uses it.
+  std::string warning_;  // The last warning. Only the thread that sends the reports uses it.
 
   std::mutex mutex_;  // It guards the following members.
   std::condition_variable wakeup_;
@@ -185,7 +188,7 @@ class ServiceReporter::Sender {
   std::optional<Clock::time_point> last_success_;
   bool is_stopping_ = false;
 
-  std::thread thread_;  // A single run has none.
+  std::thread thread_;  // The reporting thread. It is not started for a single run.
 };
 
 CommandSpec with_service_options(CommandSpec spec) {

@@ -16,14 +16,15 @@ using api::ServiceStatus;
 
 // Adds --name and --expect-every.
 CommandSpec with_service_options(CommandSpec spec);
-// Checks these two options. It accepts any command that does not have --expect-every.
+// Validates --name and --expect-every. It succeeds without checking anything for a command that has
+// no --expect-every option.
 CommandResult check_service_options(const CommandSpec& spec, const Arguments& arguments);
 
 // The default name of a service contains a hash of the kind, the VRF and the target.
 struct ServiceDescription {
   std::string kind;         // REQUIRES: api::is_service_word(kind).
-  std::string vrf = {};     // This is a name or an ID. It is empty for the default VRF.
-  std::string target = {};  // This names the zones, the file or the networks.
+  std::string vrf = {};     // The VRF's name or ID. Empty for the VRF named 'default'.
+  std::string target = {};  // The zones, file or networks that the service works on.
   bool is_single_run = false;
 };
 
@@ -34,8 +35,9 @@ class ServiceReporter {
   ServiceReporter(Context& context, ServiceDescription description);
   ServiceReporter(const ServiceReporter&) = delete;
   ServiceReporter& operator=(const ServiceReporter&) = delete;
-  // Sends the last status if the server does not have it yet. This is the only report of a single
-  // run. It waits for at most three seconds, after a report that is in flight has ended.
+  // Sends the last status if the server does not have it yet. For a command that runs only once,
+  // this is the only report. The destructor first waits for any report in flight, and then for at
+  // most three more seconds.
   ~ServiceReporter();
 
   // Call this after every round of work. The state `ok` also records a success. Messages beyond the

@@ -10,7 +10,7 @@ namespace cli {
 
 class ServiceSchedule {
  public:
-  using Time = std::chrono::milliseconds;  // It is measured from any fixed moment.
+  using Time = std::chrono::milliseconds;  // Measured from any fixed moment.
 
   // Changes are collected for this long, so that a busy service sends few reports.
   static constexpr Time change_gap = std::chrono::seconds(5);

@@ -33,7 +33,7 @@ boost::json::object bulk_body(const Arguments& arguments, std::string_view op,
   return body;
 }
 
-// The words for an operation such as "allocation.release".
+// The words that prompts and results use for a bulk operation such as "allocation.release".
 struct BulkWords {
   explicit BulkWords(std::string_view op)
       : noun(op.substr(0, op.find('.'))), verb(op.substr(op.find('.') + 1)) {}
@@ -46,7 +46,8 @@ struct BulkWords {
   std::string_view verb;
 };
 
-// Returns a table of the first objects of a report. It is empty if an older server lists none.
+// Returns a table of the first objects that a bulk change affects. The table is empty with older
+// servers, which do not list the objects.
 std::string bulk_objects_table(const Context& context, const BulkWords& words,
                                const boost::json::object& report, std::size_t count_max) {
   const boost::json::array& all = client::elements_of(client::member(report, "objects"));
@@ -100,7 +101,8 @@ CommandResult send_bulk(Context& context, const BulkWords& words,
   return print_bulk_report(context, words, *answer);
 }
 
-// The change is sent with the count that the user confirmed, so it cannot affect more objects.
+// Asks for confirmation and then sends the change. The request includes the number of objects that
+// the user confirmed, so it cannot affect more objects than that.
 CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::json::object body) {
   body["dry_run"] = true;
   auto answer = context.client.post("/bulk", body);

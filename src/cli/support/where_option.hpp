@@ -9,7 +9,8 @@
 
 namespace cli {
 
-// `purpose` completes "… that match this filter", as in "list only networks".
+// Returns the --where option. Its help text is `purpose` followed by "that match this filter", so
+// `purpose` is a phrase such as "list only networks".
 OptionSpec where_option(std::string_view purpose);
 // Appends the filters of --where. A name that is not a filter of the API is a metadata key.
 CommandResult add_where(const Arguments& arguments, Query& query);
@@ -20,7 +21,7 @@ CommandResult put_where(const Arguments& arguments, boost::json::object& body);
 // honor --dry-run also without --where.
 std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
                                           std::string_view purpose);
-// The same for an edit command, which also gets --add-tag and --remove-tag.
+// Like with_bulk_options(), but for an edit command, which also gets --add-tag and --remove-tag.
 std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
                                                std::string_view purpose);
 // Appends only --add-tag and --remove-tag.
@@ -30,7 +31,8 @@ bool changes_tags(const Arguments& arguments);
 // Applies an operation such as "network.update" to everything that matches --where. It shows the
 // objects and asks first, unless --yes is given.
 CommandResult change_matching(Context& context, std::string_view op, boost::json::object fields);
-// Sends the body of POST /bulk and prints the result. If it has no `ids`, it asks in the same way.
+// Sends `body` to POST /bulk and prints the result. If `body` has no `ids`, it first asks for
+// confirmation, as change_matching() does.
 CommandResult send_bulk_change(Context& context, boost::json::object body);
 // Updates one object with the fields, --add-tag and --remove-tag.
 CommandResult change_tags(Context& context, std::string_view op, const std::string& id,

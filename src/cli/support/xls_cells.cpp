@@ -26,7 +26,7 @@ constexpr rlim_t freexl_memory_bytes_max = 512u << 20;
 constexpr std::size_t freexl_output_bytes_max = 64u << 20;
 constexpr int freexl_failed = 1, freexl_too_large = 2;  // exit codes of the child process
 
-// A file in memory that has a path, which FreeXL requires.
+// An in-memory file that can be opened by a path, because FreeXL can only open files by path.
 class AnonymousFile {
  public:
   AnonymousFile() : descriptor_(::memfd_create("ipam-xls", MFD_CLOEXEC)) {}

@@ -53,7 +53,8 @@ Step read_oidc_issuer(std::string_view name, const std::string& text, ServerOpti
   return base::Ok{};
 }
 
-// A scope cannot contain a space, so spaces separate scopes too, as they do in OAuth.
+// Spaces are accepted as separators between scopes, as in OAuth. This is safe because a scope
+// cannot contain a space.
 template <std::vector<std::string> oidc::Settings::*list>
 Kind oidc_list_kind() {
   const auto read = [](std::string_view name, const std::string& text,

@@ -27,7 +27,8 @@ std::string refuse_standalone(sqlite::FileSystem& files, const std::filesystem::
 }
 
 bool can_run_standalone(const NodeSpec& spec, const NodeFiles& opened, bool is_of_cluster) {
-  // Without stored members, a standalone server would make itself the only member.
+  // Refuse a cluster directory that has no stored member list yet, because a standalone server
+  // would make itself the only member.
   if (is_of_cluster && !opened.configuration_stored) return false;
   const raft::Configuration latest = raft::latest_configuration(opened.durable);
   return latest.members.size() == 1 && latest.contains(raft::NodeId(spec.node_id));
@@ -75,14 +76,16 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
 ipam::CommandVersion stored_command_version(const NodeFiles& files) {
   std::uint32_t version = std::max<std::uint32_t>(
       ipam::command_version_first, raft::latest_configuration(files.durable).command_version());
-  // A standalone server can write a command before a configuration has activated its version.
+  // Check the commands in the log too, because a standalone server can write a command of a version
+  // that no configuration entry has activated yet.
   for (const raft::Entry& entry : files.durable.entries) {
     if (entry.kind != raft::EntryKind::command) continue;
     const auto envelope = raft::open_envelope(*entry.data);
     if (envelope && !envelope->command.empty())
       version = std::max<std::uint32_t>(version, static_cast<std::uint8_t>(envelope->command[0]));
   }
-  // A version that is too new is reported when its entry is applied.
+  // Cap the result at the latest version that this binary knows. A command of a newer version
+  // causes an error later, when it is applied.
   return static_cast<ipam::CommandVersion>(
       std::min<std::uint32_t>(version, ipam::command_version_latest));
 }

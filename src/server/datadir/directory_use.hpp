@@ -1,5 +1,6 @@
 // Decides whether a data directory may be opened as a standalone database or as a cluster node.
-// Instance::open() asks for every server and for every command that opens a directory itself.
+// Instance::open() makes this check for every server, and for every command that opens a data
+// directory directly.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +11,8 @@
 
 namespace server {
 
-// `ipam cluster recover` keeps this file in the directory from its first change to its last.
+// `ipam cluster recover` creates this file before it changes the directory and removes it when it
+// has finished, so the file reveals an interrupted recovery.
 inline constexpr const char* recovery_marker_name = "recovering";
 
 // True if the directory was prepared for a cluster node, whether or not that node ever ran.

@@ -9,7 +9,8 @@ namespace server {
 
 std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger) {
   const char* const given = std::getenv("RUNTIME_DIRECTORY");
-  // The variable may have been inherited from another service.
+  // Accept only ipam's own directories, because the process may have inherited the variable from
+  // another systemd service.
   if (given == nullptr || !std::string(given).starts_with("/run/ipam/")) return nullptr;
   auto lock = DirectoryLock::try_acquire(given);
   if (lock.ok() && *lock) {

@@ -6,7 +6,8 @@
 namespace server {
 namespace {
 
-// This covers a follower that is one second behind under heavy load, and it takes 400 KiB.
+// The number of recent records that are cached. This is enough to compare with a follower that is
+// one second behind under heavy load, and it takes 400 KiB.
 constexpr std::size_t latest_max = 16'384;
 
 }  // namespace
@@ -20,7 +21,8 @@ raft::Record record_of(const ipam::AuditEntry& entry) {
 
 bool is_client_write(const ipam::AuditEntry& entry) {
   const std::string_view action = entry.action;
-  // A threshold entry accompanies the write or the expiry that caused it.
+  // A utilization threshold entry is not a client write itself. It only accompanies the write or
+  // the expiry that caused it.
   return !action.starts_with("node_") && !action.starts_with("clock_") &&
          !action.starts_with("threshold_") && action != "leader_elected" &&
          action != "ip_expired" && action != ipam::audit_cut_action;

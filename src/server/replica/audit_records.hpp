@@ -12,8 +12,8 @@
 
 namespace server {
 
-// Returns the first eight bytes of the chain's hash. They detect accidents, but not deliberate
-// forgery.
+// Returns the record that identifies an audit entry. It contains the first eight bytes of the
+// entry's chain hash, which is enough to detect accidental divergence but not deliberate forgery.
 raft::Record record_of(const ipam::AuditEntry& entry);
 // Returns false for entries that the cluster records automatically, such as elections, membership
 // changes and expired leases.

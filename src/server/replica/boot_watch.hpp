@@ -1,5 +1,6 @@
-// Supplies the boot guard (ipam/model/boot_guard.hpp) of a standalone server during the first ten
-// minutes after its machine has booted. Pure; owned by Replica.
+// Supplies the boot guard (ipam/model/boot_guard.hpp) of a standalone server. The guard protects
+// stored data from a clock that may still be wrong during the first ten minutes after the machine
+// has booted. Pure; owned by Replica.
 #pragma once
 
 #include <optional>
@@ -25,7 +26,8 @@ class BootWatch {
   void finish_replay(const ipam::StateMachine& plan, const raft::ClockReading& now) {
     if (!is_replaying()) return;
     guard_.stored_at = plan.counters().now;
-    // An earlier process may have run since the boot, as each local CLI command does.
+    // Another ipam process may have written to this database since the boot. For example, each CLI
+    // command that opens the data directory is such a process.
     const ipam::TimeMs booted_at = now.wall_ms - now.monotonic_ms;
     const bool ran_since_boot = guard_.stored_at >= booted_at && guard_.stored_at <= now.wall_ms;
     guard_.first_allocation = ran_since_boot && is_young(now)
@@ -33,8 +35,8 @@ class BootWatch {
                                   : ipam::AllocationId(plan.counters().next_allocation);
   }
 
-  // nullopt once the clock is trusted. While is_replaying(), the guard is valid only for tokens and
-  // idempotency keys.
+  // Returns the guard, or nullopt once the machine has been up long enough for its clock to be
+  // trusted. While is_replaying() is true, the guard is valid only for tokens and idempotency keys.
   std::optional<ipam::BootGuard> guard(const raft::ClockReading& now) const {
     if (!is_young(now) || NODE_MUTANT(boot_guard_is_missing)) return std::nullopt;
     ipam::BootGuard current = guard_;
@@ -42,7 +44,8 @@ class BootWatch {
     return current;
   }
 
-  // Protects everything that was stored at the start, whatever the uptime is.
+  // Returns a guard that protects everything that was stored when the process started, regardless
+  // of the machine's uptime.
   ipam::BootGuard guard_of_everything(const ipam::StateMachine& plan) const {
     return {guard_.revision, guard_.stored_at, ipam::AllocationId(plan.counters().next_allocation),
             -ipam::time_ms_max};

@@ -15,7 +15,8 @@ class KeyEvictions {
  public:
   static constexpr ipam::TimeMs warning_interval_ms = 600'000;
 
-  // Returns true if a warning is due. `now` is the replicated time.
+  // Counts the keys that `changes` evict early, and returns true if a warning should be logged.
+  // `now` is the replicated time.
   bool note(const std::vector<ipam::Change>& changes, ipam::TimeMs now) {
     const std::uint64_t before = count_;
     for (const ipam::Change& change : changes)

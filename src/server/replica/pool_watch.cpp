@@ -41,7 +41,8 @@ std::string warning_about_pool(const ipam::PinnedView& before, const ipam::Reser
   const auto address = first_outside_pools(state, vrf, former);
   const ipam::Network* const network = address ? state.network_of(*address, vrf) : nullptr;
   if (network == nullptr) return {};
-  // Even a network with a quarantine starts none during a rolling upgrade.
+  // Check below whether the address is really quarantined. During a rolling upgrade, no quarantine
+  // starts even if the network has a quarantine period.
   const bool has_quarantine = network->quarantine_seconds > 0;
   if (has_quarantine && !state.is_free(*address, vrf)) return {};
   std::string text = fmt::format(

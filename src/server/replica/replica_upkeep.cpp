@@ -1,5 +1,5 @@
-// The part of Replica that waits for state.db with a time limit, and that proposes the commands
-// which keep the data in order: cuts of the audit log, and saving records after an upgrade.
+// The part of Replica that queries state.db with a time limit, and that proposes maintenance
+// commands. These commands delete old audit entries and save records after an upgrade.
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
@@ -12,7 +12,9 @@ namespace {
 
 using StoreAnswer = base::Result<ipam::HistoryAnswer, std::string>;
 
-// Each cut adds an audit entry, so entries may outlive their retention by this share of it.
+// Old audit entries are deleted about this many times per retention period, and not continuously,
+// because each deletion adds an audit entry. Entries may therefore be kept for up to one sixteenth
+// longer than the retention period.
 constexpr ipam::TimeMs cuts_per_retention = 16;
 constexpr ipam::TimeMs cut_interval_max_ms = 86'400'000;
 
@@ -20,8 +22,8 @@ StoreAnswer timed_out() { return base::fail(std::string(store_timeout_text)); }
 
 }  // namespace
 
-// The query is queued behind all appends, so state.db is at the same log entry as memory when it
-// answers.
+// The query is queued behind all pending writes to state.db, so its result reflects the same log
+// entry as the in-memory state does now.
 void Replica::ask_store(ipam::HistoryQuery query, AnsweredByStore done) {
   if (auto* const asked = std::get_if<ipam::AddressQuery>(&query); asked && !asked->only_ended)
     for (const ipam::Allocation& holder : state_machine_.allocations_holding(asked->address))
@@ -64,7 +66,8 @@ void Replica::save_records() {
 
 void Replica::cut_audit_log() {
   const ipam::TimeMs retention = spec_.audit_retention_ms;
-  // A clock that is years ahead at boot must not delete the audit log.
+  // Delete nothing while the boot guard is active, because a clock that is years ahead after a boot
+  // would make the whole audit log look expired.
   if (retention == 0 || !prunes_history_ || boot_guard() ||
       command_version() < ipam::command_version_with_address_rules)
     return;
@@ -72,7 +75,8 @@ void Replica::cut_audit_log() {
   const ipam::TimeMs oldest = node_->time_ms() - retention;
   if (oldest <= 0 || std::abs(oldest - searched_for_cut_) < interval) return;
   is_tidying_ = true;
-  // The entries of one revision have the same time, so this is the last one of its revision.
+  // Find the newest entry that is older than the retention period. All entries of a revision have
+  // the same time, so the result is the last entry of its revision.
   ask_store(ipam::AuditQuery{.limit = 1, .until = oldest},
             [this, oldest](const StoreAnswer& answer) {
               const auto* const found =

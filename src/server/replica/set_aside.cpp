@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// While this folder exists, the move is not finished.
+// This folder exists only while data is being moved aside, so it marks an unfinished move.
 constexpr const char* unfinished_name = "setting-aside";
 
 // While this file exists, the node takes no part in the cluster.

@@ -13,7 +13,8 @@ namespace server {
 
 // Makes the next start move the data to set-aside-N, even after a crash. Throws std::system_error.
 void mark_for_setting_aside(sqlite::FileSystem& files, const std::filesystem::path& directory);
-// Cancels this mark and that of note_set_back(), because the operator has chosen to keep this data.
+// Removes the marks of mark_for_setting_aside() and note_set_back(), because the operator has
+// chosen to keep this data.
 void forget_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
 // Moves the marked data and returns its new folder, or an empty path if nothing was marked.

@@ -10,7 +10,8 @@ std::string path_of(const NodeSpec& spec, std::string_view name) {
 }
 
 std::string refill_advice(const NodeSpec& spec) {
-  // Without its data, the only initial member would bootstrap a new cluster.
+  // If this node is the only initial member, it would bootstrap a new cluster when it starts
+  // without its data.
   if (spec.initial_members.size() == 1 && spec.initial_members.contains(spec.node_id))
     return fmt::format("If the other nodes are running and form a majority, run `ipam cluster "
                        "remove-node {}` and add a new node with an empty data directory.",

@@ -13,7 +13,7 @@ namespace server {
 // What to do if raft.db is missing or cannot be used.
 std::string advice_for_lost_log(const NodeSpec& spec);
 
-// The files from which a lost state.db may be rebuilt.
+// Describes which files remain from which a lost state.db could be rebuilt.
 struct Remains {
   bool is_log_complete = false;  // raft.db holds every entry since the first.
   bool has_state_wal = false;
@@ -25,12 +25,15 @@ std::string advice_for_lost_state(const NodeSpec& spec, const Remains& remains =
 // not know whether the node is standalone. Other errors are returned unchanged.
 std::string with_advice(const NodeSpec& spec, std::string error, const Remains& remains = {});
 
-// The files hold entries up to `found`, but raft.last shows that entries up to `written` existed.
+// Returns the message for files that hold entries only up to `found`, although raft.last shows that
+// entries up to `written` existed.
 std::string explain_missing_entries(const NodeSpec& spec, raft::Index found, raft::Index written);
-// The files hold entries up to `found`, and nothing shows how many more existed.
+// Returns the message for files that hold entries up to `found`, if it is unknown how many later
+// entries were lost.
 std::string explain_unknown_end(const NodeSpec& spec, raft::Index found);
 
-// A running node has found this damage.
+// Returns the message for damage to state.db that a running node has found. `what` describes the
+// damage.
 std::string explain_state_damage(const NodeSpec& spec, std::string_view what);
 std::string explain_log_damage(const NodeSpec& spec, std::string_view what);
 

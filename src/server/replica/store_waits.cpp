@@ -9,7 +9,7 @@ void StoreWaits::advance(std::chrono::milliseconds elapsed) {
   now_ += elapsed;
   if (waits_.empty()) return;
   silence_ += elapsed;
-  // A callback may add another wait.
+  // Collect the overdue callbacks before calling them, because a callback may add another wait.
   std::vector<std::function<void()>> overdue;
   for (auto it = waits_.begin(); it != waits_.end();) {
     const Wait& wait = it->second;

@@ -1,5 +1,6 @@
-// Gives everything that waits for the state.db thread a time limit, so that a hung disk produces
-// errors and not silence. It has no clock of its own. Owned by Replica, and used on the io thread.
+// Puts a time limit on every wait for the state.db thread, so that requests fail instead of hanging
+// when the disk hangs. It reads no clock; the owner reports the elapsed time. Owned by Replica, and
+// used on the io thread.
 #pragma once
 
 #include <chrono>
@@ -21,11 +22,12 @@ inline constexpr std::string_view store_timeout_text = "state.db did not respond
 
 class StoreWaits {
  public:
-  // A lengthy job, such as a backup, may take as long as the thread keeps responding.
+  // A lengthy job, such as a backup, has no time limit as long as the state.db thread keeps
+  // responding. A brief job is limited to store_wait_max.
   enum class Job : std::uint8_t { brief, lengthy };
 
-  // Returns the callback for the store. `done` is called once, with the store's value or with that
-  // of `timed_out`.
+  // Starts a wait, and returns the callback to pass to the store. `done` is called exactly once:
+  // with the store's result, or after a timeout with the result of `timed_out`.
   template <class Value>
   std::function<void(Value)> limit(Job job, std::function<void(Value)> done, Value (*timed_out)()) {
     const auto shared = std::make_shared<std::function<void(Value)>>(std::move(done));
@@ -38,14 +40,16 @@ class StoreWaits {
     };
   }
 
-  // The thread has finished something.
+  // Call this whenever the state.db thread has finished a job.
   void note_progress() { silence_ = {}; }
-  // Fails what has waited for too long.
+  // Advances the time, and fails the waits that have exceeded their limit.
   void advance(std::chrono::milliseconds elapsed);
 
-  // A new job would only add to a queue that does not move.
+  // Returns true if the state.db thread has stopped making progress, so that queuing another job is
+  // pointless.
   bool is_stalled() const { return silence_ >= store_silence_max; }
-  // Only a query can show that the thread responds during a lengthy job.
+  // Returns true if a lengthy job is pending. During such a job, only a separate query can show
+  // that the thread is still responding.
   bool has_lengthy_job() const;
 
  private:

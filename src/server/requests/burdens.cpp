@@ -13,7 +13,7 @@ struct RecordsOf {
   std::size_t operator()(const ipam::Allocate& allocate) const {
     return allocate.options && allocate.options->scattered ? bounded(allocate.count) : 1;
   }
-  // The hosts of its parent may move into it.
+  // Creating a network can move the allocations of its parent network into it.
   std::size_t operator()(const ipam::CreateNetwork& create) const {
     const ipam::Vrf* const vrf = state.vrf(create.vrf);
     const ipam::Network* const parent =
@@ -49,8 +49,8 @@ struct RecordsOf {
   }
 };
 
-// A write that is not prepared yet has no rows, so the estimate assumes one row for every 16 bytes
-// of the file.
+// Estimates the number of records that a write touches. If its file has not been parsed into rows
+// yet, the estimate assumes one row for every 16 bytes of the file.
 std::size_t records_of(const auto& write, std::size_t body_bytes, const ipam::StateMachine& state) {
   return std::max(burden_of(write.command, state),
                   body_bytes / (write.prepare ? 16 : body_bytes_per_record));

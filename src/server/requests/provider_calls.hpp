@@ -25,7 +25,8 @@ inline constexpr std::size_t provider_calls_waiting_max = 64;
 
 class ProviderCalls {
  public:
-  // It runs on one of the threads and must not throw. It returns what the io thread does next.
+  // The function that makes a call. It runs on a worker thread and must not throw. It returns a
+  // continuation, which then runs on the io thread.
   using Work = std::function<std::function<void()>()>;
   struct Call {
     std::uint64_t id = 0;
@@ -39,8 +40,8 @@ class ProviderCalls {
   ProviderCalls(const ProviderCalls&) = delete;
   ProviderCalls& operator=(const ProviderCalls&) = delete;
 
-  // If too many calls are waiting, this drops the newest call of the source that has the most,
-  // and returns its id. That can be the given call.
+  // Queues a call. If the queue is full, this drops the newest call of the source that has the most
+  // waiting calls, and returns the id of the dropped call, which may be `call` itself.
   std::optional<std::uint64_t> submit(Call call);
 
  private:

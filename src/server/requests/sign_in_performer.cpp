@@ -11,7 +11,8 @@
 namespace server {
 namespace {
 
-// It includes the wait for a thread, and leaves time to respond within ten seconds.
+// The time limit for a call to the identity provider, including the wait for a thread. It leaves
+// enough time to respond to the client within ten seconds.
 constexpr auto provider_timeout = std::chrono::seconds(9);
 
 api::Answer answer_of_failure(const oidc::Failure& failure) {
@@ -62,7 +63,8 @@ SignInPerformer::~SignInPerformer() { provider_.stop(); }
 void SignInPerformer::perform(api::Action action, const http::Request& request,
                               const std::string& source, std::int64_t now_ms, Executor::Done done) {
   api::AskProvider ask = std::get<api::AskProvider>(std::move(action.body));
-  // A successful start is not yet the result of an attempt.
+  // Count the outcome of the sign-in for the metrics. A successful first step is not counted,
+  // because the outcome is only known after the second step.
   auto counted = [this, is_start = ask.code.empty(),
                   done = std::move(done)](http::Response response) mutable {
     if (!is_start || response.status != 200) count_sign_in(counts_, response.status);
@@ -86,7 +88,8 @@ std::optional<http::Response> SignInPerformer::refuse(const http::Request& reque
   if (const auto why = api::check_session_origin(rules_, request))
     return api::problem(api::Problem::forbidden, *why);
   if (!rate_.admit(source, now_ms)) return api::denied(api::Denial::too_many_requests);
-  // A code works only once, so it is not spent on a session that the cluster cannot store.
+  // Check first that the cluster's version can store a session, because an authorization code can
+  // be redeemed only once.
   if (!ipam::encode({.body = ipam::SignIn{}}, replica_.deciding_version()))
     return api::problem_too_new();
   return std::nullopt;
@@ -113,7 +116,8 @@ ProviderCalls::Work SignInPerformer::call_for(AttemptId id, api::AskProvider ask
   };
 }
 
-// The barrier makes sure that a grant which was just added on another node counts.
+// Waits for a read barrier before checking the person's grants, so that a grant that was just added
+// through another node is taken into account.
 void SignInPerformer::create_session(AttemptId id, oidc::Person person) {
   if (!attempts_.contains(id)) return;
   node_.read([this, id, person = std::move(person)](bool is_up_to_date) {

@@ -16,7 +16,7 @@
 
 namespace server {
 
-// Each client address has these limits for both steps together.
+// The rate limits for each client IP address. Both steps of a sign-in count toward them.
 inline constexpr std::uint32_t sign_in_requests_per_second = 20;
 inline constexpr std::uint32_t sign_in_burst_seconds = 10;
 

@@ -13,7 +13,7 @@
 
 namespace server {
 
-// The order is that of the table.
+// The enumerators must be in the same order as the rows of the table of conditions.
 enum class Condition : std::uint8_t {
   storage_failed,
   shutting_down,
@@ -49,8 +49,10 @@ enum class Condition : std::uint8_t {
 enum class Effect : std::uint8_t {
   not_ready,        // /health returns 503.
   warning,          // /health reports it at once.
-  lasting_warning,  // It is reported only if it lasts, so that a restart or a burst is not.
-  known_warning,    // The code that finds it logs the first line, so the log only repeats it.
+  // /health reports it only if it persists, so that a restart or a short burst causes no warning.
+  lasting_warning,
+  // The code that detects it has already logged it once, so ProblemWatch logs only the reminders.
+  known_warning,
 };
 
 struct ConditionRow {

@@ -11,13 +11,16 @@
 namespace server {
 namespace {
 
-// A node that is not ready blames its disk if one write has taken as long as a prompt read may.
+// If a node is not ready and one write has taken this long, the disk is reported as the cause. This
+// equals the time limit for a prompt read in readiness.cpp.
 constexpr std::chrono::seconds disk_blamed_after{2};
-// After three times the time limit of a write, a disk counts as hung and not merely as slow.
+// A disk that makes no progress for this long counts as hung and not merely as slow. This is three
+// times the time limit of a write request.
 constexpr std::chrono::seconds disk_hung_after{15};
-// Installing a snapshot verifies all of it, which is one long job on a sound disk.
+// state.db may be busy for this long while it installs a snapshot. The installation verifies the
+// entire snapshot in one job, which takes long even on a healthy disk.
 constexpr std::chrono::minutes installation_hung_after{30};
-// This leaves time to renew a certificate by hand.
+// A warning appears this long before a certificate expires, which leaves time to renew it manually.
 constexpr std::chrono::seconds expiry_notice = std::chrono::days(14);
 
 std::string log_stall_text(Symptoms::Duration time) {
@@ -45,8 +48,9 @@ Symptoms::Duration unexplained_state_stall(const Symptoms& now) {
   return is_installing ? Symptoms::Duration() : now.state_stall;
 }
 
-// Late responses count if a slow disk explains them. Otherwise, a slow storage system under all
-// nodes would remove all of them from the load balancer although the cluster still commits.
+// A node that responds late still counts as responsive if a slow disk explains the delay.
+// Otherwise, if all nodes shared a slow storage system, a load balancer would remove all of them
+// although the cluster still commits writes.
 bool is_responsive(const Symptoms& now) {
   if (now.responsiveness != Responsiveness::late)
     return now.responsiveness == Responsiveness::prompt;
@@ -58,15 +62,16 @@ std::optional<Problem> hung_disk(const Symptoms& now) {
   const bool is_impaired = !is_responsive(now) || now.is_commit_stalled;
   if (now.log_stall >= (is_impaired ? disk_blamed_after : disk_hung_after))
     return Problem{Condition::raft_log_stalled, log_stall_text(now.log_stall)};
-  // A leader transfers leadership if another node is better off. If it still leads and accepts
-  // writes, it is the best node that a load balancer can choose.
+  // A stalled leader transfers leadership if another node has faster storage. So if this node still
+  // leads and accepts writes, it is the best node that a load balancer can choose.
   const bool is_best_node = now.is_leader && !now.has_backlog;
   if (unexplained_state_stall(now) >= disk_hung_after && !is_best_node)
     return Problem{Condition::state_stalled, state_stall_text(now.state_stall)};
   return std::nullopt;
 }
 
-// Returns why the other side refuses the certificates of a port, or an empty string.
+// Returns why clients or peers will reject the certificates of a port, or an empty string if they
+// are valid.
 std::string refusal_of(const PortCertificates& port, std::time_t now) {
   for (const net::Lifetime& lifetime : port.lifetimes)
     if (!lifetime.includes(now)) return lifetime.describe(now);
@@ -103,7 +108,8 @@ Problem why_unresponsive(const Symptoms& now) {
       fmt::format("node {} is the leader, but has not responded to this node yet", now.leader_id)};
 }
 
-// A cause is checked before the conditions that it leads to.
+// Returns the reason why the node cannot serve requests. Root causes are checked before their
+// consequences, so that the root cause is reported.
 std::optional<Problem> why_not_ready(const Symptoms& now) {
   if (!now.failure.empty())
     return Problem{Condition::storage_failed, "storage failed: " + now.failure};

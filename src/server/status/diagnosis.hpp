@@ -14,10 +14,12 @@
 
 namespace server {
 
-// A sound disk finishes a write in milliseconds.
+// A write that takes this long shows that the disk is slow, because a healthy disk needs only
+// milliseconds.
 inline constexpr std::chrono::seconds disk_slow_after{1};
 
-// The TLS of the HTTP port or the Raft port. Everything is empty if the port has no TLS.
+// The state of the TLS certificates of the HTTP port or the Raft port. All fields are empty if the
+// port does not use TLS.
 struct PortCertificates {
   std::vector<net::Lifetime> lifetimes = {};  // The node's own certificate comes first.
   std::string defect = {};          // Why peers refuse the certificate, whatever the date is.

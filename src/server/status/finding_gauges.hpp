@@ -8,7 +8,7 @@
 
 namespace server {
 
-// One step takes a few milliseconds.
+// The maximum number of observations that one step counts, which takes a few milliseconds.
 inline constexpr std::size_t observations_per_step_max = 5'000;
 
 class FindingGauges {

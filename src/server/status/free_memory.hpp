@@ -10,8 +10,8 @@ namespace server {
 // Returns the memory that is allocated and not yet freed. It is known only with tcmalloc.
 std::optional<std::size_t> memory_in_use();
 
-// Releases as much free memory as takes a few milliseconds. Call it once a second. It does nothing
-// with an allocator other than tcmalloc.
+// Returns free memory to the operating system, but only as much as can be released in a few
+// milliseconds. Call this once a second. It does nothing with an allocator other than tcmalloc.
 void give_back_free_memory();
 
 }  // namespace server

@@ -34,7 +34,8 @@ void LastBackup::note(const BackupReport& report) {
                report.bytes, client);
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   metrics_.last_backup_seconds = std::chrono::duration_cast<std::chrono::seconds>(now).count();
-  // If the previous time is still being saved, that one is recent enough or the disk hangs.
+  // Skip saving if the previous backup's time is still being written. Either that time is recent
+  // enough, or the disk is hung and another write would not help.
   if (saving_.valid() && saving_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
     return;
   saving_ = std::async(std::launch::async, [this, time = metrics_.last_backup_seconds * 1000] {

@@ -1,8 +1,9 @@
 // Logs the backups that this node sends, and remembers the time of the last one in the file
 // `last-backup` of the data directory. Instance owns it, and it is used on the io thread.
 //
-// The time is not replicated, so the alert rule takes the latest time of all nodes. A log entry was
-// rejected, because a backup must work without a leader and must not change what it saves.
+// The time is not replicated, so the alert rule takes the latest time of all nodes. Recording it in
+// the Raft log was rejected, because a backup must work without a leader and must not change the
+// data that it saves.
 #pragma once
 
 #include <cstdint>

@@ -20,7 +20,8 @@ constexpr const char* change_it =
 constexpr const char* recover_advice =
     "`ipam cluster recover` on a node that has the data (see docs/recovery.md)";
 
-// "node 2", "node 2 and node 3". Empty if no voter has a new data directory.
+// Lists the voters that run with a new data directory, such as "node 2" or "node 2 and node 3". The
+// result is empty if there are none.
 std::string voters_with_new_directory(const Surroundings& now) {
   std::string text = now.is_voter && now.has_new_directory ? "this node" : "";
   for (const PeerView& peer : now.peers)

@@ -16,7 +16,8 @@ struct PeerView {
   bool is_reached = false;  // this node has a connection to it
   bool reaches_us = false;  // The peer has a connection to this node.
   std::string failure;      // why it is unreachable; empty until an attempt has ended
-  // It runs with another data directory than the one that the cluster recorded, and cannot vote.
+  // True if the peer runs with a different data directory than the cluster has recorded for it.
+  // Such a peer cannot vote.
   bool has_new_directory = false;
   std::string shared_settings = {};  // Empty if it is not connected or does not send them.
 };

@@ -5,7 +5,9 @@
 namespace server {
 namespace {
 
-constexpr std::chrono::seconds patience{5};  // A node restarts within this time.
+// A warning that counts only if it persists is reported after this time, which is long enough for a
+// node to restart.
+constexpr std::chrono::seconds patience{5};
 constexpr std::chrono::seconds not_ready_interval{10};
 constexpr std::chrono::minutes warning_interval{10};
 

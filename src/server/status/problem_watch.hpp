@@ -1,5 +1,5 @@
-// Follows the problems of a node over time. It holds back warnings that count only if they last,
-// and decides what is logged. Pure: StatusReporter owns it and calls look() once a second.
+// Tracks the problems of a node over time. It delays warnings that matter only if they persist, and
+// decides what is logged. Pure: StatusReporter owns it and calls look() once a second.
 #pragma once
 
 #include <chrono>
@@ -39,7 +39,8 @@ class ProblemWatch {
   void look_at_readiness(Time now, const std::vector<Problem>& problems, std::vector<Line>& lines);
 
   std::map<Key, Seen> warnings_;
-  // All causes of unreadiness share this timer, so that a cause that alternates is logged too.
+  // Tracks the time for which the node has not been ready, whatever the cause. With a separate
+  // timer for each cause, a node that alternates between causes would never be logged.
   std::optional<Seen> unready_;
 };
 

@@ -7,12 +7,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A read takes about a second if the leader is on another continent. A node that is slower than
-// this is still catching up.
+// A read counts as prompt if it completes within this time. A read takes about a second if the
+// leader is on another continent, so a node that is slower than this is still catching up.
 constexpr auto prompt = 2s;
 constexpr auto pause_after_answer = 500ms;
 constexpr auto pause_after_failure = 50ms;
-// This covers three reads, or one that was lost and repeated.
+// A node counts as ready for this long after a prompt read. That is enough time for three more
+// reads, or for one read that is lost and repeated.
 constexpr auto answer_holds = 3s;
 
 }  // namespace

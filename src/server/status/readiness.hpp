@@ -21,7 +21,7 @@ class Readiness {
   void stop();
   // Returns true if a recent read succeeded promptly and no later read has waited for long.
   bool answers() const;
-  // The last read succeeded, however long it took.
+  // Returns true if the last read succeeded, however long it took.
   bool has_succeeded() const { return has_succeeded_; }
   // The time since a leader last confirmed promptly that this node is up to date. It is empty if
   // that has not happened since the start.

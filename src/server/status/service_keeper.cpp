@@ -11,7 +11,8 @@ namespace server {
 namespace {
 
 constexpr std::chrono::seconds services_save_interval{60};
-// A new entry is saved sooner, because a crash would otherwise hide that its service went silent.
+// The table is saved after this shorter interval if it has a new service. If a crash lost that
+// entry, nobody would notice if the service then stopped reporting.
 constexpr std::chrono::seconds services_urgent_save_interval{1};
 constexpr std::chrono::seconds services_exit_patience{5};
 

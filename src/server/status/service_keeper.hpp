@@ -27,17 +27,20 @@ class ServiceKeeper {
   static ipam::TimeMs now();
   api::ServiceTable& table() { return table_; }
 
-  // Takes a message of another node's keeper.
+  // Processes a message from the ServiceKeeper of another node.
   void receive(base::BytesView message);
-  // Call this several times a second. It sends the news, and starts to save the table if it is due.
+  // Call this several times a second. It sends new reports to the other nodes, and starts saving
+  // the table when a save is due.
   void tick();
-  // Call this before the connections to other nodes are closed.
+  // Sends new reports to the other nodes at once. Call this before the connections to them are
+  // closed.
   void send_news();
-  // Call this when no more reports can arrive. It waits for the disk.
+  // Saves the table and waits for the disk. Call this at shutdown, when no more reports can arrive.
   void save_at_exit();
 
  private:
-  // Returns true if no write is in flight.
+  // Waits up to `patience` for the write of the file to finish. Returns true if no write is in
+  // flight afterwards.
   bool finish_saving(std::chrono::seconds patience);
   void start_saving();
 

@@ -13,7 +13,8 @@
 namespace server {
 namespace {
 
-// A finished write to raft.db says something about the disk for this long.
+// The duration of the last write to raft.db is used to judge the disk for this long after the write
+// has finished.
 constexpr std::chrono::seconds log_write_memory{10};
 
 std::string_view role_name(const raft::RaftCore& core) {
@@ -37,8 +38,9 @@ std::string_view raft_state_name(raft::Role role) {
   return "StateFollower";
 }
 
-// An operator who sees a new voter may stop an old one, which is safe only after the promotion is
-// committed and complete.
+// Returns true while the promotion of a node to a voter is not yet committed and complete. The
+// status must not show the node as a voter before then, because the operator might stop an old
+// voter too early.
 bool is_being_promoted(const raft::RaftCore& core, raft::NodeId id) {
   const raft::Configuration& committed = core.configuration_at(core.commit());
   const auto member = committed.members.find(id);

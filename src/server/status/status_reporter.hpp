@@ -46,7 +46,8 @@ class StatusReporter {
   http::Response metrics_response();
   http::Response perform(const api::UseServices& use);
   Surroundings surroundings() const;
-  // Explains why writes are refused after logs have diverged. Empty on the side that continues.
+  // Explains why this node refuses writes after the logs have diverged. The result is empty on the
+  // side of the fork that keeps running.
   std::string two_histories() const;
   // Call this once a second, and after a change that should be logged at once. It returns the lines
   // to log.
@@ -65,7 +66,7 @@ class StatusReporter {
     ignored_settings_ = std::move(ignored);
     shared_settings_ = std::move(shared);
   }
-  // The process updates them whenever it loads certificates.
+  // Returns the certificate state, which the process updates whenever it loads certificates.
   Certificates& certificates() { return certificates_; }
 
  private:

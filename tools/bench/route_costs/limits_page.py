@@ -24,7 +24,8 @@ class Listed(NamedTuple):
 
 
 def listed_requests(page: str) -> list[Listed]:
-    """Returns the entries in the first column of the section's table. Each row needs a reason."""
+    """Returns the requests that are listed in the first column of the table in docs/limits.md. Each
+    row of the table must give a reason."""
     section = page.partition(HEADING + '\n')[2].partition('\n## ')[0]
     listed = []
     for requests, reason in re.findall(r'^\|(.*?)\|(.*)\|$', section, re.MULTILINE):

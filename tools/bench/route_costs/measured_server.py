@@ -15,7 +15,8 @@ from meter import Meter
 from subjects import Subjects, existing_objects
 from typical import Typical
 
-SECONDS_MAX = 600  # The machine may be busy, and no measurement depends on this wall time.
+# The timeout is generous, because the machine may be busy and only processor time is measured.
+SECONDS_MAX = 600
 DATA = 'ipam-data'
 
 
@@ -43,7 +44,8 @@ def provide_plan(env: Environment, sites: int, plans: str | None) -> None:
 
 
 class MeasuredServer:
-    """A standalone server with a mock identity provider, and the callers who have signed in."""
+    """Changes a network and an allocation, so that the measured request does not benefit from
+    caches that only an idle server would have."""
 
     def __init__(self, env: Environment, sites: int, plans: str | None) -> None:
         provide_plan(env, sites, plans)
@@ -63,19 +65,22 @@ class MeasuredServer:
         self.numbers = itertools.count(1)
 
     def write_as_colleague(self, number: int) -> int:
-        """Changes a network and an allocation, so that no request profits from an idle server."""
+        """Waits until state.db has stored all writes, by sending a read that is queued behind
+        them."""
         operations = [{'op': f'{kind}.update', 'id': self.existing[word], 'comments': str(number)}
                       for kind, word in (('network', 'ranged_pool'), ('allocation', 'spare_host'))]
         response = self.admin.post('/transactions', {'operations': operations}, 200)
         return int(response.headers['x-ipam-revision'])
 
     def wait_for_state_db(self) -> None:
-        """Returns when state.db has stored all writes, because this read waits for that."""
+        """Creates the objects that the request needs, and then measures the request with one of the
+        meter's methods."""
         self.admin.get('/audit?limit=1')
 
     def measure(self, typical: Typical, caller: str,
                 meter: Callable[[Callable[[], object]], float]) -> Sample:
-        """Creates what the request needs, and then sends it under one of the meter's methods."""
+        """Raised if a typical request failed or found nothing, because its cost would then say
+        little about its route."""
         number = next(self.numbers)
         subjects = Subjects(self.site, self.existing, number, self.write_as_colleague(number))
         path, body = subjects.fill(typical.path), subjects.fill(typical.body).encode()

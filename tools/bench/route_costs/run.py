@@ -27,10 +27,11 @@ from typical import Typical, parse, typical_requests  # noqa: E402
 
 RATIO_MAX = 3
 TURN_SECONDS_MAX = 0.25
-# A disturbance only adds processor time, so the least of several samples counts. A request that
-# is above its bound gets more samples before it fails.
+# Other activity on the machine can only add processor time, so the smallest of several samples is
+# used. A request that exceeds its limit is sampled more often before it counts as a failure.
 SAMPLES_MIN, SAMPLES_MAX = 2, 12
-SAMPLED_SECONDS_MAX = 0.5  # No disturbance is this large, so slow requests need fewer samples.
+# Sampling stops early for requests that take this long, because measurement noise is much smaller.
+SAMPLED_SECONDS_MAX = 0.5
 
 
 class Result(NamedTuple):
@@ -46,7 +47,8 @@ class Result(NamedTuple):
         return self.ratio() > RATIO_MAX * self.size_ratio
 
     def verdict(self, is_listed: bool, turn_seconds_max: float = TURN_SECONDS_MAX) -> str:
-        """Returns a word in capitals for a failure."""
+        """Returns a word that classifies the result. The word is in capitals if the result is a
+        failure."""
         if self.turn_seconds > turn_seconds_max:
             return 'BLOCKS'
         if self.grows():
@@ -79,7 +81,8 @@ def without_request(routes: set[str], listed: list[Listed]) -> list[str]:
 
 def compare(small: MeasuredServer, large: MeasuredServer, typical: Typical, caller: str,
             is_listed: bool) -> Result:
-    # The first request is the one that may have to build an index, so its turn counts.
+    # Measure the longest io thread turn on the first request, because that request may have to
+    # build an index.
     turn = large.measure(typical, caller, large.meter.longest_turn).seconds
     result, spent = Result(math.inf, math.inf, 1, turn), 0.0
     for count in range(1, SAMPLES_MAX + 1):
@@ -122,14 +125,16 @@ def check_requests(small: MeasuredServer, large: MeasuredServer, listed: list[Li
 
 
 def check_canaries(small: MeasuredServer, large: MeasuredServer) -> Iterator[str]:
-    """Each of the three checks must notice a known fault, or its success proves nothing."""
+    """Verifies that each of the three checks detects a known fault. Otherwise, passing them would
+    prove nothing."""
     if 'GET /api/v1/new' not in without_request({*declared_routes(small), 'GET /api/v1/new'}, []):
         yield 'CANARY: a route without a request was not noticed'
     scan = parse('GET /allocations?q=nowhere => nothing')
     result = compare(small, large, scan, 'admin', False)
     if not result.grows():
         yield f'CANARY: a search through all allocations did not grow: {result}'
-    # One transaction is one turn, and parsing and rendering it are at most a few others.
+    # A transaction is applied in one turn of the io thread, and parsing and rendering it take at
+    # most a few more turns.
     operations = ','.join(['{"op": "allocation.create", "network_id": "$pool"}'] * 10_000)
     block = parse(f'POST /transactions {{"dry_run": true, "operations": [{operations}]}}')
     result = compare(small, large, block, 'admin', False)

@@ -1,4 +1,4 @@
-"""Gives the `$words` of the typical requests their values on one server."""
+"""Supplies the values of the `$word` placeholders in the typical requests, for one server."""
 import itertools
 import json
 import re
@@ -12,7 +12,8 @@ from harness.openid import person
 
 
 def existing_objects(admin: Client, sites: int) -> dict[str, str]:
-    """Returns the objects of the site in the middle, which no scan from either end finds early."""
+    """Returns the objects of the site in the middle of the plan, so that a linear scan from either
+    end cannot find them early."""
     def first(path: str) -> str:
         return str(admin.get(path).json()[0]['id'])
 
@@ -44,7 +45,8 @@ def existing_objects(admin: Client, sites: int) -> dict[str, str]:
 
 
 class Subjects:
-    """The values of one request. A word that begins with `new_` creates an object on first use."""
+    """The placeholder values for one request. A placeholder that begins with `new_` creates an
+    object when it is first used."""
 
     def __init__(self, site: Site, existing: dict[str, str], number: int, revision: int) -> None:
         self.site = site
@@ -125,7 +127,7 @@ def first_custom_field(subjects: Subjects) -> str:
 
 
 VIDS = itertools.count()
-# These words are the ID of the object that a POST request creates.
+# Each of these placeholders is the ID of the object that its POST request creates.
 CREATED = {
     'new_network': ('/networks', '{"cidr": "$cidr"}'),
     'new_allocation': ('/allocations', '{"network_id": "$pool", "ttl": 3600}'),

@@ -411,7 +411,8 @@ def parse(line: str) -> Typical:
 
 
 def typical_requests() -> list[Typical]:
-    """Returns the reads before the writes, which add the same few objects to both plans."""
+    """Returns the typical requests, with the reads first. The writes add the same few objects to
+    both plans."""
     text = '\n'.join([SERVER, NETWORKS, ALLOCATIONS, CATALOG, OBSERVATIONS_AND_HISTORY,
                       NETBOX_READS, WRITES, netbox_writes()])
     return [parse(line) for line in re.sub(r'\n +', ' ', text).split('\n') if line]
