@@ -56,7 +56,7 @@ bool have_removed_stopped(const Machines<Machine>& machines, Machine* leader) {
     // A node whose own membership is not committed may still be added, or its entry may be
     // truncated.
     if (one->core().configuration_index() > one->core().commit()) return false;
-    // If the node knows none of the current members, nobody can inform it.
+    // If the node knows none of the current members, it cannot learn of its removal.
     const raft::Configuration& known = one->core().configuration();
     return known.contains(one->id()) && std::ranges::any_of(known.members, [&](const auto& member) {
              return !member.second.learner() && members.contains(member.first);

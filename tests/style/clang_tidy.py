@@ -12,7 +12,8 @@ import subprocess
 
 TOOL = 'clang-tidy-19'
 GROUP_MAX = 100
-# With this name, clang-analyzer-* would count the files that a source includes as its code, too.
+# The name of the combined source. With this name, clang-analyzer-* also analyzes the files that it
+# includes.
 SOURCE = 'UnifiedSource'
 FINDING = re.compile(r'(.+?):(\d+:\d+: (?:warning|error): .*)')
 INCLUDE = re.compile(r'^#include (.+)', re.MULTILINE)

@@ -23,7 +23,7 @@ JOBS_MAX = 2
 CONFIGURATION = ('.clang-tidy', '.flake8', 'mypy.ini')
 
 
-# ---- a language joins here: its files by name, and in linters() the programs that read them ----
+# ---- to add a language, recognize its files here and add its programs to linters() ----
 def language_of(root, path):
     """Finds the language from the file name, or from the first line of a script without a
     suffix."""
@@ -84,7 +84,7 @@ def findings(root, files, flags_of_cpp):
     return {program: list(lines) for program, lines in found.items()}
 
 
-# ---- the canaries: path, text, and what is found in it, if anything ----
+# ---- the canaries: each has a path, a text, and the expected finding, if any ----
 MOVED_TWICE = '(Text text) { keep(std::move(text)); keep(std::move(text)); }\n'
 # This file predates the linters, so its findings are ignored.
 OLD = 'src/old.hpp'
@@ -127,7 +127,7 @@ def broken_canaries():
 
 
 def as_upstream_has_them():
-    """The files that no commit, edit or new file of this clone has touched."""
+    """Returns the files that no commit or edit in this clone has changed."""
     def names(*command):
         return set(subprocess.run(['git', *command], cwd=ROOT, capture_output=True, text=True,
                                   check=True).stdout.split('\0'))

@@ -12,7 +12,7 @@ import sys
 
 from test_style import ROOT, files_of_tree
 
-# Each source there is a program of its own.
+# Each source in these folders is a separate program, so their names may repeat.
 APART = ('tools', 'tests/fuzz')
 TYPE = re.compile(r'(?:template <.*> )?(?:struct|class|enum class|enum) (\w+)\b(?!;)')
 VALUE = re.compile(r'(?:static |inline |thread_local )*'
@@ -41,7 +41,7 @@ def group_of(path):
 
 
 def twice(sources):
-    """sources: (path, text)"""
+    """Finds the duplicate names in `sources`, which are pairs of a path and its text."""
     places = collections.defaultdict(set)
     for path, text in sources:
         for name in names(text):

@@ -22,7 +22,7 @@ FLAGS = ['-std=c++20', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-sub
          '-DIPAM_VERSION="0"', '-DFMT_HEADER_ONLY', '-DASIO_STANDALONE', '-DASIO_NO_DEPRECATED',
          '-I.', '-Isrc', '-isystem', f'{PREFIX}/include',
          '-idirafter', '/usr/include']  # for the C libraries that read files
-# It is compiled only with fmt 9.
+# This file is compiled only with fmt 9.
 LEFT_OUT = ('src/precompiled/fmt_library.cpp',)
 # fmt 12 has fmt::join only in <fmt/ranges.h>, so a current fmt must reject this.
 CANARY = '#include <fmt/format.h>\nint list[] = {1};\nauto joined = fmt::join(list, ",");\n'

@@ -25,7 +25,8 @@ inline ipam::Metadata random_label_metadata(base::Random& random) {
   return metadata;
 }
 
-// Returns a command that the first command version has too. It changes which names are in use.
+// Returns a random command that exists in the first command version too and that changes which
+// label names are in use.
 inline ipam::CommandBody random_use_of_names(base::Random& random, const ipam::Counters& counters) {
   const ipam::Metadata metadata = random_label_metadata(random);
   const ipam::MetadataPatch patch{random.chance(70), {metadata.begin(), metadata.end()}};

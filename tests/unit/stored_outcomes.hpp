@@ -12,7 +12,8 @@ namespace unit {
 
 class StoredOutcomes {
  public:
-  // Follows the changes, and fills in the outcome of a retry. It throws if that was removed.
+  // Records the outcomes in the changes, and fills in the stored outcome if the command is a retry.
+  // It throws if that outcome has been removed.
   ipam::Applied complete(ipam::Applied applied) {
     for (const ipam::Change& change : applied.changes) {
       if (const auto* stored = std::get_if<ipam::KeyStored>(&change))

@@ -1,9 +1,10 @@
-// One Chromium for all flows. Each fails where the page says anything on its console or asks
-// another host.
+// Provides one Chromium browser for all test flows. A flow fails if the page writes to the console
+// or sends a request to another host.
 import {readFileSync} from 'node:fs';
 import {chromium} from 'playwright-core';
 
-/** By check.py: `ways` to sign in, and what it was asked for. */
+/** The configuration that check.py wrote: `ways` describes each way to sign in, and the other
+ * fields are the options of this run. */
 export const servers = JSON.parse(readFileSync('servers.json', 'utf8'));
 /**
  * How people are signed in: `url` of the page at a node that follows, `api` of that node itself,
@@ -21,7 +22,7 @@ export function check(condition, text) {
   if (!condition) throw new Error(text);
 }
 
-/** What the API itself says: `api('networks')`, `api('networks', {cidr})`. */
+/** Sends a request directly to the API, as in `api('networks')` or `api('networks', {cidr})`. */
 export async function api(path, body, method = body ? 'POST' : 'GET') {
   const answer = await fetch(`${way.api}/api/v1/${path}`, {method,
     body: body && JSON.stringify(body), headers: {...(body && {'Content-Type': 'application/json'}),
@@ -32,7 +33,7 @@ export async function api(path, body, method = body ? 'POST' : 'GET') {
   return data;
 }
 
-/** Until it holds: others see a change a moment later. */
+/** Waits until the condition holds, because other clients see a change only after a short delay. */
 export async function until(text, condition, msMax = answerMsMax) {
   for (const end = Date.now() + msMax; !await condition();) {
     check(Date.now() < end, `not within ${msMax} ms: ${text}`);
@@ -40,7 +41,8 @@ export async function until(text, condition, msMax = answerMsMax) {
   }
 }
 
-/** What this gives tells the longest task of the page since, in ms; 0: none held it up for 50. */
+/** Starts watching for long tasks. Returns a function that gives the duration of the page's longest
+ * task since then in ms, or 0 if no task took 50 ms. */
 export async function watchTasks(page) {
   const tasks = await page.evaluateHandle(() => {
     const seen = [];
@@ -50,7 +52,7 @@ export async function watchTasks(page) {
   return () => tasks.evaluate((seen) => Math.max(0, ...seen.map((one) => Math.round(one.duration))));
 }
 
-/** What the browser of somebody who is signed in has kept. */
+/** Returns the browser storage of a user who is signed in. */
 const storageState = (start) => ({
   cookies: way.user ? [{name: 'signed_in', value: way.user, domain: new URL(start).hostname,
     path: '/', expires: -1, httpOnly: true, secure: false, sameSite: 'Lax'}] : [],
@@ -61,7 +63,8 @@ export async function newPage(options, noise, start = url) {
   const context = await browser.newContext({viewport: {width: 1440, height: 900},
     storageState: storageState(start), ...options});
   const page = await context.newPage();
-  // The browser's own line about a refusal is none of the page's.
+  // Ignore the browser's own console line about a refused request, and the output of the provider's
+  // pages.
   const isProviders = (address) => way.issuer && address.startsWith(way.issuer);
   page.on('console', (message) => message.text().startsWith('Failed to load resource') ||
     isProviders(message.location().url) || noise.push(`console: ${message.text()}`));
@@ -75,11 +78,11 @@ export async function newPage(options, noise, start = url) {
   return page;
 }
 
-// Most flows take turns on one page: a new one costs more than many of them.
+// Most flows reuse one page, because opening a new page takes longer than many of the flows do.
 let shared = null;
 const sharedNoise = [];
 
-/** The flows from now on are of people who sign in like this; by a token where there is no proxy. */
+/** Chooses how later flows sign in. If the named way is unavailable, they use a token. */
 export async function signInBy(name) {
   way = servers.ways[name] ?? servers.ways.token;
   console.log(`  ${way.issuer ? 'with OpenID Connect' : way.user ? 'signed in by a proxy' :
@@ -92,8 +95,9 @@ export async function signInBy(name) {
 /**
  * @param {string} name
  * @param {(page: import('playwright-core').Page, noise: string[]) => Promise<void>} act
- * @param {{hash?: string, start?: string, isAlone?: boolean}} options `hash`: where the page
- *   begins; `isAlone`: it has a page of its own; others are for the browser
+ * @param {{hash?: string, start?: string, isAlone?: boolean}} options `hash` is the URL fragment
+ *   at which the flow starts. With `isAlone`, the flow gets its own page. All other options are
+ *   passed to the browser context.
  */
 export async function flow(name, act, {hash = '', start = url, isAlone = false, ...options} = {}) {
   const begin = Date.now();

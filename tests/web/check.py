@@ -62,7 +62,7 @@ def install(env, packages=PACKAGES):
 
 
 def way(node, nodes, pages, **signed_in):
-    """A way to sign in on a cluster: `pages` has the addresses of the page at the nodes."""
+    """Describes one way to sign in to a cluster. `pages` has the web UI's address at each node."""
     return {'url': pages[node.id], 'api': f'http://127.0.0.1:{node.http_port}', **signed_in,
             'nodes': {one.id: {'url': pages[one.id], 'pid': one.process.popen.pid,
                                'command': one.process.popen.args, 'variables': one.variables}

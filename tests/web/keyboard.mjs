@@ -1,4 +1,5 @@
-// By keyboard alone. Each key after the one before has had its effect.
+// Tests using the web UI with only the keyboard. Each key is pressed after the previous key has had
+// its effect.
 import {api, check, flow, heading, row} from './browser.mjs';
 
 async function openDialog(page, key) {
@@ -58,7 +59,7 @@ await flow('c 26 Enter carves the next free /26, and the map says it', async (pa
   await row(page, '10.0.0.0/26').waitFor();
   check((await api('networks')).length === 2, 'no network was carved');
   await page.getByRole('treegrid').focus();
-  await page.keyboard.press('ArrowLeft'); // to the network around
+  await page.keyboard.press('ArrowLeft'); // to the parent network
   await page.keyboard.press('Enter');
   await heading(page, '10.0.0.0/24');
   await page.getByRole('row', {name: '10.0.0.64 Free, 192 addresses, up to 10.0.0.255'}).waitFor();

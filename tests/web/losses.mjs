@@ -1,4 +1,4 @@
-// What goes wrong: a leader that dies between click and answer, code that does not come.
+// Tests failures: the leader dies between a click and the response, or a script fails to load.
 import {spawn} from 'node:child_process';
 import {api, check, flow, heading, way} from './browser.mjs';
 import {dialog, press} from './steps.mjs';

@@ -1,4 +1,4 @@
-// What others do at the same time.
+// Tests how the web UI handles concurrent changes by other users.
 import {api, check, flow, heading, live, newPage, row, until, url, watchTasks} from './browser.mjs';
 import {dialog, openMore, press} from './steps.mjs';
 
@@ -21,7 +21,7 @@ await flow('two pages show each other what is done, within a second', async (pag
     await from.getByRole('heading', {name: ip, exact: true}).waitFor();
     times.push(await seen - Date.parse((await api(`addresses/${ip}`)).allocation.allocated_at));
   }
-  // Of several, as something else may have had the machine.
+  // Use the fastest of several trials, because the machine may have been busy during some of them.
   check(Math.min(...times) < 1000, `it took ${times} ms`);
   console.log(`   seen after ${times.join(', ')} ms`);
   await other.context().close();
@@ -106,7 +106,7 @@ await flow('a click is none the less one where the page is drawn anew meanwhile'
   const then = await button.textContent();
   await api('allocations', {network_id: id});
   await until('it is another button', async () => await button.textContent() !== then);
-  await page.keyboard.press('Enter'); // what had the focus has it
+  await page.keyboard.press('Enter'); // The same button must still have the focus.
   await page.getByRole('dialog', {name: /^Reserve/}).waitFor();
 }, {hash});
 
@@ -123,7 +123,7 @@ await flow('however much others write, the page asks four times a second at most
   while (Date.now() < begin + 4000) await api('transactions', {operations});
   const perSecond = (1000 * asked) / (Date.now() - begin);
   check(perSecond > 0.5 && perSecond < 5,
-      `${perSecond.toFixed(1)} a second`); // the last ones are ahead of their time
+      `${perSecond.toFixed(1)} a second`); // The last requests come slightly early.
   console.log(`   ${perSecond.toFixed(1)} requests a second, the longest task`,
       await longestTask(), 'ms');
 }, {hash});

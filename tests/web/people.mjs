@@ -1,4 +1,4 @@
-// Who somebody is, on servers that want to know it.
+// Tests user identity and roles on servers that require authentication.
 import {api, check, flow, heading, live, row, servers, signInBy, way} from './browser.mjs';
 import {checkEqual, dialog, offers, pick, press, visit} from './steps.mjs';
 
@@ -25,7 +25,7 @@ await flow('task: sign in as a viewer', async (page) => {
   check(await page.getByRole('dialog').count() === 0, 'a shortcut has opened a form');
   checkEqual(await api('allocations?network_id=10.13.0.0/24'), []);
   await page.getByRole('banner').getByText('viewer', {exact: true}).waitFor();
-  await live(page); // the stream has the token, too
+  await live(page); // The change stream must send the token too.
   await pick(page, 'Sign out', 'Account');
   await page.getByLabel('Token').fill(token);
   await page.keyboard.press('Enter');
@@ -81,7 +81,7 @@ if (servers.ways.proxy) {
     await allocate.click();
     await press(dialog(page), 'Allocate');
     await page.getByRole('alert').getByText('Reload the page to sign in').waitFor();
-    noise.length = 0; // where the proxy wanted to lead
+    noise.length = 0; // Ignore the request to the proxy's sign-in page.
     await page.context().addCookies(cookies);
     await page.reload();
     await page.getByRole('heading', {name: 'Activity'}).waitFor();

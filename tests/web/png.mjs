@@ -1,4 +1,5 @@
-// PNG files with a palette are a third as large: 256 frequent colours stand for all.
+// Converts a screenshot to a PNG file with a palette, which is a third of the size. Every pixel
+// gets the nearest of 256 frequent colours.
 import {crc32, deflateSync, inflateSync} from 'node:zlib';
 
 const signature = 8;
@@ -45,7 +46,7 @@ export function withPalette(png) {
     counts.set(colour, (counts.get(colour) ?? 0) + 1);
   }
   const parts = (colour) => [colour >> 16, (colour >> 8) & 255, colour & 255];
-  // Strong colours count more: a green dot is to stay green.
+  // Saturated colours get more weight, so that a small green dot stays green.
   const strength = (colour) => 1 + Math.max(...parts(colour)) - Math.min(...parts(colour));
   const palette = [...counts.keys()].sort((a, b) =>
     counts.get(b) * strength(b) - counts.get(a) * strength(a)).slice(0, 256);
@@ -55,11 +56,11 @@ export function withPalette(png) {
     const distances = palette.map((one) => distance(one, colour));
     nearest.set(colour, distances.indexOf(Math.min(...distances)));
   }
-  const rows = Buffer.alloc((width + 1) * height); // each begins with its filter: none
+  const rows = Buffer.alloc((width + 1) * height); // Each row begins with the filter type 0 (none).
   for (let at = 0; at < width * height; ++at)
     rows[at + 1 + Math.floor(at / width)] = nearest.get(pixels.readUIntBE(3 * at, 3));
   const head = Buffer.from(png.subarray(16, 29));
-  head[9] = 3; // colours are places in the palette
+  head[9] = 3; // The colour type 3 means that pixels are indexes into the palette.
   return Buffer.concat([png.subarray(0, signature), chunk('IHDR', head),
     chunk('PLTE', Buffer.from(palette.flatMap(parts))),
     chunk('IDAT', deflateSync(rows, {level: 9})),

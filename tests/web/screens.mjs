@@ -1,5 +1,6 @@
-// Each screen, light and dark: texts stay texts, axe finds nothing, nothing is wider than a phone,
-// and the page keeps to its sizes.
+// Checks each screen in the light and the dark theme: user text is never interpreted as HTML, axe
+// finds no accessibility problem, nothing is wider than a phone, and the files stay within their
+// size limits.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, newPage, servers, until, url} from './browser.mjs';
 
@@ -25,7 +26,7 @@ const grant = await api('grants', {group: evil, role: 'viewer'});
 
 const inNetwork = '/10.9.0.0/16';
 const sheet = (ip) => `aside h2:text-is("${ip}")`;
-// Each with what is there once it is shown.
+// Each screen has its URL fragment, and a selector for an element that shows it has loaded.
 const screens = {
   start: ['', '.overview .entry'],
   network: [`net${inNetwork}`, '[data-table=subnets] .object'],
@@ -59,7 +60,7 @@ async function look(page, name, [path, sign]) {
   await page.locator(sign).first().waitFor();
   check(!(await page.title()).includes('evil'), `${name}: a text became markup`);
   check(await page.getByText(evil).count() > 0, `${name}: the text is not shown as it is`);
-  // The bar and the plan are the same on all of them.
+  // The top bar and the network list are the same on all screens, so axe checks them on only two.
   await runAxe(page, name, name === 'start' || name === 'network' ? 'body' : '#network, aside');
   await page.setViewportSize({width: 320, height: 700});
   const wide = await page.evaluate(() => document.documentElement.scrollWidth);
@@ -67,13 +68,14 @@ async function look(page, name, [path, sign]) {
   await page.setViewportSize({width: 1440, height: 900});
 }
 
-// They change nothing, so two pages share them.
+// These checks change nothing, so the screens are divided between two pages that run in parallel.
 const all = Object.entries(screens);
 await Promise.all([0, 1].map((part) => {
   const mine = all.filter((_, i) => i % 2 === part);
   return flow(`texts are texts, and axe finds nothing: ${mine.map(([name]) => name).join(', ')}`,
   async (page) => {
-    await page.evaluate(script); // in the page's world a string is no script: the policy forbids it
+    // The security policy would forbid running this string from within the page.
+    await page.evaluate(script);
     for (const [name, screen] of mine) await look(page, name, screen);
   }, {isAlone: true});
 }));
@@ -103,9 +105,10 @@ await flow('axe finds nothing in the dialogs', async (page) => {
 
 await flow('the first load is small', async (_, noise) => {
   const answers = [];
-  const page = await newPage({}, noise); // that has nothing yet
+  const page = await newPage({}, noise); // a page with an empty cache
   page.on('response', (answer) => answers.push(answer));
-  await page.addInitScript(() => (window.requestIdleCallback = () => 0)); // more comes then
+  // This disables the loading of further scripts in idle time.
+  await page.addInitScript(() => (window.requestIdleCallback = () => 0));
   await page.goto(`${url}/#/vrf/default/net/10.9.0.0/16`);
   await page.locator('#network .row.object').first().waitFor();
   const files = answers.filter((answer) => !/\/api\/v1\//.test(answer.url()) &&
@@ -143,7 +146,7 @@ await flow('many networks and addresses are few elements, and can be printed', a
   if (await many.getAttribute('aria-expanded') !== 'true') await many.locator('.fold').click();
   const grid = page.getByRole('treegrid');
   await grid.focus();
-  // What has left the screen by 2,000 rows is forgotten.
+  // The table drops rows that are more than 2,000 rows off the screen.
   await until('all were seen', async () => {
     await page.keyboard.press('End');
     return await page.locator('.row', {hasText: '10.10.156.48/28'}).count() > 0;

@@ -1,10 +1,12 @@
-// The page on a plan as large as they get, which sizes.py has filled: what people wait for.
+// Measures the delays that users notice in the web UI, on the very large address plan that sizes.py
+// has created.
 import {api, check, flow, heading, live, row, servers, url, watchTasks} from './browser.mjs';
 
 const {records, wide, networks} = servers.sizes;
 const results = [];
 
-/** Notes a figure and its bound; all of them are measured before one fails. */
+/** Records a measurement and its limit. A failure is reported only after all measurements are
+ * done. */
 function note(what, value, unit, most) {
   results.push({what, value, unit, most});
   console.log(`   ${what}: ${Number(value.toFixed(1))} ${unit}, at most ${most}`);
@@ -12,7 +14,8 @@ function note(what, value, unit, most) {
 
 const median = (numbers) => numbers.toSorted((a, b) => a - b)[numbers.length >> 1];
 
-/** What the node takes for one request, and the bytes of its answer: medians of 20. */
+/** Returns the node's response time and the response size for a request, as medians of 20
+ * requests. */
 async function ask(path) {
   const times = [];
   let bytes = 0;
@@ -77,7 +80,7 @@ await flow('a large plan', async (page) => {
   note(`unfold a network with ${networks} below it`, unfolded, 'ms', 150);
   note('requests for it', requests, '', 1);
   const jumps = [];
-  for (let i = 0; i < 6; ++i) { // each from another network
+  for (let i = 0; i < 6; ++i) { // Each jump starts from another network.
     const ip = `10.77.88.${i + 10}`;
     jumps.push(await shown(page, ip, 'hashchange', () => page.evaluate((sel) =>
       (location.hash = `#/vrf/default/net/10.0.0.0/8?sel=${sel}`), ip)));

@@ -16,14 +16,16 @@ namespace {
 constexpr std::size_t spool_memory_bytes = std::size_t{1} << 20;
 constexpr std::size_t spool_read_bytes = std::size_t{16} << 10;
 
-// The name is removed at once, so no file remains if a signal ends the process.
+// Creates a temporary file and unlinks it at once, so that no file remains if a signal ends the
+// process.
 int open_unnamed_file() {
   std::error_code error;
   std::string name = (std::filesystem::temp_directory_path(error) / "ipam-list-XXXXXX").string();
   if (error) return -1;
   const int file = ::mkostemp(name.data(), O_CLOEXEC);
   if (file >= 0) ::unlink(name.c_str());
-  // If standard output is closed, the file must not take its descriptor.
+  // If a standard stream is closed, the file may have received its descriptor. Move the file to a
+  // higher descriptor, so that output cannot end up in it.
   if (file < 0 || file > STDERR_FILENO) return file;
   ::close(file);
   return -1;

@@ -19,7 +19,8 @@ def cookie_of(response, name=COOKIE):
 
 
 def check_refused(response, status, reason, *texts):
-    """The letter case of the texts does not matter."""
+    """Checks the status and the reason, and that the detail contains each text, ignoring letter
+    case."""
     check_equal((response.status, response.reason()), (status, reason), repr(response))
     detail = response.json()['detail']
     for text in texts:

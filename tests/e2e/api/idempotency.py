@@ -13,7 +13,8 @@ def allocate(client, key):
 
 
 def row_checksum(table, values):
-    """Follows src/state/tables/row_checksum.hpp for values of fewer than 128 bytes."""
+    """Computes a row checksum as src/state/tables/row_checksum.hpp does, for values of fewer than
+    128 bytes."""
     data = bytes([len(table)]) + table.encode()
     for value in values:
         if isinstance(value, int):
@@ -67,7 +68,7 @@ def a_retry_whose_stored_result_is_unreadable_is_not_executed(env):
     Client(port).post('/networks', {'cidr': '10.0.0.0/24'})
     check_equal(allocate(Client(port), 'key').status, 201, 'the first request')
     server.stop()
-    # A start verifies the checksum of the row, but does not decode the result.
+    # At startup, the server verifies the checksum of the row but does not decode the stored result.
     with contextlib.closing(sqlite3.connect(env.path('data', 'state.db'))) as database:
         last_revision, records, _ = database.execute('SELECT * FROM outcomes').fetchone()
         garbage = records[:-8] + b'\xff' * 8  # The result is the last field of the record.

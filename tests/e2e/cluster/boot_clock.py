@@ -70,7 +70,7 @@ def lease_granted_soon_after_a_boot_has_the_current_date_and_lasts(env):
     machine.boot(uptime=GUARD_SECONDS - 3, clock=0)
     lease = machine.lease(HOUR)
     check(abs(seconds_off(lease)) < 5, f'it is dated {seconds_off(lease):.0f} s from now')
-    machine.wait_for_end(overdue)  # the guard is over, and the downtime has counted
+    machine.wait_for_end(overdue)  # The boot guard has ended, and the downtime has been counted.
     machine.check_left(lease, HOUR)
 
 
@@ -94,7 +94,8 @@ def clock_that_is_wrong_at_boot_and_corrected_keeps_every_remaining_time(env):
 def history_is_found_by_time_after_the_clock_was_set_back(env):
     machine = with_network(env)
     lease = machine.lease(HOUR)
-    # A correction leaves the time slightly behind the clock, which must not reach the first lease.
+    # After a clock correction, replicated time is slightly behind the wall clock. That lag must not
+    # shorten the first lease.
     granted = time.time()
     wait_until('the clock has moved on', lambda: time.time() > granted + 0.3)
     machine.set_clock(24 * HOUR)

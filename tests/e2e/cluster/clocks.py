@@ -80,7 +80,7 @@ def a_clock_that_jumps_ends_no_lease_and_is_told(env):
 
 
 def hand_over(cluster, node):
-    """Makes it the leader."""
+    """Makes the node the leader."""
     def leads():
         leader = cluster.leader()
         if leader is node:

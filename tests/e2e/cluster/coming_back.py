@@ -98,7 +98,7 @@ def node_killed_while_it_installs_a_snapshot_catches_up_at_once(env):
     def silence_ms():
         members = leader.get('/cluster/status').json()['members']
         return next(one['last_heard_ms'] for one in members if one['node_id'] == late.id)
-    # Until then, the leader keeps the log for that node.
+    # The leader keeps log entries for the stopped node until it considers that node gone.
     wait_until('the leader takes it for gone', lambda: silence_ms() > 1500)
     for node in cluster.nodes:
         if node is not late:

@@ -16,7 +16,7 @@ from compat.api_document import document_breaks
 from compat.differences import Difference, differences, judge
 
 RELEASES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'releases')
-# Of corrected.json.
+# The sections of corrected.json.
 PARTS = ('allowed', 'requests', 'commands', 'server', 'backup', 'cluster', 'log')
 KILLED_STARTS = 6
 BREAKS_SHOWN = 40
@@ -60,7 +60,7 @@ def check_promises(release: str, part: str, found: Iterator[Difference]) -> None
                       f'"{part}":\n{shown}')
 
 
-# ---- what was written for it ----
+# ---- clients that were written for the release ----
 def request_breaks(server: Any, release: str) -> Iterator[Difference]:
     client = server.client()
     conversation = replay.Conversation(client)
@@ -72,7 +72,8 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
             trial = conversation.request((line, {**body, 'dry_run': True}, headers))
             if trial.status != 200:
                 yield Difference(place, f'is in "allowed", and refused: {trial!r}')
-            # A request that fails takes its place, so the rest of the conversation is unchanged.
+            # Send a failing request in its place, so that the rest of the conversation is
+            # unchanged.
             conversation.request(('DELETE /networks/net-999999', None, {}))
             continue
         yield from replay.answer_differences(row['answer'], conversation.answer(row['asked']),
@@ -109,7 +110,7 @@ def released_commands_do_what_they_did(env: Any, release: str) -> None:
     check_promises(release, 'commands', command_breaks(env, release))
 
 
-# ---- what it stored ----
+# ---- data that the release stored ----
 def unpacked(env: Any, release: str) -> Any:
     """Unpacks the data directories into the test's folder, and returns their recorded facts."""
     with tarfile.open(f'{release}/data.tar.gz') as archive:

@@ -42,7 +42,7 @@ class Conversation:
         return text
 
     def request(self, asked: Request) -> Any:
-        """The harness' Response."""
+        """Sends the request and returns the harness's Response object."""
         line, body, headers = asked
         method, path = self.filled_in(line).split(' ', 1)
         sent = body.encode() if isinstance(body, str) else body
@@ -99,7 +99,7 @@ def metric_names(text: str) -> List[str]:
 
 
 def program_of(env: Any) -> Dict[str, Any]:
-    """The command line and the settings as the program itself describes them, by name."""
+    """Returns the commands, options and settings that the binary itself describes, by name."""
     commands = json.loads(env.ipam('man', '--output', 'json').stdout)
     settings = json.loads(env.ipam('server', '--explain-config', '--output', 'json').stdout)
 

@@ -35,7 +35,7 @@ class Job:
             self._child(run)
 
     def _child(self, run: Run) -> None:
-        """Never returns."""
+        """Runs the test in the child process and exits. This function never returns."""
         code = OUTCOMES.index('FAILED')
         try:
             os.setsid()  # Ctrl-C goes to run.py, which then stops this process.
@@ -79,7 +79,8 @@ class Jobs:
 
     def run_all(self, tests: list[Test]) -> None:
         known = read_times()
-        # A test that is not in the table may be the longest.
+        # Start the longest tests first. A test without a recorded time is assumed to be the
+        # longest.
         tests = sorted(tests, key=lambda test: -known.get(test.name, float('inf')))
         try:
             self._run_some([test for test in tests if not test.alone], self.count)
@@ -112,14 +113,14 @@ class Jobs:
             self.times[job.test.name] = seconds
 
     def _end(self) -> None:
-        """Each test stops its processes and removes its folder."""
+        """Stops the running tests. Each test stops its own processes and removes its folder."""
         for pid in self.running:
             os.kill(pid, signal.SIGTERM)
         while self.running:
             self._wait()
 
 
-# ---- how long they take ----
+# ---- the recorded durations of the tests ----
 def read_times() -> dict[str, float]:
     times = {}
     if os.path.exists(TIMES):

@@ -150,7 +150,7 @@ class Provider:
         self.only_in_userinfo = False  # If true, the ID token has only the person's `sub`.
         self.discovery_changes, self.header_changes = {}, {}
         self.claim_changes, self.userinfo_changes = {}, {}
-        self.signing_key = None  # If set, it signs in the name of `key`.
+        self.signing_key = None  # If set, this key signs, while tokens still name `key`.
         self.replaced = {}       # It maps a path to a function that takes the Handler.
 
     def close(self):

@@ -107,7 +107,8 @@ def podman_node(env, port, section):
         if not shutil.which(program, path=env.variables['PATH']):
             raise Skip(f'{program} is missing: scripts/setup.sh test installs it')
     node = PodmanNode(env, port, section)
-    # This container does not use the plugin, so a fault of the plugin never causes a skip.
+    # This probe container does not use the plugin, so a bug in the plugin can never cause the test
+    # to be skipped.
     probe = node.podman('run', '--rm', '--network', 'none', *node.container, 'true', expect=None)
     if probe.returncode != 0:
         raise Skip(f'Podman cannot run a container here: {probe.stderr.strip()[-300:]}')
@@ -156,7 +157,8 @@ def live_through_an_outage_and_a_reboot(env, **section):
     check_held({'web': web, 'db': db}, 'after the outage')
 
     def check_blind(what, prefix=()):
-        """The entry that job left behind cannot be told from that of a running container."""
+        """Checks that gc releases nothing if it cannot tell the cache entry that the container
+        `job` left behind from that of a running container."""
         actions, messages = node.gc(expect=1, prefix=prefix)
         check(actions == {job: 'lost'} and 'Warning' in messages, f'{what}: {actions} {messages}')
         check_held({'web': web, 'db': db}, what)
@@ -172,7 +174,8 @@ def live_through_an_outage_and_a_reboot(env, **section):
     node.podman('exec', 'next', 'busybox', 'ping', '-c1', '-w20', web)
     check_held({'web': web, 'next': node.address_of('next')}, 'after the reboot')
 
-    # No namespace is left to show that gc sees the host's directory.
+    # After this reboot, no network namespace is left by which gc could verify that it sees the
+    # host's directory.
     node.reboot()
     node.podman('start', 'web')
     node.podman('rm', '--force', '--time', '0', 'web')

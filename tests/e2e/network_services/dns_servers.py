@@ -114,7 +114,8 @@ class DnsServer:
         return {record for record in self.transfer() if not record[0].startswith('_ipam-vrf-')}
 
     def wait_for(self, expected, what, seconds_max=40):
-        """The default exceeds the longest pause between two attempts of the sync process."""
+        """Waits for the expected records. The default timeout exceeds the longest pause between two
+        attempts of the sync process."""
         try:
             wait_until(what, lambda: self.records() == expected, seconds_max)
         except AssertionError as error:

@@ -178,7 +178,8 @@ def notify_pauses_while_its_state_cannot_be_saved(env):
     ids = allocate(client)
     wait_until('the failure is logged', lambda: 'Delivery is paused' in process.log())
     ids += allocate(client)
-    # Another process takes as long to notice a change as this one would.
+    # Use a second process as a witness: once it has delivered a change, the first process has had
+    # enough time to deliver it too.
     witness = Receiver(env)
     follow(env, '--url', witness.url, state='witness')
     allocate(client)

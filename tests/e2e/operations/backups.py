@@ -173,13 +173,13 @@ def forced_recovery_skips_the_ids_and_revisions_of_lost_writes(env):
     cluster = Cluster(env).form().start()
     survivor, leader = cluster.follower(), cluster.leader()
     create_one_of_each(survivor, 1)
-    survivor.kill()  # its last entries are in its log, but usually not yet in state.db
+    survivor.kill()  # Its last entries are in its log, but usually not yet in state.db.
     lost = create_one_of_each(leader, 2)
     lost_revision = revision_of(leader)
     for node in cluster.nodes:
         node.kill()
     with open(os.path.join(survivor.directory, 'recovering'), 'w', encoding='ascii'):
-        pass  # as an interrupted recovery leaves it
+        pass  # An interrupted recovery leaves this empty file.
     complains(env.ipam('server', '--cluster', '--config', survivor.config, '--host', '127.0.0.1',
                        '--port', str(survivor.http_port), expect=None), 1, 'was interrupted')
     done = ipam_json(env, 'cluster', 'recover', '--config', survivor.config, '--yes')
@@ -200,7 +200,7 @@ def restore_rescues_state_db_when_the_log_is_damaged(env):
     server, client = start_server(env)
     client.post('/networks', {'cidr': '10.0.0.0/24'})
     client.post('/allocations', {'cidr': '10.0.0.0/24', 'hostname': 'mail'})
-    client.post('/cluster/snapshot', {}, expect=200)  # which commits state.db
+    client.post('/cluster/snapshot', {}, expect=200)  # This commits state.db.
     complains(env.ipam('restore', 'ipam-data/state.db', '--data-dir', 'new', expect=None), 1,
               'is in use by the server')
     server.kill()

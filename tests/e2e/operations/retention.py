@@ -1,4 +1,5 @@
-"""What keeps a node's disk and memory bounded: the audit retention and the way a snapshot loads."""
+"""Tests what limits a node's disk and memory use: the audit retention, and the way a snapshot is
+loaded."""
 import json
 import os
 import threading
@@ -177,7 +178,7 @@ def writes_and_retries_go_on_during_a_verification(env):
             waits.append(time.monotonic() - began)
     verifying.join()
     check(found.get('intact') and 'warning' not in found, found)
-    # A verification that held up state.db would let one retry through at most.
+    # If the verification blocked state.db, at most one retry would be answered while it runs.
     check(len(waits) > 5, f'only {len(waits)} retries were answered during the verification')
     check(not env.full or max(waits) < 1, f'a retry took {max(waits):.1f} s')
     env.notes.append(f'{found["entries"]} entries in {time.monotonic() - started:.1f} s; the '

@@ -114,7 +114,7 @@ bool Drills::has_new_leader() {
          leader->core().commit() == leader->core().log().last_index();
 }
 
-// The command takes a log entry and changes nothing.
+// Proposes a command that adds a log entry but changes nothing.
 void Drills::write_nothing(SimulatedNode& node) {
   node.write({"client", ipam::DeleteNetwork{ipam::NetworkId(1'000'000)}},
              [](const server::WriteResult&) {});

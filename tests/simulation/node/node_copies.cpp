@@ -21,7 +21,7 @@ SimulatedNode::SimulatedNode(NodeWorld& world, const SimulatedNode& original, co
   installed = original.installed;
 }
 
-// As Listener::twin_of().
+// Decides whether to accept a message from this process, by the same rule as Listener::twin_of().
 bool SimulatedNode::lets_in(const raft::Message& message, std::uint64_t reached) {
   constexpr Time silence = 3 * second;
   auto& [first, heard] = process_->let_in[message.from];

@@ -35,8 +35,8 @@ void SetBack::operate() {
   for (const auto& [id, copy] : copies_) other_->invariants.watch(id, &copy.model);
 }
 
-// A quorum of the copies and a quorum of the other nodes can exist at once only if the cluster has
-// gained members since the copies were made.
+// Adds a member to the cluster. The rolled-back nodes and the other nodes can both have a quorum
+// only if the cluster has gained members since the disk copies were made.
 void SetBack::grow() {
   SimulatedNode* const leader = cluster_.leader();
   if (leader == nullptr || cluster_.damaged() || cluster_.recovering()) return;
@@ -52,8 +52,9 @@ void SetBack::grow() {
   cluster_.change_members(true, newcomer_);
 }
 
-// The leader is usually included, because the others would otherwise follow it without an election.
-// A node that knew no members when the copies were made cannot vote, like one that lost its disk.
+// Chooses the nodes to roll back. The leader is usually included, because the others would
+// otherwise follow it without an election. A node that knew no members when the copies were made
+// cannot vote, like a node that lost its disk.
 std::vector<NodeId> SetBack::draw_nodes() {
   const SimulatedNode* const leader = cluster_.leader();
   std::vector<NodeId> nodes;
@@ -95,7 +96,8 @@ bool SetBack::begin() {
   if (other_ == nullptr || cluster_.damaged() || cluster_.recovering()) return false;
   const raft::Configuration& members = world_.oracle.configuration();
   const auto is_left = [&](NodeId id) { return std::ranges::count(nodes_, id) == 0; };
-  // Two quorums are rare by chance, so runs that have grown for them draw several times.
+  // A random choice rarely gives both sides a quorum, so runs that have added members for this
+  // purpose try several times.
   for (int tries = grows_ ? 30 : 1; tries > 0; --tries) {
     nodes_ = draw_nodes();
     if (may_go_on(nodes_) && raft::has_quorum(members, is_left)) break;

@@ -22,7 +22,8 @@ class SetBack {
  public:
   SetBack(NodeWorld& world, NodeCluster& cluster, NodeWorkload& workload, std::uint64_t seed);
 
-  // Once a second during the faults: makes the copies when it is time.
+  // Call this once a second while faults are injected. It makes the disk copies at the planned
+  // time.
   void operate();
   // Rolls machines back. Returns false if this run has no rollback.
   bool begin();
@@ -47,14 +48,15 @@ class SetBack {
   NodeCluster& cluster_;
   NodeWorkload& workload_;
   base::Random random_;
-  Time copy_at_ = 0;  // 0 if the copies are made or not planned
+  Time copy_at_ = 0;  // when to make the copies; 0 if they are already made or not planned
   std::map<raft::NodeId, DiskCopy> copies_;
   OtherHistory* other_ = nullptr;    // the history at the time of the copies
   std::vector<raft::NodeId> nodes_;  // the nodes that were rolled back
   bool grows_ = false;               // members are added after the copies were made
   raft::NodeId newcomer_;
   bool others_go_on_ = false;
-  bool others_forget_ = false;  // they restart, and no longer know which records they have seen
+  // The other nodes restart, and so forget which records they have seen.
+  bool others_forget_ = false;
   bool has_clients_ = false;    // clients write while the two sides are apart
   bool is_undecided_ = false;
   Stage stage_ = Stage::apart;

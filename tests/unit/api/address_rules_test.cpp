@@ -1,5 +1,5 @@
-// When an address can be given out again, where two features meet. The model in tests/unit/hosts
-// looks for further combinations.
+// Tests when an address can be allocated again, in cases that combine two features. The model test
+// in tests/unit/hosts searches for further combinations.
 #include "both_apis.hpp"
 
 using namespace api_test;
@@ -25,7 +25,7 @@ struct RulesWorld : World {
     return text_at(perform(get(path)), name);
   }
   std::string status_of(const std::string& ip) { return field("addresses/" + ip, "status"); }
-  // The dry run must give the same answer.
+  // Returns the conflicts that the undo reports, and checks that its dry run reports the same.
   std::string conflicts_of(const http::Request& undo) {
     const std::string previewed =
         text_at(perform(post(undo.path, R"({"dry_run":true})")), "conflicts");
@@ -350,7 +350,8 @@ TEST_CASE("an undo that does not fit into a log entry is refused, and so is its 
     world.create("networks", fmt::format(R"({{"cidr":"10.{}.{}.0/24","tags":["old"],)"
                                          R"("comments":"{}"}})",
                                          i / 256, i % 256, comments));
-  // The comments are not part of the undo of another field.
+  // This edit of the description can be undone, because its undo need not contain the large
+  // comments.
   world.write(world.undoable(
       post("bulk", R"({"op":"network.update","where":{"tag":"old"},"set":{"description":"d"}})")));
   const http::Request undo =

@@ -12,7 +12,7 @@ struct TimedObject {
   std::string body;
 };
 
-// Each object can be created after those before it.
+// Returns the test objects in an order in which each depends only on earlier ones.
 std::vector<TimedObject> timed_objects() {
   return {{"ipam/vrfs", R"({"name":"red"})"},
           {"ipam/prefixes", R"({"prefix":"10.0.0.0/24"})"},
@@ -56,7 +56,7 @@ TEST_CASE("last_updated advances with each edit and undo, and created stays") {
     world.now += 1000;
     describe_timed(world, path, "first");
     CHECK(shown_time(world, path, "last_updated") == world.now);
-    // The clock stands still, but a client must see that the object has changed.
+    // The test's clock does not advance, but a client must still see that the object has changed.
     describe_timed(world, path, "second");
     const ipam::Revision second_edit = world.revision();
     CHECK(shown_time(world, path, "last_updated") == world.now + 1);

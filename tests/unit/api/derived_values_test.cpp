@@ -1,5 +1,5 @@
-// An import with on_conflict=update keeps what a person entered if the file has only a lease or a
-// value that the reader made up.
+// Tests that an import with on_conflict=update keeps the values that a person entered, if the file
+// has only a DHCP lease or a value that the file reader generated.
 #include "both_apis.hpp"
 #include "transfer/export/writer.hpp"
 #include "transfer/reader.hpp"

@@ -1,6 +1,6 @@
-// Sends each filter to each list that takes it, in both APIs. A row names all objects that match,
-// whatever their kind is, so no list can give a filter a meaning of its own. The route tables
-// decide which lists and filters there are.
+// Sends each filter to each list that accepts it, in both APIs. Each row of the test table names
+// all matching objects of every kind, so a filter must mean the same in every list. The lists and
+// filters are taken from the route tables.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -68,7 +68,8 @@ constexpr std::string_view refused = "refused";
 struct FilterCase {
   std::string_view name;
   std::string_view value;
-  std::string_view matches;  // It is `refused` if every list must refuse the value.
+  // The matching objects, or `refused` if every list must refuse the value.
+  std::string_view matches;
   // These lists refuse the value, because their objects cannot have it.
   std::string_view refusing_lists = {};
 };
@@ -443,7 +444,8 @@ TEST_CASE("each filter means the same as a term of a search") {
   World world = filter_fixture();
   const TestedList search = {"/search", native_lists().back().objects};
   for (const FilterCase& one : native_cases) {
-    // A search has these for every kind, and the table names only the matches of their lists.
+    // In a search, these filters apply to every kind of object. They are skipped, because the table
+    // names only the objects that they match in lists.
     const bool is_wider = id_set("q cidr contains ip").contains(std::string(one.name));
     if (one.value.empty() || is_wider || !api::is_filter_name(one.name)) continue;
     const std::string term = fmt::format("{}=\"{}\"", one.name, one.value);

@@ -1,5 +1,5 @@
-// A retry with an Idempotency-Key gets its first response on the routes that look at the address
-// plan before they write, even if the plan has changed since.
+// Tests that a retry with an Idempotency-Key gets the original response even if the address plan
+// has changed since. It covers the routes that read the address plan before they write.
 #include "both_apis.hpp"
 
 using namespace api_test;

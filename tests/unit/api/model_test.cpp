@@ -386,7 +386,8 @@ std::string describe_view(const ipam::PinnedView& view, const ipam::Address& add
   return text;
 }
 
-// What was read at one revision, and is read again some writes later.
+// Records what was read at one revision, so that it can be compared with a point-in-time read some
+// writes later.
 class Recording {
  public:
   Recording(World& world, WriteGenerator& generator, const Lists& lists)

@@ -89,7 +89,8 @@ inline std::string name_of_write(const api::Route& route) {
   return fmt::format("{} {}", http::to_string(route.method), route.pattern);
 }
 
-// The digest covers only committed changes, so these reads show what is really in memory.
+// Returns the responses of many lists as one string. The digest would not reveal leftovers of a dry
+// run, because it covers only committed changes.
 inline std::string everything_in(World& world) {
   std::string text;
   for (const char* list : {"vrfs", "networks", "stats", "allocations", "vlans", "labels", "tokens",

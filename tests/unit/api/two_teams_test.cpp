@@ -115,7 +115,8 @@ class Teams {
     const http::Response here = both_.perform(api::route(translated(wanted), blue_));
     const http::Response there = alone_.perform(api::route(wanted, blue_));
     if (there.status < 300) learn(here.body, there.body);
-    if (there.status < 300) learn(last_event(both_), last_event(alone_));  // of an import
+    // An import's ids are learned from its event.
+    if (there.status < 300) learn(last_event(both_), last_event(alone_));
     compare(wanted, here, there);
     note_revisions();
   }
@@ -126,7 +127,8 @@ class Teams {
     compare(conversion, both_.perform(api::route(conversion, blue_)),
             alone_.perform(api::route(conversion, blue_)));
     for (const api::Route& route : api::route_table()) {
-      if (route.method != http::Method::get && route.access.for_limited) continue;  // step()
+      // step() covers these.
+      if (route.method != http::Method::get && route.access.for_limited) continue;
       if (!route.access.for_limited) {
         const auto asked = request(route.method, "/api/v1" + std::string(route.pattern));
         CHECK(both_.perform(api::route(asked, blue_)).status == 403);
@@ -233,10 +235,10 @@ class Teams {
     request.body = with_ids(request.body, to_both);
     return request;
   }
-  // An id that blue has never seen may be one of red's.
+  // Returns an id of the same kind that blue has never seen, and that may belong to red.
   std::string foreign(const std::string& id) const {
     const std::string kind = id.substr(0, id.find('-') + 1);
-    int skipped = std::stoi(id.substr(kind.size())) % 3;  // neighbours stay two
+    int skipped = std::stoi(id.substr(kind.size())) % 3;  // Consecutive ids map to different ids.
     for (int number = 1;; ++number) {
       std::string candidate = fmt::format("{}{}", kind, number);
       if (!to_alone_.contains(candidate) && skipped-- == 0) return candidate;
@@ -270,7 +272,8 @@ class Teams {
     compare(there, both_.perform(api::route(here, blue_)), answer);
   }
 
-  // The records are shared, so their ids and their order depend on the other team.
+  // Compares the VLANs or labels that blue sees. Both teams share these records, so their ids and
+  // their order depend on the other team.
   void read_records(std::string_view pattern) {
     const std::string list = "/api/v1" + std::string(pattern);
     const auto seen_in = [&](World& world, const std::string& at) {
@@ -325,14 +328,14 @@ class Teams {
     const auto known = [this](const std::string& id) {
       return to_both_.contains(id) ? id : std::string("an id of nobody");
     };
-    if (request.path.ends_with("/openapi.json")) {  // its ids are examples
+    if (request.path.ends_with("/openapi.json")) {  // It contains only example ids.
       CHECK(here.body == there.body);
       return;
     }
     CHECK(with_ids(body_of(here), to_alone) == with_ids(body_of(there), known));
   }
 
-  // Of a network and of an allocation, mostly of this VRF.
+  // Draws the id of a network and the id of an allocation, usually from this VRF.
   std::pair<std::string, std::string> draw_ids(ipam::VrfId vrf, const ipam::StateMachine& state) {
     std::vector<std::string> networks{any("net-", 12)}, allocations{any("alloc-", 30)};
     state.visit_networks(ipam::NetworkId(1), [&](const ipam::Network& network) {
@@ -474,7 +477,8 @@ TEST_CASE("what a team is told has nothing to do with what another one does") {
   CHECK(answers > unit::rounds(500));
   if (unit::is_short) return;  // too few seeds for the rarest writes
   for (const api::Route& route : api::route_table()) {
-    // The teams are programs. tests/unit/grants checks that people do not share their tokens.
+    // The teams use API tokens, not personal sign-in. tests/unit/grants checks that people cannot
+    // use each other's tokens.
     if (route.group == "sign-in" && route.access.for_limited) continue;
     CHECK_MESSAGE(routes.contains(&route), std::string(route.pattern));
   }

@@ -1,4 +1,5 @@
-// The work of a write depends on its job, and not on how many other objects share a term with it.
+// Tests that the cost of a write depends only on what it changes, and not on how many other objects
+// have the same tag, site or other value.
 #include <ctime>
 #include <string>
 #include <vector>

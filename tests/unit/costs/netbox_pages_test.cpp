@@ -1,4 +1,5 @@
-// A page of a NetBox list costs little after the first one, and it is right after any write.
+// Tests that the pages of a NetBox list after the first are cheap to read, and that they are
+// correct after any write.
 #include <string>
 #include <vector>
 

@@ -198,7 +198,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "rule 6: one grant must allow a whole operation"
   check_allowed(team, post("import?format=csv", "ip\n10.1.1.20\n10.1.2.20\n"));
   check_allowed(team, post("bulk", R"({"op":"network.update","ids":["net-2","net-3"],)"
                                    R"("add_tags":["ours"]})"));
-  // A wide grant does not lend its networks to a narrow grant with a higher role.
+  // The team's allocator grant for all networks must not extend the editor role of its narrower
+  // grant to those networks.
   grant("team", "allocator");
   check_forbidden(team, allocation_in("net-6", R"("metadata":{"dns.sync":"off"})"));
 }

@@ -44,7 +44,7 @@ struct PeopleWorld : GuardedWorld {
     return count;
   }
 
-  // Proposes a command directly, as a node does that has checked nothing.
+  // Proposes a command directly, without the permission checks that a node makes beforehand.
   ipam::Outcome outcome_of(ipam::Command command) {
     ipam::Outcome outcome;
     const auto keep = [&outcome](const ipam::Outcome& given) {

@@ -171,7 +171,7 @@ TEST_CASE_FIXTURE(PeopleWorld, "the tokens of people do not count against the li
   personal_token(session_of("alice"), "brief", R"("ttl":1)");
   for (std::size_t i = 0; i < ipam::tokens_max; ++i) token(fmt::format("program-{}", i), "viewer");
   now += 1000;
-  // The expired personal token makes no room for a program.
+  // An expired personal token does not free a slot for an ordinary API token.
   CHECK(reason(*this, post("tokens", R"({"name":"more","role":"viewer"})")) == "TOO_MANY_TOKENS");
   CHECK(is_accepted(personal_token(session_of("bob"), "desk")));
 }

@@ -157,7 +157,7 @@ TEST_CASE_FIXTURE(PeopleWorld, "a person without a grant learns what the provide
   grant("*", "viewer");
   const Credentials alice = session(person);
   CHECK(is_accepted(alice));
-  // The first grant of a group applies from the next sign-in.
+  // A group's first grant takes effect only when the person signs in again.
   grant("team-1000", "editor");
   check_forbidden(alice, allocation_in("net-1"));
   session(person);

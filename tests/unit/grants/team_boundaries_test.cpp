@@ -115,7 +115,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "a team does not use the VLANs of others") {
   check_allowed(grant("vrf", "editor", R"("vrfs":["default"])"),
                 patch("networks/net-3", R"({"vlan":"vlan-1"})"));
 
-  // The team works with a foreign VLAN that it was given, but does not name it or return to it.
+  // The team may edit a network that an admin put into another site's VLAN. It may not name that
+  // VLAN, or return the network to it after leaving.
   check_allowed(london, patch("networks/net-3", R"({"description":"edited"})"));
   check_forbidden(london, metadata_edit("net-3", R"("vlan_name":"ours")"), "site Paris");
   check_allowed(london, metadata_edit("net-3", R"("vlan":null)"));

@@ -28,8 +28,8 @@ bool has_host(const Plan& plan, const Lineage& lineage, const std::string& host)
                              [&](const auto& entry) { return lineage.root(entry.first) == host; });
 }
 
-// The quarantine of an address that is freed in this step. If the step also changes the setting,
-// either value is acceptable.
+// Returns the quarantine period of an address that is freed in this step. If the step also changes
+// the setting, either value is acceptable.
 ipam::TimeMs quarantine_ms(const Step& step, const Spot& spot) {
   const ipam::Network& home = *step.before.network_of(spot);
   std::uint32_t seconds = home.quarantine_seconds;
@@ -40,7 +40,8 @@ ipam::TimeMs quarantine_ms(const Step& step, const Spot& spot) {
   return ipam::TimeMs{1000} * seconds;
 }
 
-// An address follows its network to another VRF.
+// Returns where the address is after the step, because an address moves with its network to another
+// VRF.
 Spot followed(const Step& step, Spot spot) {
   const ipam::Network* const home = step.before.network_of(spot);
   const ipam::Network* const later = home ? lookup(step.after.networks, home->id) : nullptr;
@@ -79,7 +80,8 @@ bool is_held(const Plan& plan, const Spot& spot, ipam::AllocationId except) {
   });
 }
 
-// A transaction may reserve an address after it allocated it, so both plans must agree.
+// Checks that an excluded address was not allocated. The exclusion must exist both before and after
+// the step, because a transaction may reserve an address after allocating it.
 void check_withheld(const Step& step, const Claim& claim, const Spot& spot) {
   const ipam::Reservation* const reserved = step.after.reservation_of(spot);
   const ipam::Reservation* const earlier = step.before.reservation_of(spot);
@@ -154,14 +156,16 @@ void AddressOracle::end_host(const Step& step, const Lineage& lineage,
   }
 }
 
-// A DHCP client may still have a lease for an address that leaves a pool.
+// Starts a quarantine for each address that leaves a DHCP pool, because a DHCP client may still
+// have a lease for it.
 void AddressOracle::follow_pools(const Step& step) {
   just_left_pool_.clear();
   for (const Spot& spot : step.before.leasable) {
     const Spot later = followed(step, spot);
     if (is_in_pool(step.after, later)) continue;
-    // A transaction may first have made it the gateway or an unusable address. As between two
-    // requests, it is then no longer leasable when it leaves the pool.
+    // A transaction may have made the address the gateway or otherwise unusable before removing it
+    // from the pool. DHCP could then no longer lease it, just as if these were two separate
+    // requests.
     if (const ipam::Network* const home = step.after.network_of(later)) {
       const ipam::UsableRange usable = ipam::usable_range(home->prefix, home->is_pool());
       if (home->gateway() == spot.address || spot.address < usable.first ||

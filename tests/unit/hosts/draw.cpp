@@ -48,7 +48,8 @@ const Object& Draw::choose(const std::string& field, const std::vector<const Obj
   const std::vector<const Object*>& candidates = is_foreign ? foreign : own;
   if (candidates.empty()) throw NothingToDraw();
   intent.has_foreign_reference |= is_foreign;
-  // Faults need several steps on the same object, so the newest objects are preferred.
+  // Prefer the newest objects, because most bugs appear only after several steps on the same
+  // object.
   const std::size_t count = candidates.size();
   const std::size_t among = chance(50) ? std::min<std::size_t>(count, 3) : count;
   return *candidates[count - between(1, among)];
@@ -61,7 +62,7 @@ const typename Map::mapped_type& Draw::pick(const std::string& field, const Map&
   std::vector<const typename Map::mapped_type*> foreign;
   for (const auto& [id, object] : objects)
     (!caller.is_limited() || is_own_object(object) ? own : foreign).push_back(&object);
-  // A delegate mostly works where it may, because a refusal exercises little.
+  // A delegate usually picks objects that its grants cover, because a refused request tests little.
   if (!rights_.empty() && chance(70)) {
     auto covered = own;
     std::erase_if(covered, [this](const auto* object) { return !this->is_covered(*object); });
@@ -174,7 +175,7 @@ std::pair<ipam::Address, ipam::Address> Draw::range_in(const ipam::Prefix& prefi
   return {first, {first.family, first.value + more}};
 }
 
-// The final letter keeps one name from being the beginning of another.
+// Returns a new name. Its final letter ensures that no name is a prefix of another.
 std::string Draw::unique_name(std::string_view prefix) {
   return fmt::format("{}{}x", prefix, ++scene_.names);
 }

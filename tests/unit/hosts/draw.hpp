@@ -27,7 +27,7 @@ struct Scene {
 
 class Draw {
  public:
-  // The reference field `foreign_field` gets an object that the caller may not use.
+  // The request field named `foreign_field` will refer to an object that the caller may not use.
   Draw(Scene& scene, api::Caller caller, ipam::TimeMs now, std::string foreign_field = {});
 
   bool chance(std::uint64_t percent) { return scene_.random.chance(percent); }

@@ -125,8 +125,9 @@ void Driver::step() {
   try_forgotten_addresses();
 }
 
-// A random request rarely hits the one address whose protection the server has lost. A host
-// therefore requests each such address at once. The server's records only choose these requests.
+// Requests each address that the oracle considers protected but the server considers free. Random
+// requests would rarely hit such an address. The server's records are used only to choose these
+// requests, not to judge them.
 void Driver::try_forgotten_addresses() {
   const api_test::World& world = server_.world();
   const auto request = [&](const char* path, const json::object& body, const Claim& claim) {
@@ -174,7 +175,8 @@ void Driver::send_any() {
   }
 }
 
-// A caller with an unscoped editor's grant is left out, because it shows nothing about scopes.
+// Counts a write that a scoped grant allowed. Callers with an unscoped editor's grant are not
+// counted, because their writes do not test scopes.
 void Driver::count_delegated_write(const Generator& generator, const api::Caller& caller) {
   if (!has_changed_plan_ || !is_delegate(caller, *scene_.plan)) return;
   const char* role = "allocator";
@@ -204,8 +206,10 @@ Driver::Result Driver::send(const Generator& generator, const api::Caller& calle
     return {undo_after_dry_run(request, caller, intent), intent.has_foreign_reference};
   if (random.chance(10) && !generator.pattern.ends_with("/tokens"))
     request = api_test::with_key(request, draw.unique_name("key"));
-  // Other writes could make a foreign object the caller's own. A report of observations takes
-  // effect when the server compares it with its records, which is before it is applied.
+  // Two kinds of request must not be overtaken by other writes. If a request refers to a foreign
+  // object, other writes could give the caller access to that object. A report of observations
+  // takes effect when the server compares it with its records, which is before the report is
+  // applied.
   const bool may_wait =
       !is_interleaving_ && !intent.has_foreign_reference && intent.sightings.empty();
   const auto others = [&] {
@@ -284,7 +288,8 @@ void Driver::judge(const api::Caller& caller, const Intent& intent, const json::
                 has_succeeded);
 }
 
-// The leader may be late, so the leases that are due do not always end at once.
+// Advances the time. Leases that are due are not always expired at once, because a real leader may
+// be late.
 void Driver::pass_time() {
   api_test::World& world = server_.world();
   const ipam::TimeMs span = api_test::one_of<ipam::TimeMs>(

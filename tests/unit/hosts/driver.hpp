@@ -12,9 +12,12 @@ namespace hosts {
 const std::vector<Generator>& all_generators();
 
 enum class Delegation : std::uint8_t {
-  off,  // The run draws no random number for grants, so its recorded seeds keep their meaning.
+  // No grants. The run draws no random numbers for them, so recorded seeds still replay the same
+  // run.
+  off,
   on,   // Most requests come from persons and from tokens with groups.
-  // The server takes these callers for the administrator, which takes out every check of grants.
+  // Like `on`, but the server treats these callers as the administrator, which disables every check
+  // of grants.
   unchecked,
 };
 

@@ -29,9 +29,11 @@ struct Generator {
 std::vector<Generator> native_generators();
 std::vector<Generator> netbox_generators();
 
-// A request that names an address overrides the gateway and observations.
+// The restrictions that a request for a specific address may override: the gateway and
+// observations.
 inline constexpr ipam::Overrides of_named_address{.gateway = true, .observation = true};
-// An import or a NetBox client states a fact, which overrides everything but a quarantine.
+// The restrictions that an import or a NetBox client may override. These record an address that is
+// already in use, so they override everything except a quarantine.
 inline constexpr ipam::Overrides of_stated_address{.status = true,
                                                    .usable_range = true,
                                                    .reservation = true,

@@ -1,6 +1,6 @@
-// The promises of delegation. A caller changes only what its grants cover, with the role that they
-// give, and cannot make them cover more. The oracle compares the address plan before and after a
-// request, so it does not depend on which route or command made a change.
+// Checks the guarantees of delegation: a caller changes only what its grants cover, with the role
+// that they give, and cannot make them cover more. The oracle compares the address plan before and
+// after a request, so it does not depend on which route or command made a change.
 #include <algorithm>
 
 #include "oracle.hpp"
@@ -50,7 +50,8 @@ void for_each_difference(const Map& before, const Map& after, const auto& visit)
     if (!before.contains(id)) visit(lookup(before, id), &object);
 }
 
-// Collects a demand for each change, and then looks for the grants that meet them.
+// Determines which permission each change requires (a demand), and then looks for grants that give
+// these permissions.
 class GrantJudge {
  public:
   GrantJudge(const Step& step, std::vector<Right> rights, const std::vector<Spot>& quarantined)
@@ -148,7 +149,8 @@ class GrantJudge {
     return step_.intent.is_transaction || step_.intent.skips_what_is_foreign;
   }
 
-  // A scope keeps a network out of another site's VLAN, unless the team already had one in it.
+  // A caller with a scoped grant may not put a network into another site's VLAN, unless the team
+  // already had a network in that VLAN.
   void follow_vlan(const ipam::Network& network) {
     const ipam::Vlan* const vlan = after_.vlan_of(network);
     if (vlan == nullptr) return;
@@ -237,7 +239,8 @@ class GrantJudge {
       demand("allocator took an address that was not free", subject, in_home(old, now, true));
   }
 
-  // An observed address counts as free, because recording its host is an allocator's work.
+  // Returns true if the address was free before the request. An observed address counts as free,
+  // because an allocator may record the host that was seen there.
   bool was_free(const Spot& spot) const {
     if (is_withheld_in(before_, spot) && is_withheld_in(after_, spot)) return false;
     if (std::ranges::count(quarantined_, spot) > 0) return false;
@@ -282,7 +285,8 @@ class GrantJudge {
     if (ownership_of(before_, spot.vrf, host) == ownership_of(after_, spot.vrf, host)) return;
     if (rank_at(after_, spot) > rank_at(before_, spot))
       throw Violation("coverage grew", describe(spot) + " for " + step_.caller.actor);
-    // This also protects the coverage of all other callers.
+    // Restricting changes of the site or tenant also prevents changing what the grants of other
+    // callers cover.
     demand("site or tenant changed", describe(spot), [=, this](const Right& right) {
       return right.edits() && !right.has_owner() && right.reaches(before_, spot.vrf, host);
     });

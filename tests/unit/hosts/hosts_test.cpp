@@ -1,5 +1,5 @@
-// The model test for the first promise: no address and no VID is given away while it is in use.
-// The same model checks that a delegate changes only what its grants cover.
+// The model test for the main guarantee: no address and no VID is allocated while it is in use. The
+// same model checks that a delegate changes only what its grants cover.
 #include <doctest/doctest.h>
 #include <fmt/ranges.h>
 
@@ -131,7 +131,8 @@ TEST_CASE("an undo keeps a network in a site's VLAN after a group of that name w
   if (const auto violation = first_violation(driver)) FAIL_CHECK(std::string(violation->what()));
 }
 
-// Command version 3 is frozen with its faults, so it shows that the oracle can fail.
+// Command version 3 has known bugs that must be kept for compatibility, so it shows that the oracle
+// can detect bugs.
 TEST_CASE("the model finds the faults of command version 3") {
   std::set<std::string> missing = {"quarantined address allocated", "observed address allocated",
                                    "address of a former pool allocated", "lease shortened",

@@ -427,7 +427,8 @@ Parts bulk_change(Draw& draw) {
 
 // ---- imports and discovery ----
 
-// A lease file may change the end of a lease, but it never makes a lease of a permanent allocation.
+// Returns a line of a lease file. Importing it may change the expiry of a lease, but never turns a
+// permanent allocation into a lease.
 std::string lease_line(Draw& draw, const ipam::Address& address) {
   draw.intent.sets_leases.emplace_back([address](const ipam::Allocation& one) {
     return one.first == address && one.expires_at.has_value();

@@ -172,7 +172,8 @@ Parts change_one(Draw& draw, const Model& model, http::Method method) {
   return {nullptr, std::to_string(id)};
 }
 
-// Two prefixes are never changed together, for the reason given at the native transactions.
+// Changes one or two objects, but never two prefixes, because the oracle cannot follow an address
+// through two changes of networks in one request.
 Parts change_several(Draw& draw, const Model& model, http::Method method) {
   json::array objects;
   for (auto count = draw.between(1, model.path == "/ipam/prefixes" ? 1 : 2); count > 0; --count) {

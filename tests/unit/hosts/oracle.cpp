@@ -10,7 +10,8 @@ std::string text_in(const json::object& object, const char* name) {
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
 }
 
-// Hosts configure what the response says, so the address plan must say the same.
+// Checks that the address plan agrees with the response, because a host configures the address that
+// the response gave it.
 void check_told_allocation(const Step& step, ipam::AllocationId id, const std::string& address,
                            const std::optional<std::string>& expires_at) {
   const ipam::Allocation* const stored = lookup(step.after.allocations, id);

@@ -1,5 +1,5 @@
-// Judges each step by the promises of the manual. Every check throws a Violation. The oracle is a
-// value, so a copy of it describes a backup.
+// Checks each step against the guarantees in the manual. Every check throws a Violation if it
+// fails. The oracle can be copied, and a copy describes the state of a backup.
 #pragma once
 
 #include "address_oracle.hpp"
@@ -24,8 +24,8 @@ class Oracle {
   ScopeOracle scopes_;
 };
 
-// A VID has one holder, and a VLAN with a name stays. An implicit VLAN that only gets a new id is
-// added to the lineage.
+// Checks that each VID belongs to only one VLAN, and that no named VLAN disappears. An implicit
+// VLAN that only gets a new id is added to the lineage.
 void check_vlans(const Step& step, Lineage& lineage);
 
 // A caller changes only what its grants allow. `addresses` must not have seen the step yet.

@@ -76,7 +76,7 @@ class Lineage {
   std::map<std::string, std::string> roots_;
 };
 
-// A broken promise. `kind` is the same for all violations of one rule.
+// Thrown when a guarantee is violated. `kind` is the same for all violations of one rule.
 struct Violation : std::runtime_error {
   Violation(const std::string& rule, const std::string& detail)
       : std::runtime_error(rule + ": " + detail), kind(rule) {}

@@ -1,4 +1,5 @@
-// The promises for VIDs. A network uses its VID as a host uses its address.
+// Checks the guarantees for VIDs. Like an address that a host uses, a VID that a network uses must
+// not be given to anything else.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -37,7 +38,8 @@ void check_one_record_per_vid(const Plan& plan) {
       throw Violation("VID in use has no VLAN", ipam::to_string(id));
 }
 
-// A team corrects an inherited name in a network that has it. check_grants() judges the coverage.
+// Returns true if a delegate renamed an implicit VLAN by editing `vlan_name` in one of its
+// networks. check_grants() checks that the delegate may edit that network.
 bool is_corrected_by_team(const Step& step, const ipam::Vlan& vlan) {
   const auto has_name = [&vlan](const auto& entry) {
     const std::string* const name = ipam::find_value(ipam::metadata_of(entry.second), "vlan_name");

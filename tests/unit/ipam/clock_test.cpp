@@ -52,7 +52,7 @@ TEST_CASE("when the time is moved on, what runs goes on for as long as it would 
   CHECK(entry.timestamp == began + 2 * hour_ms);
   CHECK(entry.details ==
         "Moved the time on by 7190.000 s, as the clocks say, and the ends of 2 leases with it");
-  // An idempotency key, too.
+  // An idempotency key is kept too.
   const Applied again = plan.allocate(began + 2 * hour_ms, 60, "key");
   CHECK(again.replayed);
   CHECK(again.outcome == first.outcome);
@@ -88,8 +88,9 @@ TEST_CASE("a time beyond the years of RFC 3339 counts as their end") {
 
 namespace {
 
-// One of each kind of deadline, all of an hour, before and after a boot. The first command after
-// the boot is dated `boot_at`, and the machine is one minute old.
+// An address plan with a lease, a quarantine and a token of one hour each from before a boot, and
+// another such set from after it. The first command after the boot has the timestamp `boot_at`, and
+// the machine's uptime is one minute.
 struct BootedPlan : TimedPlan {
   explicit BootedPlan(TimeMs boot_at) {
     CreateNetwork network{*parse_prefix("10.0.0.0/28"), "", {}};

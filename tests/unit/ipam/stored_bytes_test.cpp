@@ -369,12 +369,12 @@ TEST_CASE("grants and groups are these bytes") {
   check_fourth({"", CreateToken{"n", Role::allocator}},
                "04150000016e05000000000000000000000000000000000000000000000000000000000000000000"
                "000000");
-  // The token 0 announces the real token and the groups.
+  // In the encoding, a token of 0 signals that the real token and the groups follow.
   check_fourth({.actor = "a", .body = ExpireLeases(), .groups = {"g", "hh"}},
                "04450161000000020167026868");
   check_fourth({.actor = "a", .body = ExpireLeases(), .token = TokenId(301), .groups = {"g"}},
                "044501610000ad02010167");
-  // An empty list of groups announces the real groups and the message.
+  // An empty list of groups signals that the real groups and the message follow.
   check_fourth({.actor = "a", .body = ExpireLeases(), .message = "m"}, "044501610000000000016d");
   check_fourth({.actor = "a", .body = ExpireLeases(), .groups = {"g"}, .message = "m"},
                "0445016100000000010167016d");

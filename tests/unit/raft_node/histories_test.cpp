@@ -142,7 +142,8 @@ TEST_CASE("a difference that comes after the histories were the same is found as
   one.append(10, 1'000'000'000, random);
   talk(one, two, random, 0, 10);
   CHECK(are_open(one, two));
-  two.append(20, 2'000'000'000, random, false);  // with others, which `one` does not hear
+  // written with other nodes, from which `one` gets no messages
+  two.append(20, 2'000'000'000, random, false);
   talk(one, two, random, 0, 40);
   CHECK_FALSE(are_open(one, two));
   CHECK(two.histories.is_set_back());

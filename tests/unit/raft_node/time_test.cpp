@@ -44,7 +44,8 @@ TEST_CASE("a new leader goes on with the time of the one before, whatever its ow
     };
     CHECK(stamp_of("b") - stamp_of("a") ==
           doctest::Approx(static_cast<double>(cluster.now_ms - began_ms)).epsilon(0.002));
-    // The time with which it would restart is also known on node 3, which never led.
+    // Each node knows the time with which it would restart. That includes node 3, which was never
+    // the leader.
     const std::int64_t line_ms = stamp_of("a") - began_ms;
     for (const std::uint64_t id : {2, 3}) {
       CAPTURE(id);

@@ -128,7 +128,8 @@ TEST_CASE("a node whose address leads nowhere is found where it has come from") 
   CHECK(dial(at.io, dialer) == std::to_string(there.port()));
   names.answer = {{}, {at.refusing()}};
   CHECK(dial(at.io, dialer) == std::to_string(there.port()));
-  dialer.found_the_node(false);  // Another server responded, and one address may have several.
+  // A different server responded. One address can have several servers.
+  dialer.found_the_node(false);
   CHECK(dial(at.io, dialer).starts_with("cannot connect to node:"));
 }
 

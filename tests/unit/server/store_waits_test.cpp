@@ -20,7 +20,7 @@ struct Waiter {
 
 TEST_CASE("everything that waits for a silent state.db fails once, and a late answer revives it") {
   Waiter waiter;
-  waiter.waits.advance(1h);  // An idle thread is not silent.
+  waiter.waits.advance(1h);  // An idle thread does not count as stalled.
   const auto query = waiter.wait(Job::brief);
   const auto backup = waiter.wait(Job::lengthy);
   waiter.waits.advance(server::store_silence_max - 1ms);

@@ -53,7 +53,8 @@ TEST_CASE("a removal is refused if it takes more than half of the hosts and more
   CHECK_FALSE(host_refusal(host_lines(0, 11), "").empty());
   CHECK(host_refusal(host_lines(0, 40), host_lines(0, 20)).empty());
   CHECK(host_refusal(host_lines(0, 40), host_lines(0, 19)).find("21 of 40") != std::string::npos);
-  // Other hosts do not make up for the removed ones, but a renumbered host still exists.
+  // Adding other hosts does not offset the removed hosts, but a host that only got a new address
+  // does not count as removed.
   CHECK_FALSE(host_refusal(host_lines(0, 40), host_lines(40, 90)).empty());
   CHECK(host_refusal(host_lines(0, 40), host_lines(0, 40, 1)).empty());
 }
@@ -62,7 +63,7 @@ TEST_CASE("leases that have ended count neither as removed nor as present") {
   CHECK(host_refusal(host_lines(0, 40), host_lines(0, 1), host_lines(1, 40)).empty());
   CHECK(host_refusal(host_lines(0, 90), "", host_lines(12, 90)).find("12 of 12") !=
         std::string::npos);
-  // A lease of the same MAC address in another subnet does not excuse a host.
+  // A removed host still counts if its MAC address has a lease in another subnet.
   CHECK_FALSE(host_refusal(host_lines(0, 40), "", host_lines(0, 40, 1)).empty());
 }
 

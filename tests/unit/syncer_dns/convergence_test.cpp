@@ -13,7 +13,7 @@ using namespace dns_model;
 
 namespace {
 
-// It is below the default, so that a small plan already needs several messages.
+// The limit is lower than the default, so that even a small plan needs several update messages.
 constexpr std::size_t simulated_rrsets_max = 200;
 
 bool is_in_lab(const std::string& ip) {

@@ -98,7 +98,8 @@ struct Ipam : PlanSource {
     events.push_back(event);
   }
 
-  // It ignores dns.sync.
+  // Returns the records that the address plan implies at that revision, ignoring the metadata key
+  // dns.sync.
   Lines implied(const std::string& zone, std::uint64_t revision) const {
     Lines lines;
     for (const auto& [host, machine] : history.at(revision)) {

@@ -1,4 +1,4 @@
-// Tests who gets a name, and which records ipam adopts, hands back or protects.
+// Tests which host gets a DNS name, and which records ipam adopts, gives up or protects.
 #include <algorithm>
 
 #include "model.hpp"

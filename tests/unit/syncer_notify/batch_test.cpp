@@ -1,4 +1,5 @@
-// Tests the four formats, and that the text of users stays text in each of them.
+// Tests the four formats, and that user-supplied text is never interpreted as markup in any of
+// them.
 #include "syncer/notify/batch.hpp"
 
 #include <doctest/doctest.h>

@@ -10,7 +10,7 @@ namespace {
 
 using namespace transfer;
 
-// "10.0.0.5 name" of each allocation.
+// Returns "10.0.0.5 name" for each allocation.
 std::string hosts_of(const Read& read) {
   std::string all;
   for (const ReadError& error : read.errors) all += error.text + "\n";

@@ -16,7 +16,8 @@ namespace {
 
 using namespace transfer;
 
-// Writes one line for each row. It leaves out descriptions and reasons, which formats make up.
+// Writes one line for each row. Descriptions and reasons are omitted, because each format generates
+// its own.
 std::string site_rows(const Findings& findings) {
   std::string text;
   for (const ReadError& error : findings.errors()) text += error.text + "\n";
@@ -146,7 +147,7 @@ TEST_CASE("one site gives the same rows in the format of every DHCP server and r
             "allocation 10.7.0.10 printer mac=00:00:5e:00:53:0a\n"
             "allocation 10.7.0.11 laptop mac=00:00:5e:00:53:0b more_macs=00:00:5e:00:53:0c\n");
     CHECK(has_site_warning(findings, "several MAC addresses"));
-    // A pool of RouterOS may serve a VPN.
+    // A RouterOS pool does not get the tag dhcp, because it may serve a VPN instead.
     std::vector<std::string> tags;
     if (file.first != Format::mikrotik) tags.emplace_back("dhcp");
     CHECK(std::get<NetworkRow>(findings.rows()[0].object).tags == tags);

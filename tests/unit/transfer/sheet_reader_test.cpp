@@ -45,7 +45,8 @@ struct Imported {
     findings.options() = {.columns = std::move(columns),
                           .now = ipam::parse_rfc3339("2026-01-01T00:00:00Z")};
   }
-  // These return one line for each error, or else for each row.
+  // These functions return one line for each error, or one line for each row if there are no
+  // errors.
   template <class Reader = TableReader>
   std::string file(std::string_view text) {
     Reader reader;

@@ -12,7 +12,7 @@ using namespace transfer;
 ipam::Prefix subnet(std::string_view text) { return *ipam::parse_prefix(text); }
 ipam::Address host(std::string_view text) { return *ipam::parse_address(text); }
 
-// "10.0.0.0/24 description" of each network.
+// Returns "10.0.0.0/24 description" for each network.
 std::string networks_of(const Read& read) {
   std::string all;
   for (const ReadError& error : read.errors) all += error.text + "\n";
