@@ -19,14 +19,18 @@ const namesIn = (/** @type {string} */ text) =>
 const roleTag = (/** @type {string} */ role) => make('span', {class: 'tag'}, role);
 const note = (/** @type {string} */ text) => make('span', {class: 'quiet small desktop'}, text);
 
-/** A deleted VRF keeps its ID. @param {Api.Vrf[]} all @returns {VrfNames} */
+/**
+ * Returns a function that names a grant's or a token's VRFs. A deleted VRF is shown by its ID.
+ * @param {Api.Vrf[]} all
+ * @returns {VrfNames}
+ */
 export const vrfNames = (all) => ({vrfs}) =>
   vrfs.map((id) => all.find((vrf) => vrf.id === id)?.name ?? id).join(', ') || 'All';
 
 export const groupOf = (/** @type {Api.Grant} */ {group}) => (group === '*' ? 'Everyone' : group);
 
 /**
- * A block need not be a network, so its link lists the networks inside it.
+ * A grant's CIDR need not be an existing network, so its link lists the networks inside it.
  * @param {Api.Grant} grant
  * @param {VrfNames} vrfsOf
  */
@@ -147,7 +151,7 @@ export const revokeButton = (path, {id, name}, again) =>
     if (done) await again();
   }}, 'Revoke');
 
-// The request has no idempotency key, because a repeated response cannot contain the secret.
+// The request has no idempotency key, because a replayed response could not contain the secret.
 const askForToken = () => ask('New token', 'Create', [...halves(
     {name: 'name', label: 'Name', required: true},
     {name: 'role', label: 'Role', options: Object.keys(roleHints),

@@ -7,7 +7,7 @@ import {earlierTimeAction, menuButton, pageHeader} from './widgets.js';
 
 const {showChanges} = await screenOf('changes');
 
-const namesakesMax = 6; // allocations of one hostname
+const namesakesMax = 6; // the most allocations that are read for one hostname
 
 /**
  * Returns the history filter for an ID, an address, a CIDR, a term such as `site=Leeds`, or null
@@ -43,7 +43,7 @@ async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
   /** @type {Api.Allocation[]} */
   const [newest, ...earlier] = filter ? [] : (await read('allocations',
       {hostname: about, all: 'true', sort: '-id', limit: namesakesMax})).data;
-  // The last day and the time of an earlier view are both included.
+  // The range includes the whole last day, and the exact time of a point-in-time view.
   const end = Math.min(startOf(to, 1) || Infinity, Date.parse(at) + 1 || Infinity);
   const [since, until] = [startOf(from), end].map((time) =>
     (Number.isFinite(time) ? new Date(time).toISOString() : undefined));

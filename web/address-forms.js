@@ -13,25 +13,33 @@ const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, pa
  * @typedef {import('./dialogs.js').Values} Values
  */
 
-const examinedMax = 10; // networks of a selection; the server checks the others when it saves
+// The most networks of a selection that are checked here. The server checks the rest on saving.
+const examinedMax = 10;
 
 const rangeText = (/** @type {string} */ first, /** @type {string | null} */ last) =>
   (last && last !== first ? `${first} – ${last}` : first);
 
-/** Names a network below a dialog's title. @param {{cidr: string, description?: string}} one */
+/**
+ * Returns the line that names a network below a dialog's title.
+ * @param {{cidr: string, description?: string}} one
+ */
 export const networkLine = ({cidr, description}) =>
   make('span', {}, make('span', {class: 'mono'}, cidr), description && ` · ${description}`);
 
-/** A name that is not valid in DNS is stored as a display name. @param {string} text */
+/**
+ * Returns the text as a hostname, or as a display name if it is not valid in DNS.
+ * @param {string} text
+ */
 export const hostOf = (text) => ({[/^[A-Za-z0-9._-]*$/.test(text) ? 'hostname' : 'name']: text});
 
-/** Returns the request fields for the objections that the user has overridden. */
+/** Returns the request fields that override the objections which the user has dismissed. */
 export const overridesOf = (/** @type {Values} */ body, /** @type {Set<string>} */ accepted) => ({
   ...(accepted.has('force') && body.ip && {force: true}),
   ...(body.hostname && !accepted.has('hostname') && {unique_hostname: true})});
 
 /**
- * Turns an error that has a way out into an objection, and names the holder of a used address.
+ * Turns an error that the user can override into an Objection. For an address that is in use, the
+ * message names its holder.
  * @param {unknown} error
  * @param {boolean} hasAddress whether the request asked for a specific address
  * @param {string} place is put before the message
@@ -52,7 +60,7 @@ export async function explain(error, hasAddress, place = '') {
 }
 
 /**
- * Objects if another allocation in the network has the MAC address.
+ * Throws an Objection if another allocation in the network has the MAC address.
  * @param {{mac?: string, network_id: string, id?: string}} allocation
  * @param {Once} once
  */
@@ -123,7 +131,8 @@ const newFields = (address, ...own) => withMetadata([
 
 /** @type {(networkId: string, values: Values, once: Once) => Promise<Api.Allocation>} */
 async function makeAllocation(networkId, {hostname, ...values}, once) {
-  // With a display name of its own, an invalid hostname is left for the server to reject.
+  // If the user entered a display name, send the hostname unchanged, so that the server rejects an
+  // invalid one. Otherwise, hostOf() stores an invalid hostname as the display name.
   const body = bodyOf({...values, ...(values.name ? {hostname} : hostOf(hostname)),
     network_id: networkId});
   await checkMac({mac: body.mac, network_id: networkId}, once);
@@ -140,7 +149,8 @@ const allocated = (/** @type {Api.Allocation} */ one) =>
  * @param {string} next the next free address, if it is known
  */
 export function allocate(network, ip, next) {
-  // The server chooses the next free address, because someone else may take the proposed one.
+  // If the user keeps the proposed address, let the server choose the next free one, because
+  // someone else may have taken the proposed address in the meantime.
   const isNext = (/** @type {string} */ typed) => !ip && typed === next;
   return ask('Allocate an address', 'Allocate', newFields([{name: 'ip', label: 'Address',
     isMono: true, value: ip || next, hint: (values) => (values.ip && isNext(values.ip) ?
@@ -169,7 +179,7 @@ export const newAllocationForm = (networkId, ip, seen, done) =>
     })});
 
 /**
- * @param {import('./dialogs.js').Version} version of an allocation
+ * @param {import('./dialogs.js').Version} version the allocation that is being edited
  * @param {(result: Api.Allocation | null) => void} done
  */
 export function allocationForm(version, done) {

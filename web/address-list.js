@@ -13,10 +13,14 @@ import {Table, metadataColumn, tagsColumn} from './table.js';
 import {networkLink} from './widgets.js';
 
 const pageSize = 256; // A /24 is loaded completely, so that it can be printed.
-const allocationsMax = 2048; // Beyond this number, the first ones are dropped.
-const countedMax = 10_000; // allocated addresses of a network whose allocations are counted
-const wideCountedMax = 100_000; // allocations of a server that counts lists of several networks
-const unfoldedMax = 64; // addresses of a range that are listed at a time
+// The most allocations that stay loaded. Beyond this number, the first ones are dropped.
+const allocationsMax = 2048;
+// A network's allocations are counted only if it has at most this many allocated addresses.
+const countedMax = 10_000;
+// A list that spans several networks is counted only if the server has at most this many
+// allocations.
+const wideCountedMax = 100_000;
+const unfoldedMax = 64; // the most addresses of an expanded range that are listed at once
 
 /**
  * @typedef {import('./table.js').Row} Row
@@ -29,14 +33,20 @@ const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 /** The position of an address in a list of both families. @param {string} ip */
 export const orderOf = (ip) => valueOf(ip) + (ip.includes(':') ? 1n << 128n : 0n);
 
-/** A point-in-time read returns allocations in the order of their IDs. @param {Listed[]} list */
+/**
+ * Sorts by address, because a point-in-time read returns allocations in the order of their IDs.
+ * @param {Listed[]} list
+ */
 const inOrder = (list) =>
   (isPast() ? list.sort((a, b) => (orderOf(a.ip) < orderOf(b.ip) ? -1 : 1)) : list);
 
 /** Whether a list covers several networks. @param {Scope} scope */
 export const isWide = ({network}) => !network || Boolean(network.children_count);
 
-/** The domain is gray, so that the hosts are easy to tell apart. @param {Listed} one */
+/**
+ * Returns the cell with a host's name. The domain is gray, so that hosts are easy to tell apart.
+ * @param {Listed} one
+ */
 function nameCell({hostname, name, description}) {
   const dot = hostname?.indexOf('.') ?? -1;
   if (!hostname)
@@ -78,7 +88,8 @@ function columnsOf(scope) {
 /** @typedef {{first: bigint, last: bigint, text: string}} Reserved */
 
 /**
- * Returns the gateway and the reservations, which the statistics can rule out.
+ * Returns the gateway and the reservations. The reservations are not read if the network's
+ * statistics show that there are none.
  * @param {Api.Network | null} network
  * @returns {Promise<Reserved[]>}
  */
@@ -101,7 +112,7 @@ function reasonOf(reserved, ip) {
   return reserved.find(({first, last}) => value >= first && value <= last)?.text ?? '';
 }
 
-/** IDs are consecutive, so the newest one is an upper bound for the number of allocations. */
+/** Estimates the number of allocations from the newest ID, which is an upper bound. */
 async function hasManyAllocations() {
   const {data: [newest]} = await read('allocations', {sort: '-id', limit: 1});
   return Number(newest?.id.split('-')[1]) > wideCountedMax;
@@ -135,7 +146,7 @@ export class AddressList {
     this.unfolded = new Map();
     /** @type {import('./observations.js').Observations | null} */
     this.observations = null;
-    /** The rows' observations, which end before `rest`. */
+    /** The observations for the loaded rows. They cover the addresses before `rest`. */
     /** @type {{data: Api.Observation[], rest: string}} */
     this.seen = {data: [], rest: ''};
     this.isReading = false;
@@ -232,7 +243,8 @@ export class AddressList {
           'Unknown hosts': {filter: 'discovery=unknown'}} : {};
     })]);
     const {filter, sort} = this.table.readState();
-    if (filter || sort) await this.mapped; // They can name the columns of the observations.
+    // A filter or a sort order can refer to the observation columns, so wait for that data.
+    if (filter || sort) await this.mapped;
     await this.table.refresh();
     await this.count();
   }

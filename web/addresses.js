@@ -86,7 +86,8 @@ export function formatAddress({family, value}) {
 export const formatPrefix = (prefix) => `${formatAddress(prefix)}/${prefix.length}`;
 
 /**
- * "10.0.0.100–200". The end is abbreviated if only its last octet or group differs.
+ * Formats a range, such as "10.0.0.100–200". The end is abbreviated if only its last octet or group
+ * differs.
  * @param {Address} first
  * @param {bigint} last
  */
@@ -98,7 +99,11 @@ export function formatRange(first, last) {
   return formatAddress(first) + end;
 }
 
-/** The addresses that count as one: a /64 in a larger IPv6 network. @param {Prefix} prefix */
+/**
+ * Returns the unit in which a network's size is counted: a /64 in a larger IPv6 network, and
+ * otherwise one address.
+ * @param {Prefix} prefix
+ */
 export const subnetUnitOf = ({family, length}) => (family === 6 && length < 64 ? 1n << 64n : 1n);
 
 /** @param {Prefix} prefix */

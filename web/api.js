@@ -15,7 +15,7 @@
 /** An error that the API returned, or the absence of a response. */
 export class Refusal extends Error {
   /**
-   * @param {number} status 0 where there was no answer
+   * @param {number} status the HTTP status, or 0 if there was no response
    * @param {string} reason
    * @param {string} detail
    * @param {Record<string, any>} problem all members of the error response
@@ -55,7 +55,8 @@ export const isPast = () => moment !== '';
 const rankOf = (/** @type {string} */ role) => ['allocator', 'editor', 'admin'].indexOf(role);
 
 /**
- * `role` holds in all readable VRFs, and `highest` holds in at least one place.
+ * `role` is the role that the user has in all readable VRFs. `highest` is the highest role that the
+ * user has anywhere.
  * @type {{role: string, highest: string, hasAllVrfs: boolean} | null}
  */
 let caller = null;
@@ -85,7 +86,8 @@ let consistentReads = new AbortController();
 /** Returns why the cluster accepts no changes, or an empty string if it does. */
 export const readOnlyReason = () => readOnly;
 
-/** While there is a reason, buttons that write are disabled, and reads use the node's own data. */
+/** Sets the reason why the cluster accepts no changes. While it is not empty, buttons that write
+ * are disabled, and reads use the node's local data. */
 export function setReadOnly(/** @type {string} */ reason) {
   if (reason === readOnly) return;
   readOnly = reason;
@@ -133,7 +135,7 @@ function updateButtons() {
 }
 const buttonObserver = new MutationObserver(updateButtons);
 
-/** New buttons are examined only while some of them may have to be disabled. */
+/** Watches for new buttons, but only while some of them may have to be disabled. */
 function watchButtons() {
   if (whyDisabled('catalog') || whyDisabled('admin'))
     buttonObserver.observe(document.body,
@@ -142,7 +144,8 @@ function watchButtons() {
   updateButtons();
 }
 
-/** Returns the current user, and keeps the buttons with `data-writes` in step with their roles. */
+/** Returns the current user, and disables the buttons with `data-writes` that the user's roles do
+ * not allow. */
 export async function identify() {
   const {data} = await read('whoami');
   const highest = [data.token ?? data, ...data.grants ?? []].reduce(
@@ -173,7 +176,7 @@ export function onReadTimeout(listener) {
 
 /** The number of requests so far. Live updates use it to limit their request rate. */
 export let requests = 0;
-// All changes up to this revision are known. The change stream reports the later ones.
+// The latest revision whose changes the web UI has seen. The change stream reports later ones.
 let revision = '';
 
 /** @type {(refusal: Refusal) => Promise<void>} */
@@ -186,7 +189,7 @@ export function onTokenWanted(ask) {
 
 /**
  * @param {string} token
- * @param {boolean} forLonger also once the tab is closed
+ * @param {boolean} forLonger whether to keep the token after the tab is closed
  */
 export function setToken(token, forLonger) {
   localStorage.removeItem(tokenName);
@@ -393,7 +396,7 @@ export async function write(method, path, body, {key, etag, again, applied, mess
  * Reports the networks that changed, at most twice a second, until the signal is aborted. A stream
  * that breaks or is refused is requested again.
  * @param {{changed: (event: Touched) => void, live: (problem: string) => void}} listener
- *   `live`: empty where all is well
+ *   `live` is called with the stream's problem, or with an empty string if there is none
  * @param {AbortSignal} signal
  */
 export async function watch({changed, live}, signal) {
@@ -420,7 +423,7 @@ export async function watch({changed, live}, signal) {
       }
     } catch (error) {
       if (signal.aborted) return;
-      if (!(error instanceof TypeError)) throw error; // the network's
+      if (!(error instanceof TypeError)) throw error; // A TypeError means a network failure.
       live('The server is not responding. Reconnecting …');
     }
     await new Promise((done) => setTimeout(done, pause));
@@ -428,7 +431,7 @@ export async function watch({changed, live}, signal) {
 }
 
 /**
- * Server-Sent Events. `EventSource` cannot send a token.
+ * Parses a stream of Server-Sent Events. `EventSource` is not used, because it cannot send a token.
  * @param {ReadableStream<Uint8Array<ArrayBuffer>>} body
  * @param {(event: Touched) => void} changed
  */

@@ -11,7 +11,8 @@ const {countTag, numberText, redraw, repeatWhileShown, unlessRefused} = await sc
 
 const rowsMax = 4; // More rows are shown only on request.
 const addressesMax = 10; // addresses named for each status; one more row counts the rest
-const findingsMs = 10_000; // The summary examines every observation, so live updates reuse it.
+// How long live updates reuse the summary of observations, which is expensive to compute.
+const findingsMs = 10_000;
 const healthMs = 2000; // the interval at which the bar's health is checked
 const nearlyFullPercent = 90;
 const soonDays = 30;
@@ -44,7 +45,11 @@ function clusterProblems() {
       what: [`The ${health?.cluster_mode ? 'cluster' : 'server'} needs attention.`]}))];
 }
 
-/** Any viewer can send a report, so nothing in it becomes a link. @returns {Problem[]} */
+/**
+ * Returns the problems of services. Any viewer can send a status report, so its text is never
+ * turned into links.
+ * @returns {Problem[]}
+ */
 const serviceProblems = () => lastHealth().services.flatMap((service) => {
   const {name, state, messages, last_success_at: success} = service;
   if (state !== 'failing' && state !== 'silent') return [];
@@ -175,7 +180,7 @@ export class Attention {
       ...this.fullest.filter(isFilling).map(fillingProblem),
       ...(summary ? discoveryProblems(summary, addresses) : [])]
         .sort((a, b) => tones.indexOf(a.tone) - tones.indexOf(b.tone));
-    // A button for one more row would take the space of that row.
+    // Never hide just one row, because the button that reveals it would take the same space.
     const isCut = !this.showsAll && problems.length > rowsMax + 1;
     const showAll = () => {
       this.showsAll = true;

@@ -23,7 +23,8 @@ const links = pages.map(([, text, name]) => make('a', {}, icon(name), text));
 const home = make('a', {class: 'brand', 'aria-label': 'ipam'}, logo(),
     make('span', {class: 'desktop'}, 'ipam'));
 
-/** Stays on the same page, but leaves an object, which belongs to the previous VRF. */
+/** Switches to another VRF. It stays on the same page, but closes the open object, which belongs to
+ * the previous VRF. */
 const openVrf = (/** @type {string} */ vrf) =>
   go({vrf, view: screenAt(place()).page ?? 'net', cidr: ''});
 
@@ -48,7 +49,7 @@ export async function readVrfs() {
 
 /** @type {import('./search.js').Search | undefined} */
 let search;
-/** The code of the search is loaded when the box is first used. */
+/** Returns the search module, which is loaded when the search box is first used. */
 async function searching() {
   const {Search} = await screenOf('search');
   return (search ??= new Search(searchBox, suggestions, actions));
@@ -67,7 +68,7 @@ const searchBox = make('input', {type: 'search', role: 'combobox', 'aria-expande
     await (await searching()).onKey(event.key);
   }});
 
-/** On a phone, the box covers the bar while it has the focus. */
+/** Focuses the search box. On a phone, the box covers the bar while it has the focus. */
 export function focusSearch() {
   bar.classList.add('searching');
   searchBox.focus();

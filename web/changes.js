@@ -10,12 +10,13 @@ const [{ask}, {ago, numberText, quiet}] =
 
 const pageSize = 50;
 const entriesPageSize = 100; // entries on one page of an expanded write
-const objectsMax = 10; // The undo dialog counts the rest.
-const phrasesMax = 3; // The summary of a write counts the rest.
-// The sentence about a new object already gives these fields, or they are internal.
+const objectsMax = 10; // The undo dialog lists this many objects, and only counts the rest.
+const phrasesMax = 3; // The summary of a write names this many actions, and only counts the rest.
+// These fields are not listed for a new object, because they are internal or its sentence already
+// includes them.
 const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', 'network_id',
   'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug'];
-/** These filters can select a part of a write. */
+/** With these filters, the list may show only some of the entries of a write. */
 const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
 /** The nouns of the actions that change an object, in the order in which a summary names them. */
 const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address'],
@@ -101,7 +102,8 @@ function summary(/** @type {Item} */ item, isBrief = false) {
   if (item.movedFrom)
     return [`Moved ${holderIn(item)} from `, make('span', {class: 'mono'}, item.movedFrom), ' to ',
       objectLink(item)];
-  // The item is one of the write's entries. It keeps its sentence if it is the main change.
+  // The item is one of the write's entries. If it is the main change, its own sentence is used in
+  // the summary.
   const isNamed = !isUndo && actions[0].name === item.action && actions[0].count === 1;
   const phrases = actions.slice(isNamed ? 1 : 0, phrasesMax).map(({verb, noun, count}) =>
     `${verb} ${counted(count, noun).replace(/sss$/, 'sses')}`);
@@ -139,7 +141,8 @@ async function withMainEntry(item, query) {
 
 /** @param {Item} item @returns {import('./api.js').Need} */
 function needToUndo(item) {
-  // A network implies its labels and its VLAN, so its editor can undo their creation too.
+  // Creating a network implicitly creates its labels and its VLAN, so an editor of the network may
+  // undo their creation too.
   const changed = objectActions(item).map(({noun}) => noun);
   if (changed.includes('network') || changed.includes('reservation')) return 'editor';
   return changed.includes('address') ? 'allocator' : 'catalog';

@@ -110,7 +110,8 @@ function pairInputs({label, suggestPair = async () => []}) {
           number();
           list.dispatchEvent(new Event('input', {bubbles: true}));
         }}, icon('close')));
-    // An input changes spaces and line breaks, so text that was not edited is returned as it came.
+    // An input element normalizes spaces and line breaks, so return the original text if the user
+    // did not edit it.
     readers.set(row, () => [key.value === shown[0] ? oldKey : key.value.trim(),
       value.value === shown[1] ? oldValue : value.value.trim()]);
     list.append(row);

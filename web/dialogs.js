@@ -100,7 +100,7 @@ const plain = (/** @type {string} */ text, /** @type {() => unknown} */ onclick,
 
 const messageOf = (/** @type {Error} */ {message}) => message.replace(/^operations\[\d+\]: /, '');
 
-/** The API's messages start in lower case. A leading ID or address stays as it is. */
+/** Capitalizes an API message, unless it begins with an ID or an address. */
 const capitalized = (/** @type {string} */ text) =>
   text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
 
@@ -142,7 +142,8 @@ class Inputs {
         ([name, text]) => !this.version || text !== this.stored[name]));
   }
 
-  /** The summary of "More options" names the hidden values that a new object would get. */
+  /** Updates the hints. The summary of "More options" names the hidden values that a new object
+   * would get. */
   showHints() {
     const values = this.values();
     for (const one of this.controls) one.showHint(values);
@@ -178,7 +179,8 @@ class Inputs {
       const theirs = this.stored[field.name] = controlOf(field, this.initial(field)).get();
       if (theirs === before) continue;
       set(mine === before ? theirs : field.merge?.(before, mine, theirs) ?? mine);
-      // With the roles exchanged, a merge keeps their side of the items that both have changed.
+      // Merging with the arguments swapped keeps the other user's version of the items that both
+      // users have changed.
       const yielded = field.merge?.(before, theirs, mine) ?? theirs;
       const isContested = mine !== before && yielded !== get();
       const take = plain('Use their value', () => {

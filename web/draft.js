@@ -4,13 +4,14 @@ import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf, subnetUni
   from './addresses.js';
 
 const partsMax = 64; // A network is split into at most this many parts.
-const neededMax = 256; // More new subnets would not be readable as rows.
+// The most subnets that one request can add, because more rows would not be readable.
+const neededMax = 256;
 const nibble = 4; // IPv6 plans use prefix lengths that end at a hexadecimal digit.
 
 /**
  * @typedef {import('./addresses.js').Prefix} Prefix
- * @typedef {'free' | 'new' | 'split' | 'merged'} Kind `free`: a piece of free space; `new`: a
- *   network that is to be made; `split`: one that is to be divided into parts of `length`
+ * @typedef {'free' | 'new' | 'split' | 'merged'} Kind `free` is free space, `new` is a
+ *   network to be created, and `split` is a network to be divided into parts of `length`.
  * @typedef {{kind: Kind, prefix: Prefix, note: string, length: number}} Draft
  * @typedef {{kind: Kind | 'there', prefix: Prefix, note: string, network?: Api.Network,
  *   count?: number}} Row `network` exists already, or is split into this row. A free row stands
@@ -85,7 +86,7 @@ export const possible = (drafts, networks) => drafts.filter(({kind, prefix}) => 
 /**
  * Returns the parts of the network after these drafts, in address order and without gaps.
  * @param {Prefix} whole
- * @param {Api.Network[]} networks below it
+ * @param {Api.Network[]} networks the subnets of `whole`
  * @param {Draft[]} drafts
  */
 export function rowsOf(whole, networks, drafts) {

@@ -7,7 +7,7 @@
  * @template {keyof HTMLElementTagNameMap} Tag
  * @param {Tag} tag
  * @param {Record<string, any>} attributes `onclick` and the like are listeners; `style` is an
- *   object of properties; what is null, undefined or false is left out.
+ *   object of CSS properties. Attributes that are null, undefined or false are omitted.
  * @param {Child[]} children
  * @returns {HTMLElementTagNameMap[Tag]}
  */
@@ -124,7 +124,7 @@ export function linked(text) {
 }
 
 const sayMs = 6000;
-const offerMs = 20_000; // for a message with a button
+const offerMs = 20_000; // how long a message with a button stays visible
 const said = make('div', {class: 'toast', role: 'status', onclick: () => fill(said)});
 document.body.append(said);
 
@@ -170,7 +170,7 @@ export const hostName = (/** @type {Partial<Pick<Api.Allocation, 'hostname' | 'n
 
 /**
  * Formats a local time as "2024-01-15 10:30:00". It avoids Intl, whose first call is slow.
- * @param {string} text of RFC 3339
+ * @param {string} text a time in the format of RFC 3339
  */
 export function localTime(text) {
   const date = new Date(text);

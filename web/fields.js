@@ -19,7 +19,7 @@ const managedKeys = ['mac', 'vlan', 'vlan_name', 'vlan_group', 'vid_ranges'];
 export const invalid = (text) => new Refusal(0, '', text);
 
 /**
- * Reads a list that a form can do without. The result is empty if the request is refused.
+ * Reads a list that is optional for a form. The result is empty if the request is refused.
  * @param {string} path
  * @param {import('./api.js').Query} [query]
  * @returns {Promise<any>}
@@ -284,7 +284,8 @@ export function patchOf(values, object = {}, fields = []) {
 }
 
 /**
- * Returns the site and the tenant that a new subnet copies from its parent, as carving does.
+ * Returns the site and the tenant that a new subnet copies from its parent, as `ipam network carve`
+ * does.
  * @param {{metadata?: Values} | undefined} parent
  * @returns {Values}
  */

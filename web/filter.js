@@ -7,7 +7,7 @@ import {metadataColumn, textOf} from './table-layout.js';
 export const objectsMax = 10_000; // The browser examines this many objects, as POST /bulk does.
 const pageSize = 2500; // small enough to be parsed without a noticeable pause
 const valuesMax = 200; // values of each key that are recognized regardless of case
-// An address has these values of its network, which only the server can compare.
+// An address inherits these values from its network, so only the server can filter by them.
 const inherited = ['site', 'tenant', 'role', 'vlan'];
 const fieldsMs = 10_000; // how long the keys and values in use are cached
 

@@ -5,7 +5,7 @@ import {counted, fill, icon, make} from './elements.js';
 import {linkTo} from './place.js';
 
 const healthMs = 5000;
-const outageMs = 2000; // between checks while changes are paused
+const outageMs = 2000; // the interval between health checks while the cluster accepts no changes
 const servicesMs = 30_000;
 
 /**
@@ -91,7 +91,7 @@ function showOutage() {
   setReadOnly(isQuorumLost ? `Changes need ${inWords(quorum)} of the ${inWords(voters)} nodes.` :
     `Changes are paused because ${cause}.`);
   const text = [`Changes are paused: ${cause}. `, ageText(state.cluster?.data_age_seconds)];
-  // A screen reader announces every change of the banner.
+  // Update the banner only if its text differs, because a screen reader announces every change.
   if (outageBanner.querySelector('p')?.textContent === text.join('')) return undefined;
   return fill(outageBanner, icon('warn', 'warn'), make('p', {}, make('b', {}, text[0]), text[1]),
       make('a', {class: 'push desktop', href: linkTo({view: 'system', cidr: 'cluster'})},

@@ -12,7 +12,7 @@ const {Preview} = await screenOf('preview');
  * Shows the preview and imports the file. Returns true if the user wants to go back.
  * @param {string} title
  * @param {Blob} file
- * @param {string} vrf for rows that name none
+ * @param {string} vrf the VRF for rows that do not specify one
  * @param {Changed} changed
  */
 async function confirm(title, file, vrf, changed) {

@@ -91,7 +91,7 @@ export async function mergeLabel(label, proposal = '') {
 }
 
 /**
- * A new name that another label already has leads to the offer of a merge.
+ * If the user enters the name of another label, the form offers to merge the two.
  * @param {Api.Label} label
  * @returns {Promise<Api.Label | null>}
  */

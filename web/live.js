@@ -5,7 +5,7 @@ import {showStream} from './health.js';
 
 const requestsPerSecond = 4;
 const retryMs = 3000;
-const pollMs = 30_000; // between checks for changes that the stream does not report
+const pollMs = 30_000; // the interval between checks for changes that the stream does not report
 
 /**
  * @typedef {import('./screens.js').Changes} Changes

@@ -38,7 +38,8 @@ async function show(changes) {
   const name = now.view === 'find' ? now.cidr : /^#\/find\/(.+)$/.exec(location.hash)?.[1];
   if (name && sheet) sheet.isEdited = false;
   if (name) return followLink(name, now.view === 'find' ? now.vrf : shown.vrf || 'default');
-  // Reads for the same place continue. Only another place makes their results obsolete.
+  // Reads for the same place stay valid. Their results are discarded only if the user has moved to
+  // another place.
   const wanted = JSON.stringify(now) === JSON.stringify(shown) ? shown : now;
   const isMoved = changes !== null || drawn !== shown ||
     ['vrf', 'at', 'view', 'cidr', 'by', 'draft', 'zoom', 'q', 'from', 'to'].some(
@@ -149,7 +150,8 @@ void readWho();
 void show(null).finally(() => {
   followChanges({show, shows, readWho, poll: async () => (signingIn || !current ? undefined :
     current.code.poll?.(current.element, contextOf(shown, null)))});
-  // People open an address or a menu next. Safari has no idle callback.
+  // Preload the code for the address panel and the menus, which users usually open next. Safari has
+  // no idle callback.
   (window.requestIdleCallback ?? setTimeout)(() =>
     Promise.allSettled([loadSheet(), screenOf('menu')]));
 });

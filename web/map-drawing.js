@@ -1,8 +1,8 @@
 // The geometry of a map's cells and blocks, and their colors and patterns on the canvas.
 import {blocksOf, lastOf, parsePrefix, sizeOf} from './addresses.js';
 
-const groupCells = 16; // between two wider gaps, which make cells easier to count
-const margin = 2; // around the cells, for the outline of the chosen one
+const groupCells = 16; // the number of cells between the wider gaps that make cells easier to count
+const margin = 2; // pixels around the cells, for the outline of the selected cell
 const freeCellsMin = 8; // A free block with this many cells is drawn as one labeled piece.
 const numberWidthMin = 17;
 

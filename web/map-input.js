@@ -4,7 +4,7 @@ import {read} from './api.js';
 import {fill, hostName} from './elements.js';
 import {zoomOf} from './map.js';
 
-const zoomedMin = 256n; // addresses that a click on a cell zooms to
+const zoomedMin = 256n; // A click on a cell zooms to at least this many addresses.
 const namesAtOnce = 200;
 
 /** @typedef {import('./map.js').AddressMap} AddressMap */

@@ -8,8 +8,8 @@ import {fill, make} from './elements.js';
 import {Grid, Paint, blocksIn} from './map-drawing.js';
 import {go} from './place.js';
 
-const singleMax = 1024; // addresses of a range that gets one cell for each address
-const rangeCells = 256; // of a larger range, so that a cell of a /16 is a /24
+const singleMax = 1024; // A range of up to this many addresses gets one cell for each address.
+const rangeCells = 256; // A larger range gets this many cells, so that each cell of a /16 is a /24.
 const subnetsMax = 256; // These are drawn as blocks. Further subnets only shade their cells.
 const lowWindow = matchMedia('(max-height: 800px), (max-width: 800px)');
 const flashMs = 700;
@@ -25,7 +25,7 @@ const plurals = {[states.d]: 'in subnets', [states['-']]: 'network and broadcast
 export const nameOfState = (letter) => (letter === '.' && isPast() ? 'not allocated' :
   states[/** @type {keyof typeof states} */ (letter)] ?? '');
 
-/** "12 free, 1 gateway". @param {string} letters */
+/** Counts the addresses in each state, such as "12 free, 1 gateway". @param {string} letters */
 export function countStates(letters) {
   const counts = Object.entries(states).map(([letter, name]) =>
       ({name, count: letters.split(letter).length - 1}));
@@ -65,7 +65,7 @@ export class AddressMap {
     this.path = [];
     /** @type {Map<string, string>} names of addresses, as far as the table has them */
     this.names = new Map();
-    /** The address that the sheet shows. */
+    /** The address that is open in the address panel. */
     this.chosen = '';
     /** Cells that have just changed. @type {Set<number>} */
     this.changed = new Set();
@@ -76,13 +76,13 @@ export class AddressMap {
     this.legend = make('div', {class: 'legend'}, make('div', {class: 'keys'}), this.findings);
     /** @type {Api.Network[]} */
     this.subnets = [];
-    /** What `subnets` was read for. */
+    /** Identifies the network and range for which `subnets` was read. */
     this.subnetsKey = '';
     /** @type {import('./map-drawing.js').Block[]} */
     this.blocks = [];
     /** @type {Grid | null} */
     this.grid = null;
-    /** What the labels were made from. */
+    /** Identifies the data from which the labels were drawn. */
     this.labelsKey = '';
     this.rowLabels = make('div', {class: 'row-labels', 'aria-hidden': 'true'});
     this.blockLabels = make('div', {class: 'block-labels', 'aria-hidden': 'true'});
@@ -161,7 +161,7 @@ export class AddressMap {
     this.draw();
   }
 
-  /** @param {string} ip empty: none */
+  /** @param {string} ip the address to highlight, or an empty string for none */
   choose(ip) {
     if (ip === this.chosen) return;
     this.chosen = ip;
@@ -181,7 +181,8 @@ export class AddressMap {
   }
 
   /**
-   * The states of addresses, a letter each; empty where the map does not show each of them.
+   * Returns one letter for the state of each address, or an empty string if the map does not show
+   * these addresses individually.
    * @param {bigint} first
    * @param {bigint} last
    */
@@ -264,7 +265,7 @@ export class AddressMap {
       ...this.path.map(([first, last], i) => part(nameOf(first, last), i + 1))]));
   }
 
-  /** @param {number} depth how many of the opened ranges stay */
+  /** @param {number} depth how many zoom levels remain after zooming out */
   leave(depth) {
     this.actions.zoom(zoomOf(this.path.slice(0, depth)));
   }
@@ -317,7 +318,11 @@ export class AddressMap {
     canvas.setAttribute('aria-label', this.describe(this.active));
   }
 
-  /** Labels each row, or every second low row, with its first address. @param {Grid} grid */
+  /**
+   * Labels each row with its first address. If the rows are low, only every second row gets a
+   * label.
+   * @param {Grid} grid
+   */
   drawRowLabels(grid) {
     const {data, count} = /** @type {Shown} */ (this.shown);
     const every = grid.step < 12 ? 2 : 1;

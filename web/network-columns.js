@@ -7,7 +7,8 @@ import {metadataColumn, tagsColumn} from './table-layout.js';
 import {networkLink, vlanLink} from './widgets.js';
 
 const nearlyFullPercent = 90; // for networks without a threshold of their own
-const linkAddressesMax = 4; // of a point-to-point link, as in GET /stats/fullest
+// A network of up to this many addresses is a point-to-point link, as in GET /stats/fullest.
+const linkAddressesMax = 4;
 const vlansMax = 2000; // A table knows the names of this many VLANs.
 
 /** @typedef {import('./table-layout.js').Column} Column */
@@ -22,7 +23,8 @@ function holdsOf({cidr, status, children_count: subnets}) {
   return 2 ** hostBits <= linkAddressesMax ? 'link' : 'hosts';
 }
 
-/** Links and containers are meant to fill up, so they warn only at a threshold of their own. */
+/** Returns whether to warn that a network is nearly full. Links and containers are meant to fill
+ * up, so they get a warning only if they have an explicit threshold. */
 export const isNearlyFull = (/** @type {Api.Network} */ network) => Boolean(network.stats &&
   (network.stats.threshold_percent ? network.stats.threshold_reached :
     Number(network.stats.used_percent) >= nearlyFullPercent && holdsOf(network) === 'hosts'));

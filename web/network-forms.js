@@ -41,7 +41,7 @@ const statusField = () =>
   textField('status', 'Status', {options: ['active', 'container', 'reserved', 'deprecated']});
 
 /**
- * Objects if the VLAN already has a network of the same address family. That is allowed, but it is
+ * Throws an Objection if the VLAN has another network of the same family. That is allowed, but is
  * usually a typing error.
  * @param {string} cidr
  * @param {{vlan?: number | null, metadata?: Values}} body of the request
@@ -71,7 +71,8 @@ async function checkVlan(cidr, body, once, network = {}) {
 export function makeNetwork(vrf, cidr, preset = {}) {
   /** @type {{cidr: string, parent?: Api.Network}} */
   let known = {cidr: ''};
-  // A VLAN without a group keeps its empty site, because a site would select another VLAN.
+  // If the preset VLAN has no group, the site must stay empty, because with a site the VID would
+  // refer to a different VLAN.
   const fixed = Object.entries(preset).filter(([name, text]) => text ||
     (name === 'metadata.site' && preset.vlan && !preset['metadata.vlan_group']));
   const fields = withMetadata([
@@ -136,7 +137,7 @@ export function carve(network) {
       `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`)});
 }
 
-/** @param {import('./dialogs.js').Version} version of a network */
+/** @param {import('./dialogs.js').Version} version the network that is being edited */
 export async function editNetwork(version) {
   const path = `networks/${version.data.id}`;
   const vrfs = (await readOptional('vrfs')).map((/** @type {Api.Vrf} */ vrf) => vrf.name);

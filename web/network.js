@@ -23,7 +23,7 @@ const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', li
 export const isParent = (/** @type {Api.Network} */ network) => Boolean(network.children_count) ||
   network.status === 'container' || subnetUnitOf(prefixOfNetwork(network)) > 1n;
 
-/** Hosts are invisible in the map of a /64, so it starts hidden and has its own setting. */
+/** The map of a /64 cannot show single hosts, so it has its own setting and starts hidden. */
 function mapSetting(/** @type {Api.Network} */ network) {
   const {family, length} = prefixOfNetwork(network);
   const isSparse = family === 6 && length < 112 && !isParent(network) && !place().zoom;
@@ -64,7 +64,7 @@ export class NetworkPane {
     this.observed = null;
     /** @type {Promise<Api.Vlan | undefined>} */
     this.vlan = Promise.resolve(undefined);
-    /** What the header showed last, until it is read again. */
+    /** The values that the header last showed, which are used until they are read again. */
     this.known = {vlan: /** @type {Api.Vlan | undefined} */ (undefined), reservations: 0};
     this.map = new AddressMap({openAddress: actions.openAddress, openNetwork: actions.choose,
       zoom: (zoom) => go({zoom})});
@@ -72,7 +72,7 @@ export class NetworkPane {
     this.subnets = new NetworkTable(false, actions);
   }
 
-  /** The actions apply only while a network is shown. */
+  /** The network that is shown. The actions use this, and they run only while there is one. */
   get network() {
     return /** @type {Api.Network} */ (this.scope.network);
   }
@@ -113,7 +113,8 @@ export class NetworkPane {
       this.known = known;
       drawHeader(true);
     });
-    // A list of several networks has no permission, because each of them can have its own.
+    // A list that spans several networks has no single permission, because the user's role can
+    // differ between them.
     const holder = part ? this.element.children[1] : this.addresses.table.element;
     if (part || !isWide(scope)) holder.setAttribute('data-permission', permission);
     else holder.removeAttribute('data-permission');
@@ -191,7 +192,8 @@ export class NetworkPane {
   /**
    * Replaces the parts that have changed. The control that has the focus keeps it.
    * @param {Element[]} parts
-   * @param {boolean} canKeep is false if the menu may have changed, which is not yet an element
+   * @param {boolean} canKeep is false if the menu's items may have changed. They are not in the
+   *   DOM, so they cannot be compared.
    */
   drawHeader(parts, canKeep) {
     const {header} = this;
@@ -291,7 +293,8 @@ export class NetworkPane {
     if (made) this.actions.openAddress(made.ip);
   }
   paste = async () => this.after((await screenOf('paste')).pasteHosts(this.network));
-  /** One new subnet is opened. Several are shown in the list of their parent. */
+  /** Creates subnets. A single new subnet is opened, and several are shown in their parent's
+   * list. */
   async carve() {
     const made = await this.after((await screenOf('network-forms')).carve(this.network));
     if (made) this.actions.choose(made.length === 1 ? made[0].cidr : this.network.cidr);

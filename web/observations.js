@@ -29,7 +29,10 @@ const findingOf = (/** @type {string} */ status) =>
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 const dayOf = (/** @type {string | null | undefined} */ time) => time?.slice(0, 10);
 
-/** Observations are dated by the UTC day. @param {string} time */
+/**
+ * Returns the age of an observation in days. Observations are dated by the UTC day.
+ * @param {string} time
+ */
 const daysSince = (time) => Math.floor((Date.now() - Date.parse(time.slice(0, 10))) / 86_400_000);
 
 /** @param {string | null} [time] */
@@ -278,7 +281,8 @@ async function operationsFor(network, observations) {
 }
 
 /**
- * Does the same for a list of several networks, whose observations name their network.
+ * Like the function above, but also for a list of several networks, in which each observation names
+ * its network.
  * @param {Api.Network | null} network
  * @param {(Api.Observation & {network_id?: string})[]} observations
  */

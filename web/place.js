@@ -16,7 +16,7 @@ const viewParts = {sel: '', by: '', draft: '', zoom: '', q: '', from: '', to: ''
 export const isNetworkView = (/** @type {string} */ view) =>
   ['net', 'subnets', 'addresses', 'reservations', 'plan', 'history', 'details'].includes(view);
 
-/** Links of earlier releases name screens that have moved. @param {Place} old */
+/** Translates a link from an earlier release, whose screen may have moved. @param {Place} old */
 function renamed(old) {
   if (old.view === 'vlans' && old.cidr === 'labels') return {...old, view: 'labels', cidr: ''};
   const hasTree = old['networks.filter'] || old['networks.sort'];

@@ -21,7 +21,7 @@ const blocksMax = 1000;
  * @typedef {import('./draft.js').Row} Row
  * @typedef {import('./draft.js').Bar} Bar
  * @typedef {{draft: () => string, change: (draft: string) => void, parent?: string,
- *   applied: () => Promise<void>}} Actions `draft`: as the page's address has it now
+ *   applied: () => Promise<void>}} Actions `draft` returns the draft in the current URL.
  */
 
 /**
@@ -33,7 +33,8 @@ export async function showPlanner(element, network, actions) {
   const [{data: networks, next}, {data: blocks}] = await Promise.all([
     read(`networks/${network.id}/children`, {limit: rowsMax, stats: 'true'}),
     read(`networks/${network.id}/free`, {limit: blocksMax})]);
-  // It has already been drawn, and a user who is typing a note must not be interrupted.
+  // Skip redrawing if this draft is already shown, so that a user who is typing a note is not
+  // interrupted.
   const typed = /** @type {HTMLInputElement} */ (document.activeElement);
   if (element.contains(typed) && typed.matches('input') && typed.value !== typed.defaultValue &&
       element.getAttribute('data-draft') === actions.draft())
@@ -47,7 +48,7 @@ export async function showPlanner(element, network, actions) {
 /**
  * @param {Element} element
  * @param {Api.Network} network
- * @param {Api.Network[]} networks below it
+ * @param {Api.Network[]} networks the network's subnets
  * @param {Api.FreeBlock[]} blocks that are free
  * @param {Actions} actions
  */
@@ -60,7 +61,7 @@ function draw(element, network, networks, blocks, actions) {
   const change = (/** @type {Draft[]} */ changed) => {
     actions.change(textOf(changed));
     draw(element, network, networks, blocks,
-        actions); // at once: the next click is on what it gives
+        actions); // Redraw at once, because the next click may be on a resulting row.
   };
   const others = (/** @type {Prefix} */ prefix) =>
     drafts.filter((one) => !contains(prefix, one.prefix));

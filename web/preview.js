@@ -99,7 +99,7 @@ export class Preview {
 
   /**
    * @param {Blob} file
-   * @param {string} vrf for rows that name none
+   * @param {string} vrf the VRF for rows that do not specify one
    * @param {() => void} changed is called when `isReady` changes
    */
   constructor(file, vrf, changed) {
@@ -164,7 +164,8 @@ export class Preview {
     }
   }
 
-  /** A list with MAC addresses can look like a hosts file, which would store them as aliases. */
+  /** Reads the file with a dry run. A list with MAC addresses can be mistaken for a hosts file,
+   * which would store the MAC addresses as aliases. */
   async read() {
     const report = await this.dryRun();
     if (this.options.format !== 'auto' || report.format !== 'hosts' ||

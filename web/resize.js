@@ -11,7 +11,10 @@ const listedMax = 6;
 
 const mono = (/** @type {string} */ text) => make('span', {class: 'mono'}, text);
 
-/** A long list shows only its first networks and the last one. @param {Api.Network[]} networks */
+/**
+ * Lists the CIDRs of networks. A long list shows only the first few and the last one.
+ * @param {Api.Network[]} networks
+ */
 export function cidrList(networks) {
   const cidrs = networks.map(({cidr}) => cidr);
   if (cidrs.length > listedMax) cidrs.splice(listedMax - 2, cidrs.length - listedMax + 1, '…');

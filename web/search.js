@@ -8,12 +8,12 @@ import {go} from './place.js';
 import {Table, tagsColumn} from './table.js';
 import {pageHeader} from './widgets.js';
 
-const pauseMs = 120; // from the last key until the request is sent
+const pauseMs = 120; // the delay after the last keystroke before the request is sent
 const suggestionsMax = 12;
 const resultsMax = 1000;
-const termsMax = 4; // of a pasted text
+const termsMax = 4; // the most search terms that are taken from a pasted text
 const tracesMax = 4;
-const findingsMax = 2500; // that are examined for a MAC address
+const findingsMax = 2500; // the most observations that are searched for a MAC address
 const networksAtOnce = 6; // as many requests as a browser sends to one host
 
 /**
@@ -27,7 +27,8 @@ const networksAtOnce = 6; // as many requests as a browser sends to one host
 
 const typeOrder = ['allocation', 'reservation', 'network', 'vlan'];
 
-/** `10.0.0.5/24`, as routers show it, and `10.0.0.5:443` mean the address. */
+/** Extracts the address from forms such as `10.0.0.5/24`, as routers show it, and
+ * `10.0.0.5:443`. */
 function addressIn(/** @type {string} */ typed) {
   const text = typed.replace(/^(?:\[(.+)\](?::\d+)?|((?:\d+\.){3}\d+):\d+)$/, '$1$2');
   const address = parseAddress(text.split('/')[0]);
@@ -199,7 +200,8 @@ export class Search {
 
   /** @param {string} text @returns {Promise<Suggestion[]>} */
   async suggest(text) {
-    // For an address, the server goes through the VRFs, and a later one may have the allocation.
+    // For an address, the server searches one VRF after another, so the search continues in case a
+    // later VRF has the allocation.
     const [{objects, isComplete}, pages] = await Promise.all([
       findAll(text, addressIn(text) ? resultsMax : suggestionsMax, () => false), labelPages(text)]);
     const direct = await this.direct(text, objects);
@@ -324,7 +326,7 @@ export async function show(element, {place: {q: text}, actions}) {
   const status = /** @type {Element} */ (element.querySelector('.searched'));
   const {options} = table;
   finding = findAll(text, resultsMax, () => status.isConnected).then((found) => {
-    // A phone has room for the VRF only at the expense of the name.
+    // On a phone, the VRF column takes space from the name, so it is shown only if it is needed.
     const isMixed = found.objects.some(({vrf}) => vrf && vrf !== actions.vrf());
     options.columns = options.columns.map((one) =>
       (one.key === 'vrf' ? {...one, phone: isMixed ? 'end' : undefined} : one));

@@ -8,7 +8,7 @@ const [{ask}, {ago, numberText, quiet, table}] =
 
 const kindNames = new Map([['dns', 'DNS'], ['dhcp', 'DHCP'], ['scan', 'Scanner'],
   ['notify', 'Notifications']]);
-const silentMs = 5000; // since the leader last heard from a node
+const silentMs = 5000; // A node counts as silent if the leader has not heard from it for this long.
 const stateOrder = ['failing', 'silent', 'pending', 'ok'];
 
 /** @param {Api.Service} service */
@@ -40,7 +40,7 @@ const forget = ({id, name}) => ask(`Forget ${name}`, 'Forget', [],
       text: 'The service is removed from this list. It appears again if it sends another report.'});
 
 /**
- * Any viewer can send a report, so nothing in it becomes a link.
+ * Any viewer can send a status report, so its text is never turned into links.
  * @param {Api.Service} service
  * @param {() => Promise<void>} again
  */
@@ -50,7 +50,8 @@ function rowsOf(service, again) {
   const cell = (/** @type {string} */ className,
       /** @type {import('./elements.js').Child[]} */ ...children) =>
     make('td', {class: className}, ...children);
-  // The version makes a new report replace the row, whose menu shows that report.
+  // The version changes with each report. That forces the row to be replaced, so that its menu
+  // shows the new report.
   const row = make('tr', {class: hasNote && 'noted',
     'data-version': `${id} ${service.reported_at}`},
       cell('', make(isBroken(service) ? 'b' : 'span', {}, name)),

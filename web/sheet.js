@@ -44,7 +44,7 @@ export class Sheet {
 
   /**
    * @param {string} vrf
-   * @param {string} ip empty: none
+   * @param {string} ip the address to show, or an empty string to close the panel
    */
   async show(vrf, ip) {
     const isNew = ip !== this.ip || vrf !== this.vrf;

@@ -10,7 +10,7 @@ const [{cardLink, quiet, unlessRefused}, {groupOf, scopeOf, vrfNames}] =
   await Promise.all([screenOf('cards'), screenOf('access')]);
 
 const blocksAtOnce = 50; // CIDRs in one request
-const networksMax = 5000; // that one request reads
+const networksMax = 5000; // the most networks that one request reads
 
 /**
  * @typedef {{vrf: string, prefix: import('./addresses.js').Prefix, site?: string, tenant?: string,

@@ -127,7 +127,8 @@ function headerOf(kind, name, {label}, {place: {vrf}, actions: {changed}}) {
       {text: `Merge into another ${labels.nounOf(kind)}`, needs: 'catalog',
         act: thenOpen(labels.mergeLabel)},
       {text: 'Delete', needs: 'catalog', isDanger: true, act: remove}]});
-  // The actions belong to this version, so another version must replace the header.
+  // Store the label's data in the header, so that any change to the label replaces the header. Its
+  // actions would otherwise use the old data.
   header.dataset.label = JSON.stringify(label);
   return header;
 }

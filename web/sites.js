@@ -11,7 +11,8 @@ const [{numberText, quiet, readAll, redraw, share, unlessRefused},
   {caseNotice, createLabel, kinds, nounOf, placeOf}] =
   await Promise.all([screenOf('cards'), screenOf('labels')]);
 
-const noticesMax = 2; // The next warning appears when one of these has been resolved.
+// At most this many warnings are shown. The next one appears when one of them is resolved.
+const noticesMax = 2;
 const totaledKinds = ['site', 'tenant', 'role'];
 
 /**
@@ -106,7 +107,8 @@ function headerOf(kind, actions) {
           `${text}s`)))];
 }
 
-/** The totals of a list take a scan of all networks, so they do not follow each allocation. */
+/** The list does not update after each allocation, because computing its totals scans all
+ * networks. */
 export const shows = () => labelAt(place()).name !== '';
 
 /** @param {HTMLElement} element @param {import('./screens.js').Context} context */

@@ -49,7 +49,8 @@ class SystemScreen {
     this.current = sections[0][0];
     /** The sections that have a problem. @type {Record<string, boolean>} */
     this.problems = {};
-    /** The scroll position after the last jump, which may be too low to reach its section. */
+    /** The scroll position after the last jump to a section. The page may be too short to scroll
+     * that section to the top. */
     this.jumpedTo = 0;
     fill(element, this.head, make('div', {class: 'split system'}, this.menu,
         make('div', {class: 'stack'}, ...Object.values(this.parts))));
@@ -120,7 +121,7 @@ class SystemScreen {
 /** @type {SystemScreen | undefined} */
 let screen;
 
-/** The change stream does not report tokens. */
+/** Polls for changes to tokens, which the change stream does not report. */
 export const poll = async () => screen?.showAccess();
 
 /** @param {HTMLElement} element @param {import('./screens.js').Context} context */

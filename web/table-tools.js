@@ -5,7 +5,8 @@ import {counted, fill, make, say} from './elements.js';
 import {fieldsOf, find, objectsMax} from './filter.js';
 import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
 
-export const exportedMax = 100_000; // rows of a file that is built in the browser's memory
+// the most rows of an export, which is built in the browser's memory
+export const exportedMax = 100_000;
 const workbookBytesMax = 8 << 20; // the size of the CSV text that POST /export/xlsx accepts
 const columnWidthMin = 40;
 
@@ -255,7 +256,8 @@ function storedFields(table) {
     vrf: (one) => one.vrf ?? place?.vrf,
     tags: (one) => tagsText(one.tags),
     [hasLease ? 'lease' : 'expires_at']: (one) => one.expires_at,
-    // The networks of a VLAN may have created it already, so it is not a conflict if it exists.
+    // Mark the VLAN as implied, so that an import does not report a conflict if the VLAN's networks
+    // have already created it.
     implied: (one) => (one.vid ? 'true' : ''),
     metadata: emptyMetadata,
     ipam_type: typeOf,

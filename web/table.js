@@ -10,7 +10,7 @@ import {iconButton, menuButton} from './widgets.js';
 
 export {metadataColumn, tagsColumn, textOf} from './table-layout.js';
 
-const pauseMs = 200; // from the last key until the filter is applied
+const pauseMs = 200; // the delay after the last keystroke before the filter is applied
 export const phone = matchMedia('screen and (max-width: 800px)');
 const paper = matchMedia('print');
 
@@ -72,7 +72,8 @@ export class Table {
     this.active = 0;
     this.ticket = 0;
     this.top = this.width = 0;
-    /** The rows that are elements, and what they were made from. */
+    /** The range of rows that currently have DOM elements, and the data from which they were
+     * drawn. */
     this.drawn = {first: 0, last: 0, rows: this.rows, columns: ''};
     this.isPrinting = false;
 
@@ -130,7 +131,8 @@ export class Table {
     return `ipam-columns-${this.options.name}${cidr ? ` ${vrf} ${cidr}` : ''}`;
   }
 
-  /** Columns that the URL does not name are those that were last chosen in this browser. */
+  /** Reads the table's state from the URL. If the URL names no columns, those last chosen in this
+   * browser are used. */
   readState() {
     const {name} = this.options;
     const now = place();
@@ -326,7 +328,8 @@ export class Table {
     buttons()[focused]?.focus();
   }
 
-  /** If the content above the table wraps differently, the chosen row stays where it was. */
+  /** Handles a resize. If the content above the table changes its height, the selected row keeps
+   * its position on the screen. */
   onResize() {
     const {top, width} = this.grid.getBoundingClientRect();
     const isChosen = this.rows[this.active]?.key === this.chosen;
@@ -341,7 +344,8 @@ export class Table {
     return phone.matches ? 36 : 28;
   }
 
-  /** The rows that are elements: those on the screen, and one more on each side. */
+  /** Returns the range of rows that need DOM elements: the visible ones, and one more on each
+   * side. */
   range() {
     if (this.isPrinting) return [0, this.rows.length];
     const first = Math.max(0, Math.floor(this.grid.scrollTop / this.rowHeight) - 1);
@@ -383,7 +387,8 @@ export class Table {
       make('span', {class: kind, role: 'gridcell'}, ...parts);
     const fold = isTree && make('span', {class: 'fold'},
         row.fold && icon(row.isOpen ? 'down' : 'right'));
-    // A custom property on the row would give each of its cells a style of its own to compute.
+    // Setting the custom property on the whole row would make the browser compute a separate style
+    // for each of its cells.
     const style = depth > 0 && {'--depth': String(depth)};
     const cells = !object ? [cell('note',
         make('span', {class: row.head ? 'first headed' : 'first', style}, fold,

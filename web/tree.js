@@ -9,9 +9,11 @@ import {Table} from './table.js';
 export {isNearlyFull, usageBar, usedText} from './network-columns.js';
 
 const pageSize = 200;
-const networksMax = 2000; // Beyond this number in one level, the first ones are dropped.
+// The most networks of one level that stay loaded. Beyond that, the first ones are dropped.
+const networksMax = 2000;
 const touchedMax = 50; // networks whose utilization is read in one request
-const smallMax = 1000; // networks of a VRF that are read in one request instead of level by level
+// A VRF with up to this many networks is read in one request instead of level by level.
+const smallMax = 1000;
 const openedMax = 8; // top-level networks of a larger VRF that are opened automatically
 const treeInset = 62; // pixels for the arrow and for three levels of indentation
 
@@ -183,7 +185,8 @@ export class NetworkTable {
     }));
   }
 
-  /** If the list is too long to be examined, `fullest` adds the networks that matter most. */
+  /** Describes the list for filtering and sorting. If it is too long to be read completely,
+   * `fullest` adds the fullest networks. */
   list() {
     const {vrf, network} = this.root;
     const hostsOnly = /\bholds=hosts\b/i.test(this.table.state.filter) ? 'true' : '';

@@ -19,7 +19,7 @@ const strip = ({used, free}) => make('span', {class: 'vids', 'aria-hidden': 'tru
       make('i', {class: ranges === used && 'used', style: {left: `${(100 * (first - 1)) / vidMax}%`,
         width: `${(100 * (last - first + 1)) / vidMax}%`}}))));
 
-/** @param {Api.Vlan} vlan IPv4 comes first. */
+/** Returns the VLAN's networks, IPv4 first. @param {Api.Vlan} vlan */
 const networksOf = ({networks = []}) =>
   networks.toSorted((a, b) => Number(a.cidr.includes(':')) - Number(b.cidr.includes(':')));
 

@@ -7,8 +7,8 @@ import {chromium} from 'playwright-core';
  * fields are the options of this run. */
 export const servers = JSON.parse(readFileSync('servers.json', 'utf8'));
 /**
- * How people are signed in: `url` of the page at a node that follows, `api` of that node itself,
- * `nodes` with their pids; `token` of an admin, and `user` where a proxy names one.
+ * The current way of signing in. `url` is the web UI at a follower, and `api` is that node's API.
+ * `nodes` has the pids, `token` is an admin's token, and `user` is set if a proxy signs users in.
  * `issuer` is set if people sign in at an OpenID provider.
  */
 export let way = servers.ways.none ?? Object.values(servers.ways)[0];
