@@ -200,8 +200,8 @@ export class Search {
 
   /** @param {string} text @returns {Promise<Suggestion[]>} */
   async suggest(text) {
-    // For an address, the server searches one VRF after another, so the search continues in case a
-    // later VRF has the allocation.
+    // For an address, request more results than are shown. The server searches one VRF after
+    // another, and a later VRF may have the allocation.
     const [{objects, isComplete}, pages] = await Promise.all([
       findAll(text, addressIn(text) ? resultsMax : suggestionsMax, () => false), labelPages(text)]);
     const direct = await this.direct(text, objects);

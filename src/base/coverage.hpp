@@ -78,7 +78,7 @@ inline constexpr std::array table = {
 // One count for each row of the table.
 using Counts = std::array<std::uint64_t, table.size()>;
 
-// In this build the macro does nothing, but the compiler still checks the name and the condition.
+// The counts belong to the process, because a simulator runs one cluster at a time on one thread.
 inline Counts counts{};
 
 inline void count(Situation situation, bool occurred = true) {
@@ -91,7 +91,7 @@ inline void count(Situation situation, bool occurred = true) {
 #define COVER_IF(name, condition) \
   ::base::coverage::count(::base::coverage::Situation::name, (condition))
 #else
-// The compiler still checks the name and the condition.
+// In this build the macro does nothing, but the compiler still checks the name and the condition.
 #define COVER_IF(name, condition) \
   static_cast<void>(sizeof(::base::coverage::Situation::name) + sizeof(!(condition)))
 #endif

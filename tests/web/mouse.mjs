@@ -1,4 +1,4 @@
-// By mouse, with as few clicks as promised.
+// Tests using the web UI with the mouse, with no more clicks than the manual promises.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, heading, row, until} from './browser.mjs';
 import {dialog, pick, press, visit} from './steps.mjs';
@@ -38,11 +38,11 @@ await flow('the map of a /16 opens down to one address, and leads out again', as
   const {width, height} = await canvas.boundingBox();
   await canvas.click({position: {x: width - 4, y: height - 6}}); // the last cell is a /24
   await page.getByRole('button', {name: '10.2.255.0/24'}).waitFor();
-  await page.getByRole('row', {name: '10.2.255.0–254'}).waitFor(); // the table goes along
+  await page.getByRole('row', {name: '10.2.255.0–254'}).waitFor(); // the table follows
   await page.getByRole('button', {name: '10.2.0.0/16'}).click();
   await page.getByRole('button', {name: '10.2.255.0/24'}).waitFor({state: 'detached'});
   await page.getByText('10.2.192.0', {exact: true}).waitFor();
-  await canvas.click({position: {x: 4, y: 6}}); // the first is in a network below
+  await canvas.click({position: {x: 4, y: 6}}); // the first cell is in a subnet
   await heading(page, '10.2.0.0/24');
 }, {hash: '#/vrf/default/addresses/10.2.0.0/16'});
 

@@ -44,8 +44,7 @@ def provide_plan(env: Environment, sites: int, plans: str | None) -> None:
 
 
 class MeasuredServer:
-    """Changes a network and an allocation, so that the measured request does not benefit from
-    caches that only an idle server would have."""
+    """A standalone server with a mock identity provider, and the callers who have signed in."""
 
     def __init__(self, env: Environment, sites: int, plans: str | None) -> None:
         provide_plan(env, sites, plans)
@@ -65,22 +64,22 @@ class MeasuredServer:
         self.numbers = itertools.count(1)
 
     def write_as_colleague(self, number: int) -> int:
-        """Waits until state.db has stored all writes, by sending a read that is queued behind
-        them."""
+        """Changes a network and an allocation, so that the measured request does not benefit from
+        caches that only an idle server would have."""
         operations = [{'op': f'{kind}.update', 'id': self.existing[word], 'comments': str(number)}
                       for kind, word in (('network', 'ranged_pool'), ('allocation', 'spare_host'))]
         response = self.admin.post('/transactions', {'operations': operations}, 200)
         return int(response.headers['x-ipam-revision'])
 
     def wait_for_state_db(self) -> None:
-        """Creates the objects that the request needs, and then measures the request with one of the
-        meter's methods."""
+        """Waits until state.db has stored all writes, by sending a read that is queued behind
+        them."""
         self.admin.get('/audit?limit=1')
 
     def measure(self, typical: Typical, caller: str,
                 meter: Callable[[Callable[[], object]], float]) -> Sample:
-        """Raised if a typical request failed or found nothing, because its cost would then say
-        little about its route."""
+        """Creates the objects that the request needs, and then measures the request with one of the
+        meter's methods."""
         number = next(self.numbers)
         subjects = Subjects(self.site, self.existing, number, self.write_as_colleague(number))
         path, body = subjects.fill(typical.path), subjects.fill(typical.body).encode()
@@ -110,7 +109,8 @@ class MeasuredServer:
 
 
 class UnexpectedResponse(Exception):
-    """A typical request failed or found nothing, so its cost says little about its route."""
+    """Raised if a typical request failed or found nothing, because its cost would then say little
+    about its route."""
 
 
 def content_of(response: http.client.HTTPResponse) -> bytes:
