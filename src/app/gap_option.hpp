@@ -26,8 +26,9 @@ inline cli::OptionSpec gap_option() {
 
 inline cli::OptionSpec grace_option() {
   return {"grace", 0, "SECONDS",
-          fmt::format("time from now in which no existing lease or quarantine ends, so that "
-                      "holders can renew; 0 turns this off (default {}h)",
+          fmt::format("extend existing leases and quarantines so that none expires within this "
+                      "time from now, which lets clients renew their leases; 0 extends nothing "
+                      "(default {}h)",
                       ipam::grace_seconds_default / 3600)};
 }
 
