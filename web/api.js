@@ -287,7 +287,7 @@ async function signedIn(request) {
   }
 }
 
-/** Asks for the node's own data. The routes that report the node's state take no such option. */
+/** Makes the request a stale read of local data, except for routes that have no such option. */
 const stale = (/** @type {string} */ path) => (/^(health|services|cluster\/status)/.test(path) ?
   path : `${path}${path.includes('?') ? '&' : '?'}consistency=stale`);
 
@@ -327,7 +327,7 @@ export function read(path, query = {}) {
   return get(withQuery(path, query));
 }
 
-/** @param {string} next of an answer: the next page of its list */
+/** @param {string} next the link to the next page, from an earlier response */
 export const readNext = (next) =>
   get(next.replace(/^.*\/api\/v1\//, '').replace(/&consistency=stale|consistency=stale&/, ''));
 

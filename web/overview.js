@@ -12,7 +12,8 @@ const [{Attention, daysLeft, isFilling}, {refreshTimes, showChanges},
 const fullestMax = 7;
 const fillingMax = 20; // networks that are examined for "Needs attention"
 const changesMax = 7;
-// Counting examines every allocation, so a server that has issued more IDs shows no such total.
+// The allocations are counted only if the server has issued at most this many IDs, because counting
+// examines every allocation.
 const countedMax = 500_000;
 
 /** @param {import('./screens.js').Context} context @param {string} note */
