@@ -1,5 +1,5 @@
 // The parsers for files that show which hosts are on a network. `ipam observation import` uses them
-// through reader.hpp, and `ipam import` through devices/seen_hosts.cpp. This code does no I/O.
+// through sighting_reader.hpp, and `ipam import` through devices/seen_hosts.cpp. This code does no I/O.
 #pragma once
 
 #include <cstdint>
