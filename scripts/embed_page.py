@@ -15,8 +15,8 @@ TYPES = {'.html': 'text/html; charset=utf-8', '.css': 'text/css; charset=utf-8',
 # The maximum length of one C++ string literal. Not all compilers accept longer ones.
 LITERAL_BYTES_MAX = 4000
 
-# A string or a regular expression could contain the start of a comment, so only these forms are
-# removed: a comment at the start of a line or after a statement, and a type annotation.
+# Matches the comments to remove: those at the start of a line or after a statement, and type
+# annotations. Other forms are kept, because they could be part of a string or a regular expression.
 COMMENT = re.compile(r'^ */\*(?s:.*?)\*/|^ *//.*|(?<=;) // .*|/\*\* @type \{.*?\} \*/ ?',
                      re.MULTILINE)
 # The following patterns remove spaces next to punctuation. The first group matches the text that
@@ -42,7 +42,7 @@ def stripped(name: str, data: bytes) -> bytes:
 
 
 def literal(data: bytes) -> str:
-    """Returns the byte as it is written in a C++ string literal."""
+    """Returns the data as one or more adjacent C++ string literals."""
     def escaped(byte: int) -> str:
         is_plain = 32 <= byte < 127 and byte not in b'"\\?'
         return chr(byte) if is_plain else f'\\{byte:03o}'

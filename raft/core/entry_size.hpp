@@ -7,12 +7,13 @@
 
 namespace raft {
 
-// The largest entry data that fits one frame of the transport in every protocol version.
-// The value must never be lowered: RaftCore relies on the fact that no released version could
-// send a larger entry to another node.
+// The maximum size of an entry's data. An entry of this size fits into one transport frame in every
+// protocol version. Never lower this value, because RaftCore assumes that no released version can
+// send a larger entry.
 inline constexpr std::size_t entry_bytes_max = (16u << 20) - (64u << 10);
 
-// Only the log of a version that did not check the limit can contain such an entry.
+// Returns true if the entry exceeds the limit. Such an entry can only come from an older version of
+// ipam, which did not check the limit.
 inline bool is_oversized(const Entry& entry) { return entry.data->size() > entry_bytes_max; }
 
 }  // namespace raft

@@ -1,4 +1,5 @@
-// Formats milliseconds since 1970 for messages, such as "2026-03-01 12:00:00 UTC". Pure.
+// Formats milliseconds since 1970 for messages, such as "2026-03-01 12:00:00 UTC". This code does
+// no I/O.
 #pragma once
 
 #include <cstdint>

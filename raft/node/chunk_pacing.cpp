@@ -6,11 +6,11 @@
 namespace raft {
 namespace {
 
-// Sending one chunk may occupy the link for the shortest resend timeout divided by this number,
-// which is 300 ms with the default settings.
+// Limits how long one chunk may occupy the link. The limit is timeout_ticks_min /
+// link_time_divisor, which is 300 ms with the default settings.
 constexpr std::uint64_t link_time_divisor = 6;
-// The resend timeout is this many round trips. Two are needed because the next chunk may be twice
-// as large, and the third is a safety margin.
+// The resend timeout, measured in round trips. It allows two round trips because the next chunk may
+// be twice as large. The third round trip is a safety margin.
 constexpr std::uint64_t round_trips_per_timeout = 3;
 
 }  // namespace
@@ -31,8 +31,8 @@ void ChunkPacing::restart() {
 }
 
 void ChunkPacing::on_acknowledged(std::uint64_t ticks) {
-  // After a resend, the acknowledgement may be for the original chunk or for the copy, so it gives
-  // no valid round-trip time (RFC 6298 §3).
+  // Do not measure the round trip of a chunk that was resent. The acknowledgement could be for the
+  // original or for the copy (RFC 6298 §3).
   if (std::exchange(was_resent_, false)) return;
   resend_ticks_ = timeout_ticks_ =
       std::clamp(round_trips_per_timeout * ticks, timeout_ticks_min_, timeout_ticks_max_);
@@ -45,7 +45,8 @@ void ChunkPacing::on_acknowledged(std::uint64_t ticks) {
     chunk_bytes_ = std::max(chunk_bytes_ / 2, chunk_bytes_min_);
 }
 
-// The chunk that timed out may still occupy the link, so it is resent with the smallest chunk size.
+// Returns to the smallest chunk size and doubles the resend timeout. The chunk that timed out may
+// still occupy the link.
 void ChunkPacing::on_timeout() {
   was_resent_ = true;
   chunk_bytes_ = chunk_bytes_min_;

@@ -1,10 +1,11 @@
-// Adapts the chunk size and the resend timeout of one snapshot transfer to the link. Pure; owned by
-// SnapshotSender.
+// Adapts the chunk size and the resend timeout of one snapshot transfer to the speed of the link.
+// SnapshotSender owns this object. This code does no I/O.
 //
-// Heartbeats wait behind a chunk on the same connection, so a chunk must occupy the link for much
-// less than an election timeout. A transfer starts with small chunks and doubles them while that
-// holds. The link time of a chunk is its round trip minus the round trip of the smallest chunk.
-// (Rejected: judging by the round trip, which would keep chunks small on a fast, distant link.)
+// A chunk must occupy the link for much less than an election timeout, because heartbeats wait
+// behind it on the same connection. A transfer starts with small chunks and doubles their size
+// while their link time stays short. The link time of a chunk is its round trip minus the round
+// trip of the smallest chunk. Using the full round trip would keep chunks small on a fast link with
+// high latency.
 #pragma once
 
 #include <cstddef>
@@ -34,8 +35,9 @@ class ChunkPacing {
   // that chunk was last sent.
   void on_acknowledged(std::uint64_t ticks);
   void on_timeout();
-  // Called when a chunk could not be sent because the connection is down. Further attempts put no
-  // load on the link, so the resend timeout returns to its value without backoff.
+  // Cancels the backoff of the resend timeout. Call this when a chunk could not be sent because the
+  // connection is down. No backoff is needed then, because further attempts put no load on the
+  // link.
   void on_not_sent() { resend_ticks_ = timeout_ticks_; }
 
  private:

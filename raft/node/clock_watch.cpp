@@ -34,8 +34,8 @@ std::vector<ClockWatch::News> ClockWatch::look(NodeId self,
   for (const auto& [id, offset_ms] : offsets_ms) {
     if (is_clock_off(offset_ms) && off_.insert(id).second)
       news.push_back({true, describe_clock(self, id, offset_ms)});
-    // A clock counts as correct again only within half of the limit. Otherwise, a clock whose
-    // offset is close to the limit would be reported again and again.
+    // Report a clock as correct again only when its offset is at most half of the limit. Otherwise,
+    // an offset close to the limit would cause repeated reports.
     if (std::abs(offset_ms) <= ReplicatedClock::off_ms_max / 2 && off_.erase(id) > 0)
       news.push_back({false, fmt::format("the clock of {} is correct again", whose(self, id))});
   }

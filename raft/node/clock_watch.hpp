@@ -1,5 +1,5 @@
-// Reports once when a member's clock becomes wrong, and once when it is correct again. Pure; part
-// of Node.
+// Reports once when a member's clock becomes wrong, and once when it is correct again. Node owns
+// this object. This code does no I/O.
 #pragma once
 
 #include <cstdint>

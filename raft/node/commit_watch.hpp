@@ -1,5 +1,6 @@
 // Detects a leader that cannot commit. Such a leader still sends heartbeats and confirms reads, so
-// the cluster would otherwise look healthy while every write times out. Pure; part of Driver.
+// the cluster looks healthy although every write times out. Driver owns this object. This code does
+// no I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +13,9 @@ namespace raft {
 
 class CommitWatch {
  public:
-  // A leader is stalled once entries have waited `patience_ticks` without any commit. It then tells
-  // its followers every `interval_ticks`, because they may never have received those entries.
+  // A leader counts as stalled once entries have waited `patience_ticks` without any commit. A
+  // stalled leader notifies its followers every `interval_ticks`. The followers cannot detect the
+  // stall themselves, because they may never have received the waiting entries.
   CommitWatch(std::uint64_t patience_ticks, std::uint64_t interval_ticks)
       : patience_ticks_(patience_ticks), interval_ticks_(interval_ticks) {}
 

@@ -62,8 +62,8 @@ void Histories::receive(NodeId from, std::uint64_t run, const HistoryNews& news,
                         std::uint64_t incarnation) {
   Other& other = others_[from];
   if (other.run != run) {
-    // If the other node has a new data directory, forget which records it was seen to hold. Lacking
-    // them is then no sign of a rollback.
+    // Keep `seen` only if the other node still has the same data directory. A new data directory
+    // lacks the old records, but that is not a rollback.
     const std::uint64_t seen = other.incarnation == incarnation ? other.seen : 0;
     other = Other();
     other.run = run;
@@ -88,8 +88,8 @@ void Histories::on_record(const Record& own) {
   for (auto& [id, other] : others_) review(id, other);
 }
 
-// Messages can be lost, so this schedules another message for each member whose comparison is
-// unfinished, and once per interval for all other members.
+// Schedules messages to the other members. An unfinished comparison gets a message on every tick,
+// because messages can be lost. A finished comparison gets one message per interval.
 void Histories::tick(const Configuration& members) {
   ++ticks_;
   for (const auto& [id, member] : members.members) {
@@ -143,12 +143,12 @@ void Histories::review(NodeId id, Other& other) {
   const bool no_data = latest_.number == 0 || other.heard[0].number == 0;
   other.same = !other.different && (other.same || no_data || other.same_up_to > 0);
   if (other.same != was_same) other.is_due = true;
-  // Before this node knows its own latest record, every history appears to match, so such a match
-  // must not resolve an undecided fork.
+  // A match resolves an undecided fork only if this node knows its own latest record. Until then,
+  // every history appears to match.
   if (other.same && latest_.number != 0) undecided_.erase(id);
   if (other.question > latest_.number) {
-    // This node does not have the requested record. Its latest record, which every message
-    // includes, serves as the response.
+    // This node does not have the requested record, so it responds only with its latest record.
+    // Every message includes the latest record.
     other.question = 0;
     other.is_due = true;
   } else if (const Record* const answer = other.question ? own(other.question) : nullptr) {
@@ -162,7 +162,8 @@ void Histories::review(NodeId id, Other& other) {
 
 void Histories::note_fork(NodeId id, Other& other) {
   if (!other.different || next_question(other) != 0) return;
-  // If the first records differ, the data is from another cluster, which the handshake refuses.
+  // A difference in record 1 is not a fork. It means that the other node belongs to another
+  // cluster, and the handshake refuses such nodes.
   if (other.different->second.number == 1) return;
   if (!other.fork_found_tick) {
     other.fork_found_tick = ticks_;
@@ -173,10 +174,12 @@ void Histories::note_fork(NodeId id, Other& other) {
 
 // ---- deciding ----
 
-// Decides which side of a fork was rolled back. Both nodes use the same facts, so they reach the
-// same conclusion. The decision waits up to one interval for the other node's evidence, which nodes
-// before protocol 4 never send. The verdict `undecided` is delayed by the same interval, because
-// the other node may still learn from a third node that it was rolled back.
+// Returns the verdict on which side of a fork was rolled back. Both nodes use the same facts, so
+// they reach the same conclusion.
+//
+// The function waits up to one interval for the other node's ForkEvidence. Nodes older than
+// protocol 4 never send it. Verdict::undecided is also delayed by one interval, because a third
+// node may still show the other node that it was rolled back.
 Verdict Histories::weigh(const Other& other) const {
   const auto& [ours, theirs] = *other.different;
   if (NODE_MUTANT(only_dates_tell))
@@ -280,9 +283,10 @@ bool Histories::stands_aside() const {
          (!undecided_.empty() && !NODE_MUTANT(undecided_goes_on));
 }
 
-// The wait is needed because the other node may merely lag behind a third node on its side of the
-// fork that has client writes. Finding that third node takes time, and its writes would make the
-// fork undecided.
+// Returns true if the other node was rolled back and the fork was found at least three intervals
+// ago. The delay is needed because the other node may only be lagging behind a third node on the
+// same branch of the log. If that third node has client writes, the verdict becomes
+// Verdict::undecided. Finding the third node takes time.
 bool Histories::may_take_back(NodeId id) const {
   constexpr std::uint64_t patience_intervals = 3;
   return verdict_on(id) == Verdict::rolled_back_there &&

@@ -1,13 +1,16 @@
-// Checks whether other nodes share this node's history. Raft assumes that two entries with the same
-// index and term are identical. That holds only if no node votes twice in a term, which a node can
-// do after a rollback to an old disk snapshot. Before two nodes exchange entries, they therefore
-// compare the records of their state machines (Record in raft/core/types.hpp). They start with the
-// latest record that both have. If it differs, a binary search finds the first difference.
+// Checks whether other nodes share this node's history. Driver owns this object. This code does no
+// I/O.
 //
-// If the histories have diverged, a side counts as rolled back if it lacks a record that it was
-// seen to hold, or if only the other side has client writes since the fork. If that applies to both
-// sides or to neither, the fork is undecided and both sides stop. Timestamps decide nothing,
-// because a machine that boots from an old disk image can have any clock. Pure; owned by Driver.
+// Raft assumes that two entries with the same index and term are identical. This is true only if no
+// node votes twice in a term. A node can vote twice after a rollback to an old disk snapshot. Two
+// nodes therefore compare the records of their state machines (Record in raft/core/types.hpp)
+// before they exchange entries. They start with the latest record that both have. If that record
+// differs, a binary search finds the first difference, which is called the fork.
+//
+// A side of the fork counts as rolled back in two cases: it lacks a record that it was seen to hold
+// earlier, or only the other side has client writes since the fork. If both sides or neither side
+// count as rolled back, the fork is undecided and both sides stop. Timestamps are not used, because
+// a machine that boots from an old disk image can have any clock.
 #pragma once
 
 #include <array>
@@ -47,25 +50,28 @@ struct Fork {
 
 class Histories {
  public:
-  // `interval_ticks` is the interval at which a node with a matching history is checked again.
+  // `interval_ticks` sets how often the comparison is repeated with a node whose history matched.
   Histories(NodeId self, std::uint64_t interval_ticks) : self_(self), interval_(interval_ticks) {}
 
   // ---- inputs ----
-  // The latest record of this node's state machine.
+  // Sets the latest record of this node's state machine.
   void on_latest(const Record& latest) { latest_ = latest; }
   // Supplies a record of this node that take_lookups() has requested.
   void on_record(const Record& own);
-  // See Host::latest_client_record.
+  // Sets the number of the latest record that a client's write created on this node. The value is 0
+  // if there is no such record, and nullopt while the host is still searching.
   void on_client_record(std::optional<std::uint64_t> number);
   void receive(NodeId from, std::uint64_t run, const HistoryNews& news,
                std::uint64_t incarnation = 0);
   void receive(NodeId from, std::uint64_t run, const ForkEvidence& evidence);
-  // Called when is_open() has blocked a message. `run` identifies the sender's process. If that
-  // process is new, this node sends it its history at once. The sender may know of records that
-  // this node has lost, even if the sender does not regard this node as a member.
+  // Call this when a message was dropped because is_open() returned false. `run` identifies the
+  // sender's process. If that process is new, this node immediately sends its own history to the
+  // sender. The sender may know of records that this node has lost, even if the sender does not
+  // regard this node as a member.
   void on_closed(NodeId from, std::uint64_t run);
   void tick(const Configuration& members);
-  // Restores what an earlier process of this node had found.
+  // Restores the results of is_set_back() and undecided() that were saved before this node
+  // restarted.
   void restore(bool is_set_back, std::set<NodeId> undecided);
 
   // ---- output ----
@@ -78,13 +84,13 @@ class Histories {
   std::optional<ForkEvidence> evidence_for(NodeId other) const;
   // Returns undecided() if it has changed since the last call.
   std::optional<std::set<NodeId>> take_undecided();
-  // The forks that got a verdict, or a different one, since the last call.
+  // Returns the forks whose verdict is new or has changed since the last call.
   std::vector<Fork> take_forks() { return std::exchange(new_forks_, {}); }
 
   // ---- queries ----
-  // Returns true if Raft messages may be exchanged with the process `run` of the node `other`,
-  // which requires that both nodes have found their histories to match. Older versions do not
-  // report a history (their `run` is 0), and are exempt from this comparison.
+  // Returns true if this node may exchange Raft messages with the node `other`. Both nodes must
+  // have found that their histories match. `run` identifies the other node's process. Older
+  // versions send no history and have a `run` of 0, so they are not compared.
   bool is_open(NodeId other, std::uint64_t run) const;
   // Like the overload above, for the latest known process of `other`. A node that has not reported
   // a history yet is treated as having `run` 0.
@@ -92,8 +98,8 @@ class Histories {
   // Returns true if this node was rolled back to an old disk snapshot, and has since accepted
   // writes or followed a leader.
   bool is_set_back() const { return set_back_; }
-  // The nodes with which a fork is undecided. A node stays here until it shows the same history or
-  // no data, or until new evidence decides the fork.
+  // Returns the nodes that have an undecided fork with this node. A node leaves the set when its
+  // history matches, when it has no data, or when new evidence decides the fork.
   const std::set<NodeId>& undecided() const { return undecided_; }
   // Returns true if this node must not vote, lead or accept entries, because it was rolled back or
   // is part of an undecided fork.
@@ -109,27 +115,28 @@ class Histories {
  private:
   struct Other {
     std::uint64_t run = 0, incarnation = 0;
-    // The two records in the other node's last message: its latest record, and the record that this
-    // node had requested.
+    // The two records from the other node's last message. The first is the other node's latest
+    // record, and the second is the record that this node requested.
     std::array<Record, 2> heard;
     // The number of the record that the other node has requested, or 0 if no request is pending.
     std::uint64_t question = 0;
     Record answer;               // The requested record, which the next message sends.
     bool agrees = false;         // The other node has found that the histories match.
     std::uint64_t same_up_to = 0;
-    // `seen` is the highest record number that this node has seen the other node hold, and
-    // `was_seen` is the highest that the other node has seen this node hold. A restart of the other
-    // node does not reset `seen`.
+    // `seen` is the highest record number that the other node is known to have held. It is kept
+    // when the other node restarts. `was_seen` is the other node's `seen` value for this node.
     std::uint64_t seen = 0, was_seen = 0;
     // The earliest known pair of records that differ: this node's record, then the other node's.
     std::optional<std::pair<Record, Record>> different;
     bool same = false;
-    // The tick at which the search established that `different` is the very first difference.
+    // The tick at which the binary search ended. From then on, `different` is the first difference
+    // between the two histories.
     std::optional<std::uint64_t> fork_found_tick;
     std::optional<ForkEvidence> evidence;
     Verdict verdict = Verdict::none;
     bool is_due = false;       // A message must be sent to the other node.
-    bool looks_again = false;  // The comparison is repeated although the histories matched.
+    // True if the comparison must be repeated, even if the histories matched before.
+    bool looks_again = false;
   };
 
   const Record* own(std::uint64_t number);

@@ -30,8 +30,8 @@ void MemberClocks::hear(NodeId from, const MemberClock& clock, std::int64_t mono
   const std::int64_t wall_base = clock.wall_ms - monotonic_ms;
   const auto [it, is_new] = heard_.try_emplace(from);
   Heard& heard = it->second;
-  // A drop of this size cannot be caused by a delayed message. The member's clock must have been
-  // set back, so its earlier reports are discarded.
+  // Discard the member's earlier reports if its wall clock was set back. A delayed message cannot
+  // explain a drop of more than silent_after_ms.
   const bool is_set_back = wall_base < heard.wall_base - silent_after_ms;
   if (is_new || is_set_back || monotonic_ms >= heard.at_ms + silent_after_ms) {
     heard.wall_base = heard.wall_base_before = wall_base;

@@ -8,7 +8,8 @@ std::optional<Refusal> RemovalCheck::check(RaftCore& core, NodeId leaver) {
   silent_.clear();
   if (NODE_MUTANT(removes_without_asking)) return std::nullopt;
   Configuration remaining = core.configuration();
-  // Let the removal pass this check. If it is invalid, the core refuses it with the right reason.
+  // No check is needed unless a leader removes a voter. If the removal is invalid, RaftCore refuses
+  // it with a more specific reason.
   if (!core.is_leader() || !remaining.is_voter(leaver)) return std::nullopt;
   remaining.members.erase(leaver);
   auto [item, is_new] = questions_.try_emplace(leaver);

@@ -1,6 +1,6 @@
 // Checks that the remaining voters respond before the leader removes a voter. A node may have
 // failed since its last message, so the leader sends a new request and counts only later responses.
-// Pure; owned by Driver.
+// Driver owns this object. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -27,8 +27,8 @@ class RemovalCheck {
     Term term;
     std::uint64_t round = 0;
     std::uint64_t asked_tick = 0;
-    // The tick of the latest check() for this removal. After a long gap, the requester has given
-    // up, and the next check() starts again.
+    // The tick of the latest check() for this removal. If more than `patience_ticks_` have passed
+    // since then, the next check() treats the removal as a new request.
     std::uint64_t checked_tick = 0;
   };
 

@@ -12,17 +12,17 @@ namespace {
 // disks can differ by a factor of four, because a write that waits for a checkpoint takes up to
 // four syncs and a normal write takes one.
 constexpr std::uint64_t better_off_factor = 5;
-// A delay is noticeable, and is reported to other members, once it reaches the stall limit divided
-// by this number.
+// A storage delay is reported to other members once it reaches disk_stall_ticks /
+// noticeable_divisor. Such a delay is called noticeable.
 constexpr std::uint64_t noticeable_divisor = 4;
-// The next three constants give the measurement window, the reporting rate and the lifetime of a
-// report, each relative to disk_stall_ticks. A delay is remembered for one to two windows, because
-// the members do not write at the same moments.
+// These constants scale disk_stall_ticks to give the measurement window, the reporting rate and the
+// lifetime of a report. A delay is remembered for one to two windows, because the members write at
+// different moments.
 constexpr std::uint64_t delay_window_stalls = 3;
 constexpr std::uint64_t reports_per_stall = 5;
 constexpr std::uint64_t report_life_stalls = 2;
-// An election can wait for this many consecutive disk writes: first the candidate and then a voter
-// must finish the write that is in flight and then write its vote.
+// The number of consecutive disk writes that an election may wait for. The candidate finishes its
+// current write and then writes its vote. A voter then does the same.
 constexpr std::uint64_t writes_per_election = 4;
 // Longer reported delays are capped at one day, so that no report can cause an overflow.
 constexpr std::uint64_t storage_delay_ms_max = 86'400'000;
@@ -102,8 +102,9 @@ bool StorageWatch::is_better_off(NodeId member) const {
          NODE_MUTANT(slow_successor_is_chosen);
 }
 
-// Uses the write delay of the fastest majority of the voters, so that a minority with hung disks
-// does not delay an election.
+// Returns the extra time to allow for an election. It is based on the write delay of this node or
+// of the fastest majority of the voters, whichever is longer. Other members with hung disks
+// therefore do not delay an election if they are a minority.
 unsigned StorageWatch::election_delay_ticks() const {
   if (NODE_MUTANT(election_ignores_slow_disks)) return 0;
   std::uint64_t quorum_ticks = 0;

@@ -1,10 +1,10 @@
 // Measures how long this node waits for its storage, and collects the same measurements from the
-// other members. A leader with stalled storage uses them to find a successor with faster storage.
-// Elections use them to wait longer for votes that are slow to reach the disk. Pure; part of
-// Driver.
+// other members. A leader with stalled storage uses the measurements to find a successor with
+// faster storage. They also extend the election timeout when votes are slow to reach the disk.
+// Driver owns this object. This code does no I/O.
 //
-// A node reports its delays only while they are noticeable, so a silent member counts as fast. That
-// includes every node before protocol 5.
+// A node reports its delays only while they are long, so a member that reports nothing counts as
+// fast. Nodes older than protocol 5 never report.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,8 @@ class StorageWatch {
   struct HostState {
     Index applied;
     Index durable;
-    bool is_behind = false;  // See Host::is_behind.
+    // True if the host has so much unsaved state that it should get no more entries for now.
+    bool is_behind = false;
     bool has_snapshot_to_send = false;
   };
 
@@ -45,12 +46,12 @@ class StorageWatch {
   void tick(const HostState& state, std::vector<Message>& messages);
   void hear(NodeId from, const StorageDelay& delay);
 
-  // Returns whether this node's log write or the saving of its state is stalled now, or nullopt if
-  // neither is.
+  // Returns what is stalled on this node: the write to the log, or the saving of the host's state.
+  // Returns nullopt if neither is stalled.
   std::optional<HandOverCause> stall() const;
-  // Returns true if the host already had a snapshot to send when the current delay in saving its
-  // state began. Only such a snapshot can explain the delay, because a host saves its state before
-  // it creates a snapshot.
+  // Returns true if the host already had a snapshot to send when the current state delay began. A
+  // snapshot that was created later cannot be the cause of the delay, because a host saves its
+  // state before it creates a snapshot.
   bool began_during_snapshot() const { return timed_during_snapshot_; }
   bool is_stalled(NodeId member) const;
   // Returns true if the member's storage is so much faster than this node's that normal variation
@@ -71,7 +72,8 @@ class StorageWatch {
 
   void measure(const HostState& state);
   void report(std::vector<Message>& messages);
-  // The longest recent delays of this node or of another member, if they are noticeable.
+  // Returns the longest recent delays of a member, which may be this node. Delays that are too
+  // short to report count as 0.
   Delay recent(NodeId member) const;
   // Combines the write delay and the state delay into one number. The storage counts as stalled
   // when that number reaches disk_stall_ticks.
@@ -83,8 +85,8 @@ class StorageWatch {
   std::uint64_t now_ticks_ = 0;
 
   std::optional<std::uint64_t> write_began_tick_;
-  // The applied entry that is being timed. The state delay is measured for one entry at a time,
-  // until that entry is durable in the host's state.
+  // The index of the applied entry whose state delay is being measured. The measurement ends when
+  // the host has saved that entry. Only one entry is measured at a time.
   Index timed_;
   std::uint64_t timed_since_tick_ = 0;
   bool timed_during_snapshot_ = false;

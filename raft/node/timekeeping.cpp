@@ -10,11 +10,11 @@
 namespace raft {
 namespace {
 
-// A new leader that does not know the replicated time waits this many reporting intervals for the
-// voters that have not reported their clocks.
+// The number of reporting intervals that a new leader waits for missing clock reports from voters.
+// It waits only if it does not know the replicated time.
 constexpr std::uint64_t patience_intervals = 2;
-// The leader waits this many intervals instead if not even a majority has reported. Nodes before
-// protocol 3 never report their clocks.
+// The number of intervals that the leader waits if fewer than a majority of the voters have
+// reported. Nodes older than protocol 3 never report their clocks.
 constexpr std::uint64_t majority_patience_intervals = 6;
 
 }  // namespace
@@ -37,8 +37,8 @@ void Timekeeping::hear(const AppendEntries& append) {
 }
 
 void Timekeeping::hear(Term term, const LeaderTime& time) {
-  // Ignore earlier leaders. A higher term is accepted, because this may be the first message from a
-  // new leader that the core does not know yet.
+  // Ignore messages from the leaders of earlier terms. A term above the core's term is accepted,
+  // because this may be the first message from a new leader.
   if (term < std::max(core_.term(), heard_term_) && !NODE_MUTANT(earlier_leader_sets_time)) return;
   if (std::exchange(heard_term_, term) != term) heard_leader_ms_.reset();
   heard_leader_ms_ = std::max(heard_leader_ms_.value_or(time.time_ms), time.time_ms);
@@ -56,9 +56,9 @@ void Timekeeping::on_applied(Index index, std::int64_t stamp_ms) {
 void Timekeeping::on_state_time(std::int64_t timestamp_ms) {
   if (core_.applied() < step_index_) return;
   if (timestamp_ms > 0 && timestamp_ms != clock_.floor_ms()) clock_.set_floor(timestamp_ms);
-  // The first value comes from the files at startup and may be arbitrarily old, so it is not used
-  // as the current time. A later increase, caused by a snapshot or by an entry that advanced the
-  // time, is treated like a timestamp from the leader.
+  // Treat an increase of the state's time like a timestamp from the leader. Such an increase comes
+  // from a snapshot or from an entry that advanced the time. The first value is not used, because
+  // it is loaded from disk at startup and may be arbitrarily old.
   const bool has_risen = state_time_ms_ && timestamp_ms > *state_time_ms_;
   if (has_risen && !leads_ && heard_term_ && core_.applied() >= leader_commit_) hear(timestamp_ms);
   state_time_ms_ = timestamp_ms;
@@ -80,8 +80,8 @@ void Timekeeping::advance(const ClockReading& now, std::vector<Message>& message
   is_caught_up_ = leads_ && (has_applied_earlier_commands() || NODE_MUTANT(stamps_before_replay));
   if (is_caught_up_ && !clock_.is_known()) agree(now);
   if (can_stamp()) clock_.continue_from_floor(now);
-  // If the leader or this node's knowledge of the time has changed, report without waiting for the
-  // interval, because a new leader may be waiting for the report.
+  // Send a clock report immediately if the leader has changed, or if is_known() or can_stamp() has
+  // changed. A new leader may be waiting for the report.
   const bool is_news = core_.leader() != told_leader_ || clock_.is_known() != told_known_ ||
                        can_stamp() != told_time_;
   if (now_ticks_ < tell_tick_ && !is_news) return;
@@ -100,9 +100,10 @@ bool Timekeeping::has_applied_earlier_commands() const {
   return true;
 }
 
-// Establishes the replicated time on a new leader that does not know it. Any member that has heard
-// from a leader since it started knows the time, so its value is adopted. If there is no such
-// member, the whole cluster was down, and the time is derived from the voters' estimates.
+// Establishes the replicated time on a new leader that does not know it. The leader adopts the time
+// from any member that knows it. A member knows the time if it has heard from a leader since the
+// member started. If no member knows the time, the whole cluster was down, and the leader derives
+// the time from the voters' estimates.
 void Timekeeping::agree(const ClockReading& now) {
   const Configuration& members = core_.configuration();
   if (NODE_MUTANT(first_leader_believes_itself))
@@ -165,9 +166,9 @@ std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
   }
   if (NODE_MUTANT(first_step_is_never_back) && by_ms < 0 && step_index_ == Index())
     return std::nullopt;
-  // Step to a time slightly behind the wall clock, by at least the previous lag; the rest is
-  // corrected gradually. A larger step would shorten the deadlines that the step does not move by
-  // that lag.
+  // Step to a time that is at least `lag_ms_` behind the wall clock. The remaining difference is
+  // corrected gradually. The step does not move every deadline, so stepping all the way would make
+  // the unmoved deadlines expire `lag_ms_` too early.
   return TimeStep{by_ms - std::max(lag_ms_, ReplicatedClock::saved_offset_slack_ms), is_at_start};
 }
 

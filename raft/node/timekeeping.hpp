@@ -1,6 +1,7 @@
-// Maintains the replicated time on one node. It exchanges clock readings with the other members,
-// and on the leader it keeps the time in agreement with them. ReplicatedClock holds the time
-// itself. Pure; part of Driver, which supplies the messages and the readings of this node's clocks.
+// Maintains the replicated time on one node. This class exchanges clock readings with the other
+// members. On the leader, it keeps the replicated time close to the members' clocks.
+// ReplicatedClock holds the time itself. Driver owns this object and supplies the messages and the
+// local clock readings. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,8 @@
 
 namespace raft {
 
-// The difference between the wall clock of a cluster's only member and replicated time.
+// A correction that moves replicated time to the wall clock. It is used only in a cluster with one
+// member.
 struct TimeStep {
   std::int64_t by_ms = 0;  // negative if the wall clock is behind
   // True if the difference already existed when this process started.
@@ -31,11 +33,14 @@ class Timekeeping {
       lag_ms_ = -*saved_offset_ms;
   }
 
-  // ---- inputs; received times take effect in the next advance(), which has a clock reading ----
+  // ---- inputs ----
+  //
+  // Received times take effect in the next advance(), because they need a local clock reading.
   void hear(const AppendEntries& append);
   void hear(Term term, const LeaderTime& time);
   void hear(NodeId from, const MemberClock& clock);
-  void on_state_time(std::int64_t timestamp_ms);  // see Driver
+  // Reports the time of the host's state, also after it was loaded from disk or from a snapshot.
+  void on_state_time(std::int64_t timestamp_ms);
   void on_applied(Index index, std::int64_t stamp_ms);
 
   void tick() { ++now_ticks_; }
@@ -48,22 +53,22 @@ class Timekeeping {
   bool can_stamp() const { return is_caught_up_ && clock_.is_known(); }
   std::int64_t stamp(const ClockReading& now) { return clock_.lead(now); }
 
-  // Returns true once a leader has sent the time or the voters have agreed on it. Until then, this
-  // node only estimates it from its own clock.
+  // Returns true if this node knows the replicated time, because a leader has sent it or the voters
+  // have agreed on it. Until then, this node estimates the time from its own clock.
   bool knows() const { return clock_.is_known(); }
   std::int64_t now_ms(const ClockReading& now) { return clock_.now_ms(now); }
   std::optional<std::int64_t> take_offset_to_save(const ClockReading& now) {
     return clock_.take_offset_to_save(now);
   }
-  // Returns the time to advance to if this node is the leader and replicated time is too far behind
-  // the members' wall clocks. The host must then propose an entry that advances the time and all
-  // running deadlines.
+  // Returns a new value for replicated time if that time is too far behind the members' wall
+  // clocks. Only the leader gets a result. The host must then propose an entry that advances the
+  // time and all running deadlines.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
-  // If this node is the cluster's only member and replicated time is too far from its wall clock,
-  // returns the step that corrects the difference.
+  // Returns the step that corrects replicated time if it is too far from this node's wall clock.
+  // Only the sole member of a cluster gets a result.
   std::optional<TimeStep> wanted_step(const ClockReading& now);
-  // Moves the time by `by_ms`, as the log entry at `index` orders. Later entries get timestamps in
-  // the new time.
+  // Moves replicated time by `by_ms`. `index` is the log entry that contains this step. Later
+  // entries get timestamps in the new time.
   void step(std::int64_t by_ms, Index index);
   // Returns how far a member's wall clock is ahead of replicated time, or nullopt if either of the
   // two is unknown.
@@ -84,14 +89,19 @@ class Timekeeping {
   std::uint64_t now_ticks_ = 0;
 
   std::optional<std::int64_t> heard_stamp_ms_, heard_leader_ms_, state_time_ms_;
-  Term heard_term_;  // the highest term seen, to which heard_leader_ms_ belongs
+  // The highest term of any LeaderTime message. `heard_leader_ms_` comes from this term.
+  Term heard_term_;
   bool leader_is_slow_ = false;
   std::vector<std::pair<NodeId, MemberClock>> heard_clocks_;
 
   Index leader_commit_;  // the highest commit index that a leader has sent with entries
-  Index step_index_;     // entries up to here carry stamps from before the latest step
+  // The log index of the latest time step. Entries up to this index have timestamps in the old
+  // time.
+  Index step_index_;
   bool has_compared_wall_clock_ = false;
-  std::int64_t lag_ms_ = 0;  // how far the time was behind the wall clock when they last agreed
+  // How far replicated time was behind the wall clock when the difference was last within the
+  // limit.
+  std::int64_t lag_ms_ = 0;
 
   bool leads_ = false;
   bool is_caught_up_ = false;  // This node leads and has applied all commands of earlier terms.

@@ -15,8 +15,8 @@ namespace raft {
 
 using asio::ip::tcp;
 
-// Runs connection attempts in parallel until one has connected or all have failed. Its handlers
-// keep it alive.
+// Runs connection attempts in parallel until one has connected or all have failed. The pending asio
+// handlers keep this object alive.
 class Dialer::Race : public std::enable_shared_from_this<Race> {
  public:
   Race(asio::io_context& io, const TransportLimits& limits, std::vector<Endpoint> endpoints)

@@ -21,7 +21,8 @@ namespace raft {
 
 // Describes the address from which a node connected, and the host name that it reported.
 struct Sighting {
-  asio::ip::tcp::endpoint endpoint;  // The port is the one on which the node says it listens.
+  // The node's source IP address, combined with the listening port that the node reported.
+  asio::ip::tcp::endpoint endpoint;
   std::string host;
 };
 
@@ -34,12 +35,12 @@ class Dialer {
 
   struct Dialled {
     std::optional<asio::ip::tcp::socket> socket;
-    // Explains to the user why the address is unreachable. There may still be a socket, which is
-    // connected to the address from which the node was last seen.
+    // An error message that explains why the configured address is unreachable. `socket` may still
+    // be set, if the fallback address from seen_at() was reachable.
     std::string failure;
     std::string host;  // The peer's certificate must contain this name.
   };
-  // Only one call may run at a time, and the object must outlive it.
+  // Connects to the peer. Only one call may run at a time, and the Dialer must outlive the call.
   asio::awaitable<Dialled> dial();
   // Makes dial() return immediately.
   void cancel();
@@ -51,8 +52,8 @@ class Dialer {
   // Sets a fallback address, which is tried if the node's own address is unreachable.
   void seen_at(std::optional<Sighting> sighting);
 
-  // Returns advice if the name of another machine resolves to this machine, or else an empty
-  // string.
+  // Returns advice for an error message if the peer's host name unexpectedly resolves to a loopback
+  // address. Otherwise returns an empty string.
   std::string hint() const;
 
  private:

@@ -18,8 +18,7 @@ namespace {
 
 namespace json = boost::json;
 
-// These routes have explicit names, because the rules in readable_name() would give them misleading
-// ones.
+// Explicit names for the routes that would get misleading names from the rules in readable_name().
 constexpr std::array<std::pair<std::string_view, std::string_view>, 29> irregular_names{{
     {"DELETE /people/tokens", "revokeTokensOfPerson"},
     {"DELETE /whoami/tokens/{id}", "revokePersonalToken"},
@@ -52,7 +51,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 29> irregula
     {"POST /transactions", "applyTransaction"},
 }};
 
-// A path that ends with one of these names an action instead of a collection.
+// Path segments that name an action, not a collection, when they come last in a path.
 constexpr std::array<std::string_view, 5> action_segments{"merge", "release", "renew", "split",
                                                           "undo"};
 
@@ -93,8 +92,8 @@ json::object described(std::string_view schema, std::string_view description) {
   return result;
 }
 
-// Returns the schema of a transaction operation. It has the id from the route's path, and the
-// route's fields and parameters except dry_run.
+// Returns the schema of a transaction operation. The schema contains the id from the route's path,
+// the route's body fields, and its parameters except dry_run.
 json::object operation_schema(const Route& route) {
   const RouteOperation& operation = route.operation;
   json::object properties;

@@ -1,5 +1,5 @@
-// The parts of /openapi.json that name routes and describe them as operations of a transaction.
-// Both follow from the route table. This code does no I/O.
+// Generates two parts of /openapi.json from the route table: the names of the routes, and the
+// schemas of transaction operations. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -10,7 +10,8 @@
 
 namespace api {
 
-// Returns a name for a client's method, such as "releaseAllocation". It is unique in the table.
+// Returns a unique name for the route, such as "releaseAllocation". A client can use it as a method
+// name.
 std::string readable_name(const Route& route);
 
 // Returns a schema for each operation, and the unions TransactionOperation and TransactionResult.

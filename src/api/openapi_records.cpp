@@ -129,7 +129,7 @@ std::string response_schema_of(const Field& field) {
     return std::string(string_schema);
 }
 
-// These add the properties that are not in the table of fields.
+// These overloads add the response properties that are not in the record's field table.
 void add_own_properties(ObjectSchema&, const auto&) {}
 void add_own_properties(ObjectSchema& schema, const ipam::Vrf&) {
   schema.add("network_count", R"({"$ref":"#/components/schemas/Count"})",

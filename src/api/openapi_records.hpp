@@ -1,6 +1,5 @@
-// The parts of /openapi.json that follow from the kinds of records (ipam/model/records/kinds.hpp).
-// The schema of a record has the kind's name with a capital letter, such as "Vlan". This code does
-// no I/O.
+// Generates parts of /openapi.json from the record definitions in ipam/model/records/kinds.hpp. A
+// record's schema is named after its kind, such as "Vlan". This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -27,7 +26,8 @@ struct FieldDescription {
 // 3. The row "NAME" of field_texts(), which applies to every route.
 std::optional<FieldDescription> describe_field(const Route& route, std::string_view name);
 
-// Returns the row "PATTERN NAME" of parameter_texts(), or else the row "NAME", or else nullptr.
+// Returns the description of a query parameter from parameter_texts(), or nullptr. A row for this
+// route ("PATTERN NAME") takes precedence over a general row ("NAME").
 const FieldText* parameter_text(const Route& route, std::string_view name);
 
 struct RecordSchema {
@@ -37,7 +37,7 @@ struct RecordSchema {
 // Returns the schemas of the records that have a table of fields, and those of the change stream.
 std::vector<RecordSchema> record_schemas();
 
-// Returns the JSON array of the names of all kinds.
+// Returns the names of all record kinds as a JSON array.
 std::string kind_names_json();
 
 }  // namespace api

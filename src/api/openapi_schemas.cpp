@@ -1,5 +1,5 @@
-// The schemas of the responses in /openapi.json. openapi_records.cpp adds those that follow from
-// the kinds of records.
+// The response schemas in /openapi.json. The schemas of records are generated in
+// openapi_records.cpp.
 #include <vector>
 
 #include "api/openapi_operations.hpp"
@@ -35,7 +35,8 @@ const std::string observation_schema =
 "last_seen":{"type":["string","null"],"format":"date"},"allocation_id":{"type":["string","null"]},
 "planned_mac":{"type":["string","null"]},"planned_hostname":{"type":["string","null"]}}})";
 
-// Returns the schema of an object with more properties, all of which are required.
+// Returns a copy of an object schema with `properties` added. `names` lists the new properties,
+// which all become required.
 // REQUIRES: the schema begins with the keyword `required` and ends with its properties.
 std::string extended_schema(std::string schema, std::string_view names,
                             std::string_view properties) {

@@ -15,8 +15,8 @@ base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& 
                                                             const raft::Recovery& plan,
                                                             state::GapOptions gap) {
   const std::filesystem::path marker = spec.data_dir / recovery_marker_name;
-  // After the restart, the node's time is the wall clock plus the saved offset. Add a positive
-  // offset here, because it would otherwise shorten the grace period.
+  // Add the saved clock offset if it is positive. After the restart, the node's time is the wall
+  // clock plus this offset, so ignoring it would shorten the grace period.
   gap.wall_now += std::max<std::int64_t>(node.durable.clock_offset_ms.value_or(0), 0);
   state::WrittenGap written;
   try {

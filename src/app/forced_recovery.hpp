@@ -1,5 +1,6 @@
-// Performs a forced recovery on the files of a stopped node: applies its whole log, writes the gap
-// and the grace period (ipam/gap.hpp), and starts a new log in which the node is the only member.
+// Performs a forced recovery on the files of a stopped node. The recovery applies the node's whole
+// log and starts a new log in which the node is the only member. It also skips a range of ids (the
+// gap) and extends leases by a grace period, as ipam/gap.hpp describes.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +12,9 @@
 
 namespace server {
 
-// `plan` was made from `node.durable`. If this is interrupted, no node starts on the directory
-// until the recovery has been repeated. The error is a message for the user.
+// Carries out `plan`, which must have been computed from `node.durable`. After an interruption, no
+// node can start on the directory until the recovery has been repeated. On failure, returns a
+// message for the user.
 // REQUIRES: the directory is locked, and `node` was opened with state::Execution::caller and a
 // state::Post that calls its argument at once.
 base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& files,

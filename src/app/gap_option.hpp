@@ -1,5 +1,5 @@
-// The options --gap and --grace, which `ipam restore` and `ipam cluster recover` share
-// (ipam/gap.hpp), and what both commands print about them.
+// Defines the options --gap and --grace (see ipam/gap.hpp) and the output that describes their
+// effect. `ipam restore` and `ipam cluster recover` share this code.
 #pragma once
 
 #include <fmt/format.h>

@@ -1,9 +1,9 @@
 // Asks the kernel for transparent huge pages in two cases. This file is compiled only if the binary
 // is linked with tcmalloc.
 //
-// The first case is startup. Before main(), tcmalloc clears a page map of 2 MiB in the first memory
-// that it requests. With ordinary pages, the resulting page faults take a third of the startup
-// time, and a container runtime waits for that in every CNI call.
+// The first case is startup. Before main(), tcmalloc clears a page map of 2 MiB in its first block
+// of memory. With ordinary pages, the resulting page faults take a third of the startup time.
+// Startup time matters because a container runtime starts this binary for every CNI call.
 //
 // The second case is a large heap, which has fewer TLB misses and page faults with huge pages. A
 // small heap keeps ordinary pages, so that clients and small servers do not use more memory.

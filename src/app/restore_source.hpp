@@ -14,7 +14,7 @@ namespace server {
 // True if `source` is a file in SQLite's write-ahead mode, which a backup never is.
 bool is_node_database(const std::string& source);
 
-// Checks the source as far as that is possible before `directory` is created.
+// Performs the checks of the source that are possible before `directory` is created.
 base::Result<base::Ok, std::string> check_restore_source(const std::string& source,
                                                          const std::filesystem::path& directory);
 

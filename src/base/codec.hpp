@@ -7,10 +7,10 @@
 //   optional, Boxed        a bool for presence, then the value; an absent enum or id is just 0
 //   std::array of bytes    the bytes, without a size
 //
-// A type with a custom encoding declares put() and get() in its own namespace before their first
-// use, so that argument-dependent lookup finds them. get() expects a default-constructed value and
-// leaves it unspecified if decoding fails. It accepts only bytes that put() could have written, so
-// each value has exactly one encoding. Pure.
+// To give a type a custom encoding, declare put() and get() in the type's namespace before their
+// first use. Argument-dependent lookup then finds them. get() expects a default-constructed value
+// and leaves it unspecified if decoding fails. get() accepts only bytes that put() could have
+// written, so each value has exactly one encoding. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -35,13 +35,13 @@ inline constexpr unsigned version_newest = std::numeric_limits<unsigned>::max();
 
 class Encoder : public ByteWriter {
  public:
-  // Writes this version of the format. The default version includes all fields.
+  // `version` is the format version to write. The default version includes all fields.
   explicit Encoder(Bytes& out, unsigned version = version_newest)
       : ByteWriter(out), version_(version) {}
 
   unsigned version() const { return version_; }
-  // Returns false if the encoding would lose a part of the value, because the value exceeds a limit
-  // of the format or has a field that this version lacks.
+  // Returns false if a value could not be encoded completely. This happens if the value exceeds a
+  // limit of the format, or sets a field that this format version lacks.
   bool ok() const { return ok_; }
   void fail() { ok_ = false; }
 
@@ -112,7 +112,7 @@ void get(Decoder& in, Strong<Tag>& id) {
   id = Strong<Tag>(in.varint());
 }
 
-// ---- marked fields ----
+// ---- fields with a special encoding (see fields.hpp) ----
 
 template <class T>
 void put(Encoder& out, const Since<T>& field) {
@@ -141,7 +141,7 @@ inline void get(Decoder& in, Flags<bool>& field) {
   field.high = (byte & 2) != 0;
 }
 
-// ---- texts, lists, and what may be absent ----
+// ---- strings, containers and optional values ----
 
 inline void put(Encoder& out, const std::string& text) { out.string(text); }
 inline void get(Decoder& in, std::string& text) { text = in.string(); }
@@ -167,7 +167,8 @@ void put(Encoder& out, const std::vector<T>& values) {
 template <class T>
 void get(Decoder& in, std::vector<T>& values) {
   const std::size_t count = in.count(1);
-  // The count is untrusted, so no more elements are reserved than there are bytes left.
+  // Limit the reserved memory to about the size of the remaining input, because the count is
+  // untrusted.
   values.reserve(std::min(count, in.remaining() / sizeof(T) + 1));
   for (std::size_t left = count; left > 0 && in.ok(); --left) get(in, values.emplace_back());
 }

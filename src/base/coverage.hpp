@@ -1,5 +1,5 @@
-// Named counters for rare situations that the simulators must reach. An invariant proves nothing
-// about a situation that never occurs, so the simulation tests fail if a counter stays at zero.
+// Named counters for rare situations that the simulators must reach. The simulation tests fail if a
+// counter stays at zero, because the invariants were then never checked in that situation.
 //
 // To add a counter, add a row to the table and put COVER(name) or COVER_IF(name, condition) where
 // the situation occurs. The macros count only in the build with RAFT_MUTANTS. In every other build
@@ -78,7 +78,8 @@ inline constexpr std::array table = {
 // One count for each row of the table.
 using Counts = std::array<std::uint64_t, table.size()>;
 
-// The counts belong to the process, because a simulator runs one cluster at a time on one thread.
+// The counters are global. This is safe because a simulator runs one cluster at a time, on one
+// thread.
 inline Counts counts{};
 
 inline void count(Situation situation, bool occurred = true) {

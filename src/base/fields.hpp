@@ -1,5 +1,6 @@
-// A struct lists its fields once, in encoding order. The encodings for the log, the disk and the
-// network (codec.hpp) and the state digest all use that list. This is a leaf header.
+// Lets a struct list its fields once, in encoding order. The encodings for the log, the disk and
+// the network (codec.hpp) all use that list, and so does the state digest. This header includes no
+// other header of the project.
 //
 //   struct Lease {
 //     std::string host;
@@ -24,8 +25,8 @@ concept HasFields = requires(const T& it) {
   T::fields(it, [](const auto&...) {});
 };
 
-// Marks a field that was added in this version of its format. Older versions omit the field, so it
-// keeps its default value when they are read.
+// Marks a field that was added in format version `version`. Data in an older version lacks the
+// field, so decoding leaves the field at its default value.
 // REQUIRES: the field's declared default is T().
 template <class T>
 struct Since {

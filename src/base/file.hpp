@@ -1,6 +1,7 @@
-// Reads and writes small files in one piece. These functions wait for the disk, so the io thread
-// may call them only for /proc or while the server starts or stops. Pure code may not include this
-// header. The databases use sqlite::FileSystem instead, through which the simulator injects faults.
+// Reads and writes small files in one piece. These functions block on the disk, so the io thread
+// may call them only for /proc or while the server starts or stops. Modules that must do no I/O may
+// not include this header. The databases use sqlite::FileSystem, so that the simulator can inject
+// faults.
 #pragma once
 
 #include <cstddef>

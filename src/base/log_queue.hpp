@@ -1,7 +1,7 @@
-// Writes log lines to a pipe, socket or terminal on a thread of its own, so that a reader that has
-// stopped cannot block the caller. When the queue is full, lines are dropped and counted until it
-// is empty again. Setting O_NONBLOCK was rejected because the flag is shared with other processes
-// that have the same descriptor. The Logger owns the queue, and any thread may push.
+// Writes log lines to a pipe, socket or terminal on a separate thread, so that a stalled reader
+// cannot block the caller. Once the queue is full, new lines are dropped and counted until the
+// queue is empty again. O_NONBLOCK is not used, because that flag would also affect other processes
+// that share the descriptor. The Logger owns the queue, and any thread may call push().
 #pragma once
 
 #include <chrono>

@@ -1,14 +1,15 @@
-// The rule that divides a limited resource among clients (the per-client quota). Pure.
+// The rule that divides a limited resource among clients (the per-client quota). This code does no
+// I/O.
 #pragma once
 
 #include <cstddef>
 
 namespace base {
 
-// A client may take at most as much as it leaves free. The first client gets half of the capacity
-// and the next one half of the rest, so a new client always finds some capacity. A client that has
-// nothing yet may take whatever is free. Equal shares were rejected, because they would have to be
-// taken back when another client arrives.
+// One client can use at most half of the capacity that other clients are not using. The first
+// client gets up to half of the total, and the next client up to half of the rest. A client that
+// has nothing yet may take whatever is free. Unlike equal shares, this rule never has to take
+// capacity back when another client arrives.
 struct Share {
   std::size_t total = 0;
   std::size_t taken = 0;  // the amount that all clients use

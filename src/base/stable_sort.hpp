@@ -1,5 +1,5 @@
-// A stable sort for vectors. std::stable_sort in libstdc++ 12 calls a deprecated function, which
-// clang rejects.
+// A stable sort for vectors. It replaces std::stable_sort, which in libstdc++ 12 calls a deprecated
+// function that clang rejects.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // Parses, trims and splits strings. The functions work on bytes and do not depend on the locale.
-// Every view that they return points into the string that was passed in. Pure.
+// Every returned view points into the input string. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -20,8 +20,9 @@ inline constexpr std::string_view white_space = " \t\r\n";
 
 constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-// Returns the number if the complete string is one and if it fits into `Integer`. Leading zeros are
-// accepted, and a minus sign is accepted for signed types. Spaces, "+" and "0x" are refused.
+// Parses the complete string as an integer. Returns nullopt if the string is not a number or does
+// not fit into `Integer`. Leading zeros are accepted, and a minus sign is accepted for signed
+// types. Spaces, "+" and "0x" are refused.
 template <std::integral Integer>
 std::optional<Integer> parse_integer(std::string_view text, int radix = 10) {
   Integer number = 0;

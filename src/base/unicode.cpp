@@ -11,7 +11,8 @@
 namespace base {
 namespace {
 
-// Every `step`-th character from `first` to `last` is folded by adding `offset`.
+// A range of characters with the same case folding. Every `step`-th character from `first` to
+// `last` is folded by adding `offset`.
 struct FoldedRun {
   char32_t first;
   char32_t last;

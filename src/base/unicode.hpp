@@ -1,5 +1,6 @@
-// Reads and writes UTF-8 (RFC 3629), and folds the letter case of all scripts. Protocols that
-// ignore only the case of ASCII letters, such as DNS and HTTP, use ascii.hpp instead. Pure.
+// Reads and writes UTF-8 (RFC 3629), and folds the letter case of all scripts. For protocols that
+// ignore only the case of ASCII letters, such as DNS and HTTP, use ascii.hpp. This code does no
+// I/O.
 #pragma once
 
 #include <cstddef>
@@ -24,8 +25,8 @@ void append_utf8(std::string& text, char32_t c);
 // Returns whether the character takes no space when it is displayed, like a soft hyphen.
 bool is_invisible(char32_t c);
 
-// Returns the form in which searches and filters compare strings. It is in lower case, has no
-// invisible characters, and has "ss" for "ß" and an ordinary space for a no-break space.
+// Normalizes a string for comparison in searches and filters. Letters become lower case, invisible
+// characters are removed, "ß" becomes "ss", and a no-break space becomes an ordinary space.
 std::string fold_case(std::string_view text);
 
 // Some programs begin a file with these bytes to declare that it is UTF-8.

@@ -25,8 +25,8 @@ constexpr std::string_view commands_with_network[] = {
     "network split",   "release",          "reservation add",  "reservation delete",
     "reservation edit", "reservation list", "stats"};
 
-// Commands that begin with one of these words have no --message option, because they make no change
-// that is recorded with a message in the history.
+// The command groups that have no --message option. Their commands make no change that the history
+// records with a message.
 constexpr std::string_view groups_without_message[] = {"backup", "cluster", "demo",   "dhcp",
                                                        "dns",    "notify",  "service"};
 

@@ -1,6 +1,6 @@
 // The options that whole groups of commands share: --sort and --columns for lists, --stale for
-// reads, --message for writes, and --vrf for commands that take a network's CIDR. A list needs no
-// code for them if it uses print_list().
+// reads, --message for writes, and --vrf for commands that take a network's CIDR. A list command
+// that uses print_list() supports --sort and --columns without further code.
 #pragma once
 
 #include <vector>
@@ -17,12 +17,13 @@ CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arg
 // Returns true for the commands that take --stale: lists, commands whose last word is "show", and
 // those that are named in shared_options.cpp.
 bool is_read_command(const CommandSpec& spec);
-// Returns true if this invocation changes no data in ipam. That is true for the read commands, for
-// dry runs, and for `dns sync` and `dhcp sync`. The last two do not accept --stale, because they
-// would then publish outdated data.
+// Returns true if this invocation changes no data in ipam. This applies to read commands, dry runs,
+// `dns sync` and `dhcp sync`. The sync commands do not count as read commands, because with --stale
+// they would publish outdated data.
 bool only_reads(const CommandSpec& spec, const Arguments& arguments);
 
-// Returns true if the output is a table on a terminal. Output to a pipe must keep its layout.
+// Returns true if the output is a table on a terminal. Only such output may use a different layout,
+// because scripts depend on the layout of piped output.
 bool is_for_terminal(const Context& context);
 // Returns true if --sort or --columns is given.
 bool is_arranged(const Arguments& arguments);

@@ -1,6 +1,6 @@
-// CORS (the Fetch standard, §3.2) lets web pages from the origins in --cors-origins use the API.
-// They must send a token if authentication is on. Cookies are not allowed, so they cannot use
-// authentication by a proxy. This code does no I/O.
+// Implements CORS (the Fetch standard, §3.2), which lets web pages from the origins in
+// --cors-origins use the API. These pages must send a token if authentication is on. They cannot
+// authenticate through a proxy, because cookies are not allowed. This code does no I/O.
 #pragma once
 
 #include <optional>

@@ -82,8 +82,8 @@ Body new_session(const SessionRules& rules, const VerifiedPerson& person,
     return Answer{problem(Problem::forbidden, *complaint)};
   std::vector<std::string> groups = groups_with_grants(person.groups, state.grants());
   const auto complaint = check_verified_person(person, groups.size(), state);
-  // The command is sent even if the person's name is invalid, so that the person's tokens lose the
-  // groups that the person has left.
+  // Send the SignIn command even if the person's name is invalid. The command also updates the
+  // person's tokens, which must lose any group that the person has left.
   if (groups.size() > ipam::person_groups_max) groups.resize(ipam::person_groups_max);
   ipam::SignIn command{.issuer = person.issuer,
                        .subject = person.subject,

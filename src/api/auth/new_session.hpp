@@ -1,5 +1,5 @@
-// Turns a person whom the identity provider has verified into the write that creates a session.
-// This code does no I/O.
+// Builds the write that creates a session, after the identity provider has verified a person. This
+// code does no I/O.
 #pragma once
 
 #include <string>

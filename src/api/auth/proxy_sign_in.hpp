@@ -1,9 +1,9 @@
 // Authentication by a reverse proxy such as oauth2-proxy or Authelia, which sends the user's name
 // and groups in headers. These headers are ignored unless they come from a trusted proxy.
 //
-// A user has the grants of all their groups. A rule can also map a group to a token, whose
-// permissions the user gets for as long as it is valid. Only the first matching rule applies,
-// because a command carries one token. This code does no I/O.
+// A user has the grants of all their groups. A GroupToken rule can also map a group to a token. The
+// user then gets the token's permissions while the token is valid. Only the first matching rule
+// applies, because a command can name only one token. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -27,8 +27,9 @@ struct GroupToken {
 };
 
 struct ProxyRules {
-  // A proxy is trusted if its address is in one of these prefixes, or if it sends the secret with
-  // this hash. If both are set, it must pass both checks.
+  // These two fields identify a trusted proxy. The proxy's address must be in one of `addresses`,
+  // and the proxy must send a secret whose hash is `secret_hash`. If only one field is set, only
+  // that check applies.
   std::vector<ipam::Prefix> addresses = {};
   std::optional<base::Sha256> secret_hash = {};
   std::vector<GroupToken> groups = {};  // The first rule that matches the user applies.
@@ -43,13 +44,14 @@ struct ProxyRules {
 // Where a request came from.
 struct Peer {
   bool is_trusted_proxy = false;
-  // The client's IPv4 address, or the /64 of its IPv6 address, because one host can use all of a
-  // /64. It is taken from X-Forwarded-For if the peer is a trusted proxy.
+  // The client's IPv4 address, or the /64 prefix of its IPv6 address. The prefix is used because
+  // one host can use every address in a /64. Behind a trusted proxy, the address comes from
+  // X-Forwarded-For.
   std::string source;
 };
 Peer peer_of(const ProxyRules& rules, const http::Request& request);
 
-// Returns nullopt if the request names no user.
+// Returns the identity of the user that the proxy's headers name, or nullopt if they name no user.
 // REQUIRES: the request comes from a trusted proxy.
 std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::Request& request,
                                            const ipam::StateMachine& state,
@@ -58,8 +60,8 @@ std::optional<Identity> signed_in_by_proxy(const ProxyRules& rules, const http::
 // Returns an error message if the audit log cannot show this name. The message begins with
 // `source`, which says where the name came from.
 std::optional<std::string> check_person_name(std::string_view source, const std::string& name);
-// Returns those of the groups that have a grant. The group that contains every user is considered
-// too.
+// Returns the groups that have a grant. It checks `groups` and the built-in group that contains
+// every user.
 std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
                                             const ipam::GrantTable& grants);
 

@@ -10,7 +10,8 @@
 namespace api {
 namespace {
 
-// With this prefix, a browser accepts the cookie only from this host and only over HTTPS.
+// Returns the name of the session cookie. The prefix __Host- makes a browser accept the cookie only
+// from this host and only over HTTPS.
 std::string_view session_cookie_name(const SessionRules& rules) {
   return rules.is_https ? "__Host-ipam-session" : "ipam-session";
 }

@@ -15,20 +15,21 @@ struct SessionRules {
   std::string origin = {};  // The origin of --public-url, or an empty string if sign-in is off.
   bool is_https = true;
   std::uint64_t session_seconds = 0;
-  std::uint64_t personal_token_seconds = 0;  // The value 0 forbids personal tokens.
+  // The maximum lifetime of a personal token. The value 0 forbids personal tokens.
+  std::uint64_t personal_token_seconds = 0;
 
   bool is_on() const { return !origin.empty(); }
 };
 
-// Returns the value of the session cookie. If the browser sent several, one may have been planted
-// by another site, so the result is a value that matches no session.
+// Returns the value of the session cookie. If the browser sent several session cookies, the result
+// matches no session, because another site may have planted one of the cookies.
 std::optional<std::string_view> session_cookie(const SessionRules& rules,
                                                const http::Request& request);
 
 http::Header set_session_cookie(const SessionRules& rules, std::string_view secret);
 http::Header clear_session_cookie(const SessionRules& rules);
 
-// Returns the reason for a refusal if a page of another origin sent this change.
+// Returns an error message if the request is a write from a web page of another origin.
 std::optional<std::string> check_session_origin(const SessionRules& rules,
                                                 const http::Request& request);
 

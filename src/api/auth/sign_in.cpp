@@ -14,10 +14,11 @@ namespace api {
 
 namespace {
 
-// Longer secrets are not looked up, because ipam only issues shorter ones.
+// The maximum length of a token's secret. ipam never issues a longer secret, so longer values are
+// not looked up.
 constexpr std::size_t secret_bytes_max = 512;
 
-// The name of a client that has the secret of the data directory.
+// The actor name for a client that authenticates with the secret from the data directory.
 constexpr const char* local_actor = "cli";
 
 // Returns the hash of the secret in `Authorization: Bearer SECRET` (RFC 6750 §2.1), or in `Token
@@ -41,13 +42,14 @@ std::optional<base::Sha256> presented_hash(const http::Request& request) {
   return base::sha256(secret);
 }
 
-// Returns true if a page of another website sends a change through a browser.
+// Returns true if the request is a write that a browser sent for a page of another website.
 bool is_of_foreign_page(const http::Request& request) {
   using http::Method;
   if (request.method == Method::get || request.method == Method::head ||
       request.method == Method::options)
     return false;
-  // A web page cannot omit this header.
+  // A request without an Origin header is not from a web page, because browsers always add that
+  // header to writes.
   const std::string* const origin = request.header("Origin");
   if (origin == nullptr) return false;
   // The browser's Sec-Fetch-Site header is reliable even if a proxy has changed the Host header.
@@ -146,12 +148,13 @@ Identity Authentication::identify_owner(const ipam::Token& token,
                 .is_session = owner.is_session,
                 .personal_token_seconds = rules_.sessions.personal_token_seconds};
   if (caller.take_permissions(state)) return caller;
-  // A person who has lost all grants must still be able to see who they are, and to sign out.
+  // Allow /whoami and signing out, even though the person has lost all grants.
   const Route* const route = has_cookie_ ? find_route(request_) : nullptr;
   const bool asks_who = route != nullptr && route->pattern == "/whoami" && request_.query.empty();
-  // If this stayed true, the grant check before the response would refuse the request.
+  // Clear `has_grants`, so that the later check of grants does not refuse the request.
   caller.has_grants = false;
-  caller.role = ipam::Role::viewer;  // An empty set of VRFs would make the person an editor.
+  // Set the role explicitly. Otherwise the empty set of VRFs would make the person an editor.
+  caller.role = ipam::Role::viewer;
   if (asks_who || is_sign_out_) return caller;
   return Forbidden{fmt::format("none of the groups of {} has a grant any more. Ask an "
                                "administrator for one, and then sign in again",
@@ -180,7 +183,8 @@ std::string Authentication::counted_as(const Caller& caller) const {
   return rules_.is_required ? "" : source();
 }
 
-// A load balancer's health check never waits behind other requests from the same address.
+// Requests that need no authentication get a queue of their own. A load balancer's health check
+// therefore never waits behind other requests from the same address.
 http::Sender Authentication::sender(const Identity& identity) const {
   if (is_open_) return {"check of " + source(), true};
   const auto* const caller = std::get_if<Caller>(&identity);

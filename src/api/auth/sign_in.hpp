@@ -29,16 +29,17 @@ class Authentication {
   // Returns the Caller that the credentials identify in this state, or the reason why
   // authentication failed.
   Identity identify(const ipam::StateMachine& state, const ipam::ExpiryClock& clock) const;
-  // The key for rate limits: a user, a token, or an address if authentication is off. It is empty
-  // if the request is not limited.
+  // Returns the key under which the request counts for rate limits. The key names the user or the
+  // token, or the client's address if authentication is off. It is empty if the request is not
+  // limited.
   std::string counted_as(const Caller& caller) const;
   // Returns the name under which the request is queued for fair scheduling: the name of the user or
   // token, or else the client's address.
   http::Sender sender(const Identity& identity) const;
   const std::string& source() const { return peer_.source; }
   bool is_open() const { return is_open_; }  // Returns true if the route needs no authentication.
-  // Adds the headers that concern sessions to the response. They offer sign-in, delete the session
-  // cookie, and forbid caching of a person's data, as needed.
+  // Adds session headers to the response where needed. These headers offer sign-in, delete the
+  // session cookie, or forbid caching of a person's data.
   void complete(http::Response& response) const;
 
  private:

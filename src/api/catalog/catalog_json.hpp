@@ -22,8 +22,8 @@ struct VlanUse {
   std::uint64_t count = 0;
 };
 
-// `use` is omitted in the responses to writes and in watch events, because the networks of a VLAN
-// are not part of its record.
+// Writes a VLAN, and also its networks if `use` is given. Responses to writes and watch events pass
+// no `use`, because the networks are not part of the VLAN's record.
 void write_vlan(JsonWriter& json, const ipam::Vlan& vlan, const VlanUse* use = nullptr);
 void write_label(JsonWriter& json, const ipam::Label& label,
                  std::optional<std::uint64_t> use_count = std::nullopt);

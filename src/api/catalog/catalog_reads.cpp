@@ -78,8 +78,8 @@ struct CatalogOrder<ipam::Vlan> {
     for (auto it = vlans.lower_bound(from); it != vlans.end(); ++it)
       if ((has_group && it->first.group != groups.front()) || !take(*it->second)) return;
   }
-  // The history query covers all VLAN ids, because a range of groups and VIDs says nothing about
-  // ids.
+  // Returns a history query for all VLANs. The query selects by id, and a range of groups and VIDs
+  // cannot be converted to a range of ids.
   static ipam::AtQuery<ipam::Vlan> query_for(const Key&, const std::optional<Key>&) { return {}; }
 };
 
@@ -113,9 +113,9 @@ bool needs_networks(const Caller& caller) {
   return std::is_same_v<Record, ipam::Vlan> || caller.is_limited();
 }
 
-// Reads a list in consecutive ranges of keys, called windows. The records of a window that have not
-// changed since the list's revision come from memory. state.db is queried afterwards, so it
-// supplies all records that have changed.
+// Reads a list of records at one revision. The list is read in consecutive ranges of keys, called
+// windows. For each window, the unchanged records are first copied from memory. A query to state.db
+// then supplies the records that have changed since the list's revision.
 template <class Record>
 class CatalogList : public ReaderAt {
  public:
@@ -185,8 +185,9 @@ class CatalogList : public ReaderAt {
     return from.has_value();
   }
 
-  // Returns the ids that the list can contain, if an index shows that they are few. The index
-  // describes the current networks, so it cannot tell what a VRF-limited caller saw in the past.
+  // Returns the ids that the list can contain, if an index shows that they are few. Returns nullopt
+  // for a point-in-time read by a VRF-limited caller, because the index describes only the current
+  // networks.
   std::optional<std::set<ipam::IdOfRecord<Record>>> few_ids(const ipam::StateMachine& state) const {
     if (has_moment_ && caller_.is_limited()) return std::nullopt;
     if constexpr (std::is_same_v<Record, ipam::Vlan>) return few_vlans(state, caller_, filter_);
@@ -223,7 +224,8 @@ class CatalogList : public ReaderAt {
   // True if the request has `at`. The networks of the records are then read at that revision too.
   const bool has_moment_;
   PlanAt plan_;
-  ipam::Revision oldest_;  // The history of these records begins here.
+  // The oldest revision for which the history still has these records.
+  ipam::Revision oldest_;
   const Filter filter_;
   const Caller caller_;
   ListBody body_;

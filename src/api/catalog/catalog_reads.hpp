@@ -7,7 +7,8 @@
 
 namespace api {
 
-// REQUIRES: the kind is one of the CatalogKinds. VLANs are sorted by group and VID, others by id.
+// Lists the records of one kind. VLANs are sorted by group and VID, and other records by id.
+// REQUIRES: the kind is one of the CatalogKinds.
 Body list_records_of(const Call& call, ipam::ObjectKind kind);
 Body get_record(const Call& call, const ipam::ObjectId& id, const http::Response& not_found);
 

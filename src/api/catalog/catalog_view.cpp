@@ -8,7 +8,8 @@
 namespace api {
 namespace {
 
-// Counting the entries of an index is much cheaper than looking objects up.
+// Counting this many index entries is charged as one visit, because counting is much cheaper than
+// looking up an object.
 constexpr std::uint64_t counted_ids_per_visit = 256;
 
 }  // namespace

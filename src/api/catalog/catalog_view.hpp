@@ -1,5 +1,6 @@
-// Decides whether and how a caller sees a CatalogRecord. A token that is limited to VRFs sees only
-// the records that the networks in those VRFs use. This code does no I/O.
+// Decides whether a caller may see a CatalogRecord, and writes the record as that caller sees it. A
+// VRF-limited token sees only the records that are used by networks in its VRFs. This code does no
+// I/O.
 #pragma once
 
 #include <optional>
@@ -13,9 +14,10 @@
 
 namespace api {
 
-// Returns the VLAN with the site that follows from the networks linked to `place` (a group and a
-// VID). If the VLAN inherited its name from a network, a VRF-limited caller sees the name given by
-// the oldest of the caller's networks that names the VLAN.
+// Returns the VLAN as the caller sees it. An explicit VLAN is returned unchanged. An implicit VLAN
+// gets its site from the networks that are linked to `place` (a group and a VID). For a VRF-limited
+// caller, an implicit VLAN also gets its name from the oldest visible network that has a
+// `vlan_name`.
 ipam::Vlan vlan_as_seen(const ipam::StateMachine& plan, const Caller& caller, ipam::Vlan vlan,
                         const ipam::VlanPlace& place);
 
@@ -25,9 +27,9 @@ class CatalogView {
   CatalogView(const ipam::StateMachine& plan, const Caller& caller, const Filter& filter)
       : plan_(plan), caller_(caller), filter_(filter) {}
 
-  // These return the JSON of the record, or nullopt if the caller may not see it or it does not
-  // match the filter. `now` is the version of the record in `plan`, or nullptr if `plan` has none.
-  // That version is used to find the objects that use the record.
+  // These return the record as JSON. They return nullopt if the caller may not see the record or if
+  // the record does not match the filter. `now` is the record's version in `plan`, or nullptr if
+  // `plan` has none. It is needed to find the objects that use the record.
   std::optional<std::string> show(const ipam::Vlan& vlan, const ipam::Vlan* now);
   std::optional<std::string> show(const ipam::Label& label, const ipam::Label* now);
   // Shows a record that is neither a VLAN nor a label. Networks do not refer to such records, so a

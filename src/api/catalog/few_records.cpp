@@ -11,7 +11,8 @@ namespace {
 
 using VlanTerms = std::vector<ipam::Term>;
 
-// Appends the terms of the VLANs that match this value. Returns false if no index finds them.
+// Appends the index terms that find the VLANs with this value. Returns false if the index cannot be
+// used for the condition.
 bool add_vlan_terms(const Condition& condition, const FilterValue& value, Field* group_field,
                     VlanTerms& terms) {
   if (std::holds_alternative<Nothing>(value)) return true;
@@ -36,7 +37,7 @@ bool add_vlan_terms(const Condition& condition, const FilterValue& value, Field*
                  reads_metadata ? ipam::parse_label_kind(condition.key) : std::nullopt;
              kind && kind != ipam::LabelKind::tag) {
     terms.push_back(ipam::Term::label(*kind, *text));
-    // For an implicit VLAN, the site is stored only as the name of its group.
+    // Also search the groups, because an implicit VLAN stores its site only as its group name.
     terms.push_back(ipam::Term::vlan_group(*text));
   } else {
     return false;
@@ -44,8 +45,8 @@ bool add_vlan_terms(const Condition& condition, const FilterValue& value, Field*
   return true;
 }
 
-// Returns the VLANs that have at least one term from every list. The lists are intersected by
-// advancing each in turn to its next VLAN id.
+// Returns the VLANs that have at least one term from every list, or nullopt if the search takes too
+// many rounds. Each round advances every list to its next VLAN id.
 std::optional<std::set<ipam::VlanId>> vlans_with_all(const ipam::TermIndex& index,
                                                      const std::vector<VlanTerms>& lists) {
   std::set<ipam::VlanId> found;
@@ -60,8 +61,8 @@ std::optional<std::set<ipam::VlanId>> vlans_with_all(const ipam::TermIndex& inde
   return std::nullopt;
 }
 
-// Visits the networks of a VRF-limited caller that have the term. Returns false, and visits
-// nothing, if there are too many or the caller is not limited.
+// Visits the networks that have the term and are in the caller's VRFs. Returns false without
+// visiting any if there are too many networks, or if the caller is not VRF-limited.
 bool visit_few_networks(const ipam::StateMachine& state, const Caller& caller, ipam::Term term,
                         const std::function<void(const ipam::Network&)>& visit) {
   if (!caller.is_limited() || caller.vrfs.size() > ipam::searched_vrfs_max) return false;
@@ -98,7 +99,8 @@ std::optional<std::set<ipam::VlanId>> few_vlans(const ipam::StateMachine& state,
       return add_vlan_terms(condition, value, group_field, terms);
     };
     if (!std::ranges::all_of(condition.any_of, is_indexed)) continue;
-    // A VRF-limited caller sees an implicit VLAN under the name that the caller's networks give it.
+    // Also search the `vlan_name` of the caller's networks. A VRF-limited caller sees an implicit
+    // VLAN under that name.
     const auto add_named = [&](const FilterValue& name) {
       const ipam::Term term = ipam::Term::link_with_name(std::get<std::string>(name));
       return visit_few_networks(state, caller, term, add);

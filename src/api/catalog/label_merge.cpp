@@ -44,8 +44,8 @@ class LabelMerge {
     return std::nullopt;
   }
 
-  // Only the response to a dry run includes the counts, because a retry of a real merge could not
-  // reproduce them.
+  // Renders the response to the merge. Only a dry run includes the counts, because a retry of a
+  // real merge could not reproduce them.
   http::Response render(const ipam::Outcome& outcome, bool is_dry_run) const {
     if (const auto* const error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
     std::string body;

@@ -35,7 +35,7 @@ GivenVlan read_vlan_field(Fields& fields) {
   return {};
 }
 
-// An empty string is the same as null.
+// Reads and validates the field `mac`. An empty string is treated as null.
 std::optional<std::string> read_mac_field(Fields& fields) {
   const std::string text = fields.unchecked_text("mac").value_or("");
   auto mac = ipam::parse_mac(text);

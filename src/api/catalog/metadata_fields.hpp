@@ -16,8 +16,8 @@ ipam::VlanId read_vlan_link(Fields& fields, ipam::Metadata& metadata);
 // The overload for PATCH requests. A null value removes the link to the VLAN. Setting a VID also
 // removes `vlan_name`, because that is the name of the previous VLAN.
 ipam::VlanId read_vlan_link(Fields& fields, std::optional<ipam::MetadataPatch>& patch);
-// Cancels the removal of `vlan_name` by read_vlan_link() if the network already has the VID that
-// the request names.
+// Returns a Write that keeps `vlan_name` if the network already has the requested VID. This cancels
+// the removal that read_vlan_link() added to the patch.
 // REQUIRES: the command is an UpdateNetwork that was read from `fields`.
 Write keeping_vlan_name(Fields& fields, Write write);
 
@@ -28,9 +28,9 @@ void read_mac(Fields& fields, std::optional<ipam::MetadataPatch>& patch);
 // that was read from `fields`.
 void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command);
 Write refusing_mac_on_block(Fields& fields, Write write);
-// If the request sets `mac` and another allocation in the network has that MAC address, the
-// response gets a Warning header. The warning is not in the body, because a retry must get the same
-// body as the first request.
+// Adds a Warning header to the response if the request sets a `mac` that another allocation in the
+// network already has. The warning is not in the body, because a retry must get the same body as
+// the first request.
 Write warning_of_duplicate_mac(const Fields& fields, Write write);
 
 }  // namespace api

@@ -1,6 +1,6 @@
-// The handlers that get, create, update and delete a record of any of the CatalogKinds. A route
-// names them directly, or wraps them to check rules of its own. A path can identify a VRF by name
-// as well as by id, so the VRF routes use only create_record() and submit(). This code does no I/O.
+// Generic handlers that get, create, update and delete a record of any of the CatalogKinds. A route
+// can use a handler directly, or wrap it to add checks. The VRF routes use only create_record() and
+// submit(), because their paths accept a name as well as an id. This code does no I/O.
 #pragma once
 
 #include <fmt/format.h>

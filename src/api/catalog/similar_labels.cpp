@@ -13,8 +13,8 @@
 namespace api {
 namespace {
 
-// A similar label with a default slug is found through that slug. To find one with a custom slug,
-// at most this many labels are searched.
+// The maximum number of labels that are scanned for a similar name. The scan is needed only for
+// labels with a custom slug, because the other labels are found by their default slug.
 constexpr std::size_t similar_label_visits_max = 1000;
 
 constexpr std::array kinds_in_metadata = {ipam::LabelKind::site, ipam::LabelKind::tenant,
@@ -37,7 +37,8 @@ std::optional<ipam::Label> find_similar_label(const ipam::LabelTable& labels, ip
   return found;
 }
 
-// A header can hold only printable ASCII, so other characters become question marks.
+// Returns the text for use in a Warning header. Quotes, backslashes and characters outside
+// printable ASCII become question marks.
 std::string text_for_warning(std::string_view text) {
   std::string plain;
   while (!text.empty()) {
@@ -62,8 +63,8 @@ struct SimilarLabelCheck {
   }
   void operator()(const auto&) const {}
 
-  // Checks only the labels that this write created. Such a label has the revision of the write, or
-  // does not exist if the write was a dry run.
+  // Checks the labels that the metadata names, but only if this write created them. A new label has
+  // the revision of the write. In a dry run, a new label does not exist at all.
   void check_new(const ipam::Metadata& metadata, ipam::Revision revision) const {
     for (const ipam::LabelKind kind : kinds_in_metadata) {
       const std::string* const name = ipam::find_value(metadata, to_string(kind));

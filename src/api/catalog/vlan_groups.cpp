@@ -12,7 +12,8 @@
 namespace api {
 namespace {
 
-// The last bit is never set, so every range of VIDs has an end.
+// A set with one bit per VID. It has an extra last bit that is never set, which stops the loop in
+// write_vid_ranges().
 using VidSet = std::bitset<ipam::vid_max + 2>;
 
 void write_vid_ranges(JsonWriter& json, std::string_view name, const VidSet& vids) {

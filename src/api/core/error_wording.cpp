@@ -8,7 +8,8 @@ namespace api {
 
 namespace {
 
-// Advice about a request field has the form "set force: true", which the CLI translates to a flag.
+// The phrases to replace in error details. Write advice about a request field in the form "set
+// force: true", because the CLI translates that form to a flag.
 constexpr std::array rewordings{
     Rewording{ipam::ErrorCode::address_not_usable,
               "; with force: true it is recorded all the same",

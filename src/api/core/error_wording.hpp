@@ -1,8 +1,9 @@
 // The text that users read for an error of the state machine.
 //
-// The detail of an ipam::Error is stored with idempotency keys and is included in the state digest,
-// so it cannot change for a released command version. Unclear phrases are replaced here instead,
-// when the error is rendered. This also covers outcomes that an earlier release has stored.
+// This code replaces unclear phrases in an error's detail when the error is rendered. The state
+// machine cannot change the detail itself for a released command version, because the detail is
+// stored with idempotency keys and is part of the state digest. The replacement also applies to
+// errors that an earlier release has stored.
 #pragma once
 
 #include <span>
@@ -19,7 +20,8 @@ struct Rewording {
   std::string_view shown;
 };
 
-// A test triggers the error of every row, so that a row cannot silently stop matching.
+// Returns all replacements. A test triggers the error of every row, so that a row cannot silently
+// stop matching.
 std::span<const Rewording> rewording_table();
 
 std::string detail_for_users(const ipam::Error& error);

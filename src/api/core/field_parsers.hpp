@@ -15,7 +15,7 @@ std::optional<ipam::Strategy> read_strategy(Fields& fields);
 
 // Accepts the id or the name of a VRF.
 ipam::VrfReference parse_vrf(std::string_view text);
-// The error is a sentence for the client.
+// Parses a CIDR. On failure, returns an error message for the client.
 base::Result<ipam::Prefix, std::string> parse_cidr(std::string_view text);
 
 }  // namespace api

@@ -17,7 +17,8 @@ std::string_view forwarded_prefix(const http::Request& request);
 void prefix_links(const http::Request& request, http::Response& response);
 // Returns the part of the URL before /api, such as "https://example.com:8443/ipam".
 std::string base_url(const http::Request& request);
-// Returns the raw query without one parameter, for use in a link. Each pair ends with '&'.
+// Returns the raw query string without the parameter `name`, for use in a link. Each remaining
+// parameter is followed by '&'.
 std::string query_without(std::string_view query, std::string_view name);
 
 }  // namespace api

@@ -18,9 +18,11 @@ struct MemberStatus {
   std::uint64_t match_index = 0;
   // The number of entries by which the member's log is behind the leader's.
   std::uint64_t lag = 0;
-  // This is -1 if the member was never heard from, or if this node does not know.
+  // The time since the member's last message. It is -1 if the member has sent none, or if this node
+  // does not know.
   std::int64_t last_heard_ms = -1;
-  // The time since the member's last message, or else since the leader was elected.
+  // The time since the member's last message. If the member has sent none, this is the time since
+  // the leader was elected.
   std::int64_t silent_ms = 0;
   // The newest command version that the member supports, or 0 if it has not reported one.
   std::uint32_t command_version = 0;
@@ -31,7 +33,8 @@ struct MemberStatus {
 };
 struct NodeStatus {
   bool cluster_mode = false;
-  bool disk_low = false;  // if true, the node leads only if no other node can
+  // True if this node is low on disk space. It then becomes the leader only if no other node can.
+  bool disk_low = false;
   std::uint64_t node_id = 0;
   std::uint64_t cluster_id = 0;
   std::string role;             // leader, follower, candidate, learner
@@ -45,7 +48,8 @@ struct NodeStatus {
   std::uint64_t snapshot_index = 0;
   std::uint32_t command_version = 0;  // the active version, which all members support
   std::vector<MemberStatus> members;
-  // Problems that do not prevent serving requests. Each is a sentence without a full stop.
+  // Warnings about problems that do not prevent serving requests. Each warning is a sentence
+  // without a full stop.
   std::vector<std::string> warnings;
   // Why the node cannot serve requests, such as "no leader". It is empty if the node is ready.
   std::string not_ready_reason;
@@ -58,7 +62,7 @@ enum class MemberChangeResult : std::uint8_t {
   done,
   no_leader,  // The change was certainly not appended to the log.
   outcome_unknown,
-  // The node id is a member under another address, or another member has this address.
+  // The node id is already a member with a different address, or another member has this address.
   already_member,
   not_a_member,
   would_lose_quorum,
@@ -71,7 +75,8 @@ enum class MemberAction : std::uint8_t {
   add,
   remove,
   move,  // the node has a new address
-  lead,  // transfers leadership; node 0 selects the member with the longest log
+  // Transfers leadership. The node id 0 selects the member with the longest log.
+  lead,
 };
 
 }  // namespace api

@@ -1,7 +1,7 @@
 // Represents an API error as a value. This code does no I/O.
 //
-// An error response carries its Refusal in addition to the problem document in its body. Code that
-// presents the error in another format, such as a transaction or the NetBox API, reads the Refusal.
+// An error response carries a Refusal in addition to the problem document in its body. Transactions
+// and the NetBox API read the Refusal to present the error in their own formats.
 #pragma once
 
 #include <cstdint>
@@ -27,10 +27,11 @@ struct Refusal {
   std::optional<std::uint32_t> operation = {};
 };
 
-// Returns the problem document with its status and headers. `write_more` adds further members.
+// Returns an error response whose body is a problem document. `write_more` can add further JSON
+// members to the document.
 http::Response problem(Refusal refusal, const std::function<void(JsonWriter&)>& write_more = {});
 
-// Returns nullptr if the response does not report an error.
+// Returns the response's Refusal, or nullptr if the response does not report an error.
 const Refusal* refusal_of(const http::Response& response);
 
 // Restores the Refusal of a problem document that was stored under an idempotency key.

@@ -1,6 +1,6 @@
-// A route is declared once, as a row next to its handler. The router, the OpenAPI document,
-// transactions and the client all read these rows. router/table.cpp joins them into one table,
-// which never changes and can be used on any thread.
+// The declaration of API routes. Each route is declared once, as a Route next to its handler. The
+// router, the OpenAPI document, transactions and the client all read these declarations.
+// router/table.cpp joins them into one constant table, which any thread can use.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +21,8 @@ namespace api {
 // Who may use a route. There is no default constructor, so a route that does not declare its access
 // does not compile.
 struct Access {
-  std::optional<ipam::Role> role;  // Without a role, the route needs no authentication.
+  // The minimum role that the caller needs. If it is nullopt, the route needs no authentication.
+  std::optional<ipam::Role> role;
   // Whether a token that is limited to VRFs may use the route. If so, the handler or the state
   // machine must exclude the objects of other VRFs.
   bool for_limited;
@@ -46,7 +47,7 @@ enum class Trait : std::uint8_t {
   reads_data = 1U << 0U,
   // The write is applied only once for each Idempotency-Key, so a client may send it again.
   keyed = 1U << 1U,
-  // The write is harmless to repeat without a key.
+  // Repeating the write is harmless, even without an Idempotency-Key.
   repeatable = 1U << 2U,
   // The router turns the handler's Write into a DryRun if the request sets `dry_run`.
   dry_run = 1U << 3U,
@@ -65,7 +66,8 @@ constexpr Trait operator|(Trait left, Trait right) {
   return static_cast<Trait>(static_cast<unsigned>(left) | static_cast<unsigned>(right));
 }
 
-// A field of a JSON body. The handler must validate the value, even if the field is required.
+// A field of a JSON request body. The handler must validate the value itself, even if `is_required`
+// is true.
 struct BodyField {
   std::string_view name;
   bool is_required = false;
@@ -83,19 +85,25 @@ std::vector<BodyField> with_attribute_fields(std::vector<BodyField> fields);
 
 // Describes how a route is used as an operation of a transaction.
 struct RouteOperation {
-  std::string_view name = {};  // such as "vlan.update"; empty if transactions cannot use the route
-  // Any valid id for the last placeholder of the pattern. It is used as a dummy value if the
-  // operation refers to the result of an earlier operation.
+  // The name of the operation, such as "vlan.update". It is empty if transactions cannot use the
+  // route.
+  std::string_view name = {};
+  // A dummy id that is valid for the last placeholder of the route's pattern. It stands in for the
+  // real id if the operation refers to the result of an earlier operation.
   std::string_view example_id = {};
-  std::string_view id_field = "id";  // the field of the operation that holds this id
+  // The field of the operation that holds the id for that placeholder.
+  std::string_view id_field = "id";
 };
 
 // The parts of a request in which a network may be given by its CIDR. The router replaces each CIDR
 // by an id before it calls the handler (router/networks_by_cidr.hpp).
 struct NetworkPlaces {
-  std::string_view in_field = {};  // a field of the body that holds one network or an array
-  bool in_where = false;           // the filter `network_id` in the field `where`
-  // The operations of a transaction, each according to its own route.
+  // The name of a body field that holds a network or an array of networks.
+  std::string_view in_field = {};
+  // True if the filter `network_id` in the body field `where` accepts a CIDR.
+  bool in_where = false;
+  // True if the operations of a transaction accept CIDRs. The route of each operation defines
+  // where.
   bool in_operations = false;
   // A route does not set the next two members. They are derived from its pattern and parameters.
   bool in_path = false;   // /networks/{id}
@@ -114,39 +122,46 @@ struct Route {
   // ---- The request. The router refuses all other parameters and fields. ----
   std::vector<std::string_view> parameters = {};
   std::vector<std::string_view> filters = {};  // the parameters that may be given several times
-  // Recognizes further filters whose names cannot be listed. The handler must check them.
+  // Returns true if `name` is an additional filter. It is for filter names that cannot be listed in
+  // advance. The handler must validate these filters.
   bool (*is_other_filter)(const Route&, std::string_view name) = nullptr;
-  // The body may be empty unless one of its fields is required or is in the example.
+  // The fields of the JSON request body. A request may omit the body unless a field has
+  // `is_required` or `is_in_example` set.
   std::vector<BodyField> body = {};
   std::size_t body_bytes_max = json_body_bytes_max;
   RouteOperation operation = {};
   NetworkPlaces networks = {};
 
-  // ---- What only the OpenAPI document uses. ----
+  // ---- Only the OpenAPI document uses the following members. ----
   std::string_view group = {};
   std::string_view summary = {};
   std::string_view required_parameter = {};
-  // An accepted request header that `traits` does not already imply.
+  // The name of an additional request header that the route accepts. Headers that follow from
+  // `traits` are not given here.
   std::string_view header = {};
-  std::string_view body_types = {};  // with Trait::own_body, media types separated by spaces
+  // The media types accepted for the request body, separated by spaces. Only routes with
+  // Trait::own_body set this.
+  std::string_view body_types = {};
   int status = 200;                  // the HTTP status on success
   // The body of the response: a schema such as "Vlan", an array such as "[]Vlan", or "@" followed
   // by media types separated by spaces. It is empty if the response has no body.
   std::string_view returns = {};
-  std::vector<Problem> problems = {};  // The likely errors, apart from those that `traits` implies.
+  // The errors that the route is likely to return. Errors that follow from `traits` are not listed
+  // here.
+  std::vector<Problem> problems = {};
 
   bool has(Trait trait) const { return (traits | trait) == traits; }
   // Whether the router parses the body and passes it to the handler as Fields.
   bool has_json_body() const;
   bool needs_body() const;
-  // Whether the route accepts a `vrf` parameter only to say which VRF a CIDR in the request belongs
-  // to.
+  // Returns true if the route's `vrf` parameter serves only to look up a network by its CIDR.
   bool has_vrf_for_cidr() const;
 };
 
 using Routes = std::vector<Route>;
 
-// Adds the metadata filters that every type of object has, and `more`, to the route's parameters.
+// Returns the route with added filter parameters: the metadata filters that all object types share,
+// and the filters in `more`.
 Route filtered(Route route, std::initializer_list<std::string_view> more);
 
 // Adds the parameters, fields and problems that the route's traits imply.
@@ -157,8 +172,8 @@ Route with_implied_parts(Route route);
 // The routes below /api/v1.
 std::span<const Route> route_table();
 
-// These return nullptr if there is no such route. The path includes /api/v1, and HEAD finds the
-// route of GET.
+// These return the route for a request, or nullptr if there is none. `path` includes /api/v1. A
+// HEAD request gets the GET route.
 const Route* find_route(http::Method method, std::string_view path);
 const Route* find_route(const http::Request& request);
 

@@ -13,8 +13,8 @@
 namespace api {
 namespace {
 
-// If an index yields more candidates than this, the list walks through all networks instead,
-// because so many matches fill a page quickly.
+// The maximum number of candidates to take from an index. With more candidates, the list walks
+// through all networks, because so many matches fill a page quickly.
 constexpr std::size_t indexed_addresses_max = 20'000;
 
 void write_network_place(JsonWriter& json, const ipam::PinnedView& plan,
@@ -33,8 +33,8 @@ class AllocatedAddresses final : public AddressWalk {
     return count_by_vrf(state, ipam::Table::allocations, filter(), caller());
   }
 
-  // If an index can find the matches, this collects their VRFs and addresses, so that the walk can
-  // skip all other addresses.
+  // Collects the VRFs and addresses of the matching allocations, if an index can find them. The
+  // walk can then skip all other addresses.
   bool prepare(const ipam::PinnedView& plan) override {
     if (!scans_) {
       scans_.emplace(plan.current());

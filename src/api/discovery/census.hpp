@@ -26,7 +26,8 @@ struct NetworkFindings {
   ipam::NetworkId id;
   FindingCounts counts = {};
 
-  // Networks with conflicts come first, then those with the most unknown and mismatched hosts.
+  // Sorts networks with conflicts first, followed by the networks with the most unknown and
+  // mismatched hosts.
   bool operator<(const NetworkFindings& other) const;
 };
 
@@ -44,14 +45,13 @@ class Census {
   const std::set<NetworkFindings>& networks() const { return networks_; }
 
  private:
-  // A network whose observations have not all been visited, so its newest observation is not known
-  // yet.
+  // A network that is still being counted. The day of its newest observation is not final yet.
   struct OpenNetwork {
     NetworkFindings findings;
     ipam::Prefix prefix;
     ipam::Day newest = 0;
-    // The number of hosts that agree with the address plan, by the day on which they were last
-    // seen.
+    // Maps each day to the number of hosts that were last seen on that day and match the address
+    // plan.
     std::map<ipam::Day, std::uint64_t> agreeing = {};
   };
 

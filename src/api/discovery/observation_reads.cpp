@@ -73,7 +73,8 @@ class FindingList final : public ListReader {
   ipam::Revision revision() const override { return revision_; }
 
  private:
-  // Returns the next addresses that were observed or are the first address of an allocation.
+  // Returns the next addresses to examine. These are the observed addresses and, if needed, the
+  // first address of each allocation.
   std::vector<ipam::Address> next_addresses(const ipam::StateMachine& state,
                                             const ipam::Network& network) const {
     const ipam::Address base = network.prefix.base;
@@ -81,8 +82,8 @@ class FindingList final : public ListReader {
         std::max({base, filter_.from.value_or(base), filter_.after.value_or(base)});
     const ipam::Address last =
         std::min(network.prefix.last(), filter_.to.value_or(network.prefix.last()));
-    // Allocations without an observation are needed only if the filter includes `unseen`, the only
-    // status that they can have.
+    // Include allocations without an observation only if the filter includes `unseen`. Such
+    // allocations cannot have any other status.
     const bool has_unseen = filter_.statuses.test(static_cast<std::size_t>(FindingStatus::unseen));
     return addresses_with_findings(state, network, {first, last}, has_unseen, list_objects_max);
   }

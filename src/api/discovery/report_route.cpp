@@ -21,8 +21,8 @@ constexpr std::size_t report_body_bytes_max = 8u << 20;  // the same as http::Li
 constexpr std::size_t report_hosts_max = 65'536;
 static_assert(report_hosts_max == json_body_bytes_max);
 
-// Stores one field of a host. If the value is invalid, this returns a description of the valid
-// values.
+// Parses one field of a reported host into `sighting`. If the value is invalid, returns a
+// description of the valid values.
 std::optional<std::string_view> read_host_field(std::string_view name, std::string_view text,
                                                 ipam::Sighting& sighting) {
   if (name == "ip") {
@@ -44,11 +44,12 @@ std::optional<std::string_view> read_host_field(std::string_view name, std::stri
   return std::nullopt;
 }
 
-// Records a validation error in `fields` if the host is invalid.
+// Parses one element of `hosts`. Records a validation error in `fields` if the element is invalid.
 ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host,
                                   std::size_t index) {
   ipam::Sighting sighting{};
-  sighting.day = std::numeric_limits<ipam::Day>::max();  // A future day counts as today.
+  // The default day is today, because ReportSurvey replaces any future day with today.
+  sighting.day = std::numeric_limits<ipam::Day>::max();
   const boost::json::object* const object = host.if_object();
   if (object == nullptr || !object->contains("ip") || object->at("ip").is_null()) {
     fields.complain(Problem::invalid_field,

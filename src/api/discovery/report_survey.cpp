@@ -11,8 +11,8 @@
 
 namespace api {
 
-// The three phases (locate, judge, compare) run one after another, because judging a network
-// requires all answers from that network.
+// Runs one step of the three phases: locate, judge and compare. Each phase finishes before the next
+// begins, because judge() needs all answers from a network.
 ListReader::Step ReportSurvey::next(const View& view) {
   const ipam::StateMachine& state = view.state;
   revision_ = view.applied;
@@ -98,8 +98,8 @@ void ReportSurvey::compare(const ipam::StateMachine& state, const ipam::Address&
   const std::size_t changes_before = changes_.size();
   for (ipam::Sighting& sighting : reported.sightings) {
     if (drop_if_false(reported, sighting)) continue;
-    // An outdated sighting is skipped here. Storing it would delete the other outdated
-    // observations, which the next report would then add again.
+    // Skip a sighting that is too old to keep. Storing it would delete the network's other outdated
+    // observations, and the next report would add them again.
     const bool has_expired = !reported.is_allocated && !ipam::is_recent(sighting.day, today_) &&
                              repeats_outdated_.contains(reported.network_id);
     auto next =

@@ -1,5 +1,6 @@
-// Compares a report of hosts with the state in bounded steps, drops false answers and keeps the
-// sightings that would change something. This code does no I/O and runs on the io thread.
+// Compares a report of discovered hosts with the stored observations, in bounded steps. It drops
+// false answers from routers and firewalls, and keeps only the sightings that change an
+// observation. This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -17,16 +18,18 @@ class ReportSurvey final : public ListReader {
  public:
   struct Report {
     ipam::VrfReference vrf = ipam::vrf_default;
-    std::vector<ipam::Sighting> sightings = {};  // Days after `now` count as `now`.
-    std::optional<ipam::TimeMs> now = {};        // The default is the replicated clock.
+    // The reported hosts. A sighting dated later than `now` is treated as seen on the day of `now`.
+    std::vector<ipam::Sighting> sightings = {};
+    // The current time. If it is nullopt, the replicated clock is used.
+    std::optional<ipam::TimeMs> now = {};
     bool is_trusted = false;
   };
 
   ReportSurvey(Report report, Caller caller)
       : report_(std::move(report)), caller_(std::move(caller)) {}
 
-  // The last step returns status 204 if there are changes to propose, and otherwise the final
-  // response.
+  // Runs one step. The last step returns status 204 if there are changes to propose. Otherwise the
+  // last step returns the response for the client.
   Step next(const View& view) override;
   void take(const ipam::HistoryAnswer&) override {}
   ipam::Revision revision() const override { return revision_; }
@@ -75,8 +78,8 @@ class ReportSurvey final : public ListReader {
   std::set<std::pair<ipam::Address, ipam::MacNumber>> claims_;
   std::map<ipam::NetworkId, Answers> answers_;
   std::map<Source, Suspect> suspects_;
-  // The networks for which the report repeats an outdated observation that the next command would
-  // delete.
+  // The networks in which the report repeats an outdated observation. The next Observe command
+  // would delete that observation.
   std::set<ipam::NetworkId> repeats_outdated_;
 
   std::vector<ipam::Sighting> changes_;

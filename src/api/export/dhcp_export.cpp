@@ -45,7 +45,8 @@ class DhcpSource final : public http::BodySource {
   void cancel() override { is_cancelled_ = true; }
 
  private:
-  // The networks of a subnet are visited twice, because the writer needs all pools first.
+  // The stages of the export. The networks of a DHCP subnet are visited twice, because the writer
+  // needs all pools before any allocation.
   enum class Stage : std::uint8_t { tags, search, pools, allocations, quarantines, output, done };
 
   void step() {
@@ -76,9 +77,9 @@ class DhcpSource final : public http::BodySource {
     candidates_.visit<ipam::Network>(plan_.current(), plan_, next_candidate_, note);
   }
 
-  // Advances to the next network with the tag. If that network has ancestors that have not been
-  // visited, it advances to the widest of them instead, because a network inherits the settings of
-  // its ancestors. Returns false if no tagged network is left.
+  // Moves `next_` to the next network with the tag. If that network has unvisited ancestors,
+  // `next_` moves to the widest of them, because a network inherits their settings. Returns false
+  // if no tagged network is left.
   bool skip_to_tagged() {
     const auto tagged = tagged_.lower_bound(next_);
     if (tagged == tagged_.end()) return false;
@@ -90,9 +91,10 @@ class DhcpSource final : public http::BodySource {
     return true;
   }
 
-  // Reads quarantines from the current state, because the pinned view has none. That is safe,
-  // because an address whose quarantine has ended since the export began may be leased. Quarantines
-  // are looked up by address, so a split or a merge during the export does not hide them.
+  // Checks the next pool address for a quarantine. Quarantines come from the current state, because
+  // a PinnedView has none. This is safe: if a quarantine has ended since the export began, its
+  // address may be leased. The lookup is by address, so it still works if a network is split or
+  // merged during the export.
   void read_quarantine() {
     const auto address = may_have_quarantines_ ? writer_.next_in_pool(unchecked_) : std::nullopt;
     if (!address) {
@@ -104,7 +106,8 @@ class DhcpSource final : public http::BodySource {
     unchecked_ = (quarantine != nullptr ? quarantine->last : *address).value + 1;
   }
 
-  // Networks are sorted by address, and a network comes before its children.
+  // Returns the first network at or after `next_`. Networks are sorted by address, and a network
+  // comes before its children.
   const ipam::Network* next_network() const {
     ipam::NetworkId found;
     plan_.visit_networks_from(vrf_, next_, [&found](const ipam::Network& network) {
@@ -188,7 +191,8 @@ class DhcpSource final : public http::BodySource {
   std::optional<ipam::U128> resume_at_;
   // Whether the subnet being written may have quarantined addresses.
   bool may_have_quarantines_ = false;
-  ipam::U128 unchecked_ = 0;           // Lower addresses have been checked for a quarantine.
+  // The lowest address that has not been checked for a quarantine yet.
+  ipam::U128 unchecked_ = 0;
   bool is_cancelled_ = false;
 };
 

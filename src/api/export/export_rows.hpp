@@ -20,8 +20,8 @@ transfer::AllocationRow export_row(const ipam::Vrf& vrf, const ipam::Network& ne
 transfer::VlanRow export_row(const ipam::Vlan& vlan);
 transfer::LabelRow export_row(const ipam::Label& label);
 
-// Writes rows in one of the export formats. The header is delayed until the first row, because a
-// table has columns for VLANs and labels only if it contains such rows.
+// Writes rows in one of the export formats. The header is written together with the first row,
+// because that row shows whether the table needs columns for VLANs and labels.
 class ExportFile {
  public:
   using AnyWriter = std::variant<transfer::Writer, transfer::ZoneWriter, transfer::AnsibleWriter,

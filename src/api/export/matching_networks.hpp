@@ -20,8 +20,8 @@ class MatchingNetworks {
 
   // Performs one short step of the search, and returns true if the search has ended.
   bool search(const ipam::PinnedView& plan);
-  // Returns the first network id, starting at `from`, whose network or contents may match the
-  // filter, or ipam::number_max if none is left.
+  // Returns the lowest network id at or above `from` that may have a matching row. The row can be
+  // the network itself or an object in it. Returns ipam::number_max if no such network is left.
   // REQUIRES: the search has ended.
   ipam::NetworkId next(const ipam::StateMachine& state, ipam::NetworkId from) const;
 
@@ -36,7 +36,7 @@ class MatchingNetworks {
   std::size_t table_ = 0;
   std::uint64_t position_ = 1;
   std::size_t visits_ = 0;
-  // This is nullopt if no index narrows the search to few objects.
+  // The networks found so far. It is nullopt if no index narrows the search enough.
   std::optional<std::set<ipam::NetworkId>> found_;
 };
 

@@ -15,12 +15,13 @@
 namespace api {
 namespace {
 
-// The same as http::Limits::body_bytes_max.
+// The maximum size of the CSV table. It equals http::Limits::body_bytes_max.
 constexpr std::size_t converted_table_bytes_max = 8u << 20;
 // The amount of CSV that one step converts. The resulting XML can be twenty times as large.
 constexpr std::size_t converted_step_bytes = 8u << 10;
 
-// The workbook is sent at the end, so that an invalid row can still be reported.
+// Converts the CSV table in steps. The workbook is sent only after the last row, so that an invalid
+// row can still cause an error response.
 class TableConversion final : public ListReader {
  public:
   explicit TableConversion(std::string_view csv) : csv_(base::without_byte_order_mark(csv)) {

@@ -9,7 +9,8 @@
 namespace api {
 namespace {
 
-// The number of networks and objects in them that one step visits, which takes about a millisecond.
+// The maximum number of networks, allocations and reservations that one step visits. Such a step
+// takes about a millisecond.
 constexpr std::size_t gather_visits_max = 4000;
 constexpr std::uint64_t ids_per_gathered_block = 64;
 // If the bitmap of gathered ids exceeds this many blocks (about 12 MB), the gathering is abandoned
@@ -32,8 +33,8 @@ bool has_one_of(const ipam::Network& network, const std::vector<ipam::Term>& ter
   return is_found;
 }
 
-// Returns true if an old version of the network, which is kept for an open PinnedView, has one of
-// the terms.
+// Returns true if an old version of the network has one of the terms. Old versions are kept while a
+// PinnedView is open.
 bool had_one_of(const ipam::StateMachine& state, ipam::NetworkId id,
                 const std::vector<ipam::Term>& terms) {
   const auto& versions = state.superseded()->versions<ipam::NetworkVersion>().by_id;
@@ -42,7 +43,8 @@ bool had_one_of(const ipam::StateMachine& state, ipam::NetworkId id,
   return false;
 }
 
-// Appends the terms of the objects that match this value. Returns false if no index finds them.
+// Appends the index terms that find the objects with this value. Returns false if the index cannot
+// be used for the condition.
 bool add_terms(const Condition& condition, const FilterValue& value,
                std::vector<ipam::Term>& terms) {
   if (condition.field == object_fields::vlan) {
@@ -65,8 +67,8 @@ bool add_terms(const Condition& condition, const FilterValue& value,
                         condition.comparison == Comparison::same_vid;
   std::optional<ipam::Term> term;
   if (condition.field == object_fields::owner && condition.comparison == Comparison::starts) {
-    // The index has only those prefixes of an owner that end at a segment boundary, so the longest
-    // such prefix is used.
+    // Search for the longest indexed prefix of the text. The index has only the owner prefixes that
+    // end at a segment boundary.
     const std::vector<ipam::Term> prefixes = ipam::Term::owner_prefixes(*text);
     if (!prefixes.empty()) term = prefixes.back();
   } else if (!is_exact) {
@@ -86,8 +88,8 @@ bool add_terms(const Condition& condition, const FilterValue& value,
   return true;
 }
 
-// Returns prefixes such that every matching object overlaps at least one. The result is empty if
-// the condition is not about addresses.
+// Returns the prefixes in an address condition. Every matching object overlaps at least one of
+// them. The result is empty for other conditions.
 std::vector<ipam::Prefix> overlapped_prefixes(const Condition& condition) {
   std::vector<ipam::Prefix> prefixes;
   if (condition.field == object_fields::addresses)
@@ -96,9 +98,9 @@ std::vector<ipam::Prefix> overlapped_prefixes(const Condition& condition) {
   return prefixes;
 }
 
-// Returns hostname terms such that every matching allocation has at least one. The result is empty
-// if the index cannot be used, for example for a wildcard name of the NetBox API, which is not
-// stored as a hostname.
+// Returns the index terms for a hostname condition. Every matching allocation has at least one of
+// them. The result is empty if the index cannot be used. For example, wildcard names from the
+// NetBox API are not stored as hostnames.
 std::vector<ipam::Term> hostname_terms(const Condition& condition) {
   if (condition.comparison != Comparison::same_host) return {};
   std::vector<ipam::Term> terms;
@@ -110,8 +112,8 @@ std::vector<ipam::Term> hostname_terms(const Condition& condition) {
   return terms;
 }
 
-// Returns the terms that find the networks of the VRFs that both the caller and the filter allow.
-// The result is empty if all VRFs or too many are allowed.
+// Returns one index term for each VRF that both the caller and the filter allow. Each term finds
+// the networks of its VRF. The result is empty if all VRFs or too many VRFs are allowed.
 std::vector<ipam::Term> vrf_terms(const Filter& filter, std::span<const ipam::VrfId> allowed) {
   std::vector<ipam::VrfId> vrfs(allowed.begin(), allowed.end());
   for (const Condition& one : filter.conditions()) {
@@ -161,16 +163,16 @@ Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const 
     else
       groups_.push_back({terms});
   }
-  // The filter's networks are not gathered if it also names an owner or a hostname, because those
-  // indexes usually yield fewer allocations.
+  // Gather the objects of the filter's networks, unless the filter also names an owner or a
+  // hostname. The owner and hostname indexes usually yield fewer allocations.
   std::vector<ipam::NetworkId> networks = filter.network_ids();
   std::ranges::sort(networks);
   if (is_in_network && !networks.empty() && !has_owner_or_hostname())
     groups_.push_back({{}, {}, networks, gathering});
   const std::vector<ipam::Term> in_vrfs = vrf_terms(filter, vrfs);
   if (in_vrfs.empty()) return;
-  // The contents of whole VRFs are gathered only if there is no narrower condition, whose gathering
-  // they would slow down.
+  // Gather all objects of the VRFs only if there is no narrower condition. This work would slow
+  // down the gathering for a narrower condition.
   if (!is_in_network)
     groups_.push_back({in_vrfs});
   else if (!is_selective())
@@ -222,8 +224,8 @@ void Candidates::locate_prefixes(Group& group, const ipam::StateMachine& state) 
       if (!has_room()) return;
       state.for_each_network_containing(vrf.id, prefix, add);
       state.visit_networks_within(vrf.id, prefix, add);
-      // A range that begins before the prefix and reaches into it is added here, because the
-      // gathering would miss it.
+      // Add the allocation or reservation that contains the prefix's first address. The gathering
+      // would miss it if it begins before the prefix.
       if (table_ == ipam::Table::allocations) {
         if (const auto held = state.allocation_of(prefix.base, vrf.id))
           add_gathered(group, held->id.value());

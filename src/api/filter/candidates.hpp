@@ -1,12 +1,14 @@
-// Lets a walk in id order skip the objects that cannot match a Filter. It uses the term index, the
-// hostname index and the prefix trees. The caller must still check every object that it visits.
-// This code does no I/O.
+// Finds candidate ids for a Filter, so that a walk through the objects in id order can skip the
+// others. It uses the term index, the hostname index and the prefix trees. The caller must still
+// check every visited object against the filter. This code does no I/O.
 //
-// The indexes describe the current state, so every object that has changed since a PinnedView was
-// opened is also a candidate. No index lists the allocations that match because of their network or
-// their address. Their ids are gathered network by network while the walk proceeds. If many objects
-// match, the walk fills a page before the gathering ends. If few match, the gathering ends first,
-// and the walk can then skip the other ids.
+// The indexes describe the current state. An object that has changed since a PinnedView was opened
+// is therefore always a candidate.
+//
+// Allocations are not indexed by id for conditions on their network or address. Their ids are
+// collected network by network during the walk, which is called gathering. If many objects match,
+// the walk fills a page before the gathering ends. If few match, the gathering ends first, and the
+// walk can then skip the other ids.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +43,7 @@ class Candidates {
 
   // Whether the filter has a condition that lets the walk skip ids.
   bool is_selective() const { return !groups_.empty() || !hostnames_.empty(); }
-  // Whether the index of owners or that of hostnames narrows the walk.
+  // Returns true if the owner index or the hostname index narrows the walk.
   bool has_owner_or_hostname() const { return has_owner_ || !hostnames_.empty(); }
 
   // Gathers candidate ids for one short step. In a point-in-time read, `networks` has the networks
@@ -85,16 +87,18 @@ class Candidates {
     enum class Stage : std::uint8_t { gathering, complete, abandoned };
 
     std::vector<ipam::Term> own_terms = {};
-    // The contents of the networks that have one of these terms or ids are gathered.
+    // The gathering collects the objects in each network that has one of `network_terms` or is
+    // listed in `network_ids`.
     std::vector<ipam::Term> network_terms = {};
     std::vector<ipam::NetworkId> network_ids = {};  // in ascending order
     Stage stage = Stage::complete;
-    // The first step of the gathering replaces `prefixes` by the ids of the networks that overlap
-    // them, and sets the address range to gather in those networks.
+    // The prefixes of an address condition. The first gathering step replaces them with the ids of
+    // the overlapping networks, and sets `address_min` and `address_max`.
     std::vector<ipam::Prefix> prefixes = {};
     ipam::U128 address_min = 0;
     ipam::U128 address_max = ~ipam::U128{0};
-    std::uint64_t network = 1;  // The gathering continues in this network, at this address.
+    // `network` and `address` are the position at which the gathering continues.
+    std::uint64_t network = 1;
     ipam::U128 address = 0;
     // A sparse bitmap with one bit for each gathered id.
     std::map<std::uint64_t, std::uint64_t> blocks = {};

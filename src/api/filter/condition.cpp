@@ -13,7 +13,7 @@
 namespace api {
 namespace {
 
-// `wanted` is already in lower case, so only the letters of `own` need to be converted.
+// Compares two strings without regard to ASCII case. `wanted` must already be in lower case.
 bool compare_lowered(std::string_view own, Comparison comparison, std::string_view wanted) {
   const auto is_same = [](char one, char other) { return base::lower_case(one) == other; };
   if (own.size() < wanted.size()) return false;
@@ -24,7 +24,8 @@ bool compare_lowered(std::string_view own, Comparison comparison, std::string_vi
   return std::ranges::equal(own, wanted, is_same);
 }
 
-// Most strings are ASCII, and those are compared without a copy.
+// Compares two strings without regard to Unicode case. If `own` is ASCII, which is the common case,
+// it is compared without making a copy.
 bool compare_folded(std::string_view own, Comparison comparison, std::string_view wanted) {
   const auto is_ascii = [](char c) { return (c & 0x80) == 0; };
   if (std::ranges::all_of(own, is_ascii)) return compare_lowered(own, comparison, wanted);
@@ -85,7 +86,8 @@ bool compare_own(std::uint64_t own, Comparison comparison, const FilterValue& wa
   return text != nullptr && compare_texts({digits.data(), digits.size()}, comparison, *text);
 }
 
-// Addresses are ordered by family first, so a block never holds addresses of the other family.
+// Compares a range of addresses with a prefix. No separate check of the family is needed, because
+// addresses are ordered by family first.
 bool compare_own(const AddressSpan& own, Comparison comparison, const FilterValue& wanted) {
   const auto* const block = std::get_if<WantedAddresses>(&wanted);
   ASSERT(block != nullptr);

@@ -31,15 +31,16 @@ struct Subject {
   // This is the network itself, or the network of an allocation or a reservation. It is nullptr if
   // that network has been deleted, or if the filter does not need it.
   const ipam::Network* network = nullptr;
-  // Only the lists of the NetBox API set this, because only their fields read other objects.
+  // The view from which fields can read other objects. Only the lists of the NetBox API need and
+  // set it.
   const ipam::PinnedView* plan = nullptr;
   // Storage for field values that are computed instead of being stored in the object.
   mutable std::string text = {};
   mutable std::vector<std::string> texts = {};
-  // A filter sets this for the field `discovery`.
+  // The observations for the field `discovery`. Filter sets this pointer.
   mutable NetworkScans* scans = nullptr;
 
-  // Returns nullptr if the object is of another kind.
+  // Returns the object if it has the type `Object`, and otherwise nullptr.
   template <class Object>
   const Object* as() const {
     const auto* const held = std::get_if<const Object*>(&object);
@@ -49,8 +50,8 @@ struct Subject {
 
 // ---- the value of a field ----
 
-// The value of a field that this kind of object does not have, and of a reference whose target does
-// not exist. It never matches.
+// A value that never matches. It stands for a field that this kind of object does not have, or for
+// a reference to an object that does not exist.
 using Nothing = std::monostate;
 struct AddressSpan {
   ipam::Address first;
@@ -65,8 +66,8 @@ struct EitherText {
   std::string_view one;
   std::string_view other;
 };
-// An object that has no value for a field has the empty string, whatever the type of the field is.
-// A list matches if one of its elements does, and an empty list counts as the empty string.
+// The value of one field of an object. An unset field of any type is represented by the empty
+// string. A list matches if one of its elements matches. An empty list counts as the empty string.
 using FieldValue = std::variant<Nothing, std::string_view, std::uint64_t, AddressSpan, VlanLink,
                                 EitherText, std::span<const std::string>>;
 
@@ -85,8 +86,9 @@ struct WantedAddresses {
   // If this is set, an address is equal only if it also has this prefix length.
   std::optional<int> prefix_length;
 };
-// References in a filter. Filter::resolve() replaces a VrfName by the VRF's numeric id, an
-// ipam::VlanId by the VLAN's group and VID, and a LabelReference by the label's name.
+// These types refer to other objects in a filter. Filter::resolve() replaces a VrfName with the
+// VRF's numeric id, and a LabelReference with the label's name. It also replaces an ipam::VlanId
+// with the VLAN's group and VID.
 struct VrfName {
   std::string name;
 };
@@ -94,7 +96,8 @@ struct LabelReference {
   ipam::LabelKind kind = ipam::LabelKind::site;
   std::variant<ipam::LabelId, std::string> id_or_slug;
 };
-// This is the value of a condition that has no field, such as a search in several fields.
+// A function that tests a whole object. A condition without a field uses it, for example to search
+// in several fields.
 using Predicate = std::function<bool(const Subject&)>;
 
 using FilterValue = std::variant<Nothing, std::string, std::uint64_t, WantedAddresses,
@@ -108,7 +111,7 @@ enum class Comparison : std::uint8_t {
   contains_folded,
   starts_folded,
   ends_folded,
-  // These ignore the notation. The value must be in the standard form.
+  // These ignore the notation of the field. The condition's value must be in the standard form.
   same_host,  // A standard hostname is case-folded and has no trailing dot.
   same_mac,
   same_vid,
@@ -122,7 +125,7 @@ enum class Comparison : std::uint8_t {
   strictly_within,
   covers,
   overlaps,
-  // The value is the number 1 if the field must be empty, and 0 if it must not be.
+  // Tests whether the field is empty. The condition's value is 1 for "empty" and 0 for "not empty".
   is_empty,
 };
 

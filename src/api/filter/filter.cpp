@@ -10,8 +10,8 @@
 namespace api {
 namespace {
 
-// If no label has this slug, the text is used as the name, because a tag can be in use without
-// having a label record.
+// Returns the name of the label with this id or slug. An unknown slug is returned as the name,
+// because a tag can be in use without a label record.
 FilterValue name_of_label(const ipam::LabelTable& labels, const LabelReference& reference) {
   if (const auto* const slug = std::get_if<std::string>(&reference.id_or_slug)) {
     const auto label = labels.find_slug(reference.kind, *slug);

@@ -1,5 +1,5 @@
-// The filter of a list, an export, a search or a bulk change, in either API. An object must meet
-// all of its conditions. This code does no I/O.
+// The filter of a list, an export, a search or a bulk change, in the native API or the NetBox API.
+// An object must meet all conditions of the filter. This code does no I/O.
 //
 // filter_parameters.hpp and netbox/core/filter_parameters.hpp create filters. Code that uses an
 // index reads the conditions to narrow its walk, and it still calls admits() for every object.
@@ -43,8 +43,8 @@ class Filter {
   // If this is false, admits() does not use the network of an allocation or a reservation.
   bool needs_network() const { return needs_network_; }
 
-  // Returns the values of the first condition that requires this comparison of the field. The
-  // result is empty if there is no such condition.
+  // Returns the values of the first condition that has this field and this comparison and is not
+  // negated. The result is empty if there is no such condition.
   // REQUIRES: all values of that condition have the type `Value`.
   template <class Value>
   std::vector<Value> required(Field* field, Comparison comparison = Comparison::equal) const {
@@ -98,7 +98,8 @@ class Filter {
 
   std::vector<Condition> conditions_;
   bool needs_network_ = false;
-  // This is set only if the filter is resolved and has a condition on `discovery`.
+  // The observations for a condition on `discovery`. Resolving the filter sets this pointer if
+  // there is such a condition.
   std::shared_ptr<NetworkScans> scans_;
 };
 

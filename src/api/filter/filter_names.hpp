@@ -6,10 +6,12 @@
 
 namespace api {
 
-// Whether some list has a filter of this name. Users may omit "metadata." before any other name.
+// Returns true if any list has a filter with this name. Any other name is treated as a metadata
+// key, so users may omit the prefix "metadata.".
 bool is_filter_name(std::string_view name);
 
-// Returns the filter that a user means by KEY=VALUE in a search or in the CLI's --where.
+// Returns the name of the filter parameter for a term KEY=VALUE from a search or from the CLI's
+// --where.
 std::string filter_name_of_term(std::string_view key, std::string_view value);
 
 }  // namespace api

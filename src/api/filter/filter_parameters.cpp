@@ -56,7 +56,8 @@ ParsedValue as_mac(const GivenValue& given) {
   return must_be(given, "a MAC address such as 00:1c:c4:78:ec:46");
 }
 
-// The metadata key `vlan` can hold any string, and such a string is compared as it is.
+// Returns a VID in its standard form, and any other string unchanged. The metadata key `vlan` can
+// hold any string.
 ParsedValue as_vid_or_text(const GivenValue& given) {
   const auto vid = ipam::parse_vid(given.text);
   return FilterValue(vid ? std::to_string(*vid) : given.text);
@@ -150,8 +151,8 @@ struct FilterParameter {
   Comparison comparison = Comparison::equal;
 };
 
-// Conditions are checked in this order, so the cheap ones come first. The route table defines which
-// list accepts which filter.
+// The filter parameters for the address plan. Cheap filters come first, because conditions are
+// checked in this order. The route table defines which list accepts which filter.
 constexpr FilterParameter plan_filters[] = {
     {"network_id", object_fields::network_id, as_network_id},
     {"vrf", object_fields::vrf_id, as_vrf},

@@ -1,8 +1,9 @@
 // Reads the filters of the native API from query parameters, search terms or a `where` object. This
 // code does no I/O.
 //
-// A filter that is given several times passes if one of its values does, except that every tag is
-// required. An empty string finds the objects that have no value.
+// If a filter is given several times, an object must match one of the values. The filter `tag` is
+// the exception: an object must have all of the tags. An empty string matches the objects that have
+// no value.
 #pragma once
 
 #include <initializer_list>
@@ -16,9 +17,9 @@
 
 namespace api {
 
-// Builds a filter from query parameters. It skips the parameters that are not filters, and the
-// `others`, which the caller handles itself. If `table` is given, a status that objects of that
-// table cannot have is refused. On failure, returns the HTTP error response.
+// Builds a filter from query parameters. Parameters that are not filters are skipped. The names in
+// `others` are skipped too, because the caller handles them. If `table` is given, `status` must be
+// valid for that table. On failure, returns the HTTP error response.
 base::Result<Filter, http::Response> read_filter(
     const Query::Pairs& pairs, std::optional<ipam::Table> table = std::nullopt,
     std::initializer_list<std::string_view> others = {});

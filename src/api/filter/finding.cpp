@@ -133,7 +133,8 @@ bool NewestDay::advance(const ipam::StateMachine& state, const ipam::Network& ne
   if (std::exchange(is_known_, true)) return true;
   const ipam::Day today = ipam::day_of(state.counters().now);
   next_ = std::max(next_, network.prefix.base.value);
-  // Each pass ends at the first observation of a subnet, and the next one begins after that subnet.
+  // Skip the observations in subnets. Each pass stops when it reaches a subnet, and the next pass
+  // begins after that subnet.
   for (bool has_skipped = true; std::exchange(has_skipped, false);) {
     const ipam::Address from{network.prefix.base.family, next_};
     state.visit_observations(network.vrf, from, [&](const ipam::Observation& seen) {
@@ -147,7 +148,8 @@ bool NewestDay::advance(const ipam::StateMachine& state, const ipam::Network& ne
       const ipam::Network* const owner = state.network_of(seen.address, network.vrf);
       if (owner == &network) {
         day_ = seen.last_seen;
-        return day_ < today;  // No observation is dated after today.
+        // Stop at an observation from today, because none can be newer.
+        return day_ < today;
       }
       has_skipped = owner->prefix.last() < network.prefix.last();
       next_ = owner->prefix.last().value + 1;

@@ -16,8 +16,9 @@
 
 namespace api {
 
-// An address has the first of these statuses that applies, except that a conflict takes precedence
-// over `reserved`. Statuses are computed when they are read and are never stored.
+// The result of comparing an address with the address plan. An address gets the first status that
+// applies, except that `conflict` takes precedence over `reserved`. Statuses are computed on every
+// read and are never stored.
 enum class FindingStatus : std::uint8_t {
   unseen,
   reserved,
@@ -55,18 +56,19 @@ ipam::MacNumber planned_mac_of(const ipam::Allocation& allocation);
 Finding find_at(const ipam::StateMachine& state, const ipam::Network& network,
                 const ipam::Address& address, std::optional<ipam::Observation> observation);
 
-// `newest` is the latest day on which any address of the network was seen.
+// Returns the status of a finding. `newest` is the latest day on which any address of the network
+// was seen.
 // REQUIRES: the address was observed or is allocated.
 FindingStatus status_of(const Finding& finding, ipam::Day newest);
 
-// Writes one field of an open object, which is null if `mac` is 0.
+// Writes a MAC address as a field of an open JSON object. Writes null if `mac` is 0.
 void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac);
 void write_finding(JsonWriter& json, const Finding& finding, FindingStatus status);
 // Like write_finding(), but writes the fields into a JSON object that is already open.
 void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatus status);
 
-// Returns the lowest `count_max` addresses of the range that were observed. With `has_unseen`, the
-// first addresses of the network's allocations are included too.
+// Returns the observed addresses in the range, up to the lowest `count_max`. If `has_unseen` is
+// true, the result also includes the first address of each allocation in the network.
 std::vector<ipam::Address> addresses_with_findings(const ipam::StateMachine& state,
                                                    const ipam::Network& network,
                                                    const ipam::AddressRange& range, bool has_unseen,

@@ -10,8 +10,8 @@ namespace api::object_fields {
 namespace {
 
 // Returns the value that `read` extracts from the object, or Nothing if `read` does not accept that
-// kind of object. The return type of `read` must mention the member, so that this can be detected
-// at compile time.
+// kind of object. The return type of `read` must name the member in a decltype, so that `requires`
+// can detect a missing member.
 template <class Read>
 FieldValue read_member(const Subject& subject, const Read& read) {
   const auto read_object = [&read](const auto* object) -> FieldValue {
@@ -23,7 +23,7 @@ FieldValue read_member(const Subject& subject, const Read& read) {
   return std::visit(read_object, subject.object);
 }
 
-// Returns nullptr for a VRF, which has no metadata.
+// Returns the object's own metadata, or nullptr for a VRF, which has none.
 const ipam::Metadata* own_metadata(const Subject& subject) {
   const auto of_object = [](const auto* object) -> const ipam::Metadata* {
     if constexpr (requires { object->metadata; })
@@ -130,8 +130,8 @@ FieldValue inherited(const Subject& subject, const std::string& key) {
   if (subject.network == nullptr || subject.as<ipam::Network>() != nullptr)
     return text_or_empty(own);
   const std::string* const outer = find_entry(&ipam::metadata_of(*subject.network), key);
-  // Either role matches, because the role of an address, such as "loopback", does not replace the
-  // role of its network.
+  // For the key `role`, both the object's value and its network's value can match. An address role
+  // such as "loopback" does not replace the role of the network.
   if (own != nullptr && outer != nullptr && key == ipam::role_key) return EitherText{*own, *outer};
   return text_or_empty(own != nullptr ? own : outer);
 }

@@ -1,5 +1,5 @@
-// Finds the networks of a filter in the prefix trees, if it has `cidr`, `contains` or `within`.
-// This code does no I/O.
+// Uses the prefix trees to find the networks that match a filter with `cidr`, `contains` or
+// `within`. This code does no I/O.
 #pragma once
 
 #include <optional>

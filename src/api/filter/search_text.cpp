@@ -10,6 +10,7 @@
 namespace api {
 namespace {
 
+// Extracts the host from a URL or from host:port. For example,
 // "https://user@[2001:db8::1]:443/path" becomes "2001:db8::1".
 std::string_view host_of_pasted(std::string_view text) {
   if (const std::size_t scheme = text.find("://"); scheme != std::string_view::npos) {

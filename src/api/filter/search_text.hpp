@@ -6,9 +6,9 @@
 
 namespace api {
 
-// If the text is an address or CIDR in a commonly pasted form, this returns its standard form. Such
-// text may be in quotes or in a URL, or have a port, an IPv6 zone, a netmask or an interface's
-// prefix length. Any other text is returned without leading and trailing spaces.
+// Returns the standard form of a pasted address or CIDR. The address may be in quotes or in a URL.
+// It may also have a port, an IPv6 zone, a netmask or an interface's prefix length. Any other text
+// is returned without leading and trailing spaces.
 std::string normalized_search(std::string_view text);
 
 }  // namespace api

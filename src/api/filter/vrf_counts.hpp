@@ -1,5 +1,5 @@
-// Counts the objects of a list from the counters of the VRFs, if it is filtered only by VRF. This
-// code does no I/O.
+// Computes the total count of a list from the per-VRF counters. This works only if the list has no
+// filter other than the VRF. This code does no I/O.
 #pragma once
 
 #include <cstdint>

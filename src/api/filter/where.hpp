@@ -10,11 +10,12 @@
 
 namespace api {
 
-// Returns the filters, whose names must be among `known`. An empty filter or an empty value is an
-// error, so that an unset variable in a script cannot select everything.
+// Reads the filters from `where`. Each filter name must be in `known`. An empty `where` or an empty
+// value is an error, so that an unset variable in a script cannot select everything.
 Query::Pairs read_where(Fields& fields, std::span<const std::string_view> known);
 
-// Returns the filters by which the state machine chooses a network, or nothing without `where`.
+// Reads `where` as the criteria by which the state machine chooses a network. The result is empty
+// if the request has no `where`.
 base::Boxed<ipam::NetworkSelector> read_network_selector(Fields& fields);
 
 }  // namespace api

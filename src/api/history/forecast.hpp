@@ -11,7 +11,8 @@ namespace api {
 inline constexpr std::size_t forecast_window_days = 30;
 // A forecast requires growth on at least this many days. Less than that is not a trend.
 inline constexpr std::size_t forecast_growth_days_min = 3;
-// No forecast reaches further than this many days, because it rests on only one month of history.
+// The maximum number of days that a forecast looks ahead. The limit exists because a forecast uses
+// only one month of history.
 inline constexpr double forecast_horizon_days = 3650;
 
 struct Forecast {
@@ -19,8 +20,9 @@ struct Forecast {
   double days_left = 0;
 };
 
-// `changes` has the addresses allocated minus the addresses released on each day, oldest first.
-// Returns nullopt if there is too little data, no lasting growth, or no free address.
+// Estimates when the `available` addresses run out. `changes` has the net number of addresses
+// allocated on each day, oldest day first. Returns nullopt if there is too little data, no lasting
+// growth, or no free address.
 std::optional<Forecast> forecast_exhaustion(std::span<const double> changes, double available);
 
 }  // namespace api

@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::uint64_t fullest_limit_default = 20;
 constexpr std::uint64_t fullest_limit_max = 250;
-// These bound the allocations that are read for the forecasts of one network and of one request.
+// The maximum numbers of allocations that are read for forecasts, per network and per request.
 constexpr std::size_t forecast_records_per_network_max = 100'000;
 constexpr std::size_t forecast_records_max = 500'000;
 constexpr ipam::TimeMs forecast_day_ms = 86'400'000;
@@ -31,8 +31,8 @@ struct FullNetwork {
   std::optional<Forecast> forecast = {};
 };
 
-// Finds the fullest networks. Its last step returns status 204, which only signals that it has
-// finished.
+// Finds the fullest networks in several steps. When it is done, next() returns status 204 as an
+// internal signal, and take_networks() has the result.
 class FullestRanking : public PinnedReader {
  public:
   FullestRanking(Caller caller, std::optional<ipam::VrfReference> vrf, std::size_t limit,
@@ -67,8 +67,8 @@ class FullestRanking : public PinnedReader {
   }
 
  private:
-  // Computing statistics at the pinned revision requires visiting every subnet. If the network has
-  // too many subnets, its current statistics are used instead.
+  // Returns the network's statistics at the pinned revision, which requires visiting every subnet.
+  // If the network has too many subnets, returns the current statistics.
   ipam::NetworkStats stats_of(const ipam::PinnedView& plan, const ipam::Network& network) {
     const std::size_t within = plan.current().network_count_within(network.vrf, network.prefix);
     if (within > list_visits_max && plan.current().network(network.id) != nullptr)
@@ -146,8 +146,8 @@ class FullestList : public ListReader {
       if (response == nullptr || response->status != 204) return step;
       is_ranked_ = true;
       networks_ = ranking_.take_networks();
-      // The replicated clock advances only with writes, so it can be far behind. The later of the
-      // two times is used.
+      // Use the later of the request's time and the replicated time. The replicated time advances
+      // only with writes, so it can be far behind.
       now_ = std::max(now_, view.state.counters().now);
       history_asked_ = revision();
     }

@@ -17,7 +17,8 @@ namespace {
 constexpr std::uint64_t history_page_default = 100;
 constexpr std::uint64_t history_page_max = 1000;
 
-// Returns the text with which every address in the prefix begins, which may be empty.
+// Returns the leading text that all addresses in the prefix share, such as "10.1." for 10.1.0.0/16.
+// The result may be empty.
 std::string common_text(const ipam::Prefix& prefix) {
   const bool is_ipv4 = prefix.base.family == ipam::Family::ipv4;
   const int width = ipam::bits_of(prefix.base.family), part_bits = is_ipv4 ? 8 : 16;
@@ -136,9 +137,9 @@ class HistoryPage {
     return true;
   }
 
-  // Adds an entry to the page, or returns false if it belongs on the next page. If entries are
-  // grouped by write, the item shows the write's oldest entry, because the later entries are often
-  // its consequences.
+  // Adds an entry to the page. Returns false if the entry belongs on the next page. With
+  // group=write, each item shows the oldest entry of its write, because the later entries are often
+  // side effects.
   bool add(HistoryEntry entry) {
     if (!is_by_write_ || items_.empty() ||
         items_.back().entry.audit.revision != entry.audit.revision) {

@@ -18,12 +18,14 @@ constexpr std::size_t feed_hash_digits = 8;
 // Identifies the last audit entry that a client has read or skipped. At the start of the log, the
 // id is 0.
 struct FeedPosition {
-  ipam::Revision revision;  // This is 0 in the event ID of a gap_begin entry.
+  // The revision of the entry. It is 0 if the position came from the event ID of a gap_begin entry.
+  ipam::Revision revision;
   ipam::AuditId id;
   // The first digits of the entry's hash. This is empty if the position came from an event ID.
   std::string hash;
 
-  // `entry` is an audit entry, or the ipam::AuditCut that records the last deleted entry.
+  // Returns the position of `entry`, which is an audit entry or an ipam::AuditCut. An AuditCut
+  // describes the last entry that retention has deleted.
   static FeedPosition of(const auto& entry) {
     return {entry.revision, entry.id, base::to_hex(entry.hash).substr(0, feed_hash_digits)};
   }
@@ -44,7 +46,7 @@ struct FeedPosition {
     return fmt::format("rev-{}-audit-{}{}{}", revision.value(), id.value(), hash.empty() ? "" : "-",
                        hash);
   }
-  // Returns true if this position, which a client has sent, identifies the entry at `stored`.
+  // Returns true if this position from a client refers to the same audit entry as `stored`.
   bool names(const FeedPosition& stored) const {
     return id == stored.id && revision == stored.revision && (hash.empty() || hash == stored.hash);
   }
@@ -131,8 +133,9 @@ class HistoryFeed {
                       cursor.text()));
   }
 
-  // Finds the gap_begin entry of the gap that contains the revision `inside`. A restore leaves no
-  // gap in the audit ids, so this searches the few entries about the database itself.
+  // Finds the gap_begin entry of the gap that contains the revision `inside`. A restore skips
+  // revisions but not audit ids, so the ids do not show where the gap is. The function therefore
+  // searches the few entries whose resource is "database".
   static Reading<std::optional<FeedPosition>> find_gap_begin(Steps& steps, ipam::Revision inside) {
     ipam::AuditQuery query{.limit = list_objects_max,
                            .resource = "database",
@@ -150,7 +153,7 @@ class HistoryFeed {
     co_return FeedPosition::of(cut);
   }
 
-  // Applies `since` and `revision`, which select a range of the log.
+  // Moves the position past the entries that come before the request's `since` or `revision`.
   Reading<> skip_unwanted_start(Steps& steps) {
     ipam::AuditId first = starts_now_ && !cursor_ ? end_ : ipam::AuditId();
     if (wanted_.since) first = co_await find_entry_since(steps, *wanted_.since);
@@ -226,10 +229,12 @@ class HistoryFeed {
   const Consistency consistency_;
   FeedPosition position_;
   std::optional<FeedPosition> start_;  // This is the position just before the first item.
-  ipam::AuditId end_;  // This entry and later ones are left to the next request.
+  // This page reads only audit entries with ids below this one. Later entries are left to a later
+  // request.
+  ipam::AuditId end_;
   std::vector<HistoryItem> items_;
-  // This error is sent only if the page has no items. Otherwise the items are sent, and the next
-  // request runs into the same error.
+  // An error that occurred while reading. It is sent only if the page has no items. Otherwise the
+  // items are sent, and the next request gets the same error.
   std::optional<http::Response> refusal_;
 };
 

@@ -1,6 +1,5 @@
-// GET /history?order=oldest, with which a client follows the audit log without missing an entry. A
-// request fails with 410 rather than skip an entry that the client might have wanted. This code
-// does no I/O.
+// GET /history?order=oldest, which lets a client follow the audit log without missing an entry. A
+// request fails with status 410 if unread entries have been deleted. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"

@@ -1,5 +1,5 @@
-// The filters of GET /history. Some look only at an audit entry, and the others need the versions
-// of its object before and after the write. This code does no I/O.
+// The filters of GET /history. Some filters need only the audit entry. The others also need the
+// changed object as it was before and after the write. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,15 +13,18 @@
 
 namespace api {
 
-// An audit entry with what has been read about its object so far.
+// An audit entry, together with the data that has been read about the changed object.
 struct HistoryEntry {
   ipam::AuditEntry audit;
-  std::optional<ipam::ObjectId> id = {};  // It is set if the entry is about an object.
-  bool has_versions = false;              // The following members have been read.
+  // The id of the changed object, or nullopt if the entry is not about an object.
+  std::optional<ipam::ObjectId> id = {};
+  // True once `is_known` and `change` have been read from the history.
+  bool has_versions = false;
   // True if the history still has the object's versions before and after the write.
   bool is_known = false;
   ipam::ObjectChange change = {};
-  // The networks of the two versions. They are read only if a filter or the response needs them.
+  // The object's network before and after the write. These are read only if a filter or the
+  // response needs them.
   std::optional<ipam::Network> network_before = {}, network_after = {};
 };
 

@@ -48,7 +48,8 @@ Reading<> read_history_networks(Steps& steps, const std::vector<HistoryEntry*>& 
   }
 }
 
-// Reads the versions of those entries that do not have them yet.
+// Reads each entry's object as it was before and after the write. Entries that already have these
+// versions are skipped.
 Reading<> read_history_versions(Steps& steps, const HistoryRequest& wanted,
                                 std::vector<HistoryEntry*> entries) {
   ASSERT(entries.size() <= list_objects_max);
@@ -103,8 +104,8 @@ void write_history_objects(JsonWriter& json, const HistoryEntry& entry, const Ca
     else
       json.null();
   }
-  // The earlier network is shown if the caller may not see the later version, because the write
-  // that ended an allocation may also have moved its network to another VRF.
+  // Show the network as it was after the write, if the caller may see that version. Otherwise show
+  // the earlier version. One write can both end an allocation and move its network to another VRF.
   const bool shows_after = entry.network_after && caller.may_see(entry.network_after->vrf);
   const auto& network = shows_after ? entry.network_after : entry.network_before;
   json.key("network");
@@ -146,8 +147,8 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
   if (entry.id) json.text("kind", to_string(entry.id->kind));
   if (const auto& object = entry.change.after ? entry.change.after : entry.change.before)
     json.text("name", ipam::display_name(*object));
-  // A VRF-limited caller gets the details of only these actions, because the details of other
-  // actions may name another VRF.
+  // A VRF-limited caller gets `details` only for discovery entries and gap_end. The details of
+  // other actions may name another VRF.
   if (!wanted.filter.caller.is_limited() || is_discovery || audit.action == ipam::gap_end_action)
     json.text("details", audit.details);
   if (!audit.message.empty()) json.text("message", audit.message);
@@ -168,8 +169,8 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
 }  // namespace
 
 std::string event_id_of(const ipam::AuditEntry& entry) {
-  // The event ID of gap_begin has the revision 0. Otherwise it would usually equal the event ID of
-  // the first write that the restore has lost.
+  // Use the revision 0 for a gap_begin entry. With its real revision, the event ID would usually
+  // equal that of the first write that was lost in the restore.
   const bool is_reused = entry.action == ipam::gap_begin_action;
   return fmt::format("rev-{}-audit-{}", is_reused ? 0 : entry.revision.value(), entry.id.value());
 }

@@ -1,6 +1,6 @@
-// What both orders of GET /history share: reading the versions of the entries' objects, and writing
-// the items. Audit entries and old versions never change, so a page is consistent while writes
-// continue. This code does no I/O.
+// The code that GET /history uses for both sort orders. It reads the old and new versions of the
+// changed objects, and writes the items as JSON. Audit entries and old versions never change, so a
+// page is consistent while writes continue. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace api {
 
-// If no index applies, one page examines or counts about this many entries at most.
+// The approximate maximum number of entries that one page examines or counts if no index applies.
 inline constexpr std::uint64_t history_examined_max = 10'000;
 
 struct HistoryRequest {
@@ -33,14 +33,17 @@ struct HistoryRequest {
 struct HistoryItem {
   HistoryEntry entry;
   std::string cursor = {};  // This is set only with order=oldest.
-  // With group=write, this has the number of the write's matching entries for each action.
+  // Maps each action to the number of matching entries in the write. It is filled only with
+  // group=write.
   std::map<std::string, std::uint64_t> counts = {};
 };
 
-// Returns a string such as "rev-71204-audit-812", which no other event of this database ever has.
+// Returns the entry's event ID, such as "rev-71204-audit-812". The ID is unique within this
+// database.
 std::string event_id_of(const ipam::AuditEntry& entry);
 
-// Returns the id of the first entry that is not before `since`, or the next id if there is none.
+// Returns the id of the first audit entry at or after the time `since`. If there is none, returns
+// the id that the next entry will get.
 Reading<ipam::AuditId> find_entry_since(Steps& steps, ipam::TimeMs since);
 
 // Returns the entries in the same order, with the object versions that the filter needs.

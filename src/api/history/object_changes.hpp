@@ -1,4 +1,5 @@
-// What history and undo both need to know about a change to one object. This code does no I/O.
+// Functions that examine a change to one object. Both history and undo use them. This code does no
+// I/O.
 #pragma once
 
 #include <string_view>
@@ -9,7 +10,7 @@
 
 namespace api {
 
-// Whether undo reverses the writes whose audit entries have this action.
+// Returns true if a write with this audit action can be undone.
 bool is_undoable_action(std::string_view action);
 // Returns true if the action reports a crossed utilization threshold. Such an entry is a
 // consequence of a write and changes no object.
@@ -23,8 +24,8 @@ bool may_see_change(const Caller& caller, const ipam::ObjectChange& change);
 bool has_both_versions(const ipam::AuditEntry& entry, const ipam::ObjectChange& change,
                        const ipam::ObjectChanges& answer);
 
-// The default VRF has no stored version until it is first changed. This function fills in that
-// missing initial version.
+// Fills in the initial version of the default VRF if `change` lacks it. The default VRF has no
+// stored version until it is first changed.
 void add_default_vrf(ipam::ObjectChange& change);
 
 // Writes an array with the `field`, `old` and `new` of each field that differs.

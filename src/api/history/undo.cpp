@@ -69,7 +69,7 @@ class UndoSurvey {
   }
 
  private:
-  // A lease that the write created, and of which only the expiry time has changed since.
+  // A lease that the write created. Its expiry time has changed since then, but nothing else has.
   struct MovedLease {
     std::size_t reversal;
     ipam::Revision revision;
@@ -95,8 +95,8 @@ class UndoSurvey {
     return refusal_;
   }
 
-  // Returns false if the undo is refused. It is called before each query, because retention may
-  // delete the audit entries at any time.
+  // Returns false if the undo is refused. Call this before each query, because --audit-retention
+  // may delete the write's audit entries at any time.
   bool may_go_on(const ipam::StateMachine& state) {
     if (undo_.revision <= state.counters().audit_cut.revision)
       refuse(Problem::revision_compacted,
@@ -179,8 +179,9 @@ class UndoSurvey {
                                undo_.revision.value(),
                                caller_.is_limited() ? " only within the VRFs of this token" : ""));
   }
-  // Records the first reason for refusing the undo. A VRF-limited caller must not learn what kind
-  // of write it was, and so gets a generic error unless `is_own` is true.
+  // Records the first reason for refusing the undo. A VRF-limited caller gets a generic error,
+  // which does not reveal what the write did. `is_own` means that such a caller may see the
+  // specific reason.
   void refuse(Problem kind, std::string_view why, bool is_own = false) {
     if (refusal_) return;
     refusal_ = caller_.is_limited() && !is_own
@@ -235,9 +236,9 @@ class UndoSurvey {
       refuse_as_too_large();
   }
 
-  // Handles a VLAN that changed only as a side effect of writing networks, for example by
-  // inheriting a name. Returns true if the change needs no further reversal. A VLAN with an
-  // inherited name has an audit entry only from command version 4 on.
+  // Handles a VLAN that changed only as a side effect of a write to networks. For example, the VLAN
+  // may have inherited a name from a network. Returns true if the caller need not add a reversal
+  // for this change. Before command version 4, inheriting a name created no audit entry.
   bool add_naming(const ipam::ObjectId& id, const ipam::ObjectChange& change, bool is_audited,
                   const std::map<ipam::ObjectId, ipam::ObjectId>& latest_ids) {
     const auto is_explicit = [](const auto& one) { return one && !ipam::is_implied(*one); };
@@ -250,8 +251,8 @@ class UndoSurvey {
       namings_.push_back(std::move(reversal));
       return true;
     }
-    // If the write was an undo that removed the VLAN's inherited name, the restored networks will
-    // give the VLAN that name again.
+    // No reversal is needed if a VRF-limited caller reverses an earlier undo. The restored networks
+    // give the VLAN its inherited name again.
     return caller_.is_limited() && is_undo_;
   }
 
@@ -278,8 +279,8 @@ class UndoSurvey {
     }
     ipam::Reversal reversal{latest_ids.at(id), {}, std::move(change.before)};
     const auto now = state.find(reversal.id);
-    // An implicit record may have been deleted with the last object that used it, which is not a
-    // conflict.
+    // Set a precondition, unless the object is an implicit record that no longer exists. Such a
+    // record is deleted together with the last object that uses it, which is not a conflict.
     if (change.after && (now || !ipam::is_implied(*change.after))) {
       // If the content differs, the precondition fails and the state machine names the conflict.
       const bool is_as_left = now && ipam::has_same_content(*now, *change.after);

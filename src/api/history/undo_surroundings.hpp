@@ -1,7 +1,7 @@
-// Reads the context that the objects of a write had before that write: their networks, the
-// reservations that covered them, and the VLANs and labels that they referred to by name. Only what
-// has changed since then needs a history query, so most undos need none. The UndoSurvey of one undo
-// owns this object. This code does no I/O.
+// Reads the objects that an undo depends on, as they were before the write. These are the networks
+// of the changed objects, the reservations that covered them, and the VLANs and labels that they
+// named. A history query is needed only for an object that has changed since, so most undos need
+// none. UndoSurvey owns this object. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -19,9 +19,9 @@ class UndoSurroundings {
  public:
   explicit UndoSurroundings(ipam::Revision write) : write_(write) {}
 
-  // Records which context the undo needs for one object. `after` is absent if the write removed the
-  // object. `before` and `after` contain the ids from the time of the write, and `latest_ids` maps
-  // those to the current ids.
+  // Records which related objects must be read to restore `before`. `after` is nullopt if the write
+  // removed the object. `before` and `after` contain the ids from the time of the write, and
+  // `latest_ids` maps those ids to the current ones.
   void note(const ipam::StateMachine& state, const ipam::PlanObject& before,
             const std::optional<ipam::PlanObject>& after,
             const std::map<ipam::ObjectId, ipam::ObjectId>& latest_ids);

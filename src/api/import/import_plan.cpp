@@ -74,15 +74,15 @@ std::optional<ipam::Label> explicit_record(const ipam::StateMachine& state, cons
   return label && !label->is_implicit ? label : std::nullopt;
 }
 
-// ---- what rows would change ----
+// ---- the changes that rows would make ----
 
 class FieldDiffer {
  public:
   FieldDiffer(std::vector<ImportChange::Field>& fields, const ipam::RowTerms& terms)
       : fields_(fields), terms_(terms) {}
 
-  // Records a changed field. If `after` equals `in_new`, the default for a new object, it counts as
-  // a change only if the row explicitly resets the field.
+  // Records the field if its value changes. `in_new` is the field's default for a new object. A
+  // change to that default is recorded only if the row explicitly resets the field.
   void text(std::string_view name, const std::string& before, const std::string& after,
             std::string_view in_new = {}) {
     if (after != before && (after != in_new || resets(name)))
@@ -209,7 +209,7 @@ struct Describe {
   }
 };
 
-// Empties the derived fields of a row that would replace the values of an existing object.
+// Clears a row's derived fields if they would overwrite the values of an existing object.
 struct KeepValues {
   const ipam::StateMachine& state;
   const Caller& caller;
@@ -247,7 +247,7 @@ struct KeepValues {
   ipam::FieldNames operator()(auto&) const { return {}; }
 };
 
-// Returns the most specific existing network that the file implies for the row.
+// Returns the most specific network in `plan.implied` that contains the row's first address.
 std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
                                                const transfer::Object& object) {
   const auto* const allocation = std::get_if<AllocationRow>(&object);
@@ -263,8 +263,8 @@ std::optional<ipam::Prefix> implied_network_of(const ImportPlan& plan,
   return std::nullopt;
 }
 
-// Copies the gateway of an implied network, which comes from a table's title for example, to
-// another row for the same network that has no gateway.
+// Copies the gateway from an implied network row to other rows for the same network that have no
+// gateway. An implied row can come from the title of a table, for example.
 void share_implied_gateways(ImportPlan& plan) {
   std::map<std::pair<std::string, ipam::Prefix>, ipam::Address> gateways;
   for (const transfer::Row& row : plan.rows)
@@ -279,8 +279,9 @@ void share_implied_gateways(ImportPlan& plan) {
   }
 }
 
-// The import does not change an existing network, so it reserves the router address that the file
-// gives for that network. `Routers` maps each router's VRF and address to its position in the file.
+// Maps each router's VRF and address to its position in the file. reserve_routers() adds
+// reservations for these addresses, because the import does not set the gateway of an existing
+// network.
 using Routers = std::map<std::pair<std::string, ipam::Address>, std::uint64_t>;
 void reserve_routers(ImportPlan& plan, Routers routers) {
   if (routers.empty()) return;
@@ -322,8 +323,8 @@ bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::Sta
       if (row.vrf.empty()) row.vrf = name;
   };
   for (transfer::Row& row : plan.rows) std::visit(fill, row.object);
-  // The rows are arranged again, because a range may now be in the same VRF as more of the
-  // networks.
+  // Arrange the rows again. Assigning the default VRF may have put a range into the same VRF as
+  // further networks.
   transfer::arrange(plan.rows);
   return true;
 }
@@ -333,8 +334,8 @@ void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const
   if (is_supported && caller.may_change_catalog()) return;
   const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (!transfer::is_catalog_row(row.object)) return false;
-    // A label row that only carries the slug from a network's row is dropped without an error, so
-    // that it does not prevent the import of that network.
+    // Drop a label row without an error if it only carries a slug from a network row. An error
+    // would prevent the import of that network.
     const auto* const label = std::get_if<LabelRow>(&row.object);
     const bool is_only_slug = label != nullptr && label->is_implied &&
                               label->description.empty() && label->metadata.empty();

@@ -1,5 +1,5 @@
-// Compares the rows of a file with the address plan, to find the missing objects that they need and
-// the changes that they would make. This code does no I/O.
+// Compares the rows of an imported file with the address plan. It finds the objects that must be
+// created first, and the changes that the rows would make. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -43,21 +43,22 @@ ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::
 bool apply_default_vrf(ImportPlan& plan, const std::string& vrf, const ipam::StateMachine& state,
                        const Caller& caller);
 // Removes the VLAN and label rows if the cluster cannot store them yet or the caller may not write
-// them. The network rows still imply the records that they need.
+// them. Importing a network still creates its VLAN and labels as implicit records.
 void withhold_catalog_rows(ImportPlan& plan, ipam::CommandVersion version, const Caller& caller);
-// Keeps implied VLAN and label rows from failing the import. A duplicate is reported as ignored, a
-// slug that is taken is derived again, and in the mode `fail` an existing record is left unchanged.
+// Adjusts implied VLAN and label rows so that they cannot make the import fail. A duplicate row is
+// reported as ignored. A slug that is already in use is derived again. In the conflict mode `fail`,
+// an existing record is left unchanged.
 void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& state,
                                  ipam::OnConflict on_conflict);
-// Removes the rows of implied networks that the file also lists or that already exist, and records
-// the existing ones in `plan.implied`. The gateway of an existing network's row becomes a
-// reservation if that address is free.
+// Removes the row of an implied network if the file also lists that network or if the network
+// already exists. Existing networks are recorded in `plan.implied`. If a removed row gives a
+// gateway for an existing network and that address is free, the address is reserved.
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
-// Prepends a row for each VRF that the rows name but that does not exist. Only the VRFs that the
-// caller may see are checked, because the command is refused for any other.
+// Prepends a row for each VRF that the rows name but that does not exist. The function checks only
+// the VRFs that the caller may see, because a command that uses any other VRF is refused.
 void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
-// Removes the addresses whose rows name a network that is in neither the file nor the address plan,
-// because they would end up in a larger network.
+// Refuses an address row if the network that it names is in neither the file nor the address plan.
+// The address would otherwise be imported into a larger network.
 void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
 // Clears the derived values that the mode `update` must not apply to existing objects. From command
@@ -65,12 +66,12 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
 // of a dry run.
 void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
-// Returns the conditions under which each row is applied, or an empty vector if no row has any. The
-// address plan may change before the command is applied, and these conditions keep a row out of any
-// network other than the one that its file names or implies.
+// Returns the preconditions of each row, or an empty vector if no row has any. They ensure that a
+// row is imported only into the network that the file names or implies. They are needed because the
+// address plan may change before the command is applied.
 std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersion version);
 
-// `terms` is empty or has one element for each row.
+// Builds the Import command. `terms` is empty or has one element for each row.
 ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
                         std::vector<ipam::RowTerms> terms);
 

@@ -128,9 +128,9 @@ void write_previewed_rows(JsonWriter& json, const ImportedFile& file,
   json.end_array();
 }
 
-// Finds the row that caused an error of the state machine. The position is 0 (unknown) if the
-// applied command had different rows than `plan`. That happens for a retry when the history no
-// longer has the address plan of the first request.
+// Finds the row that caused an error of the state machine. The result has position 0 (unknown) if
+// the applied command had different rows than `plan`. This happens if a request is retried after
+// the history has dropped the revision that the first attempt used.
 ImportPlan::Refused refused_by_command(const ipam::Error& error, std::uint64_t rows_decided,
                                        const ImportPlan& plan) {
   if (error.operation && rows_decided == plan.rows.size() && *error.operation < rows_decided)

@@ -1,5 +1,5 @@
-// The responses of POST /import: the report, and the problem that lists a file's errors. This code
-// does no I/O.
+// Renders the responses of POST /import: the import report, or a problem document that lists the
+// file's errors. This code does no I/O.
 #pragma once
 
 #include <string_view>
@@ -21,7 +21,8 @@ struct ImportedFile {
   std::vector<ImportChange> changes;  // In a dry run, this has one element for each row of `plan`.
 };
 
-// The first error is the problem's `detail`. REQUIRES: there is an error.
+// Returns a problem document that lists the errors. The first error becomes its `detail`.
+// REQUIRES: `errors` is not empty.
 http::Response problem_with_file(Problem problem, const std::vector<transfer::ReadError>& errors,
                                  const ImportedFile& file);
 

@@ -13,7 +13,7 @@
 
 namespace api {
 
-// The entry of a report's `ignored` list during a rolling upgrade.
+// The text that an import report lists under `ignored` if a rolling upgrade is not finished yet.
 inline constexpr std::string_view catalog_rows_skipped =
     "VLAN and label rows, which were skipped because the cluster cannot store them yet; upgrade "
     "all nodes, then import the file again and skip existing objects";

@@ -16,7 +16,7 @@ ipam::Address highest_address_of(ipam::Family family) {
   return ipam::Prefix{{family, 0}, 0}.last();
 }
 
-// The key of a cursor is the number of a VRF, a hyphen and an address.
+// Parses the key of a cursor, which consists of a VRF's numeric id, a hyphen and an address.
 std::optional<AddressPlace> parse_address_place(std::string_view key) {
   const std::size_t hyphen = key.find('-');
   if (hyphen == std::string_view::npos) return std::nullopt;
@@ -92,7 +92,7 @@ void AddressWalk::begin(const ipam::PinnedView& plan) {
   if (has_cursor && position_ && *position_ <= *after_) move_past(plan, *after_);
 }
 
-// Handles the addresses from the position up to the next start or end of a network.
+// Processes one range of addresses. The range runs from `position_` to the next network boundary.
 void AddressWalk::advance(const ipam::PinnedView& plan) {
   const AddressPlace here = *position_;
   position_ = skip(plan, here);

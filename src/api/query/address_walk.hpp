@@ -44,8 +44,8 @@ class AddressWalk : public ReaderAt {
  protected:
   // This is called in each step before the walk continues. Returning false ends the step.
   virtual bool prepare(const ipam::PinnedView&) { return true; }
-  // Returns the first VRF and address, starting at `from`, that can have an item, or nullopt if
-  // none is left.
+  // Returns the first position at or after `from` that can have an item, or nullopt if none is
+  // left.
   virtual std::optional<AddressPlace> skip(const ipam::PinnedView&, const AddressPlace& from) {
     return from;
   }
@@ -78,7 +78,8 @@ class AddressWalk : public ReaderAt {
   const ipam::AddressRange range_;
   const std::optional<AddressPlace> after_;
   ListBody body_;
-  // Paged copies this list. The copies share one view, so that they all read the same revision.
+  // The view that the list reads. It is a shared pointer because the class Paged copies this list,
+  // and all copies must read the same revision.
   std::shared_ptr<std::optional<ipam::PinnedView>> plan_ =
       std::make_shared<std::optional<ipam::PinnedView>>();
   bool has_begun_ = false;

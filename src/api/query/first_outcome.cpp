@@ -33,26 +33,31 @@ http::Response unpack_refusal(std::string_view text) {
   return response;
 }
 
-// Returns nullptr if the outcome is not a recorded refusal.
+// Returns the error in which a RecordRefusal command stored its response, or nullptr if the outcome
+// is anything else.
 const ipam::Error* recorded_refusal(const ipam::Outcome& outcome) {
   const auto* const error = std::get_if<ipam::Error>(&outcome);
   return error != nullptr && error->code == ipam::ErrorCode::refused_by_api ? error : nullptr;
 }
 
-// A refusal that cannot be recorded, for example during a rolling upgrade. An empty transaction is
-// sent in its place. It replays the outcome of a known key, and otherwise fails and stores nothing.
+// Holds an error response that cannot be stored under the idempotency key, for example during a
+// rolling upgrade. An empty transaction is proposed in place of RecordRefusal. If the idempotency
+// key is known, the state machine replays the stored outcome. Otherwise the transaction fails with
+// `if_key_is_unknown`, and the client gets `response`.
 struct UnrecordedRefusal {
   http::Response response;
   std::optional<ipam::Error> if_key_is_unknown;
 };
 
-// Turns a refusal by `prepare` into a command.
+// Runs `prepare`. If it refuses the request, this function replaces the command with a
+// RecordRefusal that stores the error response.
 Preparation prepare_or_record(Steps& steps, const Prepare& prepare, ipam::CommandVersion version,
                               ipam::Command& command, UnrecordedRefusal& unrecorded) {
   std::optional<http::Response> refusal = co_await prepare(steps, version, command);
-  // A 503 asks the client to try again, so it must not become the outcome of the key.
+  // Do not store a 5xx response under the idempotency key, because the client is expected to retry.
   if (!refusal || refusal->status >= 500) co_return refusal;
-  command.precondition.reset();  // A refusal is not about an object.
+  // Drop the precondition, because RecordRefusal does not change any object.
+  command.precondition.reset();
   command.body = ipam::RecordRefusal{pack_refusal(*refusal)};
   if (version < refusals_are_recorded || ipam::check_limits(command.body, version)) {
     command.body = ipam::Transaction();
@@ -61,7 +66,8 @@ Preparation prepare_or_record(Steps& steps, const Prepare& prepare, ipam::Comman
   co_return std::nullopt;
 }
 
-// Renders an outcome with the VRFs and networks of the first request.
+// Renders a replayed outcome, using the VRFs and networks as they were at the time of the first
+// request.
 Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, PlanReader::Use render,
                                   std::optional<WantedNetworks> wanted,
                                   http::Response without_history) {
@@ -76,8 +82,9 @@ Reading<http::Response> replay_at(Steps& steps, ipam::Revision revision, PlanRea
 
 }  // namespace
 
-// A retry may have no `prepare` step even though its first request had one. This happens if a CIDR
-// was not found at first. Recorded refusals are therefore recognized here, for every write.
+// Renders the outcome of a write, or the error response that was stored under its idempotency key.
+// Every write must check for a stored error, because a retry may have no `prepare` step although
+// its first request had one. This happens if the first request named a CIDR that was not found.
 http::Response rendered(const std::function<http::Response(const ipam::Outcome&)>& render,
                         const ipam::Outcome& outcome, bool replayed) {
   const ipam::Error* const recorded = recorded_refusal(outcome);

@@ -8,7 +8,8 @@
 namespace api {
 namespace {
 
-// IPv4 comes before IPv6.
+// Returns the next address, or nullopt after the last IPv6 address. The last IPv4 address is
+// followed by the first IPv6 address.
 std::optional<ipam::Address> after(const ipam::Address& address) {
   const bool is_ipv4 = address.family == ipam::Family::ipv4;
   if (address.value == (is_ipv4 ? ipam::U128{UINT32_MAX} : ~ipam::U128{0}))
@@ -89,7 +90,7 @@ FreeAround LevelList::free_around(const ipam::Prefix& network, const ipam::State
                                   const ipam::StateMachine& applied) const {
   const ipam::NetworkId parent = *level_.parent;
   FreeAround free;
-  // The parent has been deleted since the list's revision.
+  // Report no free space if the parent has been deleted since the list's revision.
   if (!caller_.network(applied, parent)) return free;
   if (free_from_ < network.base.value)
     free.before = applied.largest_free_block(parent, free_from_, network.base.value - 1);
@@ -103,7 +104,8 @@ FreeAround LevelList::free_around(const ipam::Prefix& network, const ipam::State
   return free;
 }
 
-// Returns the error response if the list does not exist.
+// Sets the position at which the page starts. Returns an error response if the parent or the VRF
+// does not exist, or if `from` or the cursor is invalid.
 std::optional<http::Response> LevelList::begin(const ipam::StateMachine& plan) {
   body_.begin(revision());
   std::optional<ipam::Prefix> whole;  // the prefix that contains all listed networks

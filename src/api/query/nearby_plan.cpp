@@ -12,8 +12,8 @@ const ipam::StateMachine* NearbyPlan::state(const ListReader::View& view, ipam::
     if (!load_unchanged(view.state, at)) {
       wanted_.reset();
     } else if (!blocks_.empty()) {
-      // state.db is queried after memory has been read, so it also supplies the networks that
-      // change in between.
+      // Query state.db only after reading from memory. The query then also returns any network that
+      // changes between the two reads.
       question_ = ipam::AtQuery<ipam::Network>{
           .at = at, .visits_max = list_visits_max, .only_superseded = true};
     }
@@ -103,8 +103,8 @@ bool NearbyPlan::load_unchanged(const ipam::StateMachine& now, ipam::Revision at
   return true;
 }
 
-// Adds the network to the plan. Its VRF is missing only if the history no longer reaches back that
-// far, in which case the read fails anyway.
+// Adds the network to the plan, unless the plan already has it or lacks its VRF. The VRF is missing
+// only if the history no longer reaches back to the revision, and then the read fails anyway.
 void NearbyPlan::load(const ipam::Network& network) {
   if (plan_->network(network.id) == nullptr && plan_->vrf(network.vrf) != nullptr)
     plan_->load_network(network);

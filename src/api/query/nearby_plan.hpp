@@ -1,7 +1,7 @@
 // Reconstructs a few networks as they were at an earlier revision, together with their VRFs,
-// parents and subnets. It reads the current state in memory and the versions that have been
-// replaced since, which is cheaper than loading the complete plan with past_plan.hpp. This code
-// does no I/O and runs on the io thread.
+// parents and subnets. Unchanged networks come from memory, and changed ones from state.db. This is
+// cheaper than loading the complete address plan with past_plan.hpp. This code does no I/O and runs
+// on the io thread.
 #pragma once
 
 #include <map>
@@ -25,8 +25,8 @@ struct WantedNetworks {
   std::set<ipam::VrfId> whole_vrfs = {};
 };
 
-// This class has the same interface as PlanAt, but the resulting plan may contain only the wanted
-// networks.
+// This class has the same interface as PlanAt, but its plan may lack the networks that are not in
+// WantedNetworks.
 class NearbyPlan {
  public:
   // Without an argument, all networks are wanted.

@@ -17,7 +17,7 @@ class PlanReader final : public ReaderAt {
  public:
   // The plan is valid only during the call, and it may have no allocations.
   using Use = std::function<http::Response(const ipam::StateMachine& plan)>;
-  // If `wanted` is given, the plan may contain only those networks.
+  // If `wanted` is given, the plan may lack all other networks.
   PlanReader(std::optional<Moment> moment, Use use,
              std::optional<WantedNetworks> wanted = std::nullopt)
       : ReaderAt(moment), use_(std::move(use)), plan_(std::move(wanted)) {}

@@ -38,8 +38,9 @@ class VrfAt final : public ReaderAt {
   PlanAt plan_;
 };
 
-// Collects all matching reservations before it responds, because the history is ordered by id and
-// the response by address. A network has at most ipam::reservations_max reservations.
+// Reads the matching reservations of a network at an earlier revision. It collects all of them
+// before it responds, because the history is ordered by id but the response is ordered by address.
+// A network has at most ipam::reservations_max reservations.
 class ReservationsAt : public ReaderAt {
  public:
   ReservationsAt(Moment moment, Caller caller, ipam::NetworkId network, Filter filter,

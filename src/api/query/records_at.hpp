@@ -19,8 +19,9 @@ std::shared_ptr<ListReader> read_reservation_at(Moment moment, Caller caller,
                                                 ipam::NetworkId network, ipam::ReservationId id,
                                                 http::Response not_found);
 
-// Returns the error for a read at a revision before `oldest`, where the history of reservations,
-// VLANs or labels begins. Each reader must check this itself, because ReaderAt does not.
+// Returns the error response for a read at a revision before `oldest`. `oldest` is the revision at
+// which the history of reservations, VLANs or labels begins. Each reader must check this limit
+// itself, because ReaderAt does not.
 http::Response history_begins_later(std::string_view plural, ipam::Revision oldest);
 
 }  // namespace api

@@ -33,7 +33,7 @@ std::vector<SearchWord> split_search(std::string_view text) {
   return words;
 }
 
-// Joins a key such as `VLAN` or `site` and the word after it into a term.
+// Converts pairs of words such as `VLAN 120` or `site London` into `key=value` terms.
 std::vector<SearchWord> with_spoken_terms(const std::vector<SearchWord>& words) {
   constexpr std::array<std::string_view, 4> keys = {"site", "tenant", "role", "tag"};
   std::vector<SearchWord> joined;

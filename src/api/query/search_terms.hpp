@@ -1,7 +1,7 @@
-// The text of a search: words and `key=value` terms, all of which an object must match. Double
-// quotes keep spaces in a word or a value. Words such as `VLAN 120` are read both as words and as a
-// term. An object also matches if it contains the complete text, so text that happens to contain a
-// quote or an equals sign can still be found. This code does no I/O.
+// Parses the text of a search into words and `key=value` terms. An object must match all of them.
+// Double quotes keep spaces in a word or a value. `VLAN 120` is tried both as two words and as the
+// term `vlan=120`. An object also matches if it contains the complete search text, so users can
+// search for a quote or an equals sign. This code does no I/O.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,6 @@
-// The rules that apply to every route of both APIs: the required role, the query parameters, the
-// conditional headers, X-Ipam-Min-Revision and X-Ipam-Message.
+// Applies the rules that all routes of the native API and the NetBox API share. They cover the
+// required role, the query parameters, the conditional headers, X-Ipam-Min-Revision and
+// X-Ipam-Message.
 #include <fmt/format.h>
 
 #include <functional>
@@ -16,9 +17,9 @@
 namespace api {
 namespace {
 
-// Returns true if the request may be the retry of a write, so that the role check is left to the
-// state machine. A retry must get its stored response even if the grant that allowed the first
-// request has been deleted. The state machine still refuses a write that is not a retry.
+// Returns true if the request may be the retry of a write. The role check is then left to the state
+// machine. A retry must get its stored response even if the caller's grant has been deleted since
+// the first request. The state machine still refuses an unauthorized write that is not a retry.
 bool may_be_retry(const Route& route, const http::Request& request, const Caller& caller) {
   return caller.has_grants && route.has(Trait::keyed) &&
          ipam::includes(ipam::Role::editor, route.access.role.value_or(ipam::Role::admin)) &&
@@ -85,7 +86,7 @@ base::Result<Query, http::Response> read_query(const Route& route, const http::R
   return Query::parse(request.query, known, route.filters, is_other_filter);
 }
 
-// Returns nullptr if the action has no command.
+// Returns the command in the action, or nullptr if the action has none.
 ipam::Command* command_in_action(Body& body) {
   if (auto* const write = std::get_if<Write>(&body)) return &write->command;
   if (auto* const dry_run = std::get_if<DryRun>(&body)) return &dry_run->command;
@@ -98,7 +99,8 @@ void set_write_message(const http::Request& request, Body& body) {
   const std::string* const header = request.header("X-Ipam-Message");
   if (header == nullptr || header->empty()) return;
   Complaint complaint;
-  // Raft changes the membership without a command, so the message would be lost.
+  // Refuse a message for a membership change. Such a change has no command that could store the
+  // message.
   if (std::holds_alternative<ChangeMembers>(body))
     complaint = "a change of the cluster's members or leader cannot have a message. Remove the "
                 "header X-Ipam-Message";

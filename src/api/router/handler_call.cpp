@@ -10,9 +10,9 @@
 namespace api {
 namespace {
 
-// Returns true if the body is parsed as fields. The body of a DELETE is normally ignored. If it
-// mentions dry_run, it is parsed like any other body, because a client that asks for a dry run must
-// never delete anything.
+// Returns true if the request body must be parsed into Fields. The body of a DELETE is normally
+// ignored, but it is parsed if it mentions dry_run. Ignoring that field would turn a dry run into a
+// real deletion.
 bool has_fields(const Route& route, const Call& call) {
   if (route.has(Trait::own_body)) return false;
   return route.has_json_body() || call.object != nullptr ||
@@ -20,7 +20,8 @@ bool has_fields(const Route& route, const Call& call) {
           call.request.body.find("dry_run") != std::string::npos);
 }
 
-// A successful dry run has status 200, and no headers that describe a stored object.
+// Converts a write's response into the response for a dry run. The status of a success becomes 200,
+// and the Location and ETag headers are removed.
 http::Response as_preview(http::Response response) {
   if (response.status == 204) return json_response(200, R"({"dry_run":true})");
   if (response.status == 201) response.status = 200;
@@ -44,7 +45,8 @@ Fields read_fields(const Route& route, const Call& call) {
 }
 
 Body call_handler(const Route& route, Call call, Fields fields) {
-  // An invalid body is only recorded here, so that the handler can report an unknown id first.
+  // Record unknown fields, but do not respond yet. An unknown id in the path takes precedence, and
+  // the handler reports it.
   fields.refuse_unknown(route, call);
   call.body = &fields;
   if (route.has(Trait::dry_run)) {

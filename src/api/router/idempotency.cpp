@@ -13,8 +13,9 @@
 namespace api {
 namespace {
 
-// A stored response is replayed only for the same request and the same visible VRFs. The response
-// to a person is replayed only to that person. This hash is stored, so it must never change.
+// Returns the hash that a retry must match to get the stored response. It covers the request, the
+// caller's visible VRFs and, for a person, the person's identity. The hash is stored on disk, so
+// its computation must never change.
 std::uint64_t hash_of_request(const http::Request& request, const Caller& caller) {
   ipam::Digest digest;
   digest.add(http::to_string(request.method));

@@ -8,8 +8,8 @@
 namespace api {
 namespace {
 
-// Returns true if the slash separates an address from a prefix length, so that it does not end a
-// path segment. This is needed because proxies decode %2F to a slash.
+// Returns true if the slash is part of a CIDR such as 10.0.0.0/24. Such a slash does not end a path
+// segment. Clients cannot rely on escaping it, because proxies decode %2F to a slash.
 bool is_slash_of_cidr(std::string_view path, std::size_t slash) {
   return slash != std::string_view::npos && path.find_first_of(".:") < slash &&
          path.find_first_of("0123456789", slash) == slash + 1;

@@ -32,8 +32,9 @@ class RouteMatcher {
 
   std::span<const Route> routes() const { return routes_; }
 
-  // In both functions, the path is relative to the root of the API and has no trailing slash.
-  // HEAD finds the route of GET, and the HTTP session leaves out the body of its response.
+  // Returns the route for a request. A HEAD request gets the GET route, and the HTTP session omits
+  // the response body. Here and in allowed_methods(), `path` is relative to the root of the API and
+  // has no trailing slash.
   RouteMatch find(http::Method method, std::string_view path) const;
   // Returns the value for an Allow header, or an empty string if no route has this path.
   std::string allowed_methods(std::string_view path) const;
@@ -43,11 +44,12 @@ class RouteMatcher {
   // counts as a segment.
   struct Segments {
     static constexpr std::size_t count_max = 5;  // No pattern has more segments.
-    // This is count_max + 1 if the path has more segments.
+    // The number of segments. It is count_max + 1 for any path with more than count_max segments.
     std::size_t count = 0;
     std::array<std::string_view, count_max> parts{};
   };
-  // The search compares the method and the count first, so they are stored next to each other.
+  // The method and the path pattern of one route. The method is stored next to the segment count,
+  // because the search compares these two first.
   struct Pattern {
     http::Method method;
     Segments segments;

@@ -35,8 +35,8 @@ std::string_view string_in(const boost::json::value& value) {
   return text != nullptr ? std::string_view(text->data(), text->size()) : std::string_view();
 }
 
-// Returns the elements of the field if it is an array, the single value if it is not, and an empty
-// span if the field is absent.
+// Returns the values of a field as a span. An array gives its elements, any other value gives one
+// element, and an absent field gives none.
 std::span<boost::json::value> values_in(boost::json::object& object, std::string_view name) {
   boost::json::value* const field = object.if_contains({name.data(), name.size()});
   if (field == nullptr) return {};
@@ -54,7 +54,8 @@ bool has_cidr_in(boost::json::object& object, std::string_view name) {
   return !name.empty() && std::ranges::any_of(values_in(object, name), looks_like_cidr, string_in);
 }
 
-// Returns the field that holds the networks of an operation. It is empty if there is none.
+// Returns the name of the field in which a transaction operation names its networks, or an empty
+// string if it has no such field.
 std::string_view network_field_of(const boost::json::object& operation) {
   static const auto by_name = [] {
     std::map<std::string_view, std::string_view> fields;
@@ -121,9 +122,9 @@ class RequestWithCidrs {
     return std::nullopt;
   }
 
-  // Calls the handler, and must be called only once. The handler runs even after a failed lookup,
-  // because it reports invalid fields, and because a retry needs its `render` function to show the
-  // stored outcome.
+  // Calls the handler and returns its action. Call this only once. The handler runs even if the
+  // lookup ended in `failure`, for two reasons: the handler reports invalid fields, and a retry
+  // needs the handler's `render` function to show the stored outcome.
   Body action(const std::optional<http::Response>& failure) {
     const http::Request with_ids = insert_ids();
     const Query query(std::move(parameters_));
@@ -173,20 +174,20 @@ class RequestWithCidrs {
       if (is_cidr_parameter(parameter)) add(parameter.second, {&parameter.second, vrf});
   }
 
-  // Collects the CIDRs in the field `name`. The field `vrf_field`, which says which VRF they are
-  // in, is removed because the handler does not accept it.
+  // Collects the CIDRs in the field `name`. The field `vrf_field` gives the VRF of these CIDRs. It
+  // is removed from the object, because the handler does not accept it.
   void find_in_field(boost::json::object& object, std::string_view name, const char* vrf_field,
                      std::optional<std::uint32_t> operation) {
     if (!has_cidr_in(object, name)) return;
     const std::optional<std::string> vrf = string_field(object, vrf_field);
-    // Erasing moves other fields, so pointers to them are taken afterwards.
+    // Erase the VRF field before taking pointers to other fields, because erasing moves them.
     if (vrf) object.erase(vrf_field);
     if (!refer_to_created(object.at({name.data(), name.size()}), vrf))
       add_values(values_in(object, name), {{}, vrf, vrf_field, operation});
   }
 
-  // Collects the CIDRs in `where`. As in the query string of a list, the first `vrf` says which VRF
-  // they are in, and also remains a filter.
+  // Collects the CIDRs in `where.network_id`. The first value of `where.vrf` gives their VRF, as in
+  // the query string of a list. `where.vrf` also stays in effect as a filter.
   void find_in_where() {
     boost::json::object* const where = where_of(fields_.members());
     if (where == nullptr) return;
@@ -212,7 +213,8 @@ class RequestWithCidrs {
     }
   }
 
-  // Replaces a single CIDR by a reference if an earlier operation creates that network.
+  // Replaces a CIDR with a reference such as $0.id if an earlier operation creates that network.
+  // Returns true if it did.
   bool refer_to_created(boost::json::value& field, const std::optional<std::string>& vrf) const {
     const auto prefix = parse_cidr(string_in(field));
     const auto creator =
@@ -223,8 +225,8 @@ class RequestWithCidrs {
   }
 
   // Returns a copy of the request with ids in place of the CIDRs. A list builds the link to its
-  // next page from this copy, so that the next page shows the same network even if its CIDR has
-  // changed by then.
+  // next page from this copy. The next page then shows the same network, even if the network's CIDR
+  // has changed.
   http::Request insert_ids() {
     const std::string given_id = id_;
     for (const Cidr& cidr : cidrs_)

@@ -12,7 +12,7 @@
 namespace api {
 namespace {
 
-// Returns the path below /api/v1, or nullopt if it is elsewhere.
+// Returns the part of the path after /api/v1, or nullopt if the path is outside the API.
 std::optional<std::string_view> below_prefix(std::string_view path) {
   if (path == "/") return "";
   if (path.ends_with('/')) path.remove_suffix(1);
@@ -72,7 +72,7 @@ const Route* find_route(const http::Request& request) {
 Action route(const http::Request& request, const Identity& identity,
              std::optional<ipam::TimeMs> now) {
   const RouteMatch found = match_native_route(request.method, request.path);
-  // Authentication comes first, also for a route that does not exist.
+  // Report a failed authentication first, even if the route does not exist.
   if (const auto* const denial = std::get_if<Denial>(&identity))
     return {0, Answer{denied(*denial)}, found.route};
   if (const auto* const forbidden = std::get_if<Forbidden>(&identity))

@@ -42,7 +42,7 @@ Body get_index(const Call&) {
   return Answer{json_response(200, std::move(body))};
 }
 
-// GET /api/v1 and the Allow header list the routes in this order.
+// Returns all routes. GET /api/v1 and the Allow header list the routes in this order.
 Routes all_native_routes() {
   Routes all = {{.method = http::Method::get,
                  .pattern = "",

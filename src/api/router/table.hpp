@@ -9,7 +9,7 @@ namespace api {
 
 inline constexpr std::string_view api_prefix = "/api/v1";
 
-// The patterns of these routes are below api_prefix.
+// Returns the routes of the native API. Their patterns are relative to api_prefix.
 const RouteMatcher& native_routes();
 
 }  // namespace api

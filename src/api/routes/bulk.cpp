@@ -1,9 +1,9 @@
 // POST /bulk: applies one operation to every object that matches a filter or is in a list of ids.
 //
-// The objects are first found in short steps (the survey). Immediately before the command is
-// proposed, each of them is checked again and becomes an operation of one transaction. Each
-// operation requires the revision that was checked, so an object that changes in between fails the
-// whole request.
+// A survey first finds the objects in short steps. Immediately before the command is proposed, each
+// object is checked again and gets an operation in one transaction. Each operation has the object's
+// revision as its precondition. The whole request therefore fails if an object changes before the
+// transaction is applied.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -28,7 +28,8 @@ namespace {
 
 constexpr std::string_view bulk_move_op = "allocation.move";
 constexpr std::size_t bulk_body_bytes_max = 512u << 10;  // enough for operations_max ids
-// Every operation holds a copy of the new values. All copies must fit into one log entry.
+// The maximum total size of the transaction's operations. Every operation holds a copy of the new
+// values, and all operations must fit into one log entry.
 constexpr std::size_t bulk_copies_bytes_max = 8u << 20;
 constexpr ipam::CommandVersion transactions_omit_results = 4;
 
@@ -58,7 +59,7 @@ BulkObject bulk_summary(const ipam::Vlan& vlan) {
   return {ipam::to_string(vlan.id), ipam::to_string(vlan.place()), vlan.name};
 }
 
-// What a request selects and changes, and what has been found so far.
+// The state of one bulk request: its selection, its change, and the objects found so far.
 struct BulkChange {
   Caller caller;
   Filter filter;
@@ -152,7 +153,8 @@ ipam::Operation bulk_operation(const BulkChange& change, const Object& object) {
   return operation;
 }
 
-// Fills in the operations, and returns the first listed id that does not exist.
+// Adds one operation to the transaction for each selected object. If the request lists an id that
+// is not found, returns that id.
 template <class Object>
 std::optional<std::string> add_bulk_operations(BulkChange& change, const ipam::StateMachine& state,
                                                ipam::Transaction& transaction) {
@@ -177,12 +179,13 @@ std::shared_ptr<ListReader> make_bulk_survey(std::shared_ptr<BulkChange> change,
 
 struct BulkType {
   std::string_view name;
-  std::string_view ending;  // the operation that is offered besides "update"
+  // The name of the operation that removes an object, such as "delete" or "release".
+  std::string_view ending;
   std::string_view id_prefix;
   ipam::Table table;
   Problem not_found;
-  // The pattern of the list route whose filters `where` accepts. If this is empty, the request must
-  // give ids.
+  // The path of the list route for this type, such as "/networks". `where` accepts the filters of
+  // that route. If the path is empty, the request must give ids.
   std::string_view list;
   decltype(&make_bulk_survey<ipam::Network>) survey;
   decltype(&add_bulk_operations<ipam::Network>) add_operations;
@@ -274,9 +277,9 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
   return std::nullopt;
 }
 
-// Inserts the allocation of each host's new address before the release of its old address. The
-// hosts are processed in address order, so that they keep that order. Returns an error response if
-// a host cannot be moved.
+// Completes a move by adding operations that allocate the new addresses. Each host's new address is
+// allocated before its old address is released. The hosts are processed in address order, so they
+// keep their order. Returns an error response if a host cannot be moved.
 std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove& move,
                                              const ipam::StateMachine& state,
                                              ipam::Transaction& transaction) {
@@ -307,8 +310,9 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
   return std::nullopt;
 }
 
-// Only a dry run lists the ids and titles of the objects, because a retry may match different
-// objects. The new addresses of a move come from the stored outcome, which is the same for a retry.
+// Writes the `objects` array of the response. Only a dry run includes ids and titles, because the
+// retry of a real change may match different objects. The new addresses of a move come from the
+// stored outcome, so a retry gets the same addresses.
 void write_bulk_objects(JsonWriter& json, const BulkChange& change,
                         std::span<const ipam::Outcome> outcomes, bool dry_run) {
   json.key("objects");
@@ -351,8 +355,8 @@ http::Response bulk_report(const BulkChange& change, std::span<const ipam::Outco
   return json_response(200, std::move(body));
 }
 
-// Builds the transaction. If there is nothing to propose, it returns the response to the request
-// instead.
+// Builds the transaction in `command`. Returns a response for the client if there is nothing to
+// propose.
 std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& type, bool dry_run,
                                            const ipam::StateMachine& state,
                                            ipam::CommandVersion version, ipam::Command& command) {

@@ -51,7 +51,8 @@ constexpr int first_host = 10;
 constexpr int first_in_pool = 180;
 constexpr int last_in_pool = 239;
 
-// These MAC addresses are locally administered, so they belong to no manufacturer.
+// Returns a MAC address for a demo host. It is a locally administered address, so it belongs to no
+// manufacturer.
 std::string demo_mac(int site, int vid, int host) {
   return fmt::format("02:00:00:{:02x}:{:02x}:{:02x}", site, vid, host);
 }
@@ -153,7 +154,8 @@ DemoRequest vlan_hosts(const DemoSite& site, const DemoVlan& vlan, json::array& 
   return demo_transaction(std::move(operations));
 }
 
-// Makes the changes of a working day in the office network, which then fill the history.
+// Adds requests that imitate a day of work in the office network, so that the demo has a history to
+// show.
 void add_daily_work(std::vector<DemoRequest>& requests) {
   const auto allocate = [&requests](json::object fields) {
     fields["network_id"] = demo_first_network;

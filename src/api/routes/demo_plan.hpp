@@ -1,6 +1,6 @@
-// Describes the address plan of an imaginary company as the API requests that create it. `ipam
-// demo` sends them, and GET /sample-plan joins the transactions among them into one. This code does
-// no I/O.
+// Defines the API requests that create the address plan of an imaginary company. `ipam demo` sends
+// these requests. GET /sample-plan combines their transactions into a single transaction. This code
+// does no I/O.
 #pragma once
 
 #include <boost/json/object.hpp>

@@ -1,5 +1,5 @@
-// GET /fields: the tags, metadata keys and metadata values that one type of object uses, with
-// counts. Forms take their suggestions from it.
+// GET /fields lists the tags, metadata keys and metadata values that one type of object uses, with
+// counts. Forms in the web UI offer them as suggestions.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -67,9 +67,10 @@ class FieldCounter : public PinnedReader {
     return response();
   }
 
-  // Returns the kind of label from which the values can be read if there are too many objects to
-  // examine. That works for tags and for a single documented metadata key. Labels cover all VRFs,
-  // so a VRF-limited token cannot use this shortcut.
+  // Returns a label kind if the values should be counted from the labels of that kind. This
+  // shortcut is used when there are too many objects to examine. It works for tags, and for a
+  // single metadata key that has labels, such as `site`. A VRF-limited token cannot use it, because
+  // labels cover all VRFs.
   std::optional<ipam::LabelKind> label_kind_to_read(const ipam::StateMachine& state) const {
     std::size_t objects = 0;
     if (wanted_.table == ipam::Table::networks) objects = state.network_count();
@@ -82,7 +83,8 @@ class FieldCounter : public PinnedReader {
     return kind;
   }
 
-  // Returns false if the step or the request must end before the object with this id.
+  // Returns true if the object with this id may be examined. Returns false if the step or the
+  // request has reached its limit.
   bool goes_on_at(std::uint64_t id, bool is_counted) {
     position_ = id;
     is_paused_ = entries_++ >= field_step_entries;

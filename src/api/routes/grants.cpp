@@ -17,7 +17,7 @@
 namespace api {
 namespace {
 
-// An empty string is written as null.
+// Writes one field of a grant's scope. An empty string is written as null.
 void write_scope_part(JsonWriter& json, std::string_view key, std::string_view value) {
   if (value.empty())
     json.null(key);
@@ -64,7 +64,8 @@ http::Response grant_not_found(std::string_view id) {
 
 using OptionalNetwork = base::Result<std::optional<NetworkName>, http::Response>;
 
-// Reads the parameter `network`, which is an id, or a CIDR that `vrf` may qualify.
+// Reads the parameter `network`, which is an id or a CIDR. The parameter `vrf` can give the VRF of
+// a CIDR.
 OptionalNetwork read_network_parameter(const Call& call) {
   const std::string* const text = call.query.find("network");
   const std::string* const vrf = call.query.find("vrf");
@@ -79,8 +80,8 @@ OptionalNetwork read_network_parameter(const Call& call) {
                                    vrf != nullptr ? std::optional(parse_vrf(*vrf)) : std::nullopt));
 }
 
-// Responds with the result of `render`, which receives the position of the network in the parameter
-// `network`, or nullopt if that parameter is absent.
+// Looks up the network that the parameter `network` names, and responds with the result of
+// `render`. `render` receives the network's ipam::Position, or nullopt if the parameter is absent.
 template <class Render>
 Body read_with_position(const Call& call, Consistency consistency, Render render) {
   auto name = read_network_parameter(call);
@@ -121,8 +122,8 @@ Body get_grant(const Call& call) {
               }};
 }
 
-// Refuses an empty value, which would silently widen the grant, for example if a script has an
-// unset variable.
+// Reads one field of a grant's scope. An empty value is refused, because it would silently widen
+// the grant. An unset variable in a script could produce such a value.
 std::string read_scope_text(Fields& fields, std::string_view name, std::size_t bytes_max) {
   std::string text = fields.text(name, bytes_max);
   if (fields.has(name) && text.empty())

@@ -1,5 +1,5 @@
-// GET /networks/{id}/map divides a network into equal parts and reports how each part is used, so
-// the response for a /8 is no larger than for a /24.
+// GET /networks/{id}/map divides a network into equal parts and reports how each part is used. The
+// size of the response therefore does not grow with the network.
 #include <algorithm>
 
 #include "api/core/problems.hpp"

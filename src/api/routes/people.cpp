@@ -12,7 +12,7 @@
 namespace api {
 namespace {
 
-// The limit is this high because Microsoft Entra ID's authorization codes have more than 1,000
+// The maximum length of an authorization code. Codes from Microsoft Entra ID have more than 1,000
 // characters.
 constexpr std::size_t code_bytes_max = 8192;
 constexpr std::size_t verifier_bytes_max = 128;  // RFC 7636 §4.1
@@ -22,7 +22,7 @@ Body start_sign_in(const Call& call) {
   return AskProvider{};
 }
 
-// The error message never quotes the value, because the value is a secret.
+// Reads a field that holds a secret. The error message never quotes the value.
 std::string read_sign_in_secret(Fields& fields, std::string_view name, std::size_t bytes_max) {
   std::string text = fields.unchecked_text(name).value_or("");
   const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };

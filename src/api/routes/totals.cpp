@@ -60,8 +60,8 @@ struct GroupTotals {
   }
 };
 
-// The set of networks is read at one revision, but their statistics are current, as with
-// `stats=true`.
+// Computes the totals. It reads the set of networks at one revision but uses their current
+// statistics, like a network list with `stats=true`.
 class TotalsList final : public PinnedReader {
  public:
   TotalsList(std::string key, Filter filter, Caller caller)
@@ -106,7 +106,8 @@ class TotalsList final : public PinnedReader {
   Candidates candidates_;
   bool has_begun_ = false;
   std::optional<std::uint64_t> position_ = 1;  // nullopt once the counting has ended
-  // The bool in the key sorts the group of networks without a value last.
+  // The totals of each group. The key is (has no value, value), so the networks without a value
+  // come last.
   std::map<std::pair<bool, std::string>, GroupTotals> groups_;
   ListBody body_{PageRequest()};
 };

@@ -22,7 +22,8 @@ bool is_service_time(ipam::TimeMs time) { return time >= 0 && time < 253'402'300
 
 bool is_service_text(const std::string& text) { return as_service_text(text) == text; }
 
-// This function stops at the first invalid element, so a short input cannot take much memory.
+// Decodes a list and checks each element with `is_allowed`. Decoding stops at the first invalid
+// element, so that a short input cannot use much memory.
 template <class Element, class Check>
 void get_checked(base::Decoder& in, std::vector<Element>& elements, Check is_allowed) {
   const std::size_t count = in.count(1);
@@ -35,9 +36,9 @@ void get_checked(base::Decoder& in, std::vector<Element>& elements, Check is_all
 
 }  // namespace
 
-// The reporter is part of the key, so that people who share one token get separate entries. It is
-// omitted if there is no token, because the reporter's name then depends on how the database was
-// opened.
+// The ID is a hash of the token, the service name and the reporter. Including the reporter gives
+// separate entries to people who share one token. The reporter is omitted if there is no token,
+// because its name then depends on how the database was opened.
 std::string service_id(const Service& service) {
   const std::string key = fmt::format("{}/{}/{}", service.token.value(), service.name,
                                       service.token ? service.reporter : "");

@@ -1,5 +1,6 @@
-// Defines an entry of the table of services, and the format in which a node saves entries and sends
-// them to other nodes. This code does no I/O, and it treats the bytes as untrusted.
+// Defines an entry of the service table and its binary format. A node uses this format to save
+// entries and to send them to other nodes. The decoder treats the bytes as untrusted. This code
+// does no I/O.
 //
 // Format version 1 consists of the version (one byte), the fields() of a ServiceBatch as
 // base/codec.hpp writes them, and the CRC32C of everything before it (four bytes).
@@ -17,10 +18,11 @@
 
 namespace api {
 
-// Any viewer can report, so the table needs limits that protect the memory of the nodes.
+// The maximum numbers of entries, in total and per token. They protect the memory of the nodes,
+// because any caller with the role viewer can send reports.
 inline constexpr std::size_t services_max = 2048;
 inline constexpr std::size_t services_per_token_max = 256;
-// A full table with the largest reports is smaller than this.
+// The maximum size of an encoded batch. It is enough for a full table of the largest reports.
 inline constexpr std::size_t service_batch_bytes_max = services_max * 5 * 1024;
 
 struct Service {
@@ -42,14 +44,16 @@ struct Service {
   friend bool operator==(const Service&, const Service&) = default;
 };
 
-// Every node computes the same ID from the token and the name, so IDs need no coordination.
+// Returns the ID of the entry. Every node derives the same ID from the token and the name, so IDs
+// need no coordination.
 std::string service_id(const Service& service);
 
 // Returns true if the entry satisfies all limits of service_report.hpp.
 bool is_within_limits(const Service& service);
 
 struct ServiceBatch {
-  // All times in the batch come from the clock of the node that wrote it.
+  // The time at which the batch was written. All times in the batch come from the clock of the
+  // writing node.
   ipam::TimeMs written_at = 0;
   std::vector<Service> services = {};
   std::vector<std::string> removed_ids = {};

@@ -56,7 +56,8 @@ std::optional<std::uint64_t> service_number_of(const boost::json::value& value, 
   return static_cast<std::uint64_t>(*number);
 }
 
-// Unlike Fields::whole_number(), this accepts zero.
+// Reads the field `seconds_since_success`. Fields::whole_number() is not used, because it refuses
+// zero.
 std::optional<std::uint64_t> read_success_age(Fields& fields) {
   constexpr std::string_view name = "seconds_since_success";
   if (!fields.has(name)) return std::nullopt;

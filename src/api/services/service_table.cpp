@@ -116,8 +116,8 @@ bool ServiceTable::remove(const std::string& id) {
   return true;
 }
 
-// If the queue is full, the oldest change is dropped. Only a client that keeps adding and removing
-// entries can fill it.
+// Queues a changed entry for sending to the other nodes. If the queue is full, the oldest change is
+// dropped. The queue fills only if a client keeps adding and removing entries.
 void ServiceTable::add_news(const std::string& id) {
   if (std::ranges::find(news_, id) != news_.end()) return;
   if (news_.size() == 2 * services_max) news_.pop_front();

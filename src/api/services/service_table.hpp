@@ -1,7 +1,7 @@
-// Holds the latest report of every service. Each node has its own table, which is not replicated by
-// Raft: a report per minute would fill the log, and failures must be visible without a leader. The
-// table does no I/O. The server's ServiceKeeper owns it on the io thread, saves it, and sends its
-// changes (called news) to the other nodes.
+// Holds the latest report of every service. Each node has its own table. Raft does not replicate
+// the table, because a report per minute would fill the log, and because failures must be visible
+// without a leader. The server's ServiceKeeper owns the table on the io thread, saves it, and sends
+// its changes (called news) to the other nodes. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -44,7 +44,7 @@ class ServiceTable {
 
   // ---- The other nodes ----
 
-  // Returns the oldest service_news_max changes that have not been sent. Several reports of one
+  // Returns the oldest unsent changes, at most service_news_max of them. Several reports of one
   // service count as one change, so a client cannot flood the cluster's connections.
   std::optional<ServiceBatch> take_news(ipam::TimeMs now);
   // Stores a batch from another node and converts its times to this node's clock. These changes are
@@ -57,8 +57,9 @@ class ServiceTable {
   ServiceBatch take_for_saving(ipam::TimeMs now);
   // REQUIRES: the table is empty.
   void load(ServiceBatch saved);
-  // Removes the entries that have been silent for too long. If the clock jumped back, it also
-  // resets times that now lie in the future, because they would delay the detection of silence.
+  // Removes the entries that have been silent for too long. If the clock jumped back, this also
+  // resets timestamps that are now in the future. Such timestamps would delay the detection of a
+  // silent service.
   void advance_to(ipam::TimeMs now);
 
  private:

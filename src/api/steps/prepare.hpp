@@ -1,5 +1,5 @@
-// Builds the `prepare` step of a write (core/action.hpp) from a plain function, for the writes that
-// need no separate coroutine. This code does no I/O.
+// Helpers that build the `prepare` step of a write (core/action.hpp) from a plain function, so that
+// simple writes need no coroutine of their own. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -18,8 +18,9 @@ using CompleteCommand = std::function<std::optional<http::Response>(
 
 Prepare in_one_step(CompleteCommand complete);
 
-// Performs the steps of `survey` first. If it responds with 204, `complete` is called in its last
-// step. Any other response of the survey is the response to the request.
+// Returns a `prepare` step that runs `survey` and then `complete`. The survey signals success with
+// status 204, and `complete` then runs in the same step. Any other response of the survey is sent
+// to the client.
 Prepare after_survey(std::shared_ptr<ListReader> survey, CompleteCommand complete);
 
 // Lets `amend` change the response, for example to add a warning. `amend` receives the state after

@@ -2,7 +2,8 @@
 
 namespace api {
 
-// Runs a coroutine from one suspension to the next in each step.
+// Adapts a coroutine to the ListReader interface. Each step runs the coroutine until its next
+// suspension.
 class CoroutineReader final : public ListReader {
  public:
   using Start = std::function<Reading<http::Response>(Steps&)>;

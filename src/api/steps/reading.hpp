@@ -1,9 +1,9 @@
-// Lets a read that takes several steps be written as a coroutine. make_reader() turns it into a
-// ListReader, which is all that the server sees. Asio's coroutines are not used, because this code
-// is pure. It lives on the io thread.
+// Support for writing a multi-step read as a coroutine. make_reader() wraps the coroutine in a
+// ListReader, so the server does not need to know about coroutines. This code runs on the io
+// thread. It does no I/O, so it does not use Asio's coroutines.
 //
-// Writes are applied while a coroutine is suspended. It must not keep a pointer, a reference or an
-// iterator into the state across `co_await`. The other rules in src/README.md apply as well.
+// A coroutine must not keep a pointer, a reference or an iterator into the state across `co_await`,
+// because writes are applied while it is suspended. The other rules in src/README.md apply as well.
 #pragma once
 
 #include <coroutine>
@@ -20,9 +20,9 @@
 
 namespace api {
 
-// The result of a coroutine. The coroutine starts when it is called, and its caller must await it
-// at once. Destroying a Reading destroys its coroutine and those that it is waiting for.
-// A parameter may be a reference to the Steps or to a variable of the awaiting coroutine.
+// The return type of a read coroutine. The coroutine starts when it is called, and its caller must
+// await it at once. Destroying a Reading destroys its coroutine and any coroutines that it awaits.
+// A coroutine may take references to the Steps object and to variables of the awaiting coroutine.
 template <class Result = void>
 class [[nodiscard]] Reading;
 
@@ -77,13 +77,14 @@ class Steps {
   std::coroutine_handle<> waiting_;         // This is the innermost suspended coroutine.
   std::optional<ListReader::Step> step_;    // The server performs this next.
   std::optional<ipam::HistoryAnswer> answer_;
-  ListReader* inner_ = nullptr;  // This is the argument of read(), until it has responded.
+  // The reader that was passed to read(). It is reset when that reader has responded.
+  ListReader* inner_ = nullptr;
   std::optional<http::Response> response_;
 };
 
-// Turns a coroutine into a ListReader. `start` is a plain function that calls the coroutine, and it
-// is called in the first step. `start` lives as long as the coroutine, so the coroutine may refer
-// to the captures of `start`.
+// Wraps a coroutine in a ListReader. The first step calls `start`, which is a plain function that
+// calls the coroutine. The coroutine may refer to the captures of `start`, because `start` outlives
+// it.
 std::shared_ptr<ListReader> make_reader(std::function<Reading<http::Response>(Steps&)> start);
 
 // The overload for a coroutine whose result is not a response. The reader stores the result in
@@ -116,7 +117,8 @@ template <class Result>
 class [[nodiscard]] Reading {
  public:
   struct promise_type : ReadingResult<Result> {
-    // A coroutine that ends without having been suspended returns to its caller like a function.
+    // Resumes the awaiting coroutine when this one ends. If this one was never suspended, `caller`
+    // is a no-op, and control returns as from a normal function.
     struct ResumeCaller : std::suspend_always {
       std::coroutine_handle<> await_suspend(std::coroutine_handle<promise_type> ended) noexcept {
         return ended.promise().caller;

@@ -28,8 +28,8 @@ ipam::VrfId vrf_left_by(const ipam::Change& change) {
   return put != nullptr ? put->left : ipam::VrfId();
 }
 
-// The changes are visited from last to first. A network was in its present VRF unless a later
-// change moved it.
+// Visits the changes from last to first, to track networks that moved. A change belongs to its
+// network's current VRF, unless a later change moved the network.
 std::vector<ipam::VrfId> places_of(const std::vector<ipam::Change>& changes,
                                    const ipam::StateMachine& after) {
   std::vector<ipam::VrfId> places(changes.size());

@@ -15,7 +15,8 @@ struct Viewer {
   std::string client = {};  // The watch counts against this client's quota.
 };
 
-// Returns the network that the change affects or whose addresses it affects, if there is one.
+// Returns the id of the network that the change affects, directly or through one of its addresses.
+// Returns an empty id if there is none.
 ipam::NetworkId network_of(const ipam::Change& change);
 // If the change moved a network to another VRF, this returns the old VRF. Otherwise it returns an
 // empty id.

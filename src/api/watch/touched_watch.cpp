@@ -80,8 +80,9 @@ class TouchedWatches::Watcher : public http::BodySource {
     is_more_ = true;
     networks_.clear();
   }
-  // Notes that the grants have changed. This concerns callers with grants, people who may be
-  // getting their first grant, and admins, who can list all grants. Other tokens are not notified.
+  // Records that the grants have changed, if this watcher needs to know. Three kinds of callers are
+  // notified: callers with grants, people (who may have received their first grant), and admins
+  // (who can list all grants).
   void add_grants(ipam::Revision revision) {
     const Caller& caller = viewer_.caller;
     if (!caller.has_grants && !caller.is_person && !caller.has_role(ipam::Role::admin)) return;

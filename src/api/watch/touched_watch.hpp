@@ -29,11 +29,14 @@ class TouchedWatches {
 
   void publish(ipam::Revision revision, const std::vector<ipam::Change>& changes,
                const std::vector<ipam::VrfId>& places);
-  // Continues at `revision` without knowing the changes that were skipped.
+  // Moves all streams to `revision`. Use this when the changes up to that revision are not
+  // available.
   void restart(ipam::Revision revision);
   // Advances the time, and sends an event to each watcher that is due and has changes.
   void tick(std::uint32_t ms);
-  void keep_alive(const DenialOf& denial_of);  // See WatchHub::keep_alive().
+  // Sends a keep-alive comment on waiting streams, and ends the streams whose token is no longer
+  // valid.
+  void keep_alive(const DenialOf& denial_of);
   void close();
 
   // Starts a stream. Past changes are not stored, so if `since` is before `applied`, the first

@@ -10,9 +10,8 @@
 namespace api {
 namespace {
 
-// Watchers need time to read a large event, and later events must not evict it meanwhile. While the
-// ring holds such an event, the ring and its rendered texts may therefore grow by the factor
-// ring_stretch.
+// While the ring holds an event of at least large_event_bytes, the ring may grow by the factor
+// ring_stretch. This gives watchers time to read the large event before later events evict it.
 constexpr std::size_t large_event_bytes = 1 << 20;
 constexpr std::size_t ring_stretch = 4;
 
@@ -71,8 +70,9 @@ void WatchRing::add(ipam::Revision revision, ipam::SharedChanges changes,
   const std::size_t room = bytes_max_ * (is_watched && large_events_ > 0 ? ring_stretch : 1);
   if (writer.bytes > room / 2) busiest_ = name;
 
-  // The newest event is never evicted, however large it is. The newest event of the busiest writer
-  // is not evicted either, as long as the other writers use at most half of the buffer.
+  // Evict events until the ring fits. The newest event is always kept, however large it is. The
+  // busiest writer's newest event is also kept, as long as the other writers use at most half of
+  // the buffer.
   while (bytes_ > room && events_.size() - dropped_ > 1) {
     const auto busiest = writers_.find(busiest_);
     const bool has_half = busiest != writers_.end() && busiest->second.bytes > room / 2;

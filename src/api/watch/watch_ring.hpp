@@ -1,7 +1,7 @@
-// Stores the events of recent revisions once for all watchers of a node. When the buffer is full,
-// the oldest event is evicted. If one writer uses more than half of the buffer, that writer's
-// events are evicted first, so that other clients can still resume. This code does no I/O and runs
-// on the io thread.
+// A buffer of the events of recent revisions, which all watchers of a node share. When the buffer
+// is full, the oldest event is evicted. If one writer uses more than half of the buffer, that
+// writer's events are evicted first, so that other clients can still resume their watches. This
+// code does no I/O and runs on the io thread.
 #pragma once
 
 #include <deque>
@@ -16,7 +16,7 @@ namespace api {
 
 class WatchRing {
  public:
-  // The events up to `revision` count as compacted.
+  // Creates an empty ring that starts after `revision`. Earlier events count as compacted.
   WatchRing(ipam::Revision revision, std::size_t bytes_max)
       : bytes_max_(bytes_max), begin_(revision), compacted_(revision) {}
 
@@ -26,12 +26,13 @@ class WatchRing {
            bool is_watched);
   void restart(ipam::Revision revision);
 
-  // Returns the revision after which the ring has every event that the caller may see.
+  // Returns the oldest revision from which this caller can resume a watch. The ring has all later
+  // events that the caller may see.
   ipam::Revision compacted_for(const Caller& caller) const;
   struct Found {
     ipam::Revision revision;
-    // The text is valid until the next call of after(). It is empty if there is no event up to
-    // `revision`.
+    // The rendered event, which is valid until the next call of after(). It is empty if the search
+    // reached `revision` without finding an event.
     std::string_view text;
   };
   // Returns the caller's first event after `revision`. The event is rendered once for all callers
@@ -44,13 +45,15 @@ class WatchRing {
     std::size_t bytes = 0;
   };
   using Writers = std::map<std::string, Writer, std::less<>>;
-  // Most events affect one VRF and need no separate allocation, which avoids a cache miss when they
-  // are evicted.
+  // The event of one revision. Most events affect one VRF, and use `only_vrf` in place of the
+  // vectors. They then need no separate memory allocation, which avoids a cache miss when they are
+  // evicted.
   struct Event {
     ipam::Revision revision;
     ipam::SharedChanges changes;  // This is nullptr once the event has been dropped.
     Writers::iterator writer;
-    std::size_t bytes = 0;  // This excludes the rendered texts.
+    // The size of the event, without its rendered texts.
+    std::size_t bytes = 0;
     // The VRF of the changes, if all of them except audit entries are in one VRF.
     ipam::VrfId only_vrf = {};
     std::vector<ipam::VrfId> places = {};  // The VRF of each change, if `only_vrf` is not set.
@@ -66,8 +69,8 @@ class WatchRing {
   void drop_oldest_of(Writers::iterator writer);
 
   const std::size_t bytes_max_;
-  // Dropped events stay in the queue for a while. They are never at its front, and make up at most
-  // half of it.
+  // The events, oldest first. An evicted event can remain here as an empty placeholder.
+  // Placeholders are never at the front, and they make up at most half of the queue.
   std::deque<Event> events_;
   std::size_t dropped_ = 0;
   Writers writers_;

@@ -33,10 +33,10 @@ constexpr std::array advice_phrases{
     Translation{" or POST /api/v1/cluster/nodes", ""},
 };
 
-// JSON field names that are replaced with their options wherever they occur in an error detail. A
-// detail may mention these fields in addition to the invalid field, and older servers do not say
-// which field was invalid. The replacement applies only to validation errors, because other errors
-// contain unquoted user data.
+// Maps JSON field names to CLI options. These names are replaced wherever they occur in an error
+// detail. This is needed because a detail can mention other fields than the invalid one, and
+// because older servers do not report which field was invalid. Only validation errors are changed,
+// because other errors contain unquoted user data.
 constexpr std::array field_options{
     Translation{"contiguous: false", "--scattered"},
     Translation{"contiguous is false", "--scattered is used"},
@@ -107,7 +107,8 @@ struct Subject {
   std::string field = {};  // It is empty if the detail does not begin with such words.
 };
 
-// Recognizes `"ip" must`, `an element of "exclude" must`, `the at parameter must` and `ttl must`.
+// Finds the field name at the start of an error detail. It recognizes the forms `"ip" must`, `an
+// element of "exclude" must`, `the at parameter must` and `ttl must`.
 Subject subject_of(std::string_view detail) {
   const std::size_t end = detail.find(" must ");
   if (end == std::string_view::npos) return {};
@@ -164,7 +165,8 @@ std::string in_cli_terms(const client::Problem& problem,
                          const std::function<bool(const std::string&)>& is_given) {
   const std::string& reason = problem.reason;
   std::string detail = problem.detail;
-  // An error in a transaction or an import is about fields of the user's file, not options.
+  // Do not translate an error in a transaction or an import. It refers to fields in the user's
+  // file, not to CLI options.
   if (problem.is_about_item) return detail;
   if (reason == "STALE_FENCE")
     return with_advice(std::move(detail), "check the allocation with `ipam allocation show` first");

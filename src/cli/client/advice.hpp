@@ -1,6 +1,6 @@
-// Translates the server's error details into the terms of the CLI: options instead of JSON fields,
-// commands instead of routes, and CIDRs instead of network ids. Input that a detail quotes is never
-// changed. These functions are pure.
+// Translates the server's error details into the terms of the CLI. JSON fields become options,
+// routes become commands, and network ids become CIDRs. Quoted user input is never changed. This
+// code does no I/O.
 #pragma once
 
 #include <functional>
@@ -17,7 +17,8 @@ namespace cli {
 std::string in_cli_terms(const client::Problem& problem,
                          const std::function<bool(const std::string&)>& is_given);
 
-// Returns `message` with the network `id` replaced by `cidr`, unless it already has that CIDR.
+// Returns `message` with the network `id` replaced by `cidr`. A message that already contains the
+// CIDR is returned unchanged.
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr);
 
 // Returns the id of the existing allocation that caused the request to fail, or an empty string.

@@ -17,8 +17,8 @@
 namespace cli {
 namespace {
 
-// A node does nothing else while it applies a transaction, so a transaction is limited to the size
-// of one batch of an import.
+// The maximum number of allocations in one transaction, which is the same as for a batch of an
+// import. The limit exists because a node does nothing else while it applies a transaction.
 constexpr std::size_t adoptions_per_transaction = 2000;
 
 using Adoptions = std::span<const boost::json::value>;
@@ -82,8 +82,9 @@ base::Result<boost::json::array, CommandError> complete_list(Context& context,
   return context.client.list(*body);
 }
 
-// Returns the ids of the networks whose pools serve the hosts of this network. A DHCP subnet is the
-// outermost tagged network with all of its children.
+// Returns the ids of the networks whose DHCP pools can serve hosts in this network. These networks
+// form one DHCP subnet, which consists of the outermost network with the DHCP tag and all of its
+// children.
 base::Result<std::set<std::string>, CommandError> networks_of_dhcp_subnet(Context& context,
                                                                           std::string id) {
   std::set<std::string> ids;
@@ -104,8 +105,8 @@ base::Result<std::set<std::string>, CommandError> networks_of_dhcp_subnet(Contex
   return ids;
 }
 
-// Maps each MAC address to the DHCP pool addresses at which it was observed or for which it has an
-// imported lease.
+// Maps each MAC address to its addresses in DHCP pools. The addresses come from observations and
+// from imported leases.
 using PoolLeases = std::map<std::string, std::set<std::string>>;
 
 base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
@@ -135,8 +136,8 @@ base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
 }
 
 // Warns if the adopted host's MAC address also has another address in a DHCP pool. The new
-// allocation becomes a DHCP host reservation, which would wrongly move the host if the adopted
-// address is a floating (virtual) IP address.
+// allocation becomes a DHCP host reservation, so the DHCP server will move the host to the adopted
+// address. That is wrong if the adopted address is a floating (virtual) IP address.
 void warn_of_pool_lease(Context& context, const PoolLeases& leases,
                         const boost::json::object& adoption) {
   const std::string ip = text_of(adoption, "ip");
@@ -199,8 +200,9 @@ ResponseBody post_adoptions(Context& context, Adoptions operations, bool is_dry_
   return context.client.post("/transactions", body);
 }
 
-// One refused address, such as one in quarantine, would fail the whole transaction. This finds such
-// addresses by bisection with dry runs, reports them, and appends the others to `accepted`.
+// Appends the operations that the server accepts to `accepted`, and reports the others. It finds
+// the refused operations by bisection with dry runs. This is needed because one refused address,
+// such as an address in quarantine, would fail the whole transaction.
 CommandResult select_adoptable(Context& context, Adoptions operations,
                                boost::json::array& accepted) {
   const auto tried = post_adoptions(context, operations, true);

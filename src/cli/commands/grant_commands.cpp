@@ -15,7 +15,7 @@ namespace {
 
 using VrfNames = std::map<std::string, std::string>;
 
-// Grants refer to VRFs by id, but people know their names.
+// Returns a map from VRF ids to names. Grants refer to VRFs by id, but the output shows names.
 base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
   VrfNames names;
   if (context.format == OutputFormat::json) return names;

@@ -17,8 +17,8 @@
 namespace cli {
 namespace {
 
-// Kea's lease file cleanup renames files three times, and each rename can make one attempt to read
-// them fail.
+// The maximum number of attempts to read Kea's lease files. Kea's cleanup renames files three
+// times, and each rename can make one attempt fail.
 constexpr int lease_read_attempts_max = 4;
 constexpr std::size_t lease_header_bytes_max = 1024;
 
@@ -62,7 +62,8 @@ std::string_view lease_header(std::string_view text) { return take_lease_line(te
 
 struct JoinedLeases {
   std::string text;
-  // For each joined file, a text with its name and the line of `text` at which it begins.
+  // One description for each joined file. It gives the file's name and the line of `text` at which
+  // the file begins.
   std::vector<std::string> parts;
 };
 

@@ -16,7 +16,8 @@ namespace cli {
 namespace {
 
 constexpr std::uint64_t depth_max = 129;       // the deepest possible nesting of prefixes
-constexpr std::size_t free_blocks_shown = 16;  // Only a network's largest blocks are shown.
+// The maximum number of free blocks shown per network. The largest blocks are chosen.
+constexpr std::size_t free_blocks_shown = 16;
 constexpr std::size_t free_blocks_asked = 1000;
 
 double number_of(const boost::json::object& object, std::string_view key) {
@@ -72,7 +73,8 @@ TreeRow unpack_tree_row(std::string_view packed) {
 struct PlanNetwork {
   std::string vrf;
   ipam::Prefix prefix;
-  // The network's output: a CSV line, a JSON object, or its id and TreeRow packed into a string.
+  // The text to print for the network. Depending on the output format, it is a CSV line, a JSON
+  // object, or the packed id and TreeRow.
   std::string output;
 
   bool contains(const PlanNetwork& other) const {

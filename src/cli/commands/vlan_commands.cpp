@@ -17,7 +17,7 @@
 namespace cli {
 namespace {
 
-// Joins the texts of the objects in an array field.
+// Formats each object in the array field `key` with `text`, and joins the results with commas.
 std::string joined_objects(const boost::json::object& record, std::string_view key,
                            const std::function<std::string(const boost::json::object&)>& text) {
   std::vector<std::string> texts;
@@ -141,7 +141,8 @@ CommandResult add_vlan_ranges(Context& context, const boost::json::object& field
   return print_returned_list(context, *answer, {vlan_columns()});
 }
 
-// Returns the ranges of --range, or else those of the group, without VLAN 1.
+// Returns the VID ranges to choose from, with VID 1 removed. The ranges come from --range, or from
+// the VLAN group if that option is absent.
 base::Result<std::string, CommandError> ranges_above_vlan_1(Context& context) {
   const Arguments& arguments = context.arguments;
   std::string text = arguments.get("range").value_or("");
@@ -192,7 +193,8 @@ CommandResult vlan_show(Context& context) {
   return show_record(context, vlan_layout(), vlan_path(context));
 }
 
-// --group and --site select the VLAN here, so their new values have options of their own.
+// Returns the request body for `vlan edit`. The new group and site come from --new-group and
+// --new-site, because --group and --site select the VLAN to edit.
 base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& arguments) {
   auto body = record_body<ipam::Vlan>(arguments, true);
   if (!body) return body;

@@ -11,11 +11,12 @@ namespace cli {
 // Scripts test for these values, so they never change.
 enum class ExitCode : int { ok = 0, failed = 1, usage = 2, not_reachable = 3 };
 
-// One line for stderr, without "Error: ".
+// The failure of a command. `message` is one line for stderr, without the prefix "Error: ".
 struct CommandError {
   ExitCode code = ExitCode::failed;
   std::string message;
-  int status = 0;  // It is the HTTP status if the server refused the request.
+  // The HTTP status if the server refused the request, and otherwise 0.
+  int status = 0;
 };
 
 inline CommandError failed(std::string message) { return {ExitCode::failed, std::move(message)}; }

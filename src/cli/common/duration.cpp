@@ -13,7 +13,8 @@ namespace {
 struct DurationUnit {
   std::string_view suffix;
   std::uint64_t ms;
-  std::string_view value_name = {};  // the value name of the options that use this unit
+  // The placeholder in --help, such as SECONDS, of the options that take this unit.
+  std::string_view value_name = {};
   std::string_view plural = {};
 };
 constexpr std::array<DurationUnit, 6> duration_units = {{{"ms", 1, "MS", "milliseconds"},

@@ -1,4 +1,4 @@
-// Durations with units, such as 90s, 15m, 2h, 30d or 1h30m. Pure.
+// Parses durations with units, such as 90s, 15m, 2h, 30d or 1h30m. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -8,9 +8,9 @@
 
 namespace cli {
 
-// If `value_name` is SECONDS, MS or DAYS and the text is a duration with units, returns the number
-// of those units. Any other text is returned unchanged, so that the option's own check applies.
-// `name` is how an error refers to the option.
+// Converts a duration such as "2h" to a plain number in the option's unit. `value_name` gives that
+// unit, and is SECONDS, MS or DAYS. With any other `value_name`, or if the text is not a duration
+// with units, the text is returned unchanged. `name` is the option's name for error messages.
 base::Result<std::string, UsageError> convert_duration(std::string_view name,
                                                        std::string_view value_name,
                                                        std::string_view text);

@@ -1,5 +1,5 @@
 // Stores several strings in one buffer, each preceded by its length. The buffers never leave the
-// process, so the lengths use the machine's byte order. Pure.
+// process, so the lengths use the machine's byte order. This code does no I/O.
 #pragma once
 
 #include <cstdint>

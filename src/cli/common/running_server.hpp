@@ -9,7 +9,8 @@ namespace cli {
 struct RunningServer {
   std::string url;
   std::string fingerprint = {};  // the fingerprint of its certificate, if the URL uses HTTPS
-  std::string data_dir = {};     // This user may be unable to read it.
+  // The server's data directory. The current user may have no permission to read it.
+  std::string data_dir = {};
   std::uint64_t cluster_id = 0;  // 0 for a standalone server
 };
 

@@ -101,7 +101,8 @@ CellKind append_cell_key(std::string& key, const std::string& text) {
   return CellKind::text;
 }
 
-// "vlan_id" becomes "VLAN ID", and "created_at" becomes "Created at".
+// Converts a JSON key to a title. For example, "vlan_id" becomes "VLAN ID", and "created_at"
+// becomes "Created at".
 std::string field_title(std::string_view key) {
   constexpr std::array<std::string_view, 7> acronyms = {"cidr", "dns", "id", "ip",
                                                         "mac",  "vlan", "vrf"};
@@ -146,8 +147,8 @@ const boost::json::value* value_named(const boost::json::object& row, std::strin
 }
 
 std::string used_share(const boost::json::object& row) {
-  // Servers of earlier releases do not send used_percent. Their utilization_percent counts only
-  // allocated addresses.
+  // Fall back to utilization_percent, because older servers do not send used_percent. The older
+  // field counts only allocated addresses.
   for (const char* name : {"used_percent", "utilization_percent"}) {
     const boost::json::value* share = row.if_contains(name);
     if (share == nullptr) share = nested_member(row, "stats", name);

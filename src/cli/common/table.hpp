@@ -1,5 +1,5 @@
-// Sorts the rows of a list and selects its columns by name, and prints every field of an object.
-// A name is the title of a column, a field of the JSON objects, or a metadata key. Pure.
+// Sorts the rows of a list, selects its columns by name, and prints all fields of an object. A name
+// can be a column title, a JSON field or a metadata key. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -15,8 +15,9 @@ namespace cli {
 // defines. A name of the form metadata.KEY always means a metadata key.
 Column column_named(const std::vector<Column>& columns, const std::string& name);
 
-// Sorts by each name in turn, in descending order if the name starts with "-". Addresses, numbers
-// and times are compared by value. Empty cells come last.
+// The row order that --sort requests. Rows are compared by each named column in turn. A name that
+// starts with "-" sorts in descending order. Addresses, numbers and times are compared by value.
+// Empty cells come last.
 class RowOrder {
  public:
   RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names);
@@ -37,7 +38,7 @@ class RowOrder {
 void append_text_key(std::string& key, std::string_view text);
 void append_address_key(std::string& key, const ipam::Address& address);
 
-// Returns the JSON value that a name means in a row, or nullptr.
+// Returns the row's JSON field or metadata value with this name, or nullptr.
 const boost::json::value* value_named(const boost::json::object& row, std::string_view name);
 
 // Returns the percentage of a network that is no longer free, such as "28.6%". The statistics are

@@ -106,7 +106,7 @@ void print_rows(Context& context, const std::vector<Column>& columns,
   ASSERT(context.format != OutputFormat::json);
   ListPrinter printer(context, {columns});
   for (const boost::json::value& row : rows) printer.add(row.as_object());
-  // run() reports the output error.
+  // On failure, mark the output stream as bad. The CLI's run() function then reports the error.
   if (!printer.finish()) context.io.out.setstate(std::ios::badbit);
 }
 

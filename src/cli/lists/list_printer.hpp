@@ -1,5 +1,5 @@
-// Prints rows as a table, CSV or JSON, and applies --sort, --limit and --columns. Its memory does
-// not depend on the number of rows.
+// Prints rows as a table, CSV or JSON, and applies --sort, --limit and --columns. Its memory use
+// does not depend on the number of rows.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ namespace cli {
 // How a command shows a list as a table or CSV. JSON output ignores all of it.
 struct ListLayout {
   std::vector<Column> columns;
-  std::string if_empty = {};            // If it is set, it replaces a table that has no rows.
+  // A message to print in place of a table that has no rows. It is not used if it is empty.
+  std::string if_empty = {};
   std::vector<std::string> order = {};  // Default sort columns, applied after those of --sort.
   // If set, this is called for each parsed row.
   std::function<void(boost::json::object&)> prepare = {};

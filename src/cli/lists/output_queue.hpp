@@ -1,5 +1,5 @@
-// Decouples standard output from the connection to the server. The server closes a connection that
-// is not read, so a slow reader such as a pager must not block the download of a list.
+// Buffers standard output, so that a slow reader such as a pager does not block the download of a
+// list. The server would close a connection that the CLI stops reading.
 #pragma once
 
 #include <atomic>
@@ -14,8 +14,9 @@
 
 namespace cli {
 
-// Holds back the first 256 KiB, so that a short list is printed completely or not at all. After
-// that, a thread writes the text, and the backlog waits in a spool.
+// Buffers the first 256 KiB without printing, so that a short list is printed completely or not at
+// all. After that, a separate thread prints the text. Text that is not printed yet waits in a
+// Spool.
 class OutputQueue {
  public:
   // Nobody else may use `out` until drain() or the destructor has returned.

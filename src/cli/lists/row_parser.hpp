@@ -1,4 +1,5 @@
-// Parses a JSON array of objects while its bytes arrive, and holds one object at a time. Pure.
+// Parses a JSON array of objects while its bytes arrive, and holds one object at a time. This code
+// does no I/O.
 #pragma once
 
 #include <boost/json.hpp>
@@ -12,7 +13,8 @@ namespace cli {
 
 class RowParser {
  public:
-  // The row is valid only during the call, and so are copies that share its storage.
+  // A callback that receives each row. The row is valid only during the call. The same applies to
+  // copies that share the row's storage.
   using TakeRow = std::function<void(boost::json::object&)>;
   explicit RowParser(TakeRow take);
 

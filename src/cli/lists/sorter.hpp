@@ -21,7 +21,8 @@ class Sorter {
   // Keys are compared as bytes. Values with equal keys keep their order.
   // REQUIRES: next() has not been called.
   void add(std::string_view key, std::string_view value);
-  // Returns nothing at the end or after an error. The value is valid until the next call.
+  // Returns the next value in sorted order, or nullopt at the end or after an error. The value is
+  // valid until the next call.
   std::optional<std::string_view> next();
   bool has_failed() const { return has_failed_; }
 

@@ -24,8 +24,8 @@ int open_unnamed_file() {
   if (error) return -1;
   const int file = ::mkostemp(name.data(), O_CLOEXEC);
   if (file >= 0) ::unlink(name.c_str());
-  // If a standard stream is closed, the file may have received its descriptor. Move the file to a
-  // higher descriptor, so that output cannot end up in it.
+  // Do not use the file if it received the descriptor of a closed standard stream, because the
+  // program's output could end up in it. The spool then keeps its bytes in memory.
   if (file < 0 || file > STDERR_FILENO) return file;
   ::close(file);
   return -1;

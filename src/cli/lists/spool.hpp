@@ -43,7 +43,8 @@ class SpoolReader {
       : spool_(&spool), offset_(begin), end_(end) {}
   explicit SpoolReader(const Spool& spool) : SpoolReader(spool, 0, spool.size()) {}
 
-  // Returns nothing at the end or after an error. The record is valid until the next call.
+  // Returns the next record, or nullopt at the end or after an error. The record is valid until the
+  // next call.
   std::optional<std::string_view> next();
   bool has_failed() const { return has_failed_; }
 

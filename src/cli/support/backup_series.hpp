@@ -1,9 +1,9 @@
-// The directory of `ipam backup --keep`, which names new backups and deletes the oldest ones. It
-// makes POSIX calls and is used from one thread.
+// Manages the backup directory of `ipam backup --keep`. This class names new backups and deletes
+// the oldest ones. It makes POSIX calls and is used from one thread.
 //
-// A backup is named ipam-TIME-NUMBER.db, such as ipam-20260115T023000Z-42.db. The number decides
-// which backup is the oldest. Ordering by time was rejected, because backups that were made under a
-// wrong clock would displace all later ones. Files with other names are never touched.
+// A backup is named ipam-TIME-NUMBER.db, such as ipam-20260115T023000Z-42.db. The backup with the
+// lowest NUMBER is the oldest. TIME is not used for ordering, because a backup with a wrong time in
+// the future would look newer than all later backups. Files with other names are never touched.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,8 @@ namespace cli {
 
 class BackupSeries {
  public:
-  // Locks the directory against other backups, and deletes the drafts of interrupted ones. All
-  // errors of this class are messages for the user.
+  // Locks the directory against other backups, and deletes the temporary files of interrupted
+  // backups. All errors of this class are messages for the user.
   static base::Result<std::unique_ptr<BackupSeries>, std::string> open(
       const std::filesystem::path& directory);
   ~BackupSeries();

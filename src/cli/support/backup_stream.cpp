@@ -27,7 +27,8 @@ bool for_each_piece(std::istream& source, const std::function<bool(std::string_v
   return !source.bad();
 }
 
-// True if the name leads into /proc/PID/fd, as /dev/stdout and /dev/fd/3 do.
+// Returns true if the path is a symbolic link to an entry of /proc/PID/fd, such as /dev/stdout or
+// /dev/fd/3.
 bool names_descriptor(std::filesystem::path path) {
   constexpr int links_max = 40;  // the limit on nested symbolic links that Linux uses
   std::error_code ec;
@@ -121,7 +122,8 @@ bool OutputStream::write(std::string_view bytes) {
 }
 
 base::Result<base::Ok, std::string> OutputStream::copy_from(std::istream& source) {
-  (void)std::signal(SIGPIPE, SIG_IGN);  // so that a reader that exits early is reported
+  // Ignore SIGPIPE, so that write() returns an error if the reader exits early.
+  (void)std::signal(SIGPIPE, SIG_IGN);
   bool is_written = true;
   const auto take = [&](std::string_view bytes) { return is_written = write(bytes); };
   // Pipes and most devices cannot be synced and return EINVAL.

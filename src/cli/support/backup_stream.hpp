@@ -1,5 +1,6 @@
-// Backups on standard input and output, in pipes and on devices. SQLite can only check a file, so a
-// streamed backup always passes through one. POSIX calls; used from one thread.
+// Reads and writes backups through standard input and output, pipes and devices. A streamed backup
+// is always copied to a temporary file, because SQLite can verify only a file. This code makes
+// POSIX calls and is used from one thread.
 #pragma once
 
 #include <functional>
@@ -16,13 +17,13 @@ namespace cli {
 // read or written in place and are never replaced.
 bool is_stream(const std::string& name);
 
-// Passes the contents of a file or stream to `take`, piece by piece, until that returns false. "-"
-// is standard input. The error is a message for the user.
+// Passes the contents of a file or stream to `take` in pieces, until `take` returns false. The name
+// "-" means standard input. On failure, returns a message for the user.
 base::Result<base::Ok, std::string> read_pieces(
     const std::string& name, Io& io, const std::function<bool(std::string_view)>& take);
 
-// Replaces the path of the temporary copy in an error message with the name of the file or stream
-// that the user gave.
+// Rewrites an error message so that it names the user's `source` in place of the temporary file
+// `copy`.
 std::string about_source(std::string message, const std::string& copy, const std::string& source);
 
 // A private directory in TMPDIR, which is removed with its contents by the destructor.
@@ -43,7 +44,8 @@ class ScratchDirectory {
 // The stream that a backup is written to.
 class OutputStream {
  public:
-  // Waits for a reader if `name` is a named pipe. REQUIRES: is_stream(name); `io` outlives it.
+  // Opens the stream for writing. If `name` is a named pipe, this waits for a reader.
+  // REQUIRES: is_stream(name), and `io` outlives the returned object.
   static base::Result<std::unique_ptr<OutputStream>, std::string> open(const std::string& name,
                                                                        Io& io);
   ~OutputStream();
@@ -51,7 +53,7 @@ class OutputStream {
   OutputStream& operator=(const OutputStream&) = delete;
 
   bool is_standard_output() const { return descriptor_ < 0; }
-  // Writes all of `source`, and syncs it if the stream is a disk.
+  // Copies all of `source` to the stream, and syncs the stream if it is a disk.
   base::Result<base::Ok, std::string> copy_from(std::istream& source);
 
  private:

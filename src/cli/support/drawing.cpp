@@ -70,7 +70,8 @@ std::string bar_of(const Use& use, const Canvas& canvas) {
   return bar;
 }
 
-// The result is 0% only for an empty network, and 100% only for a full one.
+// Formats the utilization as a percentage. The result is 0% only for an empty network, and 100%
+// only for a full one.
 std::string percent_of(const Use& use) {
   const double used = 100 * (parts_of(use).back() == 0 ? 1 : used_of(use));
   return used > 0 && used < 1 ? "<1%" : fmt::format("{}%", std::floor(used));

@@ -1,5 +1,5 @@
-// Renders the network tree with utilization bars, and the address map of one network. These pure
-// functions turn an API response and the capabilities of the terminal into text.
+// Renders the network tree with utilization bars, and the address map of one network. The functions
+// turn an API response into text that fits the terminal. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -31,11 +31,12 @@ struct TreeRow {
   std::size_t depth = 0;  // at most one more than the depth of the previous row
   std::string name;
   std::optional<Use> use = {};  // If this is empty, the row has no utilization bar.
-  std::string text = {};        // It is truncated if the line is too long.
+  // The row's descriptive text. It is truncated if the line is too long.
+  std::string text = {};
 };
 
-// Draws a tree in two passes and keeps one bit per row between them. Call measure() for every row,
-// then append_row() for the same rows, and then append_legend().
+// Draws a tree in two passes. Call measure() for every row, then append_row() for the same rows,
+// and then append_legend(). The object stores only one bit per row between the passes.
 class TreeDrawing {
  public:
   explicit TreeDrawing(const Canvas& canvas) : canvas_(canvas) {}

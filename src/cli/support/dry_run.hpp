@@ -10,11 +10,13 @@
 
 namespace cli {
 
-// Appends --dry-run. The command must then pass its request through one of the next functions.
+// Appends the option --dry-run. The command must then build its request with with_dry_run() or
+// dry_run_query().
 std::vector<OptionSpec> with_dry_run_option(std::vector<OptionSpec> options);
 
-// These add dry_run if the option is given: to the body of a POST or PATCH, or to the query of a
-// DELETE. An older server that lacks the dry run refuses the request and changes nothing.
+// These add `dry_run` to the request if --dry-run is given. with_dry_run() is for the body of a
+// POST or PATCH, and dry_run_query() is for the query of a DELETE. An older server without dry runs
+// refuses the request and changes nothing.
 boost::json::object with_dry_run(const Arguments& arguments, boost::json::object body);
 Query dry_run_query(const Arguments& arguments);
 

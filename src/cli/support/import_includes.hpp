@@ -1,5 +1,5 @@
-// Opens the files that an imported configuration includes. Only the CLI does this, because the
-// server must never open a file that an upload names.
+// Opens the files that an imported configuration includes. Only the CLI does this. The server must
+// never open a file whose name comes from an upload.
 #pragma once
 
 #include <filesystem>

@@ -9,7 +9,8 @@
 namespace cli {
 namespace {
 
-// `ipam import` has no --force, so advice to use it must name the command that has the option.
+// Replaces advice to use --force with advice to run `ipam allocate --force`, because `ipam import`
+// has no such option.
 std::string with_import_advice(std::string_view detail) {
   for (const std::string_view advice : {"set force: true", "use --force"}) {
     if (!detail.ends_with(advice)) continue;
@@ -35,8 +36,8 @@ std::string changed_fields_text(const boost::json::object& change) {
   return text;
 }
 
-// Returns the changes of a dry run, each with an added description. It lists the changed fields of
-// an updated object, or the values of a new object.
+// Returns the changes of a dry run, each with an added description. The description lists the
+// changed fields of an updated object, or the values of a new object.
 boost::json::array described_changes(const ImportTotals& totals) {
   const auto key_of = [](const boost::json::object& row) {
     return fmt::format("{} {} {}", text_of(row, "position"), text_of(row, "object"),

@@ -20,7 +20,8 @@ class ImportSpool {
   struct Line {
     std::uint64_t position = 0;  // the position of the row in its file
     std::string json;            // The row as JSON, with a final line break.
-    std::string source = {};     // as in transfer::Row
+    // The sheet or included file that contains the row. It is empty for the main file.
+    std::string source = {};
   };
   ImportSpool(std::size_t rows_max, std::size_t bytes_max)
       : rows_max_(rows_max), bytes_max_(bytes_max) {}
@@ -51,13 +52,18 @@ class ImportSpool {
   const std::size_t bytes_max_;
   const transfer::Writer writer_{transfer::ExportFormat::json};
   std::vector<Held> held_;
-  std::size_t bytes_ = 0;                                                        // size of held_
-  std::array<std::unique_ptr<std::FILE, Close>, transfer::rank_max + 1> files_;  // by rank
+  // The total size of the JSON in `held_`.
+  std::size_t bytes_ = 0;
+  // One temporary file for each rank. The rank is a row's position in the dependency order
+  // (transfer::rank_of).
+  std::array<std::unique_ptr<std::FILE, Close>, transfer::rank_max + 1> files_;
   std::uint64_t count_ = 0;
   bool spilled_ = false;
   bool is_broken_ = false;
   bool is_reading_ = false;
-  std::size_t next_ = 0;  // an index into held_, or the file that is being read
+  // The next position to read. It is an index into `files_` if `spilled_` is true, and into `held_`
+  // otherwise.
+  std::size_t next_ = 0;
 };
 
 }  // namespace cli

@@ -29,9 +29,9 @@ std::uint64_t reported_count(const boost::json::object& response, std::string_vi
   return number ? *number : 0;
 }
 
-// Returns how many of the sorted hosts go into the next request. The server detects false replies,
-// such as proxy ARP, only within one request. To keep the hosts of a network together, the request
-// ends at the largest prefix boundary near the size limit.
+// Returns how many of the sorted hosts go into the next request. The request ends at the largest
+// prefix boundary near the size limit, to keep the hosts of a network together. This matters
+// because the server detects false replies, such as proxy ARP, only within one request.
 std::size_t next_report_size(SeenHosts hosts) {
   std::size_t limit = 0;
   for (std::size_t bytes = 0; limit < std::min(hosts.size(), report_hosts_max) &&

@@ -1,5 +1,6 @@
-// The options that say where a network or a VLAN belongs: --site, --tenant, --role, and for a
-// network also --vlan and --vlan-group. All but --vlan set metadata keys. Pure.
+// The options that say where a network or a VLAN belongs: --site, --tenant and --role. A network
+// also has --vlan and --vlan-group. All of these except --vlan set metadata keys. This code does no
+// I/O.
 #pragma once
 
 #include <vector>
@@ -9,7 +10,8 @@
 namespace cli {
 
 std::vector<OptionSpec> with_place_options(std::vector<OptionSpec> options);
-// Refuses an invalid --vlan, and a combination that one request cannot express.
+// Refuses an invalid --vlan, and any combination of these options that cannot be sent in one
+// request.
 CommandResult check_place_options(const Arguments& arguments);
 // Adds the values of these options to a request body that already contains the values of
 // --metadata. If `edits` is true, an empty value removes the key. REQUIRES: check_place_options()

@@ -1,5 +1,5 @@
-// Derives the options of a record's commands, and the body of their request, from the record's
-// table of fields (ipam/model/records/kinds.hpp). Pure.
+// Derives the CLI options and the request bodies for a kind of record from its field table
+// (ipam/model/records/kinds.hpp). This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -44,7 +44,8 @@ OptionSpec option_spec_of(const Field& field) {
   return option;
 }
 
-// Appends the options of these fields. REQUIRES: the record has them.
+// Appends one option for each field in `names`.
+// REQUIRES: the record has these fields.
 template <class Record>
 std::vector<OptionSpec> with_field_options(std::vector<OptionSpec> options,
                                            std::initializer_list<std::string_view> names) {
@@ -57,7 +58,8 @@ std::vector<OptionSpec> with_field_options(std::vector<OptionSpec> options,
   return options;
 }
 
-// Returns the fields whose options are given. With `edits`, the metadata can also remove keys.
+// Builds a request body from the field options that the user gave. If `edits` is true, --metadata
+// can also remove keys.
 template <class Record>
 base::Result<boost::json::object, CommandError> record_body(const Arguments& arguments,
                                                             bool edits) {

@@ -1,5 +1,5 @@
-// The steps that the commands for all kinds of records share: one request, and its output.
-// record_options.hpp derives their options from the tables of fields.
+// Shared code for the commands that add, show, edit and delete records. Each command sends one
+// request and prints the response. Their options are defined in record_options.hpp.
 #pragma once
 
 #include <string>
@@ -22,7 +22,8 @@ struct RecordLayout {
   std::vector<Column> lines = {};
 };
 
-// Returns one value of the record's metadata, or an empty string.
+// Returns a function that reads the metadata value `key` from a record. That function returns an
+// empty string if the key is absent.
 std::function<std::string(const boost::json::object&)> metadata_field(std::string key);
 
 // Prints the message and then one field per line. JSON and CSV output have no message.

@@ -114,7 +114,7 @@ class ServiceReporter::Sender {
     if (schedule_.needs_last_report()) report(client, lock);
   }
 
-  // The lock is released while the request is in flight.
+  // Sends one report. The lock is released while the request is in flight.
   void report(Client& client, std::unique_lock<std::mutex>& lock) {
     ASSERT(lock.owns_lock());
     const Clock::time_point now = Clock::now();
@@ -153,8 +153,8 @@ class ServiceReporter::Sender {
         client::with_body(client::api_request(http::Method::put, "/services/" + name_),
                           "application/json", std::move(body)));
     if (!response) {
-      // Only a single run prints a warning. A long-running command retries the report, and its main
-      // work already logs that the server is unreachable.
+      // Print a warning only in a single run. A long-running command retries the report, and it
+      // already logs elsewhere that the server is unreachable.
       if (description_.is_single_run) warn(response.error().message);
       return Outcome::unavailable;
     }

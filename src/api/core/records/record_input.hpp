@@ -1,5 +1,6 @@
-// Reads the body of a request into a command, following the table of fields of the command's record
-// (ipam/model/records/kinds.hpp). Errors are collected in the Fields. This code does no I/O.
+// Reads a request body into a command. The field table of the record (ipam/model/records/kinds.hpp)
+// defines which fields are read. Validation errors are collected in the Fields object. This code
+// does no I/O.
 #pragma once
 
 #include <fmt/format.h>
@@ -17,7 +18,8 @@
 
 namespace api {
 
-// Returns the enum's first value if the field is optional and is absent or null.
+// Reads a field whose value is the name of an enum value. Returns the enum's first value if an
+// optional field is absent or null.
 template <class Enum>
 Enum read_choice(Fields& fields, std::string_view name, bool is_required) {
   const auto text = fields.unchecked_text(name);
@@ -32,7 +34,7 @@ Enum read_choice(Fields& fields, std::string_view name, bool is_required) {
   return static_cast<Enum>(1);
 }
 
-// An optional field that is absent or null gives an empty value.
+// Reads one field of the record. Returns an empty value if an optional field is absent or null.
 template <class Field>
 typename Field::Value read_field(Fields& fields, const Field& field) {
   using Value = typename Field::Value;
