@@ -1,4 +1,5 @@
-// The message of a write: the option --message, and the column that shows messages.
+// Supports the messages that the history records for writes. This file defines the --message option
+// and the table column that shows such messages.
 #pragma once
 
 #include "cli/commands.hpp"
@@ -8,8 +9,9 @@ namespace cli {
 OptionSpec message_option();
 CommandResult check_message(const Arguments& arguments);
 
-// Makes the client send --message with its writes. An older server would ignore the header, so this
-// first sends a read that such a server refuses.
+// Makes the client send the text of --message with its writes. An older server would silently
+// ignore the message header. To detect such a server, this function first sends a read request that
+// only newer servers accept.
 CommandResult use_message(const Arguments& arguments, Client& client);
 
 // Returns the column for messages. A table shows it only if at least one row has a message. In CSV

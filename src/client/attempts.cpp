@@ -14,9 +14,9 @@ bool is_temporary(const http::Response& response) {
   return response.status == 503 || is_in_doubt(response);
 }
 
-// Returns whether the response to a repeated write also reveals the outcome of the earlier
-// attempts. That is not so if the response comes from a proxy, or from a node that rejected the
-// request before it checked the idempotency key.
+// Returns whether the response to a retried write also reveals the outcome of the earlier attempts.
+// Returns false if the response comes from a proxy, or if a node rejected the request before it
+// checked the idempotency key.
 bool reports_outcome(const http::Response& response) {
   if (response.status < 300) return true;
   return response.status < 500 && response.status != 408 && response.status != 413 &&
@@ -50,9 +50,11 @@ Attempts::Next Attempts::note(std::size_t node, const std::string& name, Duratio
 }
 
 bool Attempts::is_accepted(const http::Response& response) const {
-  // Each node keeps its own recent events, so another node may still have the requested events.
+  // Do not accept "410 Gone" for a watch. Each node keeps its own recent events, so another node
+  // may still have the requested events.
   if (response.status == 410 && request_.path == "/api/v1/watch") return false;
-  // Another node may have the disk space for a backup.
+  // Do not accept "507 Insufficient Storage" for a read, because another node may have enough disk
+  // space for a backup.
   if (response.status == 507 && is_read_only(request_)) return false;
   if (policy_.is_patient && is_held_up(response)) return false;
   return !is_temporary(response) && (!is_in_doubt_ || reports_outcome(response));
@@ -88,8 +90,9 @@ bool Attempts::end_round(Duration now) {
   count_ += std::max(received_count, 1);
   const bool waits_for_node = policy_.is_patient && received_count == 0;
   if (!can_recover && !is_in_doubt_ && !waits_for_node) return false;
-  // A write that may have been applied gets a second attempt even if the first attempt used up the
-  // policy's time, because only another attempt can find out what happened.
+  // Start another round if too few attempts have been made. A write that may have been applied gets
+  // at least two attempts, even if the retry time is over. Only a second attempt can reveal whether
+  // the write was applied.
   if (count_ < std::max(policy_.attempts_min, is_in_doubt_ ? 2 : 1)) return true;
   return first_received_ && now + policy_.pause < *first_received_ + policy_.time;
 }

@@ -1,6 +1,6 @@
-// Records the attempts to send one request to the nodes of a cluster, and decides what follows each
-// attempt. This is the only code that decides whether a write is in doubt. The class does no I/O;
-// FailoverConnection carries out its decisions.
+// Records the attempts to send one request to the nodes of a cluster, and decides what to do after
+// each attempt. Only this class decides whether a write is "in doubt", which means that it may or
+// may not have been applied. The class does no I/O. FailoverConnection carries out its decisions.
 #pragma once
 
 #include <chrono>
@@ -51,8 +51,8 @@ class Attempts {
   bool is_in_doubt_ = false;  // True if an attempt may have applied the write.
   bool lacks_leader_ = false;
 
-  // In the current round: how many nodes received the request, and whether a failure was of a kind
-  // that is worth retrying.
+  // These two members describe the current round. They hold the number of nodes that received the
+  // request, and whether any failure is worth a retry.
   int received_count_ = 0;
   bool can_recover_ = false;
 };

@@ -1,11 +1,11 @@
-// A Connection to one ipam server or to several nodes of one cluster. It contains the only loop
-// that repeats a request. It sends each request to the node that last worked, and tries the nodes
-// in turn if that node is unreachable, does not respond, or returns 502, 503 or 504. It blocks, and
-// it is used from one thread.
+// A Connection to one ipam server or to several nodes of one cluster. This class contains the
+// client's only retry loop. It sends each request to the node that last worked. If that node is
+// unreachable, does not respond, or returns 502, 503 or 504, the other nodes are tried in turn. All
+// calls block, and only one thread may use the connection.
 //
-// A write gets a random Idempotency-Key if its route honors one and the caller has set none. Any
-// other write is sent again only if it was certainly not applied. A response whose first bytes have
-// been delivered is never restarted.
+// A write gets a random Idempotency-Key if its route supports the header and the caller has not set
+// it. A write without an idempotency key is retried only if it was certainly not applied. A request
+// is never retried after part of its response has been passed to the caller.
 #pragma once
 
 #include <chrono>
@@ -29,8 +29,8 @@ struct RetryClock {
 };
 
 struct FailoverOptions {
-  // All requests of the connection fail from this time on, including one that is in flight. Only
-  // the lookup of a host name can take longer.
+  // After this time, all requests on the connection fail, including a request that is in flight.
+  // Only a host name lookup can run past the deadline.
   WaitLimits::Clock::time_point deadline = WaitLimits::Clock::time_point::max();
   RetryPolicy retry = {};
   RetryClock clock = {};
@@ -49,8 +49,9 @@ class FailoverConnection : public Connection {
   // REQUIRES: at least one node.
   explicit FailoverConnection(std::vector<Node> nodes, FailoverOptions options = {});
 
-  // An error names every node that was tried. Its kind is no_answer if a write may have been
-  // applied, and not_reachable if no node received the request.
+  // Sends the request and retries it as needed. A returned error names every node that was tried.
+  // The error's kind is no_answer if a write may have been applied, and not_reachable if no node
+  // received the request.
   base::Result<http::Response, ConnectionError> perform(const http::Request& request) override;
   base::Result<http::Response, ConnectionError> stream(const http::Request& request, Wait wait,
                                                        const TakeBytes& take) override;
@@ -64,7 +65,8 @@ class FailoverConnection : public Connection {
  private:
   using Answer = base::Result<http::Response, ConnectionError>;
   using Attempt = std::function<Answer(Connection&, const http::Request&)>;
-  // `has_delivered` becomes true when an attempt has passed bytes to the caller.
+  // Runs `attempt` on one node after another until it succeeds or the retries end. `has_delivered`
+  // becomes true when an attempt has passed response bytes to the caller.
   Answer try_nodes(http::Request request, const Attempt& attempt, const bool& has_delivered);
 
   std::vector<Node> nodes_;

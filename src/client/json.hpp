@@ -1,6 +1,6 @@
-// Reads JSON whose form is not known in advance, such as the response of another version or of
-// another program. A missing member or a value of the wrong type gives an empty result, so no
-// function throws. References and views point into the argument. These functions do no I/O.
+// Helpers that read JSON with an unknown schema, such as a response from another ipam version or
+// another program. No function throws. A missing member or a value of the wrong type gives an empty
+// result. Returned references and views point into the argument. These functions do no I/O.
 #pragma once
 
 #include <boost/json.hpp>
@@ -11,10 +11,11 @@
 
 namespace client {
 
-// Returns null if the text is not JSON.
+// Parses the text. Returns a JSON null if the text is not valid JSON.
 boost::json::value parse_or_null(std::string_view text);
 
-// Returns null if the value is not an object or lacks the key.
+// Returns the member `key` of the object. Returns a JSON null if the value is not an object or
+// lacks the key.
 const boost::json::value& member(const boost::json::object& object, std::string_view key);
 const boost::json::value& member(const boost::json::value& object, std::string_view key);
 
@@ -23,11 +24,11 @@ inline std::string string_of(const boost::json::value& value) {
   return std::string(view_of(value));
 }
 const boost::json::array& elements_of(const boost::json::value& value);
-// Returns nothing unless the value is a whole number that is not negative.
+// Returns the value if it is a non-negative integer, and otherwise nullopt.
 std::optional<std::uint64_t> whole_number_of(const boost::json::value& value);
 
-// Returns a member of any type as text for people. Null is empty, and the elements of an array are
-// joined with commas.
+// Formats a member of any type as human-readable text. A JSON null becomes an empty string, and the
+// elements of an array are joined with commas.
 std::string text_of(const boost::json::object& object, std::string_view key);
 
 }  // namespace client

@@ -14,11 +14,12 @@ namespace client {
 
 using HostAddresses = std::shared_ptr<const addrinfo>;
 
-// Blocks for as long as the resolver takes.
+// Resolves the endpoint's host name. The call blocks until the resolver returns.
 base::Result<HostAddresses, std::string> look_up(const Endpoint& endpoint);
 
-// Returns as soon as `limits` are reached. The resolver cannot be interrupted, so it runs on a
-// detached thread, for which neither the caller nor the end of the process waits.
+// Resolves the endpoint's host name, but gives up at the deadline or interrupt of `limits`. The
+// resolver cannot be interrupted, so it runs on a detached thread. That thread delays neither the
+// caller nor the exit of the process.
 base::Result<HostAddresses, std::string> look_up_within(const Endpoint& endpoint,
                                                         const WaitLimits& limits);
 

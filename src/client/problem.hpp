@@ -1,5 +1,6 @@
-// Reads the problem documents (RFC 9457) in which ipam explains an error. This is the only parser
-// for them. It accepts any body, because a proxy may respond in ipam's place. It does no I/O.
+// Parses the problem documents (RFC 9457) that ipam sends in error responses. The client has no
+// other parser for them. The parser accepts any body, because the response may come from a proxy.
+// This code does no I/O.
 #pragma once
 
 #include <string>

@@ -16,10 +16,10 @@ struct Proxy {
   std::string authorization;  // The value of Proxy-Authorization, or empty.
 };
 
-// Takes the values of HTTPS_PROXY and NO_PROXY, and returns nothing for a direct connection.
-// `https_proxy` has the form [http://][user:password@]host:port. `no_proxy` lists domains, which
-// include their subdomains, addresses, networks, host:port pairs or "*". An error does not quote
-// the values, because they may contain a password.
+// Returns the proxy to use for `target`, or nullopt for a direct connection. `https_proxy` is the
+// value of HTTPS_PROXY and has the form [http://][user:password@]host:port. `no_proxy` is the value
+// of NO_PROXY. Each of its entries is a domain (including its subdomains), an address, a network, a
+// host:port pair or "*". Errors do not quote either value, because it may contain a password.
 base::Result<std::optional<Proxy>, std::string> choose_proxy(std::string_view https_proxy,
                                                              std::string_view no_proxy,
                                                              const Endpoint& target);

@@ -14,7 +14,8 @@ namespace client {
 // times.
 using Query = std::vector<std::pair<std::string, std::string>>;
 
-// Returns the pairs as a query string, which is also a valid body of a form.
+// Encodes the pairs as a query string. The result is also valid as the body of an HTML form
+// submission.
 std::string encode_query(const Query& query);
 
 // Builds an API request. `path` is the part after /api/v1, without percent-encoding.
@@ -24,7 +25,8 @@ http::Request with_body(http::Request request, std::string_view content_type, st
 
 // Adds the Authorization header for the token. Does nothing if the token is empty.
 void add_token(http::Request& request, std::string_view token);
-// Adds the message that the history records for a write. An empty message adds nothing.
+// Adds a header with the message that the server's history records for a write. Does nothing if the
+// message is empty.
 void add_message(http::Request& request, std::string_view message);
 
 // Returns the `cursor` parameter for the next page of a list, or an empty string on the last page.

@@ -9,8 +9,9 @@ namespace client {
 // Returns whether the request changes nothing on the server.
 bool is_read_only(const http::Request& request);
 
-// Returns whether the route applies a write only once for each Idempotency-Key. POST /tokens and
-// the routes below /cluster do not. A route that is not in the table is assumed not to.
+// Returns whether the request's route applies a write only once for each Idempotency-Key. Returns
+// false for POST /tokens, for the routes below /cluster, and for routes that are not in the route
+// table.
 bool honors_idempotency_key(const http::Request& request);
 
 // Returns whether the request may be sent again although an earlier attempt may have been applied.
@@ -24,8 +25,9 @@ bool is_in_doubt(const http::Response& response);
 // Such a response does not reveal whether an earlier attempt was applied.
 bool is_about_sender(const http::Response& response);
 
-// Returns whether the client exceeded --requests-per-second and may send the request again in a
-// second. Returns false for the one-minute lockout that follows too many wrong tokens.
+// Returns whether the response says that the client exceeded the server's --requests-per-second
+// limit. The client may then retry after one second. Returns false for the one-minute lockout that
+// follows too many wrong tokens.
 bool is_held_up(const http::Response& response);
 
 // Returns true if a node refused a read because no leader confirmed that the node's data is up to

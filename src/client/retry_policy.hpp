@@ -7,12 +7,12 @@
 namespace client {
 
 struct RetryPolicy {
-  // New rounds begin for this long after a node first received the request, so that an election
-  // or a restart can finish.
+  // The client keeps starting new rounds for this long, so that an election or a restart can
+  // finish. The time counts from the first attempt that reached a node.
   std::chrono::milliseconds time{15000};
   std::chrono::milliseconds pause{250};  // The time between two rounds.
-  // Rounds also continue until this many attempts have failed, however long they take. A round in
-  // which no node was reachable counts as one attempt.
+  // The minimum number of attempts before the client gives up, even if `time` has passed. A round
+  // in which no node was reachable counts as one attempt.
   int attempts_min = 1;
   // If true, the request is also repeated if no node is reachable or if the client exceeded the
   // rate limit. If false, these failures are reported at once, unless a write may have been

@@ -8,8 +8,8 @@
 
 namespace client {
 
-// WaitLimits::wait() returns this reason if its `until` argument has passed, but neither the
-// deadline nor an interrupt ended the wait.
+// WaitLimits::wait() returns this string if the wait lasted until its `until` argument, and was not
+// ended by the deadline or an interrupt.
 inline constexpr std::string_view wait_timed_out = "timed out";
 inline constexpr std::string_view deadline_passed = "the deadline for the request has passed";
 
@@ -23,8 +23,8 @@ struct WaitLimits {
   // flight can finish.
   std::chrono::milliseconds grace{0};
 
-  // Waits until `descriptor` is ready for the poll(2) `events`, or returns why it is not. With the
-  // descriptor -1, it only waits.
+  // Waits until `descriptor` is ready for the poll(2) `events`. Returns nullopt if it is ready, and
+  // otherwise the reason why the wait ended. If `descriptor` is -1, the function just sleeps.
   std::optional<std::string> wait(int descriptor, short events, Clock::time_point until) const;
   // Returns false if the deadline or an interrupt ended the sleep.
   bool sleep_until(Clock::time_point until) const { return wait(-1, 0, until) == wait_timed_out; }

@@ -7,9 +7,9 @@ namespace {
 
 bool is_quarantined(const Error& error) { return error.reason == "ADDRESS_IN_QUARANTINE"; }
 
-// Rewrites a request for a specific address so that it uses the sticky strategy. That strategy ends
-// the address's quarantine only if the requesting owner was its last holder. `force` is not used,
-// because it would also end the quarantine after another holder.
+// Rewrites a request for a specific address so that it uses the sticky strategy. That strategy
+// takes an address out of quarantine only if the requesting owner was the address's last holder.
+// The `force` flag is unsuitable, because it also takes addresses that another owner held last.
 void ask_as_last_holder(json::object& request) {
   const std::string address = string_of(member(request, "ip"));
   if (address.empty()) return;
@@ -61,8 +61,8 @@ Done keep(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds
 
 Result<bool> is_from_plugin(const Config& config, std::size_t address_count,
                             const ipam::Address& address, PlanClient& client) {
-  // This plugin returns one address for each network. If the result has no more addresses than
-  // that, none of them can come from another plugin.
+  // This plugin returns one address for each configured network. If the CNI result has no more
+  // addresses than there are networks, all of them came from this plugin.
   if (address_count <= config.networks.size()) return true;
   for (const NetworkConfig& one : config.networks) {
     if (const auto prefix = ipam::parse_prefix(one.name)) {

@@ -12,7 +12,7 @@
 
 namespace cni {
 
-// Returns the body of the POST /allocations that an ADD needs for one network.
+// Returns the body of the POST /allocations request that a CNI ADD sends for one network.
 json::object allocation_request(const Call& call, const Network& network,
                                 const std::optional<ipam::Address>& requested);
 // Performs all of the allocation requests or none of them. A requested address that is in
@@ -21,13 +21,13 @@ Result<std::vector<Allocation>> allocate(json::array requests, PlanClient& clien
 // Returns the error that `allocate` would return for this request, and changes nothing.
 Done preview(json::object request, PlanClient& client);
 
-// Keeps an address that is in use from expiring. A lease is renewed, or becomes permanent if there
-// is no ttl any more. A permanent allocation stays as it is.
+// Prevents an allocation that is in use from expiring. A lease is renewed for `ttl_seconds`, or
+// becomes permanent if `ttl_seconds` is unset. A permanent allocation is not changed.
 Done keep(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds,
           PlanClient& client);
 
-// Returns whether an address in a result with `address_count` addresses came from this plugin,
-// and not from another plugin of the chain.
+// Returns whether `address` came from this plugin and not from another plugin in the CNI chain.
+// `address_count` is the number of addresses in the CNI result that contains `address`.
 Result<bool> is_from_plugin(const Config& config, std::size_t address_count,
                             const ipam::Address& address, PlanClient& client);
 
@@ -41,9 +41,9 @@ Result<ConfiguredNetworks> look_up(const std::vector<NetworkConfig>& configs, Pl
 
 // Returns whether one of the configurations names the network's VRF, or names no VRF.
 bool may_be_in_vrf_of(const std::vector<NetworkConfig>& configs, const Network& network);
-// Returns false if the allocation is certainly in a different VRF from all of these networks. The
-// allocation may then belong to another group of nodes that uses the same names, so it must not be
-// garbage-collected.
+// Returns whether the allocation may be in the VRF of one of `networks`. An allocation in any other
+// VRF must not be garbage-collected, because it may belong to another group of nodes that uses the
+// same names.
 Result<bool> is_in_their_vrfs(const ConfiguredNetworks& networks, const Allocation& allocation,
                               PlanClient& client);
 

@@ -140,8 +140,8 @@ Done read_add(const cli::Environment& environment, const json::value& input, Cal
   return read_requested(input, arguments["IP"], call);
 }
 
-// Reads the list of attachments that GC must keep. A malformed list is an error, because GC would
-// release the address of any entry that was skipped.
+// Reads the list of attachments that GC must keep. A malformed entry fails the whole call. Skipping
+// the entry would make GC release an address that is still in use.
 Done read_valid(const json::object& input, Call& call) {
   for (const char* const key : {"cni.dev/valid-attachments", "cni.dev/attachments"}) {
     const json::value* const list = input.if_contains(key);

@@ -30,8 +30,8 @@ struct Call {
   std::vector<ipam::Address> requested;
   std::string pod;
   json::object metadata;
-  // True if the network must have a gateway, because the interface plugin would otherwise take an
-  // address that ipam may give to a container.
+  // True if the network must have a gateway. Without a gateway, the interface plugin would pick an
+  // address for itself, and ipam could allocate the same address to a container.
   bool needs_gateway = false;
   json::value dns;
 

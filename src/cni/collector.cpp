@@ -20,8 +20,8 @@ struct Setup {
   Config config;
   bool is_in_file = false;
 };
-// Setups with the same network name, node, servers and credentials. The setups from configuration
-// files come before those from cache entries.
+// A list of setups that share the same network name, node, servers and credentials. The setups from
+// configuration files come before those from cache entries.
 using Group = std::vector<const Setup*>;
 
 bool has_same_owners(const Config& a, const Config& b) {
@@ -37,7 +37,7 @@ bool has_same_access(const Setup& a, const Setup& b) {
              });
 }
 
-// An attachment whose container is not known to be gone.
+// A cached attachment whose container is running or may still be running.
 struct Container {
   std::filesystem::path file;
   CachedAttachment cached;
@@ -45,7 +45,7 @@ struct Container {
   Liveness liveness = Liveness::unknown;
 };
 
-// What the caches say about one owner of allocations.
+// What the runtimes' caches record about the container of one allocation owner.
 struct Use {
   Liveness liveness = Liveness::gone;
   // The TTL in the configuration that the container's ADD used.
@@ -57,7 +57,7 @@ struct Findings {
   bool has_entry = false;
   std::map<std::string, Use> uses;
   std::vector<Container> containers;  // The containers whose addresses must be allocated in ipam.
-  // The number of cache entries that may be stale and whose owners have no allocation.
+  // The number of cache entries that have no allocation in ipam and whose container may be gone.
   std::size_t doubtful_count = 0;
 };
 
@@ -80,9 +80,9 @@ class Collector {
       else
         failures.emplace_back(group, done.error());
     }
-    // Reports the groups that failed. A cached configuration may name servers or files that have
-    // been replaced since, so its failure is not an error if another configuration found all
-    // addresses of its containers.
+    // Report the groups that failed. A cached configuration may name servers or files that no
+    // longer exist. Its failure is therefore ignored if another configuration found the addresses
+    // of all its containers.
     for (const auto& [group, error] : failures) {
       const Setup& first = *group.front();
       if (first.is_in_file || !checked_prefixes.contains(first.config.owner_prefix()) ||
@@ -95,8 +95,9 @@ class Collector {
  private:
   // ---- configurations ----
 
-  // Collects the configurations from the files and from the caches. Multus keeps its network
-  // configurations in Kubernetes, so the caches have the only copy of them on the node.
+  // Collects the network configurations from the configuration files and from the caches. The
+  // caches are needed for Multus, which keeps its configurations in Kubernetes and not in files on
+  // the node.
   Done find_setups(const std::vector<PluginSection>& in_files) {
     std::vector<PluginSection> sections = in_files;
     const Done listed = for_each_entry([&](const std::filesystem::path&, const CacheEntry& entry) {
@@ -226,7 +227,8 @@ class Collector {
     PlanClient client(**connection, *std::move(token), options_.message);
     const auto held = client.allocations_with_prefix(config.owner_prefix());
     if (!held) return base::fail(held.error());
-    // The caches are read after the allocations, so that they have every ADD that has finished.
+    // Read the caches after the allocations, so that the caches include every ADD that had finished
+    // when the allocations were read.
     const auto findings = read_caches(group, *held);
     if (!findings) return base::fail(findings.error());
     if (!held->empty() && !findings->has_entry && !options_.is_forced)
@@ -269,7 +271,8 @@ class Collector {
         if (is_new) unused.push_back(allocation);
       } else if (!options_.is_dry_run) {
         const Done done = keep(allocation, ttl_seconds, client);
-        // An allocation that has just ended is reclaimed later, like any other lost address.
+        // Skip an allocation that has just been released or has just expired. Its address is
+        // reclaimed later, like any other address that ipam has lost.
         if (!done && has_ended(done.error())) continue;
         if (!done) note_error(first.config.name, done.error());
       }
@@ -317,13 +320,14 @@ class Collector {
     std::string_view action = options_.is_dry_run ? "would release" : "released";
     if (!*is_own) {
       action = "other VRF";
-      // The allocation is in another VRF, which the configuration of another group may name.
+      // Remove the allocation from `found_` so that a later group checks it again. That group's
+      // configuration may name the allocation's VRF.
       found_.erase({allocation.owner, allocation.address});
     } else if (allocation.age_ms < options_.min_age_ms) {
       action = "too recent";
     } else if (!options_.is_dry_run) {
-      // The allocation is released only if it is unchanged, because a repeated ADD may have given
-      // the address to a container since the allocation was read.
+      // Release the allocation only if it has not changed since it was read. In the meantime, a
+      // repeated ADD may have given the address to a container.
       const auto is_released = client.release_unchanged(allocation);
       if (!is_released) return base::fail(is_released.error());
       if (!*is_released) action = "too recent";
@@ -413,9 +417,10 @@ class Collector {
     return read_call(environment, input, hostname());
   }
 
-  // Finds the network in which to reclaim an address. The networks of the container's own
-  // configuration are preferred, because the other configured networks may be in another VRF. Those
-  // are used only if the choice is unambiguous, for example after a resize.
+  // Finds the network in which to reclaim an address. It first searches the networks in the
+  // container's own configuration, because the networks of other configurations may be in another
+  // VRF. It falls back to those other networks only if exactly one of them fits, for example after
+  // a network was resized.
   static Result<Network> network_for(const Config& config, const ipam::Address& address,
                                      const ConfiguredNetworks& all, PlanClient& client) {
     const auto own = look_up(config.networks, client);
@@ -465,7 +470,8 @@ class Collector {
   const CollectOptions& options_;
   Namespaces namespaces_;
   std::vector<Setup> setups_;
-  // The owners and addresses that were found in ipam. Several groups can lead to the same cluster.
+  // The pairs of owner and address that were found in ipam. The set is shared by all groups,
+  // because several groups can use the same ipam cluster.
   std::set<std::pair<std::string, ipam::Address>> found_;
   CollectReport report_;
 };

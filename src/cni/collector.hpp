@@ -1,6 +1,7 @@
-// The work of `ipam cni gc`. It compares the node's allocations with the caches of its container
-// runtimes. It renews the addresses in use, reclaims those that ipam has lost, and releases the
-// rest. The caches are read one entry at a time, because they can have very many stale entries.
+// Implements `ipam cni gc`, which compares the node's allocations with the caches of the node's
+// container runtimes. It renews the addresses in use, allocates again the addresses that ipam has
+// lost, and releases the unused addresses. The caches are read one entry at a time, because they
+// can have very many stale entries.
 #pragma once
 
 #include <cstddef>
@@ -13,9 +14,9 @@
 
 namespace cni {
 
-// The maximum number of cache entries that are checked although their containers may be gone and
-// their owners have no allocation. The limit keeps stale entries from filling the memory or the
-// log.
+// The maximum number of doubtful cache entries that are checked. An entry is doubtful if it has no
+// allocation in ipam and its container may be gone. The limit keeps stale entries from filling the
+// memory or the log.
 inline constexpr std::size_t doubtful_entries_max = 100;
 
 struct CollectOptions {
@@ -25,8 +26,8 @@ struct CollectOptions {
   std::optional<std::string> token;  // If set, this token is used instead of the token files.
   std::string message;               // The message that the history records for each write.
   std::int64_t min_age_ms = 0;
-  // If true, networks and node names that appear only in the caches, and in no configuration file,
-  // are skipped.
+  // If true, only the networks and node names in configuration files are collected. Those that
+  // appear only in the caches are skipped.
   bool is_only_for_files = false;
   bool is_dry_run = false;
   bool is_forced = false;

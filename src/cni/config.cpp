@@ -22,7 +22,7 @@ constexpr std::int64_t timeout_seconds_max = 600;
 constexpr std::int64_t lease_seconds_max = std::int64_t{10} * 365 * 86'400;
 constexpr std::size_t shown_value_bytes_max = 100;
 
-// Reads the members of one object and keeps the first error.
+// Reads the members of one JSON object of the configuration, and stores the first error in `error`.
 class SectionReader {
  public:
   SectionReader(const json::value& object, std::string path, std::optional<Error>& error)
@@ -39,7 +39,7 @@ class SectionReader {
     for (const auto& entry : object_.get_object()) {
       const std::string_view key = entry.key();
       if (error_ || std::ranges::find(known, key) != known.end()) continue;
-      // The message reaches logs and Kubernetes events, so it must not contain a secret.
+      // Hide the value of `token`, because the error message appears in logs and Kubernetes events.
       const std::string value = key == "token" ? "(hidden)" : json::serialize(entry.value());
       error_ = {Code::unsupported_field,
                 fmt::format("{}.{} with the value {} is not supported", path_, key,
@@ -75,7 +75,7 @@ class SectionReader {
     return parsed;
   }
 
-  // Returns an empty string if the member is missing.
+  // Returns the member as a CIDR in canonical form, or an empty string if the member is missing.
   std::string cidr(std::string_view key) {
     const std::string given = text(key);
     const auto parsed = ipam::parse_prefix(given);

@@ -27,7 +27,8 @@ inline constexpr std::size_t networks_max = 16;
 
 struct NetworkConfig {
   std::string name;  // The ID or the CIDR of the network.
-  std::string vrf;   // Selects among networks with the same CIDR. May be empty.
+  // The VRF that selects among networks with the same CIDR. It may be empty.
+  std::string vrf;
   std::optional<ipam::Address> gateway;
 };
 
@@ -49,7 +50,7 @@ struct Config {
   bool is_del_best_effort = false;
   bool status_asks_server = false;
 
-  // Every allocation of this node in this CNI network has an owner with this prefix.
+  // Returns the prefix that all owner strings of this node in this CNI network share.
   std::string owner_prefix() const;
   // Returns the owner string for the attachment's allocations. The result can exceed the API's
   // length limit for owners if the node and the network have long names.

@@ -7,7 +7,7 @@
 
 namespace cni {
 
-// Runtimes and scripts test for these values, so they never change.
+// The CNI error codes. The numbers must never change, because runtimes and scripts test for them.
 enum class Code : int {
   incompatible_version = 1,
   unsupported_field = 2,

@@ -16,8 +16,8 @@ namespace fs = std::filesystem;
 constexpr std::string_view usual_configurations = "/etc/cni/net.d";
 constexpr std::string_view usual_cache = "/var/lib/cni/results";
 constexpr std::string_view multus_cache = "/var/lib/cni/multus/results";
-// By default, gc releases only allocations that are at least this many seconds old. A runtime
-// writes its cache entry only after the ADD, which the kubelet allows to take four minutes.
+// The default minimum age, in seconds, of an allocation that gc may release. A runtime writes its
+// cache entry only after the ADD has finished, and the kubelet allows an ADD to take four minutes.
 constexpr std::string_view min_age_default = "300";
 constexpr std::uint64_t min_age_seconds_max = 86'400;
 

@@ -25,10 +25,11 @@ bool is_on_top(const std::string& mount_point, std::uint64_t mount_id) {
 
 }  // namespace
 
-// An empty namespace directory has no file that shows whether it is the host's directory, so the
-// mount table is used. Podman and `ip netns` bind-mount the directory onto itself, and a
-// container's volume of that directory looks the same. In both cases, the mount's source path has
-// the same ending as its mount point, which is not true of a container's private directory.
+// Finds empty namespace directories that this process shares with the host. An empty directory has
+// no namespace file to prove that it is shared, so the mount table is checked. Podman and `ip
+// netns` bind-mount the directory onto itself, and mounting it into a container as a volume gives a
+// similar entry. In both cases the mount point ends with the mount's source path. That is not true
+// of a container's private directory.
 Namespaces::Namespaces() {
   std::ifstream mounts("/proc/self/mountinfo");
   for (std::string line; std::getline(mounts, line);) {

@@ -1,6 +1,7 @@
-// Tells whether a container's network namespace still exists. Runtimes mount each namespace on a
-// file, usually in /run/netns. A missing file proves nothing if this process sees another directory
-// than the runtime does, as it does in a container that lacks the mount.
+// Checks whether a container's network namespace still exists. Runtimes mount each namespace on a
+// file, usually in /run/netns. A missing file proves that the namespace is gone only if this
+// process sees the same directory as the runtime. It may not, for example in a container that does
+// not mount /run/netns.
 #pragma once
 
 #include <cstdint>
@@ -18,10 +19,11 @@ class Namespaces {
   // This works even for an empty directory.
   Namespaces();
 
-  // Takes the namespace path of a cache entry. If that file exists, its directory is recorded as a
-  // directory that this process shares with the runtime.
+  // If the namespace file `netns` exists, records that this process shares the file's directory
+  // with the runtime. `netns` is the path from a cache entry.
   void learn_from(const std::string& netns);
-  // Returns `gone` only if the file is missing from a directory that is known to be the host's.
+  // Returns whether the namespace at the path `netns` still exists. The result is `gone` only if
+  // the file is missing and its directory is known to be shared with the host.
   Liveness liveness_of(const std::string& netns) const;
 
  private:

@@ -18,8 +18,9 @@ const Allocation* allocation_in(const std::vector<Allocation>& held, const Netwo
 
 // ---- ADD ----
 
-// If a CIDR no longer exists because its network was resized, a repeated ADD finds the network
-// through the address that the attachment has in that CIDR.
+// Looks up the configured network. If the configured CIDR no longer exists, the network may have
+// been resized. A repeated ADD then uses the network of the address that the attachment already
+// holds in that CIDR.
 Result<Network> find_network(const Call& call, const NetworkConfig& config, PlanClient& client) {
   auto network = client.network(config);
   const auto prefix = ipam::parse_prefix(config.name);
@@ -56,7 +57,8 @@ Done check_networks(const Call& call, const std::vector<Network>& networks) {
   return base::Ok{};
 }
 
-// Returns the requested address of each network.
+// Assigns each requested address to a network that contains it. The result has one element for each
+// network, which is nullopt if no address was requested in that network.
 Result<std::vector<std::optional<ipam::Address>>> match_requested(
     const Call& call, const std::vector<Network>& networks) {
   std::vector<std::optional<ipam::Address>> matched(networks.size());
@@ -94,7 +96,8 @@ Result<std::vector<Allocation>> take_again(const Call& call, const std::vector<N
   return held;
 }
 
-// A repeated ADD gets the addresses that the attachment already has.
+// Performs ADD and returns the CNI result. A repeated ADD returns the addresses that the attachment
+// already has.
 Result<std::string> add(const Call& call, PlanClient& client) {
   std::vector<Network> networks;
   for (const NetworkConfig& config : call.config.networks) {

@@ -5,7 +5,7 @@
 namespace cni {
 namespace {
 
-// Returns the routes of one family, or all of them.
+// Returns the configured routes of the given address family, or all routes if `family` is unset.
 json::array routes_of(const Call& call, std::optional<ipam::Family> family) {
   json::array routes;
   for (json::value route : call.config.routes) {
@@ -59,12 +59,12 @@ std::string version_json() {
 }
 
 std::string error_json(std::string_view command, std::string_view version, Error error) {
-  // STATUS reports every problem that would make an ADD fail with the same code, `not_available`.
+  // STATUS uses one error code, `not_available`, for every problem that would make an ADD fail.
   if (command == "STATUS" && error.code != Code::incompatible_version &&
       error.code != Code::invalid_json)
     error.code = Code::not_available;
-  // These phrases are reworded, because containerd treats a failed DEL whose message contains one
-  // of them as a success, and the address would leak.
+  // Replace two phrases in the error of a DEL. If the message contains either phrase, containerd
+  // treats the failed DEL as a success, and the address leaks.
   if (command == "DEL") {
     for (std::string* const text : {&error.message, &error.details}) {
       replace_phrase(*text, "not found", "unknown");

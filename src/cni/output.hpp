@@ -1,5 +1,5 @@
-// Writes what the plugin prints, in the form of each version of the specification. This code does
-// no I/O.
+// Formats the plugin's JSON output for each version of the CNI specification. This code does no
+// I/O.
 #pragma once
 
 #include <optional>

@@ -121,8 +121,8 @@ bool is_missing(const Error& error) {
   return error.reason == "NETWORK_NOT_FOUND" || error.reason == "VRF_NOT_FOUND";
 }
 
-// ALLOCATION_NOT_FOUND also counts, because a token that is limited to a VRF cannot see an
-// allocation that has ended.
+// ALLOCATION_NOT_FOUND also means that the allocation has ended, because a token that is limited to
+// a VRF cannot see released or expired allocations.
 bool has_ended(const Error& error) {
   return error.reason == "ALREADY_RELEASED" || error.reason == "ALLOCATION_NOT_FOUND";
 }
@@ -174,8 +174,8 @@ Result<std::vector<Allocation>> PlanClient::allocations_in(const std::vector<Net
   return read_allocations(*reply, server_time_ms_);
 }
 
-// This uses the search route because, unlike GET /allocations, it does not require a network from a
-// token that is limited to VRFs.
+// Returns all allocations that match the filter, using GET /search. GET /allocations is unsuitable,
+// because it requires a network parameter if the token is limited to certain VRFs.
 Result<std::vector<Allocation>> PlanClient::search(const std::string& filter,
                                                    const std::string& value) {
   json::array found;

@@ -32,7 +32,8 @@ struct Allocation {
   json::value fence;
   json::value revision;
   bool expires = false;
-  // This is the time since the latest ADD by the server's clock, or 0 if that clock is unknown.
+  // The time since the latest ADD, measured by the server's clock. It is 0 if the server's time is
+  // unknown.
   std::int64_t age_ms = 0;
 };
 
@@ -43,7 +44,7 @@ bool has_ended(const Error& error);
 
 class PlanClient {
  public:
-  // `connection` outlives the client.
+  // `connection` must outlive the client.
   PlanClient(client::Connection& connection, std::string token, std::string message = {})
       : connection_(connection), token_(std::move(token)), message_(std::move(message)) {}
 
@@ -58,13 +59,15 @@ class PlanClient {
   Result<std::vector<Allocation>> allocations_of(const std::string& owner);
   Result<std::vector<Allocation>> allocations_with_prefix(const std::string& owner_prefix);
   Result<std::optional<Allocation>> holder_of(const ipam::Address& address, const std::string& vrf);
-  // Each request is the body of a POST /allocations. All of them succeed, or none does.
+  // Creates the allocations atomically, so either all requests succeed or none does. Each request
+  // is the body of a POST /allocations.
   Result<std::vector<Allocation>> allocate(json::array requests);
   // Returns the error that the request would cause, and changes nothing.
   Done preview(json::object request);
-  // An allocation that has already ended counts as released.
+  // Releases the allocation. Also succeeds if it was already released or has expired.
   Done release(const Allocation& allocation);
-  // Returns false and keeps the allocation if it has changed since it was read.
+  // Releases the allocation and returns true, unless it has changed since it was read. In that case
+  // the allocation is kept and the result is false.
   Result<bool> release_unchanged(const Allocation& allocation);
   // Renews the lease. If `ttl_seconds` is unset, the allocation becomes permanent.
   Done renew(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds);

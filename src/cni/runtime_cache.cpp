@@ -18,8 +18,9 @@ std::string decode_base64(const std::string& text) {
   return bytes.substr(0, bytes.find('\0'));
 }
 
-// Returns the path of the entry's network namespace. Older versions of libcni, such as the one in
-// Debian 12's Podman, do not write `netns`, so the `sandbox` path in the result is the fallback.
+// Returns the path of the cache entry's network namespace. If the entry has no `netns` field, the
+// `sandbox` path in its CNI result is used. Older versions of libcni, such as the one in Debian
+// 12's Podman, do not write `netns`.
 std::string netns_of(const json::value& entry) {
   std::string netns = string_of(member(entry, "netns"));
   for (const json::value& interface : elements_of(member(member(entry, "result"), "interfaces")))

@@ -1,5 +1,5 @@
-// Reads configuration files and the caches in which container runtimes record their attachments.
-// The caller supplies the contents of the files. This code does no I/O.
+// Parses CNI configuration files and the cache files in which container runtimes record their
+// attachments. The caller supplies the contents of the files. This code does no I/O.
 #pragma once
 
 #include <optional>

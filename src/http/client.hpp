@@ -1,7 +1,7 @@
-// A client is a token, a user or an IP address, regardless of how many connections it uses. All
-// work for a client is scheduled in turns with the work of other clients, so that no client can
-// monopolize the io thread (turns.hpp). Client is a handle that is cheap to copy, and it is used
-// only on the io thread.
+// Fair scheduling of clients on the io thread. A client is a token, a user or an IP address,
+// regardless of how many connections it uses. Clients take turns, so that no client can monopolize
+// the io thread (see turns.hpp). The class Client is a handle that is cheap to copy. Only the io
+// thread may use it.
 #pragma once
 
 #include <chrono>
@@ -17,35 +17,39 @@ namespace http {
 
 struct Account;
 
-// Identifies the client of a request. The server's owner derives it from the request headers.
+// Identifies the client that sent a request. The code that embeds the HTTP server derives this from
+// the request headers.
 struct Sender {
-  std::string name;  // equal for all requests of one client
-  // True for an unauthenticated client. The scheduler never pauses other clients in its favor, and
-  // all such clients share a small amount of memory for request bodies.
+  // The client's name, which is the same for all of its requests.
+  std::string name;
+  // True for an unauthenticated client. The scheduler never pauses other clients to make room for
+  // such a client. All unauthenticated clients share a small amount of memory for request bodies.
   bool is_stranger = false;
 };
 
-// Each client has one queue of work for each lane. The work in a lane runs in order, and does not
-// wait for the client's other lanes.
+// A lane is a category of work. Each client has one queue for each lane. The work in a queue runs
+// in order, and does not wait for the client's other queues.
 enum class Lane : std::uint8_t {
   events,  // Events have priority, so that a client's watches keep up with its writes.
   reads,
-  lists,  // This includes all other work that may read the disk.
+  // This lane holds list requests and all other work that may read the disk.
+  lists,
   writes,
 };
 inline constexpr std::size_t lane_count = 4;
 
-// The cost of a request is estimated as the number of records that it may touch. A lane starts no
-// more work while the total cost of its requests in flight is at least this number. This limits how
-// much of one client's work can be queued ahead of another client, in the Raft log or at the disk.
+// The limit on the total estimated cost of one client's requests in flight in one lane. The cost of
+// a request is the number of records that it may touch. At the limit, the lane starts no more work.
+// This bounds how much of one client's work can be queued ahead of another client, in the Raft log
+// or at the disk.
 inline constexpr std::size_t burden_max = 4000;
-// If a request may touch at least this many records, the time that it is in flight is charged to
-// its client as if it were time on the io thread.
+// The number of records from which a request counts as large. The time that a large request is in
+// flight is charged to its client like time on the io thread.
 inline constexpr std::size_t burden_timed_min = 100;
 
-// Counts the estimated cost of a request against its client's lane for as long as this object
-// lives. It is used for work that continues outside the client's turns, such as a write that is
-// being committed.
+// Adds the estimated cost of a request to its client's lane for as long as this object lives. Use
+// it for work that continues after the client's turn has ended, such as a write that is being
+// committed.
 class Burden {
  public:
   Burden() = default;
@@ -71,8 +75,8 @@ class Client {
   explicit Client(std::shared_ptr<Account> account) : account_(std::move(account)) {}
 
   std::string_view name() const;
-  // Calls `work` immediately or later. `bytes` is the amount of data that the work will send or
-  // receive.
+  // Runs `work` when it is this client's turn, which may be immediately. `bytes` is the amount of
+  // data that the work will send or receive.
   void in_turn(Lane lane, Work work, std::size_t bytes = 0) const;
   Burden bear(Lane lane, std::size_t records) const { return {account_, lane, records}; }
 

@@ -6,10 +6,12 @@
 namespace http {
 namespace {
 
-// The overhead of a turn, which covers its system calls and its share of a write to the log.
+// The fixed time that is charged for each turn. It covers the turn's system calls and its share of
+// a write to the log.
 constexpr std::chrono::microseconds turn_overhead{50};
 constexpr std::chrono::nanoseconds time_per_byte{1};  // the cost of passing a byte through a socket
-// A client pauses only once its accumulated pause exceeds this length.
+// The minimum length of a pause. A client keeps running until the pause that it owes is longer than
+// this.
 constexpr std::chrono::milliseconds rest_min{1};
 // At most this much of a request's time in flight is charged to its client. A request that takes
 // longer was probably waiting for a leader.

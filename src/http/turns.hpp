@@ -1,10 +1,13 @@
-// Fair scheduling of the io thread. Clients with pending work take turns, and each gets one time
-// slice before the sockets are polled again. In addition, a client with many requests in flight
-// pauses after its work while another client is active. A client that sends one request at a time
-// therefore usually finds the node idle. A client never pauses in favor of a client that has used
-// more time, so busy clients together still get all of the time. Taking turns without pauses was
-// rejected, because each step of a light client's request would then wait for one piece of a busy
-// client's work. Pure: the owner supplies the clock.
+// Schedules the io thread fairly among clients. Clients with pending work take turns, and each gets
+// one time slice before the sockets are polled again.
+//
+// In addition, a client with many requests in flight pauses after its work while another client is
+// active. A client that sends one request at a time therefore usually finds the node idle. Without
+// these pauses, each step of a light client's request would wait for a piece of a busy client's
+// work. A client never pauses for a client that has used more time, so busy clients together can
+// still use the whole thread.
+//
+// This code does no I/O. The owner of the Turns object supplies the clock.
 #pragma once
 
 #include <array>
@@ -34,23 +37,25 @@ struct Account {
     Time had{};  // The time that this lane has used. The lane with the least runs next.
   };
 
-  Turns* turns = nullptr;  // It is null once the server has stopped.
+  // The scheduler of this account. It is null once the server has stopped.
+  Turns* turns = nullptr;
   std::string name;
 
   // ---- maintained by the client's HTTP sessions ----
   std::size_t requests = 0;  // the number of requests in flight
-  // How many of those requests are watches. A watch makes the client pause only for the work of
-  // sending events.
+  // The number of requests in flight that are watches. Watches lengthen the client's pause only
+  // after work that sends events.
   std::size_t watches = 0;
   std::size_t request_bytes = 0;
   std::size_t answer_bytes = 0;
-  // The session whose request body may exceed the client's quota. This ensures that one of many
-  // concurrent uploads can always complete.
+  // The only session of this client whose request body may exceed the client's memory quota. The
+  // exception ensures that at least one of many concurrent uploads can complete.
   const Session* first_sender = nullptr;
 
   // ---- maintained by Turns ----
   std::array<Queue, lane_count> lanes;
-  Time lane_had{};     // the time used by the lane that ran last
+  // The value of `Queue::had` for the lane that ran last, not counting the events lane.
+  Time lane_had{};
   Time rests_until{};  // The end of the client's pause, on the virtual clock of Turns.
   Time wants_until{};
   Time burden_counted_until{};
@@ -63,10 +68,12 @@ struct Account {
 inline constexpr std::chrono::milliseconds turn_slice{1};
 // A client counts as active for this long after one of its requests has begun or ended.
 inline constexpr std::chrono::milliseconds wanting_time{500};
-// After a piece of work, a client pauses for the duration of that work multiplied by its number of
-// requests in flight, divided by this number and rounded down.
+// Determines how long a busy client pauses after a piece of work. The pause is the duration of the
+// work times a multiplier. The multiplier is the client's number of requests in flight divided by
+// this constant, rounded down.
 inline constexpr std::size_t requests_per_rest = 4;
-// The maximum of that multiplier. With this cap, a client keeps at least a quarter of the time.
+// The maximum multiplier for a pause (see requests_per_rest). With this cap, a busy client still
+// gets at least a quarter of the time.
 inline constexpr std::size_t rests_max = 3;
 
 class Turns {
@@ -74,8 +81,8 @@ class Turns {
   using Time = Account::Time;
   using Pointer = std::shared_ptr<Account>;
 
-  // `wake` must call run() after the given delay. With a delay of zero, it must first poll the
-  // sockets.
+  // `now` returns the current time. `wake` must arrange for run() to be called after the given
+  // delay. If the delay is zero, the sockets must be polled before run() is called.
   Turns(std::function<Time()> now, std::function<void(Time)> wake)
       : now_(std::move(now)), wake_(std::move(wake)) {}
   ~Turns() { close(); }
@@ -112,8 +119,8 @@ class Turns {
   std::map<std::string, Pointer, std::less<>> accounts_;
   std::vector<Pointer> wanting_;
   std::deque<Pointer> waiting_;
-  // The virtual clock is the real clock plus this offset. It skips the time in which all clients
-  // would pause.
+  // The offset of the virtual clock from the real clock. The virtual clock jumps forward whenever
+  // all clients would otherwise pause at once.
   Time leapt_{};
   std::optional<Time> wakes_at_;
   const Account* working_ = nullptr;

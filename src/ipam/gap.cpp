@@ -12,7 +12,8 @@
 namespace ipam {
 namespace {
 
-// An audit entry depends only on the counters, so an empty state machine can create it.
+// Appends an audit entry to the gap's changes. An empty state machine can create the entry, because
+// an audit entry depends only on the counters.
 void record_in_gap(Gap& gap, Revision revision, std::string_view action, std::string details) {
   StateMachine machine;
   machine.load_counters(gap.counters);

@@ -6,8 +6,10 @@
 namespace ipam {
 namespace {
 
-// Visits two sorted sequences as one: the current objects, which `visit_current` produces, and the
-// index entries [it, end) of old versions. `old_of` returns nullptr for an entry of another view.
+// Merges two sorted sequences and visits the result in order. The first sequence holds the current
+// objects, which `visit_current` produces. The second holds the index entries [it, end) of old
+// versions. `old_of` returns an entry's old version, or nullptr if that version belongs to another
+// view.
 template <class Object, class Iterator>
 void visit_merged(const auto& visit_current, const auto& is_unchanged, Iterator it, Iterator end,
                   const auto& old_of, const auto& comes_before,
@@ -148,8 +150,9 @@ const Network* PinnedView::parent_of(VrfId vrf, const Prefix& prefix) const {
   return longest_match(vrf, wider);
 }
 
-// The ranges in one view do not overlap, so only the last range that starts at or below the address
-// can contain it.
+// Returns the old version of the allocation or reservation that contains the address in this view,
+// or nullptr. Ranges in one view do not overlap, so only the last range that starts at or below the
+// address can contain it.
 template <class Range>
 const Range* PinnedView::old_range_of(NetworkId id, const Address& address) const {
   const auto& index = superseded_->versions<Range>().by_place;
@@ -193,8 +196,8 @@ NetworkStats PinnedView::stats(NetworkId id) const {
 }
 
 NetworkStats PinnedView::stats_within(NetworkId id) const {
-  // If no network within this one has an old version, the current statistics are still right. This
-  // also covers new subnets, because creating a subnet changes its parent.
+  // Return the current statistics if no network within this network has changed since the view was
+  // opened. A new subnet is detected too, because creating a subnet changes its parent.
   const Network& whole = *network(id);
   const auto& changed = superseded_->versions<NetworkVersion>().by_place;
   const auto first = changed.lower_bound({place_of(whole), NetworkId(), 0});

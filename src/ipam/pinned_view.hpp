@@ -1,7 +1,8 @@
-// The objects of the address plan exactly as they were when the view was opened, however they are
-// changed, split, merged or moved afterwards. A read that takes several steps uses it instead of
-// the state machine. Opening a view copies nothing: unchanged objects come from the state machine,
-// and the others from superseded.hpp. This code does no I/O and runs on the io thread.
+// A read-only snapshot of the address plan as it was when the view was opened. Later edits, splits,
+// merges and moves are not visible in it. A read that takes several steps queries a view in place
+// of the state machine. Opening a view copies nothing. Unchanged objects come from the state
+// machine, and old versions of changed objects come from superseded.hpp. This code does no I/O and
+// runs on the io thread.
 #pragma once
 
 #include <functional>
@@ -20,13 +21,15 @@ class PinnedView {
   PinnedView(const PinnedView&) = delete;
   PinnedView& operator=(const PinnedView&) = delete;
 
-  // Returns false if the old versions have exceeded superseded_bytes_max, or if a snapshot has
-  // replaced the state. The read must then fail. All other functions require a valid view.
+  // Returns whether the view can still be queried. It becomes invalid if the stored old versions
+  // exceed superseded_bytes_max, or if a Raft snapshot replaces the state. The read must then fail,
+  // because all other functions require a valid view.
   bool is_valid() const;
   // The state machine as it is now.
   const StateMachine& current() const { return state_; }
 
-  // These queries mean the same as those of StateMachine. A pointer is valid until the next write.
+  // The following queries behave like those of StateMachine with the same names. A returned pointer
+  // is valid until the next write.
   template <class Object>
   using Visit = std::function<bool(const Object&)>;
   const Vrf* vrf(VrfId id) const;
@@ -45,9 +48,10 @@ class PinnedView {
   void visit_vlans(VlanId from, const Visit<Vlan>& visit) const;
   void visit_vlans_by_place(const VlanPlace& from, const Visit<Vlan>& visit) const;
   void visit_labels(LabelId from, const Visit<Label>& visit) const;
-  // Returns the most specific network that contains the prefix and is wider, or nullptr.
+  // Returns the most specific network that contains the prefix and is larger than it, or nullptr.
   const Network* parent_of(VrfId vrf, const Prefix& prefix) const;
-  // These return the allocation or reservation of the network that contains the address.
+  // These two functions return the allocation or the reservation that contains `address` in the
+  // network `id`.
   std::optional<Allocation> allocation_of(NetworkId id, const Address& address) const;
   const Reservation* reservation_of(NetworkId id, const Address& address) const;
 

@@ -1,4 +1,4 @@
-// Base64 and its form for URLs (RFC 4648), computed by OpenSSL. Pure.
+// Encodes and decodes Base64 and base64url (RFC 4648) with OpenSSL. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -9,10 +9,11 @@ namespace net {
 
 std::string encode_base64(std::string_view bytes);
 
-// The result has no padding.
+// Encodes the bytes as base64url without padding.
 std::string encode_base64url(std::string_view bytes);
 
-// Accepts the text with or without padding, and refuses all characters outside the alphabet.
+// Decodes base64url with or without padding. Returns nullopt if the text has any character outside
+// the alphabet.
 std::optional<std::string> decode_base64url(std::string_view text);
 
 }  // namespace net

@@ -1,4 +1,4 @@
-// The period in which a certificate is valid, and the words with which messages describe it.
+// The validity period of a certificate, and its description in messages.
 #pragma once
 
 #include <ctime>
@@ -12,7 +12,8 @@ struct Lifetime {
   std::time_t not_after = 0;
 
   bool includes(std::time_t now) const { return not_before <= now && now < not_after; }
-  // Says when the certificate becomes valid, when it expires or when it expired.
+  // Returns a text that says when the certificate becomes valid, will expire or has expired,
+  // depending on `now`.
   std::string describe(std::time_t now) const;
 };
 

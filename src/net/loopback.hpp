@@ -1,4 +1,4 @@
-// Recognizes loopback host names and addresses. Pure.
+// Recognizes loopback host names and addresses. This code does no I/O.
 #pragma once
 
 #include <string_view>

@@ -1,6 +1,7 @@
 // Reports the status of a command such as `dns sync` to the server, for `ipam service list`. The
-// command's thread owns the reporter. A long-running command gets a second thread with its own
-// connection, so that a slow server never delays the command and long work never delays a report.
+// command's thread owns the reporter. For a long-running command, the reporter sends from a second
+// thread with its own connection. A slow server therefore never delays the command, and the
+// command's work never delays a report.
 #pragma once
 
 #include <memory>
@@ -16,11 +17,11 @@ using api::ServiceStatus;
 
 // Adds --name and --expect-every.
 CommandSpec with_service_options(CommandSpec spec);
-// Validates --name and --expect-every. It succeeds without checking anything for a command that has
-// no --expect-every option.
+// Validates --name and --expect-every. Always succeeds if the command has no --expect-every option.
 CommandResult check_service_options(const CommandSpec& spec, const Arguments& arguments);
 
-// The default name of a service contains a hash of the kind, the VRF and the target.
+// Describes the service that is reported. The service's default name contains a hash of the kind,
+// the VRF and the target.
 struct ServiceDescription {
   std::string kind;         // REQUIRES: api::is_service_word(kind).
   std::string vrf = {};     // The VRF's name or ID. Empty for the VRF named 'default'.
@@ -30,8 +31,8 @@ struct ServiceDescription {
 
 class ServiceReporter {
  public:
-  // The reporter does nothing in a dry run, or in a single run without --expect-every. `context`
-  // must outlive it.
+  // `context` must outlive the reporter. The reporter does nothing in a dry run, or in a single run
+  // without --expect-every.
   ServiceReporter(Context& context, ServiceDescription description);
   ServiceReporter(const ServiceReporter&) = delete;
   ServiceReporter& operator=(const ServiceReporter&) = delete;
@@ -40,14 +41,16 @@ class ServiceReporter {
   // most three more seconds.
   ~ServiceReporter();
 
-  // Call this after every round of work. The state `ok` also records a success. Messages beyond the
-  // limits of a report are truncated or dropped. It never waits for the network. If a report fails,
-  // a warning is printed once. REQUIRES: the names of the counts satisfy api::is_service_word().
+  // Sets the status for the next report. Call this after every round of work. The state `ok` also
+  // records a success. Messages that exceed the size limits of a report are truncated or dropped.
+  // This function never waits for the network. If a report fails, a warning is printed once.
+  // REQUIRES: the names of the counts satisfy api::is_service_word().
   void update(ServiceStatus status);
 
  private:
   class Sender;
-  std::unique_ptr<Sender> sender_;  // It is null if nothing is reported.
+  // This pointer is null if reporting is disabled.
+  std::unique_ptr<Sender> sender_;
 };
 
 }  // namespace cli

@@ -1,4 +1,5 @@
-// Decides when a long-running service sends its status. It is pure, and ServiceReporter owns it.
+// Decides when a long-running service sends its status to the server. ServiceReporter owns the
+// schedule. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +13,8 @@ class ServiceSchedule {
  public:
   using Time = std::chrono::milliseconds;  // Measured from any fixed moment.
 
-  // Changes are collected for this long, so that a busy service sends few reports.
+  // After a report, a changed status waits this long before it is sent, so that a busy service
+  // sends few reports.
   static constexpr Time change_gap = std::chrono::seconds(5);
   static constexpr Time heartbeat_max = std::chrono::seconds(60);
 
@@ -32,7 +34,8 @@ class ServiceSchedule {
   }
   void report_ended(Outcome outcome) { outcome_ = outcome; }
 
-  // Returns nothing until there is a status. The result may be in the past.
+  // Returns the time at which the next report is due, which may be in the past. Returns nullopt
+  // until the service has a status.
   std::optional<Time> next_report() const {
     if (!has_status_) return std::nullopt;
     if (!began_) return Time::zero();

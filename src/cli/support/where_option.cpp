@@ -101,8 +101,8 @@ CommandResult send_bulk(Context& context, const BulkWords& words,
   return print_bulk_report(context, words, *answer);
 }
 
-// Asks for confirmation and then sends the change. The request includes the number of objects that
-// the user confirmed, so it cannot affect more objects than that.
+// Asks the user for confirmation and then sends the bulk change. The request includes the number of
+// objects that the user confirmed, so the change cannot affect more objects.
 CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::json::object body) {
   body["dry_run"] = true;
   auto answer = context.client.post("/bulk", body);

@@ -12,13 +12,15 @@ namespace cli {
 // Returns the --where option. Its help text is `purpose` followed by "that match this filter", so
 // `purpose` is a phrase such as "list only networks".
 OptionSpec where_option(std::string_view purpose);
-// Appends the filters of --where. A name that is not a filter of the API is a metadata key.
+// Appends the filters of --where to `query`. If the API has no filter with a given name, the name
+// is treated as a metadata key.
 CommandResult add_where(const Arguments& arguments, Query& query);
-// Puts the filters of --where, and --vrf if it is given, into the body as `where`.
+// Stores the filters of --where in the `where` field of `body`. If --vrf or --from-vrf is given, it
+// is added as another filter.
 CommandResult put_where(const Arguments& arguments, boost::json::object& body);
 
-// Appends --where, which replaces the command's arguments, --dry-run and --yes. The command must
-// honor --dry-run also without --where.
+// Appends three options: --where, --dry-run and --yes. The user gives --where in place of the
+// command's positional arguments. The command must honor --dry-run even without --where.
 std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
                                           std::string_view purpose);
 // Like with_bulk_options(), but for an edit command, which also gets --add-tag and --remove-tag.
@@ -28,13 +30,13 @@ std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
 std::vector<OptionSpec> with_tag_options(std::vector<OptionSpec> options);
 bool changes_tags(const Arguments& arguments);
 
-// Applies an operation such as "network.update" to everything that matches --where. It shows the
-// objects and asks first, unless --yes is given.
+// Applies an operation such as "network.update" to every object that matches --where. Unless --yes
+// is given, it first shows the objects and asks for confirmation.
 CommandResult change_matching(Context& context, std::string_view op, boost::json::object fields);
 // Sends `body` to POST /bulk and prints the result. If `body` has no `ids`, it first asks for
 // confirmation, as change_matching() does.
 CommandResult send_bulk_change(Context& context, boost::json::object body);
-// Updates one object with the fields, --add-tag and --remove-tag.
+// Updates the object `id`. The update sets `fields` and applies --add-tag and --remove-tag.
 CommandResult change_tags(Context& context, std::string_view op, const std::string& id,
                           boost::json::object fields);
 

@@ -54,8 +54,9 @@ std::string freexl_text(const FreeXL_CellValue& cell) {
   return cell.value.text_value == nullptr ? "" : cell.value.text_value;
 }
 
-// Runs in the child process and returns its exit code. Each line of the output is "ROW COLUMN TEXT"
-// and ends with a NUL. Row 0 begins a sheet and gives its name.
+// Converts the workbook to text in the child process, and returns the child's exit code. Each
+// output record has the form "ROW COLUMN TEXT" and ends with a NUL byte. A record with row 0 begins
+// a sheet, and its text is the sheet's name.
 int convert_with_freexl(const AnonymousFile& input, const AnonymousFile& output) {
   const void* book = nullptr;
   unsigned sheet_count = 0;
@@ -85,7 +86,8 @@ int convert_with_freexl(const AnonymousFile& input, const AnonymousFile& output)
   return output.write(lines) ? 0 : freexl_failed;
 }
 
-// An exception ends the child process here, so it never unwinds into the code of the parent.
+// Sets the child process's resource limits, runs the conversion and exits. The function is noexcept
+// so that an exception terminates the child and never unwinds into the parent's code.
 [[noreturn]] void run_freexl(const AnonymousFile& input, const AnonymousFile& output) noexcept {
   ::close(STDERR_FILENO);
   rlim_t pages = 0;

@@ -100,8 +100,8 @@ void Catalog::update_terms(const Object& object, Update update) {
     for (const Term prefix : Term::owner_prefixes(owner)) changes_use(prefix);
   }
   if constexpr (std::is_same_v<Object, Network>) {
-    // The VLAN is always marked as touched, because in command version 3 any network of an implicit
-    // VLAN can change the VLAN's name.
+    // Mark the network's VLAN as touched even if other networks use it too. In command version 3,
+    // any network of an implicit VLAN can change the VLAN's name.
     if (auto place = vlan_place_of(metadata_of(object))) {
       changes_use(Term::link(*place));
       touch(*std::move(place));

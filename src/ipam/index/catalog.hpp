@@ -1,10 +1,11 @@
-// The records of CatalogKinds, such as VLANs and labels, and the indexes that tell which objects
-// use them. This class only stores records. rules/implied_records.hpp creates and deletes the
-// implicit records. This code does no I/O. The object is part of AddressPlan, which makes all
-// changes to it.
+// Stores the catalog records (the types in CatalogKinds, such as VLANs and labels), and the indexes
+// of the objects that use them. Implicit records are created and deleted by
+// rules/implied_records.hpp, not by this class. The catalog is part of AddressPlan, which makes all
+// changes to it. This code does no I/O.
 //
-// The templates keep the records of a kind in a map by id. A kind with further indexes overloads
-// add() and remove(). Labels overload all four functions, because they have a compact table.
+// The member templates keep each kind of record in a map by id. A kind that needs more indexes has
+// its own overloads of add() and remove(). Labels also have overloads of find() and visit(),
+// because they are stored in a compact table.
 #pragma once
 
 #include <array>
@@ -36,7 +37,8 @@ constexpr bool uses_labels(Table table, LabelKind kind) {
   return table != Table::allocations || kind != LabelKind::role;
 }
 
-// A search in more VRFs than this uses the global terms instead of the terms of each VRF.
+// The maximum number of VRFs for which a search uses the per-VRF index terms. A search in more VRFs
+// uses the terms that cover all VRFs.
 inline constexpr std::size_t searched_vrfs_max = 64;
 
 template <class Record>
@@ -89,12 +91,12 @@ class Catalog {
   // Counts the objects that use a label. It stops as soon as the result exceeds `limit`.
   std::uint64_t use_count(LabelKind kind, std::string_view name,
                           std::uint64_t limit = UINT64_MAX) const;
-  // Finds the labels whose metadata refers to a given label, by the term of that label. use_count()
-  // does not count these references.
+  // Returns the index of references between labels. Looking up a label's term finds the other
+  // labels whose metadata refers to it. use_count() does not count these references.
   const TermIndex& label_references() const { return label_references_; }
 
-  // The hostname index is mutable, so that reads can build it. That is safe because no decision of
-  // the state machine depends on it.
+  // Returns the hostname index. It is mutable so that read requests can build it. That is safe
+  // because no decision of the state machine depends on the index.
   HostnameLookup& hostnames() const { return hostnames_; }
 
   // ---- Changes. The templates are defined for Network, Allocation and Reservation. ----
@@ -111,7 +113,8 @@ class Catalog {
     add_terms(after);
   }
 
-  // These two maintain Term::in_vrf(), which also changes when a network moves.
+  // These two functions add and remove a network under the per-VRF variant of a term
+  // (Term::in_vrf()). That variant also changes when the network moves to another VRF.
   void add_in_vrf(Term term, const Network& network);
   void remove_in_vrf(Term term, const Network& network);
 
@@ -138,14 +141,14 @@ class Catalog {
   void add(const Label& label);
   Label remove(LabelId id);
 
-  // The label names and VLAN places whose use has changed, in the order of the changes. Their
-  // implicit records may have to be created or deleted.
+  // touched() returns the label names and VLAN places (group and VID) whose use has changed, in the
+  // order of the changes. Their implicit records may have to be created or deleted.
   using Name = std::variant<LabelName, VlanPlace>;
   const std::vector<Name>& touched() const { return touched_; }
   void touch(Name name) { touched_.push_back(std::move(name)); }
-  // Only command version 4 reads these two lists. naming_networks() has the networks that were
-  // written with a `vlan_name`. unreferenced() has the labels that are no longer used by some other
-  // label, or by a VLAN with an inherited name.
+  // naming_networks() returns the networks that were written with a `vlan_name`. unreferenced()
+  // returns the labels that may have become unused, because a label or a VLAN with an inherited
+  // name no longer refers to them. Only commands of version 4 read these two lists.
   const std::vector<NetworkId>& naming_networks() const { return naming_networks_; }
   const std::vector<LabelName>& unreferenced() const { return unreferenced_; }
   void forget_touched() {

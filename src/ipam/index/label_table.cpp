@@ -9,9 +9,9 @@
 namespace ipam {
 namespace {
 
-// A block consists of its size, the encoded label, and the label's two timestamps. The slug is
-// omitted if it equals the name. The timestamps are varints, which take less than half the space of
-// their usual encoding.
+// Each label is stored as one block of bytes, which holds the block's size, the encoded label and
+// the label's two timestamps. The slug is omitted if it equals the name. The timestamps are stored
+// as varints, which take less than half the space of their usual encoding.
 using LabelBlockSize = std::uint16_t;
 constexpr unsigned label_encoding_without_times = 3;
 

@@ -42,7 +42,8 @@ class LabelTable {
                             std::string Label::* member) const;
 
   BTree<const char*, IdOf> by_id_;
-  TermIndex by_text_;  // by name, by slug, and by kind
+  // Indexes the labels by name, by slug and by kind.
+  TermIndex by_text_;
 };
 
 }  // namespace ipam

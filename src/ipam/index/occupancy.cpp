@@ -24,7 +24,8 @@ void visit_children_in(const AddressPlan& plan, const NetworkState& network, con
   const NetworkState* lowest =
       plan.first_child_in(network, {family, range.first}, {family, range.last});
   if (lowest == nullptr) return;
-  // If the range begins in a nested subnet, this finds the direct child that contains it.
+  // `lowest` may be a subnet several levels down. Walk up to the direct child of `network` that
+  // contains it.
   const VrfId vrf = network.network.vrf;
   for (const NetworkState* around = lowest; around != &network;
        around = plan.parent_of(vrf, around->network.prefix))
@@ -85,8 +86,8 @@ std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& 
     if (is_beside && first <= end && end <= last && network.first_allocation_in(end, end))
       ++parts[static_cast<std::size_t>((end - first) / size)].allocated;
   }
-  // Counts a range that is in use for something other than an allocation under `as`, and subtracts
-  // it from `allocated`.
+  // Moves the addresses of `taken` from the `allocated` counter to the counter `as` in each part.
+  // It is called for ranges that are in use but are not allocations.
   const auto take = [&](const Range& taken, U128 PartUse::*as) {
     const auto number = [&](U128 value) {
       return static_cast<std::size_t>((value - first) / size);

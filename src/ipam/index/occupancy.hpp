@@ -9,11 +9,14 @@
 
 namespace ipam {
 
-// Counts the addresses of one part. The remaining addresses are free or unusable (UsableRange).
+// The address counts of one part of a network. The addresses that are not counted here are free or
+// outside the UsableRange.
 struct PartUse {
   U128 allocated = 0;
-  U128 delegated = 0;  // in child networks
-  U128 kept_back = 0;  // the gateway, reserved and quarantined addresses
+  // The number of addresses in child networks.
+  U128 delegated = 0;
+  // The number of gateway, reserved and quarantined addresses.
+  U128 kept_back = 0;
 
   friend bool operator==(const PartUse&, const PartUse&) = default;
 };

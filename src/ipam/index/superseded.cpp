@@ -3,7 +3,8 @@
 namespace ipam {
 namespace {
 
-// An estimate for the nodes of both indexes and the entry in the queue.
+// The estimated memory overhead of one stored version. It covers the nodes of both indexes and the
+// entry in the queue.
 constexpr std::size_t version_overhead_bytes = 320;
 
 }  // namespace

@@ -1,9 +1,9 @@
-// Old versions of the objects that changed while a PinnedView (pinned_view.hpp) is open. The
-// address plan passes each object to this class before changing the object. Nothing is kept while
-// no view is open, and all views share one copy, so the cost of a write does not grow with the
-// number of readers. The history in state.db was rejected for this job because it has no
-// statistics. This is not part of the replicated state. This code does no I/O and runs on the io
-// thread.
+// Keeps the old versions of objects that change while a PinnedView (pinned_view.hpp) is open. The
+// address plan passes each object to this class before it changes the object. Nothing is kept while
+// no view is open. All views share one copy, so the cost of a write does not grow with the number
+// of readers. The history in state.db cannot replace this class, because it lacks the statistics of
+// networks. The old versions are not part of the replicated state. This code does no I/O and runs
+// on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ namespace ipam {
 // enough for about 200,000 objects.
 inline constexpr std::size_t superseded_bytes_max = 128u << 20;
 
-// Numbers the views in the order in which they were opened.
+// Identifies a view. Views are numbered in the order in which they were opened.
 using Pin = std::uint64_t;
 
 // A network together with its statistics, which change when its contents change.
@@ -30,8 +30,8 @@ struct NetworkVersion : Network {
   std::uint64_t children_count = 0;
 };
 
-// The keys by which objects are sorted by address. The first element identifies the network or VRF
-// that contains the object.
+// Sort keys that order objects by address. The first element identifies the network or VRF that
+// contains the object.
 using RangePlace = std::pair<NetworkId, U128>;
 using NetworkPlace = std::pair<VrfId, Prefix>;
 inline NetworkPlace place_of(const Network& network) { return {network.vrf, network.prefix}; }
@@ -40,7 +40,8 @@ inline RangePlace place_of(const Reservation& one) { return {one.network_id, one
 inline VlanPlace place_of(const Vlan& vlan) { return vlan.place(); }
 auto place_of(const PlanRecord auto& record) { return record.id; }
 
-// Each version is stored under the newest view that was open when it was replaced.
+// The old versions of one type of object. Each version is stored under the Pin of the newest view
+// that was open when the object changed.
 template <class Object>
 struct Versions {
   using Id = decltype(Object::id);
@@ -57,7 +58,8 @@ struct Versions {
   }
 };
 
-// Whether the object had been created when the counters had these values.
+// Returns whether the object `id` had already been created when the id counters had the values in
+// `then`.
 template <PrefixedId Id>
 bool existed(Id id, const Counters& then) {
   return id.value() < then.*id_counter<Id>;
@@ -71,7 +73,8 @@ class Superseded {
   bool is_open(Pin pin) const { return pins_.contains(pin); }
   std::size_t bytes() const { return bytes_; }
 
-  // Whether an open view sees the current version of the object, which is about to change.
+  // Returns whether an open view sees the object's current version. If so, that version must be
+  // stored before the object changes.
   template <class Object>
   bool needs(decltype(Object::id) id) const {
     if (pins_.empty()) return false;

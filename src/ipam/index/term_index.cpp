@@ -10,7 +10,8 @@
 namespace ipam {
 namespace {
 
-// The bit fields of an entry, starting at its lowest bit. The remaining 55 bits are the hash.
+// These constants are the widths of the bit fields of an index entry, from the lowest bit upward:
+// one bit for each id of a block, the block number, and the 55-bit hash of the term.
 constexpr unsigned ids_per_block = 24;
 constexpr unsigned block_bits = 49;  // enough for ids up to 2^53
 constexpr unsigned term_hash_bits = 128 - block_bits - ids_per_block;
@@ -60,7 +61,8 @@ Term Term::label(LabelKind kind, std::string_view name) {
 Term Term::owner(std::string_view name) { return {Space::owner, name, {}}; }
 
 std::vector<Term> Term::owner_prefixes(std::string_view text) {
-  constexpr std::size_t segments_max = 3;  // The CNI plugin searches for "cni/NODE/NETWORK/".
+  // Three segments are enough for the CNI plugin, which searches for "cni/NODE/NETWORK/".
+  constexpr std::size_t segments_max = 3;
   std::vector<Term> terms;
   for (std::size_t slash = text.find('/');
        slash != std::string_view::npos && terms.size() < segments_max;

@@ -49,8 +49,8 @@ KeyIndex::Front KeyIndex::front_of(Owners::iterator owner, std::uint32_t retenti
   return {expiry_of(entry), entry.revision, owner, retention_seconds};
 }
 
-// Updates an owner's usage. The node of `owners_by_share_` is reused to avoid an allocation,
-// because this runs for every key.
+// Sets an owner's number of keys and bytes. The owner's node in `owners_by_share_` is reused to
+// avoid a memory allocation, because this function runs for every idempotency key.
 void KeyIndex::resize(Owners::iterator owner, std::size_t keys, std::size_t bytes) {
   Owner& usage = owner->second;
   auto node = owners_by_share_.extract({usage.share(), owner->first});
@@ -120,8 +120,8 @@ void KeyIndex::store(KeyRecord record, TimeMs now, std::size_t keys_max,
   const std::size_t bytes_max =
       std::max(keys_max * idempotency_bytes_per_key_max, legacy_key_bytes_max);
   const std::size_t needed = key_row_bytes + record.outcome.size();
-  // If the limit was lowered, the store shrinks gradually: each command frees only about twice the
-  // room that it needs.
+  // Evict keys until the new key fits, but free at most about twice the room that it needs. If the
+  // limit was lowered, the store therefore shrinks gradually.
   const std::size_t keys_before = size();
   const std::size_t bytes_before = bytes_;
   while (size() > 0 && ((size() >= keys_max && keys_before - size() < 2) ||

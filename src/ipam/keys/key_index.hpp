@@ -1,11 +1,11 @@
-// Decides whether an idempotency key is known, and which keys expire or are evicted, for command
-// version 3 and later. The outcomes are not in memory, because only a retry needs one. This code
-// does no I/O.
+// The index of idempotency keys for command version 3 and later. It decides whether a key is known,
+// and which keys expire or are evicted. The stored outcomes of the commands are not kept in memory,
+// because only a retry needs them. This code does no I/O.
 //
-// The keys of one owner with one retention form a queue in revision order, which is also the order
-// in which they expire. Keys leave only from the front of a queue. A key that has expired in the
-// middle of its queue is ignored until it reaches the front, and can be stored a second time
-// meanwhile.
+// Keys with the same owner and the same retention time form a queue. The queue is in revision
+// order, which is also the order in which its keys expire. Keys are removed only from the front. An
+// expired key in the middle of a queue is ignored until it reaches the front, and the same key can
+// be stored again in the meantime.
 #pragma once
 
 #include <compare>
@@ -26,8 +26,7 @@
 
 namespace ipam {
 
-// The size of a key is counted as the size of its outcome plus this estimate for the rest of its
-// database row.
+// The estimated size of an idempotency key's database row, not counting the stored outcome.
 inline constexpr std::size_t key_row_bytes = 64;
 
 // REQUIRES: the owner contains no line feed.
@@ -36,7 +35,8 @@ KeyFingerprint fingerprint_of(std::string_view owner, std::string_view key);
 class KeyIndex {
  public:
   KeyIndex() = default;
-  KeyIndex(const KeyIndex&) = delete;  // The members hold references to each other.
+  // Copying is disabled because the members hold references to each other.
+  KeyIndex(const KeyIndex&) = delete;
   KeyIndex& operator=(const KeyIndex&) = delete;
 
   // Returns the key's entry, which may have expired, or nullptr. The pointer is valid until the
@@ -48,16 +48,17 @@ class KeyIndex {
   // Removes some of the keys that have expired by `now`. The number per call is limited, so that no
   // command is delayed for long.
   void expire(TimeMs now, std::vector<Change>& changes);
-  // Sets the record's deadline and stores the record. If there are more than `keys_max` keys, or
-  // they exceed the corresponding limit on bytes, keys are evicted from the owner that uses the
-  // largest share, starting with those that would expire first.
+  // Sets the record's deadline and stores the record. Older keys are evicted if the index exceeds
+  // `keys_max` keys or the corresponding byte limit. Eviction takes keys from the owner that uses
+  // the largest share, starting with the keys that expire first.
   // REQUIRES: the revision is higher than that of all stored keys.
   void store(KeyRecord record, TimeMs now, std::size_t keys_max, std::vector<Change>& changes);
-  // Moves the expiry of all keys with a revision above `after`.
+  // Adds `by` to the expiry time of all keys with a revision above `after`.
   void shift(TimeMs by, Revision after, std::vector<Change>& changes);
 
-  // The offsets are loaded first, and then the keys in revision order. `outcome_bytes` is the size
-  // of the record's outcome, which can therefore be left empty.
+  // These two functions load the stored state. Load all clock offsets first, and then the keys in
+  // revision order. `outcome_bytes` gives the size of the record's outcome, so the outcome itself
+  // may be left empty.
   void load(const ClockOffset& offset) { offsets_[offset.after] = offset.offset_ms; }
   void load(const KeyRecord& record, std::size_t outcome_bytes);
 

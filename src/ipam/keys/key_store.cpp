@@ -8,15 +8,16 @@
 namespace ipam {
 namespace {
 
-// In both stores, a key without an owner belongs to everybody.
+// Looks up an idempotency key in the store for command versions 1 and 2. As in KeyIndex, a key that
+// was stored without an owner matches every caller.
 const StoredOutcome* find_legacy(const IdempotencyKeys& keys, const CommandKey& key) {
   if (keys.size() == 0) return nullptr;
   const StoredOutcome* const owned = keys.find(owned_key(key.command, key.version).key);
   return owned != nullptr || !key.command.token ? owned : keys.find(key.command.idempotency.key);
 }
 
-// The actor name of a client that uses local.token. Before command version 4, that client's keys
-// had no owner.
+// The actor name of a client that authenticates with the local.token file. Before command version
+// 4, that client's idempotency keys had no owner.
 constexpr std::string_view local_token_owner = "cli";
 constexpr CommandVersion local_token_owns_keys = 4;
 
@@ -27,7 +28,8 @@ std::string_view key_owner(const Command& command, CommandVersion version) {
 
 const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
   const KeyEntry* const owned = index.find(key.fingerprint);
-  // During an upgrade, a node that lags behind can propose the retry in an earlier command version.
+  // Also look for the key under the owner "cli". During an upgrade, a lagging node can propose a
+  // retry in an older command version, in which this client's keys have no owner.
   if (owned == nullptr && key.owner.empty() && key.command.actor == local_token_owner)
     return index.find(fingerprint_of(local_token_owner, key.command.idempotency.key));
   if (owned != nullptr || key.owner.empty() || !index.has_owner("")) return owned;
@@ -40,8 +42,8 @@ const KeyEntry* find_indexed(const KeyIndex& index, const CommandKey& key) {
 CommandKey::CommandKey(const Command& keyed, CommandVersion written_in, const Token* token)
     : command(keyed),
       version(written_in),
-      // The owner of a person's keys begins with a newline. Names have no control characters, so it
-      // cannot collide with the name of a token.
+      // A person's idempotency keys are owned by a newline followed by the person's identity. This
+      // cannot collide with a token's name, because names have no control characters.
       person(token != nullptr && token->owner ? '\n' + token->owner->identity : std::string()),
       owner(person.empty() ? key_owner(keyed, written_in) : person),
       fingerprint(fingerprint_of(owner, keyed.idempotency.key)) {}

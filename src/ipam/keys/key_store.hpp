@@ -13,7 +13,8 @@
 
 namespace ipam {
 
-// The idempotency key of one command. It refers to the command, which must outlive it.
+// The idempotency key of one command. The object holds a reference to the command, so the command
+// must outlive it.
 struct CommandKey {
   // `token` is the command's token, or nullptr if it has none.
   CommandKey(const Command& keyed, CommandVersion written_in, const Token* token);
@@ -22,8 +23,8 @@ struct CommandKey {
 
   const Command& command;
   CommandVersion version;
-  // For a signed-in person, keys belong to the person's identity, and `owner` points into this
-  // string.
+  // The owner string for a signed-in person, which is derived from the person's identity. If it is
+  // not empty, `owner` points into it.
   std::string person;
   std::string_view owner;
   KeyFingerprint fingerprint;
@@ -31,14 +32,15 @@ struct CommandKey {
 
 struct KeyStore {
   void expire(const ExpiryClock& clock, std::vector<Change>& changes);
-  // Returns true if the key is known and has not expired. `applied` is then complete, and the
-  // command must not be executed.
+  // Returns true if the command is a retry, which means that its key is known and has not expired.
+  // In that case the function fills in `applied`, and the caller must not execute the command.
   bool replay(const CommandKey& key, const ExpiryClock& clock, Applied& applied);
   // Returns whether the key is stored, even if it has expired.
   bool contains(const CommandKey& key) const;
   // Stores applied.outcome. REQUIRES: replay() returned false.
   void store(const CommandKey& key, Revision revision, TimeMs now, Applied& applied);
-  // Keeps the remaining time of the keys with a revision above `after` when the clock is corrected.
+  // Adds `by` to the expiry time of the keys with a revision above `after`. Those keys thereby keep
+  // their remaining lifetime when the clock is corrected.
   void shift(TimeMs by, Revision after, std::vector<Change>& changes);
 
   KeyUsage usage() const;

@@ -30,7 +30,8 @@ void KeyTable::Shard::place(Cell cell) {
   cells[index] = cell;
 }
 
-// A shard grows by only a quarter, so that the memory per key always stays below 64 bytes.
+// Inserts the cell, and first grows the shard if it is too full. A shard grows by only a quarter,
+// so that the memory per key always stays below 64 bytes.
 void KeyTable::Shard::insert(Cell cell) {
   if (4 * ++used > 3 * cells.size()) {
     const std::size_t size = std::max(shard_cells_min, cells.size() + cells.size() / 4);

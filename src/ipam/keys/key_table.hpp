@@ -1,7 +1,8 @@
-// A hash table of idempotency keys with about 60 bytes per key. Cache misses dominate its cost. The
-// entries therefore never move, and an index with linear probing finds them, so inserting a key
-// makes only one random memory access. The index is divided into shards that grow separately, so
-// that rehashing never causes a long pause. This code does no I/O.
+// A hash table of idempotency keys that takes about 60 bytes per key. It is designed to minimize
+// cache misses, which dominate its cost. Entries never move, and a separate index with linear
+// probing locates them. Inserting a key therefore makes only one random memory access. The index is
+// divided into shards that grow separately, so that rehashing never causes a long pause. This code
+// does no I/O.
 #pragma once
 
 #include <array>
@@ -29,7 +30,8 @@ struct KeyEntry {
 
 class KeyTable {
  public:
-  // A fingerprint may be inserted more than once. A slot stays valid until it is erased.
+  // Inserts the entry and returns its slot, which stays valid until it is erased. The same
+  // fingerprint may be inserted more than once.
   KeySlot insert(const KeyEntry& entry);
   void erase(KeySlot slot);
   // Returns the entry with the highest revision for this fingerprint, or nullptr.
@@ -47,7 +49,8 @@ class KeyTable {
     std::uint32_t hash = 0;
     KeySlot slot = no_key_slot;
   };
-  // At most three quarters of the cells are in use, so every probe ends at an empty one.
+  // One part of the hash index. At most three quarters of its cells are in use, so linear probing
+  // always reaches an empty cell.
   struct Shard {
     std::vector<Cell> cells;
     std::size_t used = 0;
@@ -66,7 +69,8 @@ class KeyTable {
   std::vector<std::unique_ptr<std::array<KeyEntry, chunk_slots>>> chunks_;
   std::array<Shard, shard_count> shards_;
   KeySlot slots_ = 0;                 // The number of slots that have ever been taken.
-  KeySlot first_free_ = no_key_slot;  // KeyEntry::next continues the list of free slots.
+  // The head of the list of free slots, which is linked through KeyEntry::next.
+  KeySlot first_free_ = no_key_slot;
   std::size_t size_ = 0;
 };
 

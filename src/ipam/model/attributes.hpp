@@ -1,8 +1,8 @@
-// The attributes of an allocation, which are its optional free-text fields. Each is one row of the
-// table below. Encoding, validation, state.db, JSON, search, the audit log, OpenAPI, import, export
-// and the CLI loop over the table. A field with a syntax or with behavior, such as `hostname` or
-// `expires_at`, has its own code instead. "A new field" in src/ipam/README.md has the steps. This
-// code does no I/O.
+// The attributes of an allocation, which are its optional free-text fields. Each attribute is one
+// row of the `attributes` table below. The code for encoding, validation, state.db, JSON, search,
+// the audit log, OpenAPI, import, export and the CLI loops over that table. A field that has a
+// syntax or a behavior, such as `hostname` or `expires_at`, is not an attribute and has its own
+// code. To add a field, follow "A new field" in src/ipam/README.md. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -35,7 +35,8 @@ Metadata patched(Metadata metadata, const MetadataPatch& patch);
 struct AllocationExtras {
   std::string owner = {};
   Metadata metadata = {};
-  std::string name = {};  // what people call the host; `hostname` is its DNS name
+  // The host's display name. Its DNS name is in `Allocation::hostname`.
+  std::string name = {};
   std::string comments = {};
 
   static void fields(auto& it, auto visit);
@@ -43,13 +44,15 @@ struct AllocationExtras {
 };
 
 struct Attribute {
-  // The name of the JSON field and the CSV column. With hyphens, it is also the CLI option.
+  // The name of the JSON field and the CSV column. The CLI option has the same name, with hyphens
+  // in place of underscores.
   std::string_view name;
   std::string AllocationExtras::*member;
   std::size_t bytes_max;
   unsigned since;  // the command version that introduced it
   std::string_view label;
-  std::string_view help;  // a noun phrase in lower case
+  // The help text, written as a noun phrase in lower case.
+  std::string_view help;
 };
 
 inline constexpr std::size_t owner_bytes_max = 253;
@@ -65,7 +68,8 @@ inline constexpr std::array attributes = {
     Attribute{"comments", &AllocationExtras::comments, comments_bytes_max, 2, "Comments",
               "free-form notes that can be longer than the description"},
 };
-// The stored formats have `owner` before the metadata, and these attributes after it.
+// All attributes except `owner`. The stored formats put `owner` before the metadata and these
+// attributes after the metadata.
 inline constexpr std::span<const Attribute> attributes_after_owner{attributes.begin() + 1,
                                                                    attributes.end()};
 

@@ -1,8 +1,8 @@
-// Protects stored deadlines while a standalone server cannot trust its machine's clock yet. The
-// clock may be wrong at boot until NTP corrects it, so nothing that was created before the boot
-// expires until then. A correction of the clock moves only the deadlines that were set with the
-// wrong clock. The guard is included in each command, which keeps every decision reproducible from
-// the log. This code does no I/O.
+// Protects stored deadlines after a boot, while a standalone server cannot yet trust its machine's
+// clock. The clock may be wrong until NTP corrects it. Until then, nothing that was created before
+// the boot expires. A clock correction moves only the deadlines that were set with the wrong clock.
+// Each command includes the guard, so that every decision can be reproduced from the log. This code
+// does no I/O.
 #pragma once
 
 #include <optional>
@@ -16,8 +16,8 @@ struct BootGuard {
   TimeMs stored_at = 0;  // the replicated time at that revision
   // Leases with this id or a higher one were created after the boot.
   AllocationId first_allocation;
-  // A quarantine has no revision, so it counts as created after the boot if it began at most this
-  // long ago.
+  // The time since the boot. A quarantine counts as created after the boot if it began at most this
+  // long ago. The time is used because quarantines have no revision.
   TimeMs uptime_ms = 0;
 
   static void fields(auto& it, auto visit) {
@@ -34,7 +34,8 @@ struct ExpiryClock {
   TimeMs now;
   std::optional<BootGuard> guard;
 
-  // The time with which the deadline of something created at `revision` is compared.
+  // Returns the time to use as "now" for an object that was created at `revision`. While the boot
+  // guard is active, time stands still for objects from before the boot.
   TimeMs time_for(Revision revision) const {
     return guard && revision <= guard->revision ? guard->stored_at : now;
   }

@@ -1,4 +1,5 @@
-// These functions are not inline, because every including source would instantiate the variant.
+// The functions in this file are not inline, so that files that include change.hpp do not have to
+// instantiate the code for the Change variant.
 #include "ipam/model/change.hpp"
 
 namespace ipam {

@@ -43,7 +43,8 @@ bool is_slug(std::string_view text) {
 }
 
 std::string slug_of(std::string_view name) {
-  constexpr std::size_t suffix_bytes = 21;  // a hyphen and the digits of an id
+  // The room that is left for a suffix, which is a hyphen and the digits of an id.
+  constexpr std::size_t suffix_bytes = 21;
   std::string slug;
   for (const char c : name) {
     if (slug.size() == slug_bytes_max - suffix_bytes) break;

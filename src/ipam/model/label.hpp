@@ -13,7 +13,8 @@
 
 namespace ipam {
 
-// These values are written to disk and to the log, so a value must never be reused.
+// The kinds of labels. The numbers are written to disk and to the log, so a number must never be
+// reused.
 enum class LabelKind : std::uint8_t { site = 1, tenant = 2, role = 3, vlan_group = 4, tag = 5 };
 inline constexpr LabelKind label_kind_last = LabelKind::tag;
 inline constexpr std::array label_kinds = {LabelKind::site, LabelKind::tenant, LabelKind::role,
@@ -25,7 +26,8 @@ constexpr bool is_valid(LabelKind kind) {
 // store the label's name.
 std::string_view to_string(LabelKind kind);
 std::optional<LabelKind> parse_label_kind(std::string_view text);
-std::string_view noun_of(LabelKind kind);  // for messages, such as "VLAN group"
+// Returns the kind's name as it appears in messages, such as "VLAN group".
+std::string_view noun_of(LabelKind kind);
 
 struct Label {
   LabelId id;
@@ -40,7 +42,8 @@ struct Label {
   // True if the label exists only because objects use its name. Such a label is deleted with the
   // last of those objects, unless an edit has made it permanent.
   bool is_implicit = false;
-  TimeMs created_at = 0;  // 0 if the record is older than command version 4
+  // The creation time. It is 0 if the label was created before command version 4.
+  TimeMs created_at = 0;
   TimeMs updated_at = 0;  // 0 until the first edit
 
   static void fields(auto& it, auto visit) {
@@ -52,8 +55,9 @@ struct Label {
 
 // A slug has 1 to slug_bytes_max ASCII letters, digits, hyphens and underscores, as in NetBox.
 bool is_slug(std::string_view text);
-// "New York (DC 1)" becomes "new-york-dc-1". The result is empty if the name has no ASCII letter or
-// digit, and it leaves room for a numeric suffix.
+// Derives a slug from a name. For example, "New York (DC 1)" becomes "new-york-dc-1". The result is
+// empty if the name has no ASCII letter or digit. It is short enough that a numeric suffix can be
+// appended.
 std::string slug_of(std::string_view name);
 
 }  // namespace ipam

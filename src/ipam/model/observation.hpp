@@ -18,9 +18,10 @@ constexpr Day day_of(TimeMs time) { return static_cast<Day>(time / 86'400'000); 
 // Automatic allocation skips an address for this many days after the day on which it was seen.
 inline constexpr Day observation_days_max = 30;
 inline constexpr std::size_t observations_max = 1'000'000;
-inline constexpr std::size_t observe_sightings_max = 10'000;  // per command
-// One command deletes at most this many old records, which always makes enough room for the records
-// that it adds.
+// The maximum number of sightings in one command.
+inline constexpr std::size_t observe_sightings_max = 10'000;
+// The maximum number of old observations that one command deletes. It is large enough to make room
+// for all the observations that the command adds.
 inline constexpr std::size_t observations_pruned_max = 20'000;
 
 constexpr bool is_recent(Day seen, Day today) { return seen + observation_days_max >= today; }
@@ -46,8 +47,7 @@ struct Observation {
   friend bool operator==(const Observation&, const Observation&) = default;
 };
 
-// Returns true if the two most recent MAC addresses were last seen at this IP address on the same
-// day.
+// Returns true if two different MAC addresses were last seen at this IP address on the same day.
 constexpr bool is_conflict(const Observation& seen) {
   return seen.other_mac != 0 && seen.other_mac_seen == seen.mac_seen;
 }
@@ -63,12 +63,13 @@ struct Sighting {
   friend bool operator==(const Sighting&, const Sighting&) = default;
 };
 
-// Returns the record after the sighting, or nullopt if the sighting changes nothing. `known` is
-// nullptr for a new address. The state machine and the node that receives a report both use this
-// rule.
+// Merges a sighting into the observation `known`, which is nullptr for a new address. Returns the
+// updated observation, or nullopt if the sighting changes nothing. The state machine and the node
+// that receives a report both use this function.
 //
-// Only a later day, a new MAC address or a first hostname changes a record. A hostname is replaced
-// at most once a day, so two sources that disagree about it do not cause a write with each report.
+// A sighting changes an observation only if it has a later day, a new MAC address or the first
+// hostname. A hostname is replaced at most once a day. Two sources that disagree about the hostname
+// therefore do not cause a write with each report.
 std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting);
 
 }  // namespace ipam

@@ -1,6 +1,6 @@
-// The kinds of records in the address plan, an object of any of these kinds, and its id. Code that
-// concerns all kinds loops over the lists below, and reads records/kinds.hpp for details. This code
-// does no I/O.
+// Defines the kinds of records in the address plan, a variant that holds a record of any kind
+// (PlanObject), and the id of such a record (ObjectId). Generic code loops over the lists of kinds
+// below, and gets the details of each kind from records/kinds.hpp. This code does no I/O.
 #pragma once
 
 #include <compare>
@@ -31,7 +31,7 @@ template <class Type>
 concept CatalogRecord = CatalogKinds::has<Type>;
 template <class Type>
 concept PlanRecord = PlanKinds::has<Type>;
-// RecordOf<VlanId> is Vlan.
+// Maps an id type to its record type. For example, RecordOf<VlanId> is Vlan.
 template <class Id>
 using RecordOf = decltype(PlanKinds::record_of(std::declval<Id>()));
 
@@ -49,7 +49,8 @@ constexpr ObjectKind object_kind() {
   else
     return object_kind<Record, index + 1>();
 }
-// Calls a lambda of the form `[]<class Record>() {}` for this kind.
+// Calls `visit`, a lambda of the form `[]<class Record>() {}`, with the record type that
+// corresponds to `kind`.
 void with_kind(ObjectKind kind, auto visit) {
   PlanKinds::for_each([&]<class Record>() {
     if (kind == object_kind<Record>()) visit.template operator()<Record>();
@@ -73,14 +74,15 @@ ObjectId object_id_of(Id id) {
 }
 ObjectId object_id_of(const PlanObject& object);
 Revision revision_of(const PlanObject& object);
-// The VRF of a network, or the network of an allocation or a reservation.
+// Returns the id of the object's container, which is the VRF of a network, or the network of an
+// allocation or a reservation.
 std::optional<ObjectId> container_of(const PlanObject& object);
 // REQUIRES: the object has a container.
 void set_container(PlanObject& object, std::uint64_t number);
 // Returns the name by which users know the object, such as "10.0.0.0/24", "10.0.0.7" or "VLAN 120
 // in London".
 std::string display_name(const PlanObject& object);
-// Returns true for a VLAN or a label that exists only because other objects name it.
+// Returns true for a VLAN or a label that exists only because other objects refer to it.
 bool is_implied(const PlanObject& object);
 // Returns true for an allocation that was released or has expired.
 bool has_ended(const PlanObject& object);
@@ -92,8 +94,8 @@ std::size_t text_bytes(const Record& record) {
   return TextBytes::of(record);
 }
 
-// An undo records an entry with this action for the former id of each object that it restores. The
-// details end with the new id.
+// The audit action that an undo records for each object that it restores. The entry is filed under
+// the object's former id, and its details end with the new id.
 inline constexpr std::string_view restored_action = "restored";
 // The action of the last audit entry of an undo.
 inline constexpr std::string_view undone_action = "write_undone";

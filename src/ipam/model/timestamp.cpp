@@ -92,12 +92,14 @@ std::optional<TimeMs> parse_rfc3339(std::string_view text) {
     text.remove_prefix(digits);
   }
   const auto offset_minutes = parse_offset(text);
-  // A leap second counts as the second after it.
+  // The value 60 is allowed for a leap second, which is treated as the first second of the next
+  // minute.
   if (!offset_minutes || year < 1970 || month < 1 || month > 12 || day < 1 || hour > 23 ||
       minute > 59 || second > 60)
     return std::nullopt;
   const std::int64_t days = days_of(year, month, day);
-  const Date back = date_of(days);  // An invalid date such as February 30 does not convert back.
+  // Convert the result back to detect an invalid date such as February 30.
+  const Date back = date_of(days);
   if (back.month != month || back.day != day) return std::nullopt;
   const TimeMs time =
       (((days * 24 + hour) * 60 + minute - *offset_minutes) * 60 + second) * 1000 + ms;

@@ -1,8 +1,8 @@
-// A VLAN, and the link from a network to it. This code does no I/O.
+// Defines VLANs and the link from a network to its VLAN. This code does no I/O.
 //
-// The link is stored in the network's metadata. The key `vlan` gives the VID, and `vlan_group`, or
-// else `site`, gives the group. A separate field was rejected, because programs already read and
-// write these keys.
+// The link is stored in the network's metadata. The key `vlan` holds the VID. The key `vlan_group`
+// holds the group, and `site` is used as the group if `vlan_group` is absent. The link is not a
+// separate field, because client programs already read and write these metadata keys.
 #pragma once
 
 #include <compare>
@@ -16,14 +16,16 @@
 
 namespace ipam {
 
-// The documented metadata keys. They are indexed, so filters on them do not scan.
+// The documented metadata keys. They are indexed, so a filter on one of them does not have to scan
+// all objects.
 inline constexpr std::string_view site_key = "site";
 inline constexpr std::string_view tenant_key = "tenant";
 inline constexpr std::string_view role_key = "role";
 inline constexpr std::string_view vlan_key = "vlan";
 inline constexpr std::string_view vlan_group_key = "vlan_group";
 inline constexpr std::string_view mac_key = "mac";
-// Imports store the VLAN's name under this key of a network. It is not indexed.
+// The key in a network's metadata under which imports store the name of the network's VLAN. It is
+// not indexed.
 inline constexpr std::string_view vlan_name_key = "vlan_name";
 
 // Returns nullptr if the key is absent.
@@ -57,7 +59,8 @@ std::string to_string(const VlanPlace& place);  // "VLAN 120 in London", or "VLA
 
 struct Vlan {
   VlanId id;
-  std::string group = {};  // a VLAN group, a site, or empty
+  // The name of a VLAN group or of a site, or empty if the VLAN has no group.
+  std::string group = {};
   std::uint32_t vid = 0;
   std::string name = {};
   VlanStatus status = VlanStatus::active;
@@ -71,7 +74,8 @@ struct Vlan {
   // with the last of those networks, unless an edit has made it permanent. catalog/named_vlan.hpp
   // explains what the flag means for a VLAN with a name.
   bool is_implicit = false;
-  TimeMs created_at = 0;  // 0 if the record is older than command version 4
+  // The creation time. It is 0 if the VLAN was created before command version 4.
+  TimeMs created_at = 0;
   TimeMs updated_at = 0;  // 0 until the first edit
 
   VlanPlace place() const { return {group, vid}; }
@@ -87,10 +91,12 @@ struct Vlan {
 };
 inline const Metadata& metadata_of(const Vlan& vlan) { return vlan.metadata; }
 
-// Accepts only the digits of a number from vid_min to vid_max.
+// Parses a VID. The text must consist only of digits, and the number must be from vid_min to
+// vid_max.
 std::optional<std::uint32_t> parse_vid(std::string_view text);
-// Returns nullopt if the metadata has no `vlan`, or one that is not a VID. An empty `vlan_group`
-// means no group, even if there is a `site`.
+// Returns the group and VID of the VLAN that a network's metadata refers to. Returns nullopt if
+// `vlan` is missing or is not a valid VID. An empty `vlan_group` means no group, even if the
+// metadata has a `site`.
 std::optional<VlanPlace> vlan_place_of(const Metadata& metadata);
 // Changes as little of a network's metadata as is necessary to link it to the VLAN.
 void link_to(const Vlan& vlan, Metadata& metadata);

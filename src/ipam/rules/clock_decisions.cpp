@@ -1,4 +1,5 @@
-// Decides what is due at a given time, and moves the deadlines when the time is corrected.
+// Decides which deadlines have passed at a given time, and moves the deadlines when the clock is
+// corrected.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,11 +12,11 @@ namespace ipam {
 
 namespace {
 
-// A smaller advance of the clock is ignored. Two leaders may have proposed the same advance, and
-// little remains of the second proposal once the first is applied.
+// The smallest advance of the clock that is applied. If two leaders propose the same advance, only
+// a tiny difference is left when the second proposal is applied, and that difference is ignored.
 constexpr TimeMs clock_advance_min_ms = 500;
 constexpr CommandVersion tokens_move_with_clock = 3;
-// The difference that is tolerated between replicated time and the time since the boot.
+// The tolerance for comparing the replicated time with the time since the boot.
 constexpr TimeMs boot_slack_ms = 2000;
 
 bool is_guarded(const ExpiryClock& clock, AllocationId lease) {
@@ -35,7 +36,7 @@ TimeMs moved_by(TimeMs deadline, TimeMs by) {
   return std::clamp<TimeMs>(deadline + by, 0, time_ms_max);
 }
 
-// Returns the number of leases that moved.
+// Moves the expiry times of leases by `by`, and returns the number of leases that moved.
 std::size_t move_leases(Decision& decision, const ExpiryClock& clock, TimeMs by) {
   std::vector<AllocationId> leases;
   for (const Lease& lease : decision.plan.leases()) leases.push_back(lease.id);
@@ -43,8 +44,9 @@ std::size_t move_leases(Decision& decision, const ExpiryClock& clock, TimeMs by)
   std::size_t count = 0;
   for (const AllocationId id : leases) {
     Allocation allocation = decision.plan.allocation(id).unpacked();
-    // If a lease from before the boot has changed since, it may have been renewed or only edited.
-    // It therefore gets the later of the two possible deadlines.
+    // A lease from before the boot normally keeps its deadline. If the lease has changed since the
+    // boot, it is unknown whether it was renewed or only edited. It then gets the later of the
+    // moved and the unmoved deadline.
     const bool stays =
         is_guarded(clock, id) && (by < 0 || allocation.revision <= clock.guard->revision);
     if (stays && !NODE_MUTANT(step_moves_old_deadlines)) continue;
@@ -79,9 +81,9 @@ void move_tokens(Decision& decision, const ExpiryClock& clock, TimeMs by) {
   }
 }
 
-// Moves the clock and all deadlines, and returns the number of leases that moved. They all move in
-// one log entry, however many there are, because otherwise a deadline could expire before it is
-// moved. StateMachine::apply moves the idempotency keys.
+// Moves the clock and all deadlines by `by`, and returns the number of leases that moved. All
+// deadlines move in one log entry, however many there are, so that none can expire before it is
+// moved. The deadlines of idempotency keys are moved separately, by StateMachine::apply.
 std::size_t move_time(Decision& decision, TimeMs by) {
   const ExpiryClock before{decision.counters.now, decision.boot_guard};
   decision.counters.now += by;

@@ -33,7 +33,8 @@ void put_quarantine(Decision& decision, Quarantine quarantine, const Home& home)
   }
 }
 
-// A network remembers only the most recently released address of each owner.
+// Stores an owner's last released address in the network that now contains the address. If that
+// network already has a more recent record for the owner, it keeps that record.
 void put_last_held(Decision& decision, LastHeld held, const Home& home) {
   const Network* const network = home(held.address);
   if (network == nullptr) return;
@@ -53,7 +54,7 @@ void put_reservation(Decision& decision, Reservation reservation, const Home& ho
       ReservationPut{decision.plan.add_reservation(std::move(reservation))});
 }
 
-// Takes the part of the network's contents that lies in the prefix.
+// Removes the network's contents that lie inside `prefix`, and adds them to `holdings`.
 void take_out_of(Decision& decision, const NetworkState& state, const Prefix& prefix,
                  Holdings& holdings) {
   AddressPlan& plan = decision.plan;

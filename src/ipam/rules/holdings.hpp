@@ -1,7 +1,7 @@
-// Moves the contents of a network to other networks when it is split, merged, created over hosts of
-// its parent, or deleted into its parent. Everything is removed before anything is inserted, so the
-// address plan is consistent at each step. Moving one allocation directly to a child was rejected,
-// because two networks would briefly hold its addresses. This code does no I/O.
+// Moves the contents of a network to other networks. This happens when a network is split or
+// merged, when a new subnet takes over hosts of its parent, and when a deleted subnet returns its
+// hosts to its parent. All contents are removed before any are inserted, so two networks never hold
+// the same address, even briefly. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -23,15 +23,16 @@ struct Holdings {
 // Returns the network's reservation with the lowest address, or nullptr.
 const Reservation* any_reservation(const NetworkState& state);
 
-// Removes and returns everything that the network holds. It reports no changes, because the network
-// is deleted next.
+// Removes all contents of the network and adds them to `holdings`. It records no changes, because
+// the caller deletes the network next.
 void take_out(AddressPlan& plan, const NetworkState& state, Holdings& holdings);
-// Removes and returns what the parent holds inside the prefix of a new network. The parent keeps
-// its LastHeld records, because those owners will keep allocating from the parent.
+// Removes and returns the parent network's contents that lie inside `prefix`, the prefix of a new
+// subnet. The parent keeps its LastHeld records, because those owners will keep allocating from the
+// parent.
 // REQUIRES: check_cut() returns no error.
 Holdings take_from_parent(Decision& decision, VrfId vrf, const Prefix& prefix);
 
-// Returns the network that contains the address from now on, or nullptr if there is none.
+// A function that returns the destination network for an address, or nullptr if there is none.
 using Home = std::function<const Network*(const Address&)>;
 // Puts each of the holdings into the network that `home` returns for it.
 // REQUIRES: each destination network has room for what it receives.
@@ -40,8 +41,8 @@ void put_in(Decision& decision, Holdings holdings, const Home& home);
 // Returns the number of allocations that moved.
 std::uint64_t take_in(Decision& decision, Holdings holdings, const Network& network);
 
-// Returns an error if moving the network's contents and creating `made` networks would exceed the
-// command's limit, together with what the command has already moved.
+// Adds the network's contents and `made` new networks to the command's count of moved records.
+// Returns an error if the total exceeds moves_max.
 std::optional<Error> count_moves(Decision& decision, const NetworkState& state, std::uint64_t made);
 // Like count_moves(), but only for the part of the network that is inside the prefix.
 std::optional<Error> count_moves_of(Decision& decision, const NetworkState& state,

@@ -11,8 +11,9 @@
 namespace ipam {
 namespace {
 
-// Returns true if a VLAN with an inherited name is in this group. The index cannot tell, because
-// for compatibility with command version 3 it lists only explicit VLANs under their group.
+// Returns true if `name` is the VLAN group of a VLAN that has an inherited name and no networks.
+// The term index cannot answer this. For compatibility with command version 3, it lists only
+// explicit VLANs under their group.
 bool is_group_of_named_vlan(const Catalog& catalog, const LabelName& name) {
   if (name.kind != LabelKind::vlan_group || name.name.empty()) return false;
   const auto& vlans = catalog.vlans_by_place();
@@ -39,7 +40,8 @@ std::uint64_t ImpliedRecords::next_number(std::uint64_t Counters::* counter) {
   return number;
 }
 
-// A record that was provisional is older than this command, so its time is unknown.
+// Returns the creation time for a new implicit record, or 0 for unknown. The time is unknown when
+// provisional records are renumbered, because they existed before this command.
 TimeMs ImpliedRecords::creation_time() const {
   return has_version_4_ && !is_renumbering_ ? counters_.now : 0;
 }
@@ -54,7 +56,8 @@ bool ImpliedRecords::may_change(const Vlan& vlan) const {
 
 std::string first_slug(LabelKind kind, std::string_view name, LabelId id,
                        const std::function<bool(const std::string&)>& is_free) {
-  // Beyond this suffix, the id is used, so that many colliding names do not take quadratic time.
+  // The highest numeric suffix that is tried in sequence. After that, the label's id is used as the
+  // suffix, so that many colliding names do not take quadratic time.
   constexpr std::uint64_t small_suffix_max = 9;
   std::string stem = slug_of(name);
   if (stem.empty()) stem = slug_of(noun_of(kind));
@@ -90,11 +93,13 @@ void ImpliedRecords::create_referenced(const Label& label) {
   }
 }
 
-// A name that only another label refers to gets no implicit label, so that a client can still
-// create that label explicitly.
+// Creates an implicit label for the name if an object uses the name and the label does not exist.
+// References from other labels do not count as uses, so a client can still create such a label
+// explicitly.
 void ImpliedRecords::create_if_missing(const LabelName& name) {
   const Catalog& catalog = plan_.catalog();
-  // The index counts the VLANs without a group as users of the empty name, which has no label.
+  // Skip the empty name, which never has a label. The index lists VLANs without a group under that
+  // name.
   if (name.name.empty() || catalog.labels().find_name(name.kind, name.name)) return;
   if (catalog.use_count(name.kind, name.name, 0) > 0 ||
       (has_version_4_ && is_group_of_named_vlan(catalog, name)))
@@ -113,8 +118,8 @@ void ImpliedRecords::create_label(const LabelName& name) {
 void ImpliedRecords::create_if_missing(const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const NetworkId oldest(catalog.terms(Table::networks).first(Term::link(place)));
-  // An undo can restore a VLAN with an inherited name after the label of its group has been
-  // deleted.
+  // If the VLAN exists without any network, make sure that the label of its group exists. An undo
+  // can restore a VLAN with an inherited name after that label has been deleted.
   if (!oldest && has_version_4_ && catalog.vlan(place) != nullptr)
     create_if_missing(LabelName{LabelKind::vlan_group, place.group});
   if (!oldest) return;
@@ -152,9 +157,9 @@ void ImpliedRecords::delete_if_unused(const VlanPlace& place) {
   if (changes_ != nullptr) changes_->push_back(VlanDeleted{id, true});
 }
 
-// Stores the site in a VLAN with an inherited name when its last network has left. Command version
-// 3 did not store that site, because the networks had it. The labels that those networks used still
-// show whether the group is a site.
+// Writes the site into the metadata of a VLAN with an inherited name when the VLAN's last network
+// has left. Command version 3 stored the site only in the networks. The VLAN's group is taken to be
+// a site if a site label has that name and no VLAN group label does.
 void ImpliedRecords::keep_site(const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const Vlan* const vlan = catalog.vlan(place);
@@ -173,7 +178,7 @@ void ImpliedRecords::keep_site(const VlanPlace& place) {
 
 void ImpliedRecords::update() {
   const Catalog& catalog = plan_.catalog();
-  // Changing a VLAN can touch more names, so no iterator or reference is kept.
+  // Iterate by index and copy each name, because changing a VLAN can append to touched().
   const auto for_each_touched = [&](const auto& action) {
     for (std::size_t done = 0; done < catalog.touched().size();)
       std::visit(action, Catalog::Name(catalog.touched()[done++]));

@@ -1,13 +1,14 @@
-// Creates an implicit VLAN or label for every name that objects use, and deletes it when the name
-// is no longer used. Implicit records get no audit entry. From command version 4 on, a VLAN with a
-// name is never changed or deleted here (vlan_naming.hpp). This code does no I/O. The object lives
-// for the length of one command or load.
+// Creates an implicit VLAN or label for every name that objects use, and deletes the record when
+// its name is no longer used. Implicit records get no audit entry. From command version 4 on, this
+// class never changes or deletes a VLAN that has a name (see vlan_naming.hpp). An instance lives
+// for one command or one load of the state. This code does no I/O.
 //
-// Commands before version 3 must not add these records to the digest or to state.db, but the names
-// that they use still need records. Such records are *provisional*: they exist only in memory, and
-// their ids are at or above the id counters. Nodes may number them differently, so the next command
-// of version 3 first renumbers them in sorted order and saves them. Loading state.db numbers them
-// in the same order, so the ids that clients have seen since the node started stay valid.
+// Commands before version 3 must not add implicit records to the digest or to state.db, but the
+// names that those commands use still need records. Such records are called provisional. They exist
+// only in memory, and their ids are at or above the id counters. Different nodes may number them
+// differently. The next command of version 3 therefore first renumbers them in sorted order and
+// saves them. Loading state.db numbers them in the same order, so the ids that clients have seen
+// since the node started stay valid.
 #pragma once
 
 #include <vector>
@@ -30,7 +31,8 @@ class ImpliedRecords {
         changes_(changes),
         has_version_4_(version >= command_version_with_address_rules) {}
 
-  // Numbers the provisional records in sorted order. With `changes`, it also saves them.
+  // Renumbers the provisional records in sorted order. If the constructor was given `changes`, the
+  // records are also saved.
   void renumber_provisional();
   // Creates the records for the names that have come into use, and deletes the implicit records
   // that nothing uses any more. It runs after a whole operation, so that a record keeps its id
@@ -40,15 +42,18 @@ class ImpliedRecords {
   // Creates the missing labels that an imported label refers to. They can be missing because an
   // export omits implicit labels.
   void create_referenced(const Label& label);
-  // Returns true if anything uses or refers to the label, by the rules of the command's version.
+  // Returns true if any object uses the label or refers to it. The command version determines which
+  // references count.
   bool is_used(const LabelName& name) const;
 
-  // Takes the next id of a kind, which is above those of the provisional records.
+  // Allocates the next id for a record of this kind. The id is higher than those of all provisional
+  // records.
   template <CatalogRecord Record>
   IdOfRecord<Record> next_id() {
     return IdOfRecord<Record>(next_number(id_counter<IdOfRecord<Record>>));
   }
-  // Returns the slug of the name, with a suffix if another label of the kind has it.
+  // Returns an unused slug for the name. A numeric suffix is added if another label of the same
+  // kind already has the plain slug.
   std::string free_slug(LabelKind kind, std::string_view name, LabelId id) const;
 
  private:
@@ -71,11 +76,12 @@ class ImpliedRecords {
   bool is_renumbering_ = false;
 };
 
-// Returns the slug of the name, with the lowest suffix that makes it free.
+// Returns the slug of the name. If `is_free` rejects that slug, a numeric suffix is added to make
+// it unique.
 std::string first_slug(LabelKind kind, std::string_view name, LabelId id,
                        const std::function<bool(const std::string&)>& is_free);
 
-// The counters as they would be if the provisional records were saved.
+// Returns the id counters as they would be after saving the provisional records.
 Counters with_provisional_ids(Counters counters, const Catalog& catalog);
 
 }  // namespace ipam

@@ -40,8 +40,8 @@ std::vector<LabelId> referrers_of(const Decision& decision, const LabelName& nam
   return ids;
 }
 
-// Copies the description and the metadata keys that `survivor` lacks from the record that is merged
-// into it.
+// Fills the gaps in `survivor` from `merged`. It copies the description if `survivor` has none, and
+// every metadata key that `survivor` lacks.
 template <class Record>
 std::optional<Error> inherit_missing(Record& survivor, const Record& merged) {
   if (survivor.description.empty()) survivor.description = merged.description;
@@ -62,7 +62,7 @@ class Renaming {
         to_(after.name),
         is_merge_(before.id != after.id) {}
 
-  // After an error, the caller must roll back the changes.
+  // Rewrites all objects that use the label. After an error, the caller must roll back the changes.
   std::optional<Error> run() {
     std::set<NetworkId> networks = users<NetworkId>(Table::networks);
     std::set<VlanId> vlans = users<VlanId>(Table::vlans);
@@ -114,7 +114,8 @@ class Renaming {
   }
 
   // Returns the VLANs whose group is the renamed label. A site and a VLAN group with the same name
-  // share one space of VIDs, but renaming one must not move the VLANs of the other.
+  // share one set of VIDs. Even so, renaming the site must not move the group's VLANs, and vice
+  // versa.
   std::set<VlanId> vlans_of_group() const {
     std::set<VlanId> ids;
     if (kind_ != LabelKind::site && kind_ != LabelKind::vlan_group) return ids;
@@ -214,7 +215,8 @@ class Renaming {
   const LabelKind kind_;
   const std::string from_, to_;
   const bool is_merge_;
-  std::map<VlanId, VlanId> survivors_;  // This maps each merged VLAN to the one that replaces it.
+  // Maps the id of each merged VLAN to the id of the VLAN that replaces it.
+  std::map<VlanId, VlanId> survivors_;
 };
 
 Outcome merge_label(Decision& decision, const Label& merged, LabelId into) {
@@ -234,7 +236,8 @@ Outcome merge_label(Decision& decision, const Label& merged, LabelId into) {
     attempt.undo();
     return *std::move(error);
   }
-  // If a grant names the label, the deletion fails and the label is kept.
+  // Delete the merged label. If a grant refers to it, the deletion fails, and the label is kept
+  // without an error.
   if (!merged.is_implicit) decision.decide(DeleteLabel{merged.id});
   attempt.keep();
   decision.plan.touch(LabelName{merged.kind, merged.name});
@@ -298,7 +301,8 @@ Outcome Decision::decide(const UpdateLabel& command) {
     return *std::move(error);
   }
   attempt.keep();
-  // The old name is checked again, because a network may still need it as the group of its VLAN.
+  // Mark the old name as touched, so that it gets an implicit label if a network still needs it as
+  // the group of its VLAN.
   if (is_renamed) plan.touch(LabelName{before->kind, before->name});
   return after;
 }

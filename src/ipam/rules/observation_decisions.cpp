@@ -1,4 +1,5 @@
-// Records and deletes observations. This file also defines merged() of model/observation.hpp.
+// Decides the commands that record and delete observations. This file also defines merged(), which
+// model/observation.hpp declares.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,7 +14,8 @@ namespace {
 constexpr CommandVersion findings_are_audited = 4;
 constexpr std::size_t audited_addresses_max = 10;
 
-// Keeps the two most recently seen MAC addresses. On a tie, the stored addresses are kept.
+// Adds a sighting of `mac` to the record, which keeps the two most recently seen MAC addresses. If
+// the days are equal, a stored MAC address wins over the new one.
 void merge_mac(Observation& record, MacNumber mac, Day day) {
   if (mac == record.mac) {
     record.mac_seen = std::max(record.mac_seen, day);
@@ -59,8 +61,8 @@ ObservedChanges merge_sightings(const AddressPlan& plan, VrfId vrf, const Observ
   return found;
 }
 
-// Returns the addresses whose records can be deleted: those in the reported networks that are
-// unallocated, not recently seen, and not changed by this command.
+// Returns the addresses in the reported networks whose observations can be deleted. Such an address
+// is not allocated, was not seen recently, and is not changed by this command.
 std::vector<Address> find_outdated(const AddressPlan& plan, VrfId vrf, const ObservedChanges& found,
                                    Day today) {
   std::vector<Address> outdated;
@@ -103,8 +105,9 @@ void audit_addresses(Decision& decision, std::string_view action, std::string_vi
   }
 }
 
-// Audits the unknown hosts and the conflicts that are new. A host is new if its address has no
-// recent record. REQUIRES: the records have not been stored yet.
+// Writes audit entries for new unknown hosts and new MAC address conflicts. A host is new if its
+// address has no recent observation.
+// REQUIRES: the observations in `found` have not been stored yet.
 void audit_findings(Decision& decision, VrfId vrf, const ObservedChanges& found) {
   std::map<NetworkId, AuditedAddresses> unknown, conflicts;
   for (const auto& [address, record] : found.records) {

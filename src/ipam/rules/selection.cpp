@@ -12,19 +12,21 @@
 namespace ipam {
 namespace {
 
-// From this command version on, networks are searched in address order. Earlier versions count a
-// step for every network with the rarest term. They also compare `vlan` as a string, so "20" does
-// not select "020".
+// The first command version that searches networks in address order. Earlier versions visit every
+// network that has the filter's rarest index term, and count a step for each. They also compare
+// `vlan` as a string, so "20" does not select "020".
 constexpr CommandVersion selects_in_order = 4;
-// If more networks than this have the rarest term, the earlier command versions walk all networks
-// in address order instead.
+// The maximum number of networks that command versions before selects_in_order read from the term
+// index. If more networks have the filter's rarest term, those versions walk all networks in
+// address order.
 constexpr std::uint64_t indexed_candidates_max = 10'000;
-// A transaction remembers where the search has ended for this many different requests.
+// The maximum number of distinct requests for which a transaction remembers where the search ended.
 constexpr std::size_t earlier_choices_max = 64;
 
 constexpr NetworkRank first_rank{{{Family::ipv4, 0}, 0}, VrfId()};
 
-// Returns the VID if this entry of a selector is compared as a number.
+// Returns the VID if this entry of a selector is a `vlan` condition that is compared as a number.
+// Otherwise it returns nullopt.
 std::optional<std::uint32_t> selected_vid(const Metadata::value_type& entry,
                                           CommandVersion version) {
   if (version < selects_in_order || entry.first != vlan_key) return std::nullopt;
@@ -82,7 +84,7 @@ class NetworkChoice {
                 const std::function<bool(const NetworkState&)>& has_room)
       : decision_(decision), selector_(selector), vrf_(vrf), role_(role), has_room_(has_room) {}
 
-  // Searches as the command versions before selects_in_order do.
+  // Searches with the algorithm of the command versions before selects_in_order.
   void search_by_rarest_term() {
     const AddressPlan& plan = decision_.plan;
     const TermIndex& index = plan.catalog().terms(Table::networks);
@@ -127,7 +129,8 @@ class NetworkChoice {
   const NetworkState* best() const { return best_; }
   // Returns a network that matches but in which the caller lacks the role, or nullptr.
   const Network* uncovered() const { return uncovered_; }
-  // Returns the number of matching networks, which is complete only if no network was chosen.
+  // Returns the number of matching networks that the search has seen. This is the total only if no
+  // network was chosen.
   std::uint64_t matches() const { return matches_; }
 
  private:
@@ -144,14 +147,16 @@ class NetworkChoice {
            decision_.plan.vrfs().size() <= searched_vrfs_max;
   }
 
-  // Returns true if neither this network nor any later one needs to be considered.
+  // Returns true if the search can stop at this network, because neither it nor any later network
+  // can be chosen.
   bool is_beyond(const Network& network) const {
     return (end_ && rank_of(network) >= *end_) ||
            (best_ != nullptr && rank_of(best_->network) < rank_of(network)) ||
            (selector_.within && selector_.within->last() < network.prefix.base);
   }
 
-  // Returns where the search in one VRF goes on after this network, or nullopt if it ends.
+  // Returns the rank at which the search in one VRF continues after this network, or nullopt if the
+  // search is finished.
   std::optional<NetworkRank> rank_after(const Network& network) {
     if (&network == last_uncovered_) return next_covered_rank(decision_, role_, network);
     return NetworkRank{network.prefix, network.vrf + 1};
@@ -184,9 +189,9 @@ class NetworkChoice {
     return first;
   }
 
-  // Visits the networks that satisfy every TermChoice. Each TermChoice in turn advances the
-  // position to its next network, until they all agree on one network. If `vrf` is 0, all VRFs are
-  // searched.
+  // Visits the networks that satisfy every TermChoice, by intersecting their sorted lists of
+  // networks. Each list in turn advances the position to its next network, until all lists agree on
+  // one network. If `vrf` is 0, all VRFs are searched.
   void walk_terms(VrfId vrf, NetworkRank from) {
     std::size_t agreeing = 0;
     for (std::size_t i = 0;; i = (i + 1) % terms_.size()) {
@@ -204,7 +209,8 @@ class NetworkChoice {
     }
   }
 
-  // Returns false if no network that comes after this one can be chosen.
+  // Checks one network, and makes it the best choice if it qualifies. Returns false if the search
+  // can stop because no later network can be chosen.
   bool consider(const NetworkState& state) {
     const Network& network = state.network;
     if (decision_.version < selects_in_order || terms_.empty()) decision_.plan.note_steps(1);
@@ -234,7 +240,8 @@ class NetworkChoice {
   std::uint64_t matches_ = 0;
 };
 
-// Continues where an earlier operation has chosen a network, and notes the new choice.
+// Searches for a network, starting at the network that an earlier operation chose for the same
+// request. The new choice is stored in `earlier`.
 void search_after_earlier_choice(NetworkChoice& choice, EarlierChoices& earlier,
                                  EarlierChoice own) {
   const auto same = std::ranges::find_if(earlier, [&own](const EarlierChoice& one) {
@@ -249,17 +256,17 @@ void search_after_earlier_choice(NetworkChoice& choice, EarlierChoices& earlier,
   // all matching networks.
   if (choice.best() == nullptr) return choice.search(first_rank, own.from);
   own.from = rank_of(choice.best()->network);
-  // New subnets sort after their parent and may suit the other requests, so those searches must
-  // resume no later than at the parent.
+  // New subnets sort after their parent, and may match the filters of other requests. Move the
+  // other searches back so that they resume at the parent or earlier.
   if (own.room.prefix_length != 0)
     for (EarlierChoice& other : earlier) other.from = std::min(other.from, own.from);
   if (earlier.size() == earlier_choices_max) earlier.erase(earlier.begin());
   earlier.push_back(std::move(own));
 }
 
-// Returns the error for a filter that matches only networks outside the caller's grants. Grants
-// inherit the site and the tenant of enclosing networks but filters do not, so the message points
-// that out.
+// Returns the error for a filter that matches only networks outside the caller's grants. A grant
+// covers a subnet that inherits its site or tenant from an enclosing network, but a filter does not
+// match such a subnet. The message points out this difference.
 Error no_covered_match(const Decision& decision, const NetworkSelector& selector, Role role,
                        const Network& uncovered) {
   std::string reason = fmt::format(
@@ -276,8 +283,8 @@ Error no_covered_match(const Decision& decision, const NetworkSelector& selector
 Error no_match(const Decision& decision, const NetworkSelector& selector) {
   std::string detail =
       "no network matches the filter; check the spelling and the letter case of its values";
-  // The message is stored under an idempotency key, so it must stay unchanged for earlier command
-  // versions.
+  // Add the hints only from command version 4 on. The message is stored under an idempotency key,
+  // so it must not change for earlier versions.
   if (decision.version >= command_version_with_address_rules)
     for (const auto& [key, value] : selector.metadata)
       if (const auto kind = parse_label_kind(key))

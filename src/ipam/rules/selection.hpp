@@ -1,5 +1,5 @@
-// Chooses a network by its attributes, for `where` in an allocation or in a request for subnets.
-// This code does no I/O.
+// Chooses the network that matches the `where` filter of a request for addresses or subnets. This
+// code does no I/O.
 #pragma once
 
 #include <functional>

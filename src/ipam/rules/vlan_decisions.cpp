@@ -74,7 +74,7 @@ std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id
   const AddressPlan& plan = decision.plan;
   const Vlan* const vlan = plan.catalog().vlan(id);
   if (vlan == nullptr) return record_not_found(id);
-  // A network without a site gets the site of its VLAN.
+  // Copy the VLAN's site to the network, unless the network already has a site.
   if (const std::string* const site = find_value(vlan->metadata, site_key))
     metadata.emplace(site_key, *site);
   else if (is_grouped_by_site(plan, *vlan))
@@ -117,7 +117,8 @@ Outcome update_vlan(Decision& decision, const UpdateVlan& command, bool states_n
   if (plan.catalog().vlan(command.id) == nullptr) return record_not_found(command.id);
   const Vlan before = *plan.catalog().vlan(command.id);
   Vlan after = before;
-  // An inherited name stays hidden from limited tokens until the VLAN is explicitly given a name.
+  // Keep `is_implicit` set for an inherited name until a request names the VLAN explicitly. The
+  // flag hides the name from tokens that are limited to other VRFs.
   after.is_implicit = decision.version >= command_version_with_address_rules && !states_name &&
                       has_inherited_name(before) &&
                       command.name.value_or(before.name) == before.name;

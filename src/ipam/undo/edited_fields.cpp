@@ -11,7 +11,9 @@
 namespace ipam {
 namespace {
 
-// Three versions of an object. Calling it with a member passes that field of each to the visitor.
+// Holds three versions of an object: `earlier` from before the write, `later` from after the write,
+// and the current version `now`. The call operator passes one field of all three versions to the
+// visitor.
 template <class Visit, class Object>
 struct ThreeVersions {
   Visit& visit;
@@ -138,8 +140,8 @@ struct OmitUnchanged {
     } else if constexpr (std::is_same_v<Value, Metadata>) {
       std::erase_if(earlier, [&later](const auto& entry) {
         const auto& [key, value] = entry;
-        // These keys are kept even if they are unchanged, because together they identify a
-        // network's VLAN.
+        // Keep `site`, `vlan_group` and `vlan` even if they are unchanged, because together they
+        // identify a network's VLAN.
         if (key == site_key || key == vlan_group_key || key == vlan_key) return false;
         return entry_of(later, key) == value && later.erase(key) == 1;
       });
@@ -165,8 +167,8 @@ template <class Object>
 void revert_object(Object& now, Object& earlier, Object& later, Reverted& result) {
   RevertField revert;
   if constexpr (std::is_same_v<Object, Network>) {
-    // It is a conflict if the VLAN has changed again, because mixing the keys from two writes could
-    // name a third VLAN, in which the network has never been.
+    // Report a conflict if a later write has changed the network's VLAN again. Mixing the metadata
+    // keys from the two writes could name a third VLAN that the network was never in.
     const auto place = [](const Network& network) { return vlan_place_of(metadata_of(network)); };
     if (place(earlier) != place(later) && place(now) != place(later))
       revert.changed_again.emplace_back("vlan");
@@ -178,7 +180,8 @@ void revert_object(Object& now, Object& earlier, Object& later, Reverted& result
   // The record becomes implicit again only if no later write has edited it.
   if constexpr (requires { now.is_implicit; })
     if (is_as_left) now.is_implicit = earlier.is_implicit;
-  // A name that came from a network stays hidden from the tokens of other VRFs.
+  // If an inherited VLAN name is restored, mark it as inherited again, so that it stays hidden from
+  // the tokens of other VRFs.
   if constexpr (std::is_same_v<Object, Vlan>)
     if (has_inherited_name(earlier) && earlier.name != later.name) now.is_implicit = true;
   result.changed_again = std::move(revert.changed_again);

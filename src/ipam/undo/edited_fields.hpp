@@ -1,5 +1,5 @@
-// Reverts one edit of an object that later writes may have edited too. Tags and metadata are
-// compared entry by entry. This code does no I/O.
+// Reverts one edit of an object, and preserves what later writes have changed in the same object.
+// Tags and metadata are compared entry by entry. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -19,12 +19,13 @@ struct Reverted {
   bool keeps_lease = false;
 };
 
-// Returns `now` with the values of `earlier` in the fields in which `earlier` and `later` differ.
-// REQUIRES: all three are of one kind.
+// Reverts the edit that changed `earlier` into `later`. The result is `now`, with each field that
+// the edit changed set back to its value in `earlier`.
+// REQUIRES: all three objects are of the same kind.
 Reverted revert_edit(PlanObject now, PlanObject earlier, PlanObject later);
 
-// Empties the text that both versions of a network, allocation or reservation have in common, which
-// keeps a command small. revert_edit() gives the same result afterwards.
+// Clears the text fields that are equal in both versions of a network, allocation or reservation.
+// This keeps the Undo command small, and does not change the result of revert_edit().
 void omit_unchanged_text(PlanObject& earlier, PlanObject& later);
 
 }  // namespace ipam

@@ -1,6 +1,6 @@
-// Decides an Undo. Several objects may have swapped their names or places in the write that is
-// undone, so everything that moves is first taken out of the address plan and then put back.
-// Replaying inverse commands was rejected, because no single order of those commands is valid for
+// Decides an Undo command. Every object that moves is first removed from the address plan and then
+// put back, because the undone write may have swapped the names or places of several objects.
+// Replaying inverse commands would not work, because no single order of those commands is valid for
 // every transaction.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -59,7 +59,8 @@ void Undoing::warn(const PlanObject& object, std::string_view text) {
     report_.warnings.push_back(sentence_about(object, text));
 }
 
-// Returns false if the edit only extended a lease, so that the object stays as it is.
+// Reverts the step's edit and stores the resulting object in `earlier`. Returns false if the object
+// needs no change because the edit only extended a lease.
 bool Undoing::revert(Step& step, PlanObject& earlier, PlanObject later) {
   const PlanObject& now = step.now.value();
   Reverted reverted = revert_edit(now, std::move(earlier), std::move(later));
@@ -85,7 +86,8 @@ bool Undoing::choose_target(Step& step) {
   follow_references(*step.target, later ? &*later : nullptr);
   const std::size_t conflicts_before = conflict_count_;
   if (later && !revert(step, *step.target, *std::move(later))) return false;
-  // Values from several writes may not fit together, such as a gateway and a smaller CIDR.
+  // Validate the result, because it mixes values from several writes. For example, a gateway from
+  // one write may lie outside a smaller CIDR from another write.
   if (conflict_count_ == conflicts_before)
     if (const auto error = check_limits(*step.target, decision_.version))
       conflict(*step.target,
@@ -98,7 +100,8 @@ void Undoing::check_preconditions() {
   for (const Reversal& reversal : command_.reversals)
     if (!is_naming(reversal)) listed_.insert(reversal.id);
   for (const Reversal& reversal : command_.reversals) {
-    if (is_naming(reversal)) continue;  // put_catalog() handles it.
+    // put_catalog() reverts the names that VLANs got from their networks.
+    if (is_naming(reversal)) continue;
     Step step{&reversal, plan_.find(reversal.id), std::nullopt};
     const auto& now = step.now;
     const bool is_visible = now && may_see(*now);
@@ -118,8 +121,8 @@ void Undoing::check_preconditions() {
     }
   }
   const auto is_empty = [](const std::vector<Step>& steps) { return steps.empty(); };
-  // If the write only extended leases, there is nothing to undo, and the warnings about those
-  // leases become the reasons for refusing the undo.
+  // Refuse the undo if nothing is left to change, which happens if the write only extended leases.
+  // The warnings about those leases become the reasons for the refusal.
   if (conflict_count_ == 0 && std::ranges::all_of(steps_, is_empty))
     for (const std::string& warning : report_.warnings) conflict(warning);
 }
@@ -152,8 +155,8 @@ std::uint64_t Undoing::number_now(const ObjectId& id) const {
 }
 
 void Undoing::put_vrfs() {
-  // Each VRF is temporarily named after its id, which frees the real names. That cannot collide,
-  // because users cannot give a VRF such a name.
+  // Temporarily rename each VRF to its id, so that the real names become free. The temporary names
+  // cannot collide, because users cannot give a VRF a name that looks like an id.
   for (const Step& step : steps_of(ObjectKind::vrf)) {
     const Vrf* const now = step.current<Vrf>();
     if (now == nullptr || now->id == vrf_default) continue;
@@ -195,8 +198,9 @@ void Undoing::remove_vrfs() {
   }
 }
 
-// Returns false if another record has the VID or the name. An implicit record is replaced instead,
-// unless later writes have begun to use it.
+// Makes the record's VID or name available. An implicit record that occupies it is removed, unless
+// later writes have begun to use that record. In every other case of a collision, the function
+// reports a conflict and returns false.
 template <>
 bool Undoing::make_room_for_record(Vlan& vlan) {
   const Vlan* const other = plan_.catalog().vlan(vlan.place());
@@ -276,7 +280,7 @@ void Undoing::check_records_unused() {
 }
 
 void Undoing::put_catalog() {
-  // Labels come first, because the other records name them.
+  // Restore the labels first, because the other records refer to them.
   put_records<Label>();
   CatalogKinds::for_each([this]<class Record>() {
     if constexpr (!std::is_same_v<Record, Label>) this->put_records<Record>();
@@ -288,7 +292,8 @@ void Undoing::put_catalog() {
 }
 
 Outcome Undoing::run() {
-  // A phase relies on the success of those before it.
+  // Run the phases in order and stop at the first that fails, because each phase relies on the
+  // earlier phases.
   for (const auto phase :
        {&Undoing::check_preconditions, &Undoing::put_vrfs, &Undoing::take_out_ranges,
         &Undoing::take_out_networks, &Undoing::put_networks, &Undoing::put_ranges,

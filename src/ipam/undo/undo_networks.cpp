@@ -28,8 +28,8 @@ void Undoing::check_no_later_subnet(const Network& network) {
   });
 }
 
-// Reports a conflict if networks that were added later would become subnets of this network. A
-// normal move to another VRF is refused in that case too.
+// Reports a conflict if networks that were added after the write would become subnets of this
+// network. A normal move to another VRF is refused in the same situation.
 void Undoing::check_nothing_within(const Network& network) {
   plan_.vrf(network.vrf)->tree.for_each_child_of(network.prefix, [&](const NetworkState& child) {
     plan_.note_steps(1);
@@ -47,9 +47,9 @@ void Undoing::displace(const NetworkState& state, VrfId vrf, bool is_removed) {
     decision_.changes.push_back(QuarantineEnded{quarantine.network_id, quarantine.first});
   for (const LastHeld& held : holdings.last_held)
     decision_.changes.push_back(LastHeldForgotten{held.network_id, held.owner});
-  // The quarantines and LastHeld records that this undo has created are dropped with a removed
-  // network, as in a normal deletion. From command version 4 on, the parent gets the quarantines
-  // instead.
+  // If the undo removes the network, drop the quarantines and LastHeld records that this undo has
+  // just created in it, as a normal deletion would. From command version 4 on, the quarantines are
+  // kept and move to the parent network.
   const auto is_new = [this](const auto& one) { return released_.contains(one.allocation_id); };
   if (is_removed) {
     if (!has_address_rules()) std::erase_if(holdings.quarantines, is_new);

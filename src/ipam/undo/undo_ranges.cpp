@@ -1,5 +1,6 @@
-// The phases of an Undo for allocations, reservations and quarantines (undoing.hpp). An allocation
-// or a reservation that the undo does not list must end up in the network in which it was.
+// The phases of an Undo for allocations, reservations and quarantines (see undoing.hpp). An
+// allocation or a reservation that the Undo command does not list must end up in the same network
+// as before.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,7 +20,8 @@ bool is_usable_in(const UsableRange& usable, const Allocation& allocation) {
   return usable.first <= allocation.first && allocation.last <= usable.last;
 }
 
-// Describes an obstacle in words that continue a sentence whose subject is the allocation.
+// Describes an obstacle for a conflict message. The caller puts the allocation's name in front of
+// the returned text.
 struct ConflictText {
   const NetworkState& state;
 
@@ -42,8 +44,8 @@ struct ConflictText {
   std::string operator()(obstacle::Reserved found) const {
     return "has since been reserved by " + to_string(found.reservation->id);
   }
-  // The other obstacles cannot occur. home_for() has already reported child networks, and the rest
-  // are overridden because an undo asks for specific addresses.
+  // The other obstacles cannot occur. home_for() has already reported child networks. The remaining
+  // checks are overridden, because an undo requests specific addresses.
   std::string operator()(const auto&) const { UNREACHABLE(); }
 };
 
@@ -75,8 +77,9 @@ void Undoing::take_out_ranges() {
   }
 }
 
-// Puts each part of the quarantine into the most specific network that contains it. A part outside
-// all networks is dropped only if its network is being deleted, as in a normal deletion.
+// Puts each part of the quarantine into the most specific network that contains it. A part that
+// lies outside all networks is dropped only if the undo deletes the quarantine's former network, as
+// a normal deletion would do.
 void Undoing::put_quarantine(const Quarantine& quarantine, const Displaced& from) {
   const VrfId vrf = from.vrf;
   Quarantine part = quarantine;
@@ -114,7 +117,8 @@ void Undoing::put_last_held(LastHeld held, VrfId vrf) {
   plan_.put_last_held(std::move(held));
 }
 
-// Returns the range's network if that is the most specific one for all of its addresses.
+// Returns the network of the allocation or reservation `range`, if that network is still the most
+// specific network for all of its addresses. Otherwise it reports a conflict and returns nullptr.
 template <class Range>
 const NetworkState* Undoing::home_for(const Range& range, bool is_listed) {
   const NetworkState* state = plan_.network(range.network_id);
@@ -148,8 +152,8 @@ bool Undoing::make_room_for(const Reservation& reservation, bool is_listed) {
   return other == nullptr && !is_full;
 }
 
-// Returns a reservation that has covered some of the allocation's addresses only since after the
-// write, or nullptr.
+// Returns a reservation that was created or enlarged after the write and now covers some of the
+// allocation's addresses. Returns nullptr if there is none.
 const Reservation* Undoing::later_reservation_over(const Allocation& allocation) const {
   const NetworkState& state = *plan_.network(allocation.network_id);
   for (U128 from = allocation.first.value;;) {
@@ -168,8 +172,8 @@ const Reservation* Undoing::later_reservation_over(const Allocation& allocation)
   }
 }
 
-// Returns the overrides for restoring a released allocation. They cover only the checks that the
-// allocation had already passed or overridden before the write.
+// Returns the checks to override when a released allocation is restored. A check is overridden only
+// if the allocation had already passed or overridden it before the write.
 Overrides Undoing::overrides_to_restore(const Allocation& allocation,
                                         const NetworkState& state) const {
   Overrides overrides = overrides_of_records;
@@ -187,8 +191,8 @@ Overrides Undoing::overrides_to_restore(const Allocation& allocation,
   return overrides;
 }
 
-// Allocates the addresses, or reports a conflict and returns false. `subject` is the same
-// allocation under the id that the conflict should name.
+// Allocates the addresses, or reports a conflict and returns false. `subject` is a copy of
+// `allocation` with the id that the conflict message should show.
 bool Undoing::take(const Allocation& allocation, const Allocation& subject,
                    const Overrides& overrides) {
   const NetworkState& state = *plan_.network(allocation.network_id);
@@ -271,7 +275,8 @@ void Undoing::put_allocation(const Step& step) {
   Allocation allocation = *step.earlier<Allocation>();
   allocation.network_id =
       NetworkId(number_now({ObjectKind::network, allocation.network_id.value()}));
-  // state.db relies on the addresses of an allocation never changing.
+  // Refuse to change the addresses of an existing allocation, because state.db relies on them never
+  // changing.
   if (now != nullptr && (now->first != allocation.first || now->last != allocation.last))
     return conflict(*now, "had other addresses");
   if (allocation.expires_at && *allocation.expires_at <= decision_.counters.now &&

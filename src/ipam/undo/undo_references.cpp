@@ -1,6 +1,6 @@
-// Objects refer to labels by name and to VLANs by VID, so an earlier version of an object may
-// contain names that have changed since. This part of an Undo (undoing.hpp) updates those
-// references, so that they point to the same labels and VLANs as they did then.
+// Updates the references in objects that an Undo restores (see undoing.hpp). Objects refer to
+// labels by name and to VLANs by VID, and those names and VIDs may have changed since the write.
+// After the update, the references point to the same labels and VLANs as before the write.
 #include <fmt/format.h>
 
 #include "ipam/model/catalog/named_vlan.hpp"
@@ -35,8 +35,8 @@ void Undoing::index_surroundings() {
   }
 }
 
-// Returns the current name of the label that had this name before the write. Sets `is_lost` if that
-// label has been deleted and another label has been renamed to its name.
+// Returns the current name of the label that was called `name` before the write. Sets `is_lost` if
+// that label has been deleted and a different label has since been renamed to `name`.
 std::string Undoing::name_now(LabelKind kind, const std::string& name, bool& is_lost) const {
   const auto before = labels_before_.find({kind, name});
   if (before == labels_before_.end()) return name;
@@ -62,7 +62,8 @@ bool Undoing::follow_labels(PlanObject& object) const {
     }
     std::vector<std::string> renamed;
     for (const std::string& tag : tags) {
-      // A tag is only a word, so it does not matter if its label was replaced.
+      // Ignore `is_lost` for tags. A tag is just a word, so it does not matter if a different label
+      // now has its name.
       bool ignored = false;
       std::string name = name_now(LabelKind::tag, tag, ignored);
       // A renamed tag is dropped if the object already has the new name. Duplicates that the object
@@ -80,8 +81,8 @@ bool Undoing::follow_labels(PlanObject& object) const {
   return !is_lost;
 }
 
-// Returns true if the VLAN has networks that this undo does not change. The networks that the undo
-// changes either leave the VLAN or were in it before the write.
+// Returns true if the VLAN has networks that this undo does not change. The changed networks are
+// ignored, because they either leave the VLAN or were in it before the write.
 bool Undoing::has_other_networks(const VlanPlace& place) const {
   const auto is_other = [this](const Network& network) {
     return network.revision != decision_.revision &&
@@ -90,9 +91,9 @@ bool Undoing::has_other_networks(const VlanPlace& place) const {
   return find_network_of(plan_, place, is_other) != nullptr;
 }
 
-// Keeps the network linked to the VLAN that was at `place` before the write, even if that VLAN has
-// changed since.
-// REQUIRES: `network` has the current names of its labels.
+// Keeps the network linked to the VLAN that had the group and VID `place` before the write, even if
+// that VLAN has changed since.
+// REQUIRES: the label names in `network` have already been updated.
 void Undoing::follow_vlan(Network& network, const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const auto is_listed = [this](const Vlan& vlan) {
@@ -102,7 +103,8 @@ void Undoing::follow_vlan(Network& network, const VlanPlace& place) {
   const Vlan* const before = found != vlans_before_.end() ? found->second : nullptr;
   if (before != nullptr && is_listed(*before)) return;
   if (const Vlan* const same = before != nullptr ? catalog.vlan(before->id) : nullptr) {
-    // The rename of a VLAN group does not move a VLAN that belongs to the site of the same name.
+    // Updating the label names may have linked the network to the wrong VLAN. For example, renaming
+    // a VLAN group does not move a VLAN that belongs to a site with the same name.
     const auto followed = vlan_place_of(metadata_of(network));
     const bool has_strayed = followed != place && followed != same->place();
     if (has_strayed || (same->revision > command_.revision &&
@@ -139,8 +141,8 @@ void Undoing::follow_references(PlanObject& earlier, PlanObject* later) {
     follow_vlan(std::get<Network>(earlier), *place);
 }
 
-// Recreates the deleted implicit VLANs to which networks return. The audit entry lets the undo of
-// an earlier write recognize such a VLAN under its new id.
+// Recreates the deleted implicit VLANs that restored networks belong to. Each gets an audit entry
+// with its new id, so that a later undo of an earlier write can recognize the VLAN.
 void Undoing::restore_ended_vlans() {
   for (const auto& [place, before] : ended_vlans_) {
     if (plan_.catalog().vlan(place) != nullptr) continue;
@@ -154,8 +156,8 @@ void Undoing::restore_ended_vlans() {
   }
 }
 
-// Updates `vlan_name` in the networks that joined a VLAN later, because they have a copy of the
-// name that the undo reverts.
+// Updates `vlan_name` in the networks that joined a VLAN after the write. Those networks hold a
+// copy of the VLAN name that the undo reverts.
 void Undoing::update_vlan_names() {
   if (!has_address_rules()) return;
   for (const Step& step : steps_of(ObjectKind::vlan)) {

@@ -42,11 +42,13 @@ class Undoing {
       return target ? &std::get<Object>(*target) : nullptr;
     }
   };
-  // What was taken out of a network, and the VRF in which it is put back.
+  // The contents that were removed from a network, and the VRF into which they will be put back.
   struct Displaced {
     VrfId vrf;
-    UsableRange usable;       // the usable range of its former network
-    bool is_removed = false;  // The undo deletes that network.
+    // The usable range of the network that held the contents.
+    UsableRange usable;
+    // True if the undo deletes the network that held the contents.
+    bool is_removed = false;
     Holdings holdings;
   };
 
@@ -65,9 +67,9 @@ class Undoing {
   bool revert(Step& step, PlanObject& earlier, PlanObject later);
   template <CatalogRecord Record>
   void put_records();
-  // Reports a conflict and returns false if the record cannot come back, for example because
-  // another one has its name. There is no generic implementation, so that every kind of record must
-  // define this rule.
+  // Checks that the record can be restored. If it cannot, for example because another record has
+  // its name, the function reports a conflict and returns false. There is no generic
+  // implementation, so every kind of record must define this rule.
   template <CatalogRecord Record>
   bool make_room_for_record(Record& record);
   void check_no_later_subnet(const Network& network);
@@ -116,13 +118,15 @@ class Undoing {
   bool may_use(VrfId vrf) const;
   bool may_see(const PlanObject& object) const;
   const Grant* grant_with(LabelId label) const;
-  // Returns the object's numeric id, which is a new one if this undo has restored the object.
+  // Returns the object's current numeric id. It differs from `id` if this undo has restored the
+  // object under a new id.
   std::uint64_t number_now(const ObjectId& id) const;
-  // `text` continues a sentence whose subject is the object.
+  // Reports a conflict or a warning. The message is the object's name followed by `text`.
   void conflict(const PlanObject& object, std::string_view text);
   void warn(const PlanObject& object, std::string_view text);
   void conflict(std::string_view sentence);
-  // Adds a finished step to the report. audit() also writes its audit entry.
+  // record() adds a finished step to the report. audit() does the same and also writes the step's
+  // audit entry.
   void record(const Step& step, const PlanObject& object);
   void audit(const Step& step, const PlanObject& object);
 
@@ -138,10 +142,12 @@ class Undoing {
   std::map<ObjectId, const PlanObject*> surroundings_;
   std::map<VlanPlace, const Vlan*> vlans_before_;
   std::map<LabelName, const Label*> labels_before_;
-  std::map<VlanPlace, const Vlan*> ended_vlans_;  // implicit VLANs to which a network returns
+  // The deleted implicit VLANs that must be recreated because a restored network belongs to them.
+  std::map<VlanPlace, const Vlan*> ended_vlans_;
   std::set<AllocationId> released_;               // the allocations that this undo has released
   UndoReport report_;
-  std::string conflicts_;  // one per line
+  // The conflict messages, one per line.
+  std::string conflicts_;
   std::size_t conflict_count_ = 0;
   std::optional<Error> failure_;
 };

@@ -50,7 +50,8 @@ api::FieldValue range_size_field(const api::Subject& subject, const std::string&
   return size_of_range(*subject.as<ipam::Reservation>());
 }
 
-// A boolean is stored as the metadata value "true".
+// Returns 1 if the boolean field `key` is set, and otherwise 0. A set field is stored as the
+// metadata value "true".
 api::FieldValue mark_field(const api::Subject& subject, const std::string& key) {
   const api::FieldValue value = api::object_fields::metadata(subject, key);
   return std::uint64_t{std::get<std::string_view>(value) == "true"};
@@ -71,7 +72,8 @@ api::FieldValue range_status_field(const api::Subject& subject, const std::strin
   return status != nullptr ? status->value : "active";
 }
 
-// The letter case is left as it is, because every comparison of a DNS name ignores it.
+// Returns the allocation's DNS name. The letter case is not normalized, because every comparison of
+// a DNS name ignores case.
 std::string_view dns_name_in(const api::Subject& subject) {
   const ipam::Allocation& held = *subject.as<ipam::Allocation>();
   const bool is_plain = held.hostname.empty() ? !held.extras : !AddressFields(held).has_final_dot;
@@ -129,8 +131,8 @@ constexpr Choice prefix_scope_types[] = {{"dcim.site", "Site"}};
 
 constexpr FilterRow family_filter{"family", FilterType::family, api::object_fields::family};
 constexpr FilterRow vrf_id_filter{"vrf_id", FilterType::vrf_id, api::object_fields::vrf_id};
-// NetBox's `vrf` filter takes a route distinguisher, but ipam's VRFs have none, so it takes the
-// name. There are no route targets either, so `present_in_vrf` is the same as `vrf`.
+// The `vrf` filter takes a VRF's name. In NetBox it takes a route distinguisher, but ipam's VRFs
+// have none. ipam has no route targets either, so `present_in_vrf` is the same as `vrf`.
 constexpr FilterRow vrf_name_filter{"vrf", FilterType::vrf_name, api::object_fields::vrf_id};
 constexpr FilterRow present_in_vrf_filter{"present_in_vrf", FilterType::vrf_name,
                                           api::object_fields::vrf_id};

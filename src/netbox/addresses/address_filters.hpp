@@ -10,8 +10,8 @@ enum class Listed : std::uint8_t { prefixes, aggregates, addresses, ranges, vrfs
 
 FilterTable filters_of(Listed listed);
 
-// The field for an IP address, or for the start of an IP range, including the prefix length that
-// the API shows with it.
+// Extracts the value that filters compare for an IP address or for the start of an IP range. The
+// value includes the prefix length that the API shows with the address.
 api::Field first_address_field;
 
 }  // namespace netbox

@@ -17,8 +17,8 @@ json::object Display::aggregate(const ipam::StateMachine& state,
   json::object object = head("ipam/aggregates", network.id.value(), text);
   object["family"] = shown(network.prefix.base.family);
   object["prefix"] = text;
-  // NetBox requires an RIR, so typed clients cannot decode null here. An import stores the RIR's
-  // name in the metadata.
+  // Always return an RIR, because NetBox requires one and typed clients cannot decode null here.
+  // The name comes from the metadata, where an import stores it.
   const std::string* const stored_rir = ipam::find_value(metadata, "rir");
   const std::string rir = stored_rir != nullptr && !stored_rir->empty() ? *stored_rir : "Unknown";
   json::object nested_rir = head("ipam/rirs", id_of_name(rir), rir);

@@ -1,5 +1,5 @@
-// NetBox's aggregates, which are a read-only view of the top-level containers of the VRF `default`.
-// An aggregate has the id of its prefix. This code does no I/O.
+// Serves NetBox's aggregates as a read-only view of the top-level container networks in the VRF
+// `default`. An aggregate has the same id as its prefix. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"

@@ -12,7 +12,8 @@
 namespace netbox {
 namespace {
 
-// This field is listed first, because netbox-operator does not start unless the first page has it.
+// The custom field that netbox-operator requires. It is listed first, because the operator does not
+// start unless it finds the field on the first page.
 constexpr const char* restoration_field = "netboxOperatorRestorationHash";
 // The maximum number of custom fields in the list, which bounds the memory of one request.
 constexpr std::size_t custom_fields_max = 1000;
@@ -44,8 +45,8 @@ class CustomFieldList : public Walk {
     return response();
   }
 
-  // These two functions collect metadata keys. They return false if the step ends before they have
-  // finished.
+  // scan_vrf() and scan_network() collect metadata keys. They return false if the current step's
+  // budget runs out before they finish.
   bool scan_vrf(const ipam::PinnedView& plan, ipam::VrfId vrf) {
     const auto visit = [&](const ipam::Network& network) {
       if (std::exchange(network_, network.prefix) != network.prefix) {
@@ -79,7 +80,7 @@ class CustomFieldList : public Walk {
   void add_names(const ipam::Metadata& metadata) {
     for (const auto& entry : metadata) add_name(entry.first);
   }
-  // Returns false if there is no room for further names.
+  // Adds a name to the list. Returns false if the list is full.
   bool add_name(const std::string& name) {
     if (names_.size() >= custom_fields_max) return false;
     if (!display_.is_strict() || field_stored_under(name).empty()) names_.insert(name);
@@ -87,7 +88,8 @@ class CustomFieldList : public Walk {
   }
 
   http::Response response() {
-    // Paging with `start` needs the order of the ids.
+    // Sort by id, because paging with the `start` parameter needs that order. Without `start`,
+    // restoration_field comes first.
     std::set<std::tuple<bool, std::uint64_t, std::string>> ordered;
     for (const std::string& name : names_)
       ordered.emplace(page_.start() || name != restoration_field, id_of_name(name), name);
@@ -102,8 +104,10 @@ class CustomFieldList : public Walk {
   const Display display_;
   Page page_;
   std::optional<std::uint64_t> wanted_id_;
-  bool is_scanning_ = true;  // false if the request names the fields
-  // The scan for a VRF-limited caller continues at these positions.
+  // False if the request asks for fields by name, so that no scan is needed.
+  bool is_scanning_ = true;
+  // The positions at which the next step resumes the scan. They are used for a caller who is
+  // limited to certain VRFs.
   std::size_t vrf_ = 0;
   ipam::Prefix network_;
   ipam::U128 reservation_ = 0;
@@ -123,7 +127,8 @@ json::object Display::custom_field(std::uint64_t id, const std::string& name) co
   object["required"] = false;
   for (const char* field : {"label", "description"}) object[field] = "";
   object["default"] = nullptr;
-  add_times(object, 0, 0);  // A custom field has no definition that could be created or changed.
+  // The timestamps are unset, because ipam stores no definitions of custom fields.
+  add_times(object, 0, 0);
   return selected(std::move(object), "id,url,display,name,description");
 }
 

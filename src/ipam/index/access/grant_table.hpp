@@ -14,23 +14,25 @@
 
 namespace ipam {
 
-// A union of the VRFs of grants.
+// A set of VRFs, built as the union of the VRFs of several grants.
 struct VrfSet {
   bool has_all = false;
   std::vector<VrfId> ids = {};  // in ascending order; empty if `has_all` is set
 
-  // An empty list stands for all VRFs, as it does in a grant.
+  // Adds the VRFs to the set. An empty list means all VRFs, as it does in a grant.
   void add(const std::vector<VrfId>& vrfs);
   void add(const VrfSet& other);
   bool contains(const VrfSet& other) const;
   bool is_empty() const { return !has_all && ids.empty(); }
 };
 
-// What several grants allow together.
+// The combined permissions of several grants.
 struct GrantSummary {
   VrfSet readable = {};
-  VrfSet allocatable = {};  // the VRFs in which a grant without a scope allows allocating
-  VrfSet editable = {};     // the VRFs in which a grant without a scope allows every edit
+  // The VRFs in which the grants allow allocating everywhere. Grants with a scope do not count.
+  VrfSet allocatable = {};
+  // The VRFs in which the grants allow every edit everywhere. Grants with a scope do not count.
+  VrfSet editable = {};
   Role highest = Role::viewer;
 
   void add(const Grant& grant);
@@ -41,22 +43,23 @@ class GroupGrants {
  public:
   using Visit = std::function<bool(const Grant&)>;
 
-  // Only a pointer is stored, so the grant must not move in memory until it is removed.
+  // Adds a pointer to the grant. The grant must not move in memory until it is removed.
   void add(const Grant& grant);
   void remove(const Grant& grant);
 
   // Visits the grants that cover the position, and possibly some others. Returns true as soon as
   // `visit` returns true.
   bool any_near(const Position& position, const Visit& visit) const;
-  // Returns a grant that differs from this one only in its id and its times, or nullptr.
+  // Returns a stored grant that equals `grant` apart from its id and timestamps, or nullptr.
   const Grant* find_equal(const Grant& grant) const;
   const std::map<GrantId, const Grant*>& all() const { return by_id_; }
-  // The first call after a change takes time in proportion to the number of grants.
+  // Returns the combined permissions of the group's grants. The result is cached, and the first
+  // call after a change visits every grant of the group.
   const GrantSummary& summary() const;
 
  private:
-  // A grant is indexed by its CIDR, or else its site, or else its tenant. A grant without a scope
-  // is indexed under the label id 0.
+  // A list of grants with the same index key. The key is the grant's CIDR if it has one, otherwise
+  // its site, and otherwise its tenant. A grant without a scope has the label id 0 as its key.
   using Bucket = std::vector<const Grant*>;
   Bucket& bucket_of(const Grant& grant);
 
@@ -74,7 +77,7 @@ class GrantTable {
   GrantTable& operator=(const GrantTable&) = delete;
 
   const Grant* find(GrantId id) const;
-  // Returns nullptr if no grant names the group.
+  // Returns the grants of the group, or nullptr if it has none.
   const GroupGrants* of_group(std::string_view group) const;
   // Returns the oldest grant whose scope has the label, or nullptr. It visits all grants.
   const Grant* first_with_label(LabelId label) const;

@@ -9,7 +9,8 @@ namespace ipam {
 namespace {
 
 // A placeholder id for a site or tenant whose label does not exist yet, which can happen in the
-// middle of an operation. It distinguishes such a name from having no site or tenant.
+// middle of an operation. The placeholder differs from the id 0, which means that there is no site
+// or tenant.
 constexpr LabelId label_without_record{UINT64_MAX};
 
 LabelId label_named(const AddressPlan& plan, LabelKind kind, const std::string* name) {
@@ -52,8 +53,8 @@ Permissions::Permissions(const AddressPlan& plan, const Token* token,
     reading.readable = std::move(summary_.readable);
     summary_ = std::move(reading);
   }
-  // A grant keeps the ids of deleted VRFs, so they are filtered out here. Such ids are never
-  // reused.
+  // Remove the ids of deleted VRFs, which remain in a grant after the VRF is gone. Such ids are
+  // never reused.
   std::erase_if(summary_.readable.ids, [&](VrfId id) { return plan.vrf(id) == nullptr; });
   if (token != nullptr && !has_owner)
     summary_.add(own_.emplace(Grant{.role = token->role, .vrfs = token->vrfs}));

@@ -1,6 +1,7 @@
-// What one caller may do, which is the union of its token and the grants of its groups. The API and
-// the state machine both ask this class, so that they cannot disagree. This code does no I/O. It
-// points into the address plan, and must not be used after a token or a grant has changed.
+// Determines what one caller may do. The caller's permissions are the union of its token's role and
+// its groups' grants. The API and the state machine both use this class, so they cannot disagree.
+// An instance points into the address plan and must not be used after a token or a grant has
+// changed. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,36 +16,39 @@ namespace ipam {
 
 class AddressPlan;
 
-// Finds the effective site and tenant of a prefix, which need not be a network. It adds the number
-// of enclosing networks to `steps`.
+// Returns the position of a prefix, including the site and tenant that apply to it. The prefix need
+// not be an existing network. The number of enclosing networks is added to the work counter
+// `steps`.
 Position position_of(const AddressPlan& plan, VrfId vrf, const Prefix& prefix,
                      std::uint64_t& steps);
 
-// Returns true if the token's role and VRFs are not enough to say what it may change.
+// Returns true if a Permissions object is needed to decide what the token may change, because the
+// token's role and VRFs do not determine that.
 inline bool needs_permissions(const Token& token) {
   return !token.groups.empty() || token.role == Role::allocator || token.owner;
 }
 
 class Permissions {
  public:
-  // `token` may be nullptr. The token's role and VRFs count as an additional grant, and the token's
-  // groups are added to the person's `groups`. A session or personal token has only the grants of
-  // its groups and of the group `*`.
+  // Collects the permissions of `token`, which may be nullptr, and of a person's `groups`. The role
+  // and VRFs of an API token count as one more grant, and the token's groups count in addition to
+  // `groups`. A session or personal token has only the grants of its groups and of the group `*`.
   Permissions(const AddressPlan& plan, const Token* token, std::span<const std::string> groups);
 
   const Token* token() const { return token_; }
   // Returns the VRFs that can be read. An empty list means all of them, so check can_read() first.
   const std::vector<VrfId>& vrfs() const { return summary_.readable.ids; }
   bool can_read() const { return !summary_.readable.is_empty(); }
-  // Returns the highest role that applies everywhere in these VRFs.
+  // Returns the highest role that the caller has throughout all the VRFs that vrfs() returns.
   Role common_role() const;
   // Returns the highest role that applies anywhere.
   Role highest_role() const { return summary_.highest; }
   // Returns true if some grant with the role editor or admin has no scope and applies to all VRFs.
   bool edits_everything() const { return summary_.editable.has_all; }
 
-  // Returns true if a grant covers the position, has the role and satisfies `accepts`, which may be
-  // empty. It adds the number of grants that it visits to `steps`.
+  // Returns true if some grant covers the position, has at least the given role, and satisfies the
+  // optional predicate `accepts`. The number of visited grants is added to the work counter
+  // `steps`.
   bool any(const Position& position, Role role, const GroupGrants::Visit& accepts,
            std::uint64_t& steps) const;
   Role role_at(const Position& position) const;

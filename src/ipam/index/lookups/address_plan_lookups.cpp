@@ -1,6 +1,7 @@
-// Maintains the caches that only speed up queries: the networks of each term by VRF and by address,
-// the totals of the networks within a prefix, and the recent changes. This work is not counted in
-// steps(), because nodes build their caches at different times and must all count the same steps.
+// Maintains three caches that speed up queries: the networks of each index term, ordered by VRF and
+// by address; the totals of the networks within a prefix; and the list of recent changes. This work
+// is not counted in steps(). All nodes must count the same number of steps, but they build their
+// caches at different times.
 #include "ipam/index/address_plan.hpp"
 
 namespace ipam {
@@ -47,8 +48,8 @@ void AddressPlan::remove_lookups(const NetworkState& state) {
 void AddressPlan::note_changed(const Network& network) {
   if (!recent_changes_->is_recording()) return;
   recent_changes_->note({ObjectKind::network, network.vrf.value(), network.prefix});
-  // The VLAN counts as changed too, because its networks determine who may see it and, if it is
-  // implicit, what its site is.
+  // Also record the network's VLAN as changed. A VLAN's networks determine who may see the VLAN,
+  // and they determine the site of an implicit VLAN.
   if (const Vlan* const vlan = catalog_.vlan_of(network))
     recent_changes_->note({ObjectKind::vlan, vlan->id.value()});
 }

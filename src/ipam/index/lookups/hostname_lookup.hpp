@@ -1,10 +1,10 @@
-// Finds the active allocations that have a hostname, in all networks. The readers that filter by
-// hostname build this index in short steps, in the order of ids, and writes then keep it current.
-// Indexing every allocation from the start was rejected, because it would slow down each restart
-// and each write of a node that never gets such a request.
+// An index that finds active allocations by hostname across all networks. It is built on demand:
+// read requests that filter by hostname extend it in short steps, in the order of ids. Writes then
+// keep it up to date. Building it at startup would slow down every restart and every write, even on
+// nodes that never get such a request.
 //
-// This is not part of the replicated state, so no decision may read it. This code does no I/O. The
-// object is part of Catalog.
+// The index is not part of the replicated state, so the state machine must not base decisions on
+// it. The object is part of Catalog. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -34,10 +34,10 @@ class HostnameLookup {
     return std::min(terms_.next(terms, from), std::max(from, end_.value()));
   }
 
-  // Every allocation with a lower id is indexed.
+  // Returns the id at which the index ends. Every allocation with a lower id is indexed.
   AllocationId end() const { return end_; }
   // Indexes one more allocation.
-  // REQUIRES: it has the lowest id that is at least end().
+  // REQUIRES: among the allocations with an id of at least end(), `allocation` has the lowest id.
   void extend(const Allocation& allocation) {
     ASSERT(end_ <= allocation.id);
     end_ = allocation.id + 1;

@@ -1,5 +1,6 @@
-// The order in which `where` considers networks: IPv4 before IPv6, then by address, prefix length
-// and VRF. This code does no I/O.
+// Defines the order in which a request with a `where` filter tries the matching networks. IPv4
+// comes before IPv6, and networks are then ordered by address, prefix length and VRF. This code
+// does no I/O.
 #pragma once
 
 #include <utility>
@@ -12,7 +13,8 @@ using NetworkRank = std::pair<Prefix, VrfId>;
 
 inline NetworkRank rank_of(const Network& network) { return {network.prefix, network.vrf}; }
 
-// Compares ranks, and pointers to objects that have the member `network`.
+// Compares by NetworkRank. Each argument is either a rank or a pointer to an object with a
+// `network` member.
 struct ByNetworkRank {
   using is_transparent = void;
 

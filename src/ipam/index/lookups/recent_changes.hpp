@@ -1,8 +1,7 @@
-// Remembers where the most recent changes to the address plan took place, so that a cache can
-// repair the affected parts instead of starting again. A PinnedView was rejected for this job,
-// because a long-lived one makes every write copy its objects. This is not part of the replicated
-// state, and it also lists changes that were rolled back. This code does no I/O and runs on the io
-// thread.
+// Records which parts of the address plan changed most recently, so that a cache can update only
+// those parts. A PinnedView is unsuitable for this, because every write copies its objects while a
+// view is open. The list is not part of the replicated state, and it includes changes that were
+// rolled back. This code does no I/O and runs on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +12,8 @@
 
 namespace ipam {
 
-// This is enough for the largest transaction, and takes 2 MB.
+// The number of changes that are remembered. It is enough for the largest transaction, and takes 2
+// MB.
 inline constexpr std::size_t recent_changes_max = 32'768;
 
 struct ChangedPlace {
@@ -30,7 +30,8 @@ class RecentChanges {
  public:
   using Mark = std::uint64_t;
 
-  // Returns the present position. Nothing is recorded before the first call.
+  // Returns the current position in the list of changes, for a later call of visit_since().
+  // Recording starts with the first call of this function.
   Mark mark() {
     is_recording_ = true;
     return count_;

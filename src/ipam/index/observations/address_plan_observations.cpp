@@ -1,6 +1,6 @@
-// Changes observations, and maintains each network's cache of the free addresses that have no
-// recent observation. This work is not counted in steps(), because nodes build their caches at
-// different times and must all count the same steps.
+// Adds and removes observations, and maintains each network's cache of the free addresses that have
+// no recent observation. This work is not counted in steps(). All nodes must count the same number
+// of steps, but they build their caches at different times.
 #include <algorithm>
 #include <vector>
 

@@ -19,8 +19,8 @@ void append_number(base::Bytes& bytes, Number number) {
   bytes.append(reinterpret_cast<const char*>(&number), sizeof number);
 }
 
-// All other dates are stored as the number of days before `last_seen`, which usually takes one
-// byte.
+// Encodes an observation as a block of bytes. Every date except `last_seen` is stored as the number
+// of days before `last_seen`, which usually takes one byte.
 base::Bytes pack_observation(const Observation& one) {
   base::Bytes rest;
   base::ByteWriter out(rest);

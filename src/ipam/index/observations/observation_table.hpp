@@ -12,10 +12,11 @@
 
 namespace ipam {
 
-// A handle of one record. It is valid until the table replaces or removes that record.
+// A handle to one packed observation. It is valid until the table replaces or removes that
+// observation.
 //
-// The bytes are the size of the address (u8), the address, the last day (u32), the size of the rest
-// (u16), and then the other fields as observation_table.cpp writes them.
+// The packed bytes hold, in order: the size of the address (u8), the address, `last_seen` (u32),
+// the size of the remaining fields (u16), and those fields as pack_observation() writes them.
 class PackedObservation {
  public:
   PackedObservation() = default;

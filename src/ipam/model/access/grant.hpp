@@ -1,5 +1,5 @@
-// A grant gives one role to one group, in all or a part of the address plan. Like a token, it has
-// no history and cannot be undone. This code does no I/O.
+// A grant gives one role to one group, in the whole address plan or in a part of it. As with
+// tokens, changes to grants have no history and cannot be undone. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 
 namespace ipam {
 
-// This group contains every person who has signed in, and no token.
+// The name of the group that contains every person who has signed in. API tokens are not members.
 inline constexpr std::string_view everybody_group = "*";
 
 struct Grant {
@@ -38,8 +38,8 @@ struct Grant {
   friend bool operator==(const Grant&, const Grant&) = default;
 };
 
-// The position of a prefix in the address plan, as far as a grant depends on it. The site and the
-// tenant are those of the most specific enclosing network that has one.
+// The properties of a prefix that determine which grants cover it. The site and the tenant are each
+// taken from the most specific enclosing network that sets them.
 struct Position {
   VrfId vrf = {};
   Prefix prefix = {};

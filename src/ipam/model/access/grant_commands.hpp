@@ -16,7 +16,8 @@ using VrfReference = std::variant<VrfId, std::string>;
 struct CreateGrant {
   std::string group = {};
   Role role = Role::viewer;
-  // An empty list means the VRF named "default" if the grant has a scope, and otherwise all VRFs.
+  // The VRFs to which the grant applies. If the list is empty, a grant with a scope applies to the
+  // VRF named "default", and a grant without a scope applies to all VRFs.
   std::vector<VrfReference> vrfs = {};
   std::optional<Prefix> within = {};
   std::string site = {};  // `site` and `tenant` are each empty or the name of an existing label.

@@ -14,11 +14,11 @@ namespace ipam {
 // Names a token by its id or by its name.
 using TokenReference = std::variant<TokenId, std::string>;
 
-// Signs in a person whom a node has verified with the identity provider. The command updates the
-// name and the groups in all of the person's tokens. Its outcome is the new session, or
-// std::monostate if no grant applies, if an API token has the same name, or if the name is empty. A
-// node sends an empty name when it refuses the person, because the groups must be updated even
-// then.
+// Signs in a person after a node has verified the person with the identity provider. The command
+// also updates the name and the groups in all of the person's tokens. Its outcome is the new
+// session. The outcome is std::monostate if no grant applies, if an API token has the same name, or
+// if `name` is empty. A node that refuses the person still sends the command, with an empty name,
+// so that the groups are updated.
 struct SignIn {
   std::string issuer = {};
   std::string subject = {};
@@ -33,7 +33,7 @@ struct SignIn {
   friend bool operator==(const SignIn&, const SignIn&) = default;
 };
 
-// Creates a personal token. The command must be sent with a session.
+// Creates a personal token. The request must be authenticated with a session.
 struct CreatePersonalToken {
   std::string name = {};
   bool is_read_only = false;

@@ -1,5 +1,5 @@
-// A DHCP pool is a reservation with a certain tag. A DHCP server leases its addresses to hosts that
-// ipam does not know. This code does no I/O.
+// A DHCP pool is a reservation with the tag "dhcp". A DHCP server leases the pool's addresses to
+// hosts that ipam does not know. This code does no I/O.
 #pragma once
 
 #include <algorithm>

@@ -27,17 +27,17 @@ struct Overrides {
 
 // `force` overrides every check.
 inline constexpr Overrides overrides_of_force{true, true, true, true, true, true};
-// The overrides for recording a host that an imported file or another tool reports. A quarantine
-// still applies, because it suggests that the report is out of date.
+// The overrides that apply when an imported file or another tool reports a host. Quarantines are
+// not overridden, because a quarantined address suggests that the report is out of date.
 inline constexpr Overrides overrides_of_records{.status = true,
                                                 .usable_range = true,
                                                 .reservation = true,
                                                 .gateway = true,
                                                 .observation = true};
 
-// The names by which clients select overrides. `gateway` and `observation` have no names, because a
-// request for a specific address always overrides them. That is how a router or a discovered host
-// is recorded.
+// Maps the names that clients use to the members of Overrides. `gateway` and `observation` have no
+// names, because a request for a specific address always overrides those two checks. This lets a
+// client record a router or a discovered host.
 struct OverrideName {
   std::string_view name;
   bool Overrides::*member;

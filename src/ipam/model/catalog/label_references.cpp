@@ -11,13 +11,14 @@
 namespace ipam {
 namespace {
 
-// A label's tags are stored as "a;b", or as a JSON array of strings if a tag would be ambiguous in
-// that form. Imports and the NetBox API write this value with transfer::join_tags(). Their lenient
-// parser is not used here, because the state machine's decisions must not change when that parser
-// is extended.
+// The metadata key that holds a label's tags. The value has the form "a;b", or is a JSON array of
+// strings if that form would be ambiguous. Imports and the NetBox API write the value with
+// transfer::join_tags(). This file has its own parser, because the state machine's decisions must
+// not change when the lenient import parser is extended.
 constexpr std::string_view label_tags_key = "tags";
 
-// A tag has no control characters, so only quotes and backslashes are escaped.
+// Parses tags that are stored as a JSON array of strings. Only quotes and backslashes can be
+// escaped, because a tag has no control characters.
 std::vector<std::string> quoted_tags_in(std::string_view text) {
   std::vector<std::string> tags;
   bool is_inside = false;

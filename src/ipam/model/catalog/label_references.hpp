@@ -16,7 +16,7 @@ struct LabelName {
   friend auto operator<=>(const LabelName&, const LabelName&) = default;
 };
 
-// The result is sorted and has no duplicates.
+// Returns the labels that `label` refers to, sorted and without duplicates.
 std::vector<LabelName> references_of(const Label& label);
 // Returns the label's metadata with every reference to `from` replaced by `to`.
 Metadata with_renamed_reference(const Label& label, const LabelName& from, const std::string& to);

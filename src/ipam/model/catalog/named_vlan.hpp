@@ -1,8 +1,9 @@
-// A VLAN that took its name from the `vlan_name` of a network. This code does no I/O.
+// Rules for VLANs with an inherited name, which is a name taken from the `vlan_name` of a network.
+// This code does no I/O.
 //
-// Such a VLAN is permanent, but it keeps Vlan::is_implicit until somebody renames it. The flag then
-// means that the name belongs to one VRF and must not be shown in another. A separate field was
-// rejected, because command version 3 has already stored these VLANs in this form.
+// Such a VLAN is permanent, but Vlan::is_implicit stays set until somebody renames it. In this case
+// the flag means that the name belongs to one VRF and must not be shown in another VRF. There is no
+// separate field for this, because command version 3 already stored these VLANs in this form.
 #pragma once
 
 #include "ipam/model/plan_object.hpp"
@@ -11,12 +12,13 @@ namespace ipam {
 
 inline bool has_inherited_name(const Vlan& vlan) { return vlan.is_implicit && !vlan.name.empty(); }
 
-// Returns false if the VLAN is deleted with its last network. The API calls such a VLAN implicit.
+// Returns whether the VLAN is kept after its last network is gone. The API reports a VLAN that is
+// not permanent as implicit.
 inline bool is_permanent(const Vlan& vlan) { return !vlan.is_implicit || !vlan.name.empty(); }
 inline bool is_permanent(const Label& label) { return !label.is_implicit; }
 bool is_permanent(const CatalogRecord auto&) { return true; }
 
-// Returns true if the VLAN holds only what its networks have supplied.
+// Returns true if all of the VLAN's data came from its networks, and no user has edited it.
 inline bool is_unedited(const Vlan& vlan) {
   return vlan.is_implicit && vlan.status == VlanStatus::active && vlan.description.empty() &&
          vlan.tags.empty() && vlan.metadata.size() == (vlan.is_grouped_by_site() ? 1U : 0U);

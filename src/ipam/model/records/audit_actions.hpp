@@ -1,5 +1,5 @@
-// The actions of the audit log. Filters refuse an action that is not listed here, so that a
-// misspelled one cannot silently match nothing. This code does no I/O.
+// Lists all actions of the audit log. Audit filters reject any other action, so that a misspelled
+// action causes an error and not an empty result. This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -8,8 +8,8 @@
 
 namespace ipam {
 
-// From command version 4 on, a report of observations writes audit entries with these actions. The
-// entries name the network as their resource, although the network does not change.
+// The audit actions that a report of observations can write, from command version 4 on. The
+// resource of these audit entries is the network, although the network itself does not change.
 inline constexpr std::string_view unknown_hosts_action = "unknown_hosts_found";
 inline constexpr std::string_view conflict_action = "conflict_found";
 

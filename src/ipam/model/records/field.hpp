@@ -1,4 +1,5 @@
-// One row of the table of fields in a RecordKind (kinds.hpp). This code does no I/O.
+// Describes one field of a record. Each RecordKind (kinds.hpp) has a table of such descriptions.
+// This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,19 +16,23 @@ using Tags = std::vector<std::string>;
 
 enum class Presence : std::uint8_t { optional, required };
 
-// `Type` is std::string, Tags, Metadata, Address, std::uint32_t or an enum. The values of an enum
-// count up from 1, and it has is_valid() and to_string().
+// Describes one field of `Record`. `Type` is std::string, Tags, Metadata, Address, std::uint32_t or
+// an enum. An enum must number its values from 1, and must have the functions is_valid() and
+// to_string().
 template <class Type, class Record, class Create, class UpdateMember>
 struct RecordField {
   using Value = Type;
   static constexpr bool is_editable = !std::is_null_pointer_v<UpdateMember>;
 
-  // The JSON field and the name in the audit log. With hyphens, it is also the CLI option.
+  // The field's name in JSON and in the audit log. The CLI option has the same name, with hyphens
+  // in place of underscores.
   std::string_view name;
   Type Record::*member;
   Type Create::*in_create;
-  UpdateMember in_update;  // nullptr if the field cannot be changed
-  std::string_view help;   // a noun phrase in lower case
+  // The field's member in the update command, or nullptr if the field cannot be changed.
+  UpdateMember in_update;
+  // The help text, written as a noun phrase in lower case.
+  std::string_view help;
   // The maximum size of a string in bytes, or the maximum value of a number.
   std::size_t max = 0;
   // A required field must be given at creation, and a required string is never empty.

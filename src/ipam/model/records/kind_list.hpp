@@ -1,5 +1,5 @@
-// A list of record types, from which other code derives its variants, its tuples and its loops.
-// plan_object.hpp defines the lists. This code does no I/O.
+// A compile-time list of record types. Other code builds variants, tuples and loops from such a
+// list. plan_object.hpp defines the actual lists. This code does no I/O.
 #pragma once
 
 #include <tuple>
@@ -8,7 +8,8 @@
 
 namespace ipam {
 
-// The function is never called. Its signature maps the type of an id to the type of its record.
+// Maps an id type to its record type through the signature of record_of(). That function is used
+// only in decltype and is never called.
 template <class Record>
 struct RecordById {
   static Record record_of(decltype(Record::id));
@@ -21,7 +22,7 @@ struct KindList : RecordById<Records>... {
   template <class Type>
   static constexpr bool has = (std::is_same_v<Type, Records> || ...);
 
-  // The list that has the kinds `First`, followed by the kinds of this list.
+  // A new list with the types `First`, followed by the types of this list.
   template <class... First>
   using After = KindList<First..., Records...>;
   // A variant and a tuple with one `Each<Record>` for every kind. The variant's alternatives begin

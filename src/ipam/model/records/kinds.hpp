@@ -141,7 +141,7 @@ struct RecordKind<Label> {
   }
 };
 
-// A kind that has a table of fields.
+// Satisfied by the record types whose RecordKind has a table of fields.
 template <class Record>
 concept HasFieldTable = requires {
   typename RecordKind<Record>::Create;

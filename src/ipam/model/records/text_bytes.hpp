@@ -1,6 +1,6 @@
-// Estimates the memory that the strings of a record take. The limits on a transaction use the
-// result, so it must be the same on every node, and the formula must not change. This code does no
-// I/O.
+// Estimates the memory that the strings of a record take. The size limit of a transaction is
+// checked against this estimate. Every node must therefore compute the same result, and the formula
+// must not change. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ namespace ipam {
 
 class TextBytes {
  public:
-  // Adds up the strings among the fields() of the record.
+  // Returns the estimated total size of the strings in the record's fields().
   static std::size_t of(const auto& record) {
     TextBytes texts;
     texts.add(record);

@@ -22,7 +22,8 @@ bool has_service_keys_of(const Metadata& metadata, const Metadata& other) {
   });
 }
 
-// Returns a text such as "10.0.0.1, which is the gateway", or an empty string.
+// Describes an unusable, gateway or reserved address in [first, last], for example "10.0.0.1, which
+// is the gateway". Returns an empty string if the range has no such address.
 std::string withheld_part_of(const NetworkState& state, const Address& first, const Address& last) {
   if (first < state.usable.first || state.usable.last < last)
     return to_string(first < state.usable.first ? first : last) + ", which is not a usable address";
@@ -53,8 +54,8 @@ std::string editor_purpose_of_metadata(const Decision& decision, const Metadata&
 
 std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
                                      const AddressRange& range) {
-  // An observed address counts as free, because recording a host that a scan has found is routine
-  // work for an allocator.
+  // Ignore observations, so that an allocator may allocate an address at which a scan has found a
+  // host. Recording such hosts is routine work for an allocator.
   const auto found = find_obstacle(plan, network, range, {.overrides = {.observation = true}});
   if (!found) return {};
   if (std::holds_alternative<obstacle::NotActive>(*found))

@@ -1,6 +1,7 @@
-// The actions that require the role editor, even in a network in which the caller is an allocator.
-// Each function returns the words that complete the message "the role editor in … is required", or
-// an empty string if an allocator may perform the action. This code does no I/O.
+// Detects actions that need the editor role and are not open to the allocator role. Each function
+// returns an empty string if an allocator may perform the action. Otherwise it returns a purpose,
+// such as "to allocate 10.0.0.1, which is the gateway". The purpose completes the error message
+// "the role editor in … is required". This code does no I/O.
 #pragma once
 
 #include <string>
@@ -9,17 +10,19 @@
 
 namespace ipam {
 
-// An allocator may not change the metadata keys for DNS or DHCP, or create a site, tenant or VLAN
-// group.
+// Checks a change of metadata. An allocator may not change the metadata keys for DNS or DHCP, or
+// create a site, tenant or VLAN group.
 std::string editor_purpose_of_metadata(const Decision& decision, const Metadata& before,
                                        const Metadata& after);
 
-// An allocator may allocate only free addresses in an active network.
+// Checks the allocation of a range. An allocator may allocate only free addresses in an active
+// network.
 std::string editor_purpose_of_taking(const AddressPlan& plan, const NetworkState& network,
                                      const AddressRange& range);
 
-// An allocator may not change an allocation on the gateway, in a reservation or outside the usable
-// range. The network's status is ignored, so that a team can empty a deprecated network.
+// Checks a change to an existing allocation. An allocator may not change an allocation that is on
+// the gateway, in a reservation or outside the usable range. The network's status is ignored, so
+// that allocators can empty a deprecated network.
 std::string editor_purpose_of_changing(const AddressPlan& plan, PackedAllocation allocation);
 // Applies editor_purpose_of_changing() to all allocations of a network.
 std::string editor_purpose_of_emptying(AddressPlan& plan, const NetworkState& network);

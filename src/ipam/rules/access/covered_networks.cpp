@@ -7,8 +7,8 @@
 namespace ipam {
 namespace {
 
-// If the caller has more grants than this, no networks are skipped, because checking the next
-// network is cheaper than examining every grant.
+// The maximum number of grants for which the search tries to skip networks. With more grants,
+// checking the next network is cheaper than examining every grant.
 constexpr std::size_t looked_ahead_grants_max = 64;
 
 std::size_t grant_count_of(const Decision& decision) {
@@ -21,7 +21,8 @@ std::size_t grant_count_of(const Decision& decision) {
   return count;
 }
 
-// Returns the first rank, starting at `from`, at which a network can have or inherit the label.
+// Returns the first position in the search order, at or after `from`, at which a network can have
+// or inherit the label.
 std::optional<NetworkRank> next_with_label(AddressPlan& plan, LabelId id, const Network& network,
                                            const NetworkRank& from) {
   const auto label = plan.catalog().labels().find(id);
@@ -38,7 +39,8 @@ std::optional<NetworkRank> next_with_label(AddressPlan& plan, LabelId id, const 
   return next != labeled.end() ? std::optional(rank_of((*next)->network)) : std::nullopt;
 }
 
-// Returns the first rank, starting at `from`, that every part of the grant's scope allows.
+// Returns the first position in the search order, at or after `from`, at which a network can match
+// the grant's CIDR, site and tenant.
 std::optional<NetworkRank> next_in_scope(AddressPlan& plan, const Grant& grant,
                                          const Network& network, const NetworkRank& from) {
   if (grant.within && grant.within->last() < network.prefix.base) return std::nullopt;

@@ -10,8 +10,8 @@
 namespace ipam {
 
 // Returns the next position in the search order (NetworkRank) at which the caller may have the
-// role. The caller lacks the role in all networks of this VRF between `network` and that position.
-// Returns nullopt if the caller lacks the role in all later networks of the VRF.
+// role. The search can skip all networks of this VRF between `network` and that position. Returns
+// nullopt if the caller lacks the role in all later networks of the VRF.
 // REQUIRES: the caller has grants, and lacks the role in `network`.
 std::optional<NetworkRank> next_covered_rank(Decision& decision, Role role, const Network& network);
 

@@ -29,8 +29,9 @@ bool can_change_networks(const CommandBody& body) {
          std::holds_alternative<MergeNetworks>(body) || std::holds_alternative<Undo>(body);
 }
 
-// Returns true if smaller prefixes of the set contain every address of `whole`, as the pieces of a
-// split do. The set is ordered by address, and a prefix comes before those within it.
+// Returns true if smaller prefixes in the set together cover every address of `whole`, for example
+// after a split. The set is ordered by address, and each prefix comes before the prefixes inside
+// it.
 bool is_filled_by_others(const std::set<PrefixInVrf>& prefixes,
                          std::set<PrefixInVrf>::const_iterator whole) {
   const auto& [vrf, prefix] = *whole;
@@ -79,7 +80,7 @@ std::string describe_relabeling(const AddressPlan& plan, const Position& before,
                      is_respelled ? " (the letter case matters)" : "");
 }
 
-// What one trial has changed.
+// Collects what a command changed in a trial run, and derives the grant that the command needs.
 class Footprint {
  public:
   Footprint(Decision& decision, const CommandBody& body)
@@ -91,7 +92,8 @@ class Footprint {
     if (decision_.took_withheld_address) role_ = Role::editor;
   }
 
-  // Returns what a grant must cover in the address plan as it is before the command.
+  // Returns the requirements that a grant must meet in the address plan as it was before the
+  // command.
   Needs needs_before() {
     Needs needs{.role = role_};
     const AddressPlan& plan = decision_.plan;
@@ -113,8 +115,8 @@ class Footprint {
     return needs;
   }
 
-  // Adds the positions of the same prefixes after the command.
-  // REQUIRES: the address plan is as the command leaves it.
+  // Adds the positions that the changed prefixes have after the command to `needs`.
+  // REQUIRES: the command has been applied to the address plan.
   void add_needs_after(Needs& needs) const {
     std::size_t index = 0;
     for (auto one = prefixes_.begin(); one != prefixes_.end(); ++one, ++index) {
@@ -191,8 +193,8 @@ class Footprint {
     role_ = Role::editor;
     homes_.insert(deleted.network_id);
   }
-  // Other changes, such as those of quarantines and implicit records, need no check, because they
-  // follow from the changes above.
+  // Ignores all other changes, such as changes to quarantines and implicit records. They need no
+  // check, because they are consequences of the changes above.
   void note(const auto&) {}
 
   Decision& decision_;
@@ -208,7 +210,8 @@ class Footprint {
   std::vector<std::pair<Network, Position>> vlan_members_;  // the written networks that have a VLAN
 };
 
-// Decides the command, calls `look` with its changes if it succeeds, and rolls everything back.
+// Runs the command as a trial and then rolls it back. If the command succeeds, `look` is called
+// with its changes before the rollback.
 std::optional<Error> run_trial(Decision& decision, const CommandBody& body, const auto& look) {
   const auto counts = std::tuple(decision.moves, decision.weighed, decision.bytes);
   const std::size_t first_change = decision.changes.size();
@@ -231,8 +234,8 @@ std::optional<Error> check_footprint(Decision& decision, const CommandBody& body
   if (auto error = run_trial(decision, body, [&](auto changes) { footprint.take(changes); }))
     return error;
   Needs needs = footprint.needs_before();
-  // The old prefixes are known only after the rollback, so a second trial is needed to find their
-  // positions after the command.
+  // Run a second trial to find the positions of the changed prefixes after the command. The first
+  // trial could not do this, because the old prefixes became known only after its rollback.
   if (footprint.has_networks()) {
     const auto error = run_trial(decision, body, [&](auto) { footprint.add_needs_after(needs); });
     ASSERT(!error);

@@ -1,7 +1,7 @@
-// Checks the caller's grants against everything that a change of networks or an undo would touch.
-// The command is executed as a trial and then rolled back. The trial's changes show which prefixes
-// a grant must cover before and after the command. With separate checks in each command, any new
-// way to move hosts or networks would be allowed by default. This code does no I/O.
+// Checks the caller's grants against everything that a network command or an undo would change (its
+// footprint). The command is run as a trial and then rolled back. The trial's changes show which
+// prefixes a grant must cover before and after the command. The check is central so that a new
+// command that moves hosts or networks cannot bypass it. This code does no I/O.
 #pragma once
 
 #include <optional>

@@ -25,7 +25,8 @@ bool differs_only_in_case(std::string_view one, std::string_view other) {
   return one != other && base::fold_case(one) == base::fold_case(other);
 }
 
-// A caller who is limited to VRFs sees only the labels that the networks of those VRFs use.
+// Returns whether the caller may see the label. A caller who is limited to certain VRFs sees only
+// the labels that networks in those VRFs use.
 bool may_see_label(const Decision& decision, const Label& label) {
   if (decision.vrfs.empty()) return true;
   bool is_seen = false;
@@ -39,13 +40,14 @@ bool may_see_label(const Decision& decision, const Label& label) {
   return is_seen;
 }
 
-// Returns a remark if a grant would cover the position but for the letter case of a label.
+// Returns a hint for the error message if the position's site or tenant differs from that of a
+// grant only in letter case. Otherwise it returns an empty string.
 std::string misspelled_scope(Decision& decision, Role role, const Position& position) {
   const LabelTable& labels = decision.plan.catalog().labels();
   for (const auto member : {&Position::site, &Position::tenant}) {
     const auto actual = labels.find(position.*member);
-    // If two labels differ only in case, the older label has the plain slug and the newer label has
-    // the suffix "-2".
+    // Try both slugs that the other spelling can have. If two labels differ only in case, the older
+    // label has the plain slug and the newer label's slug ends with "-2".
     for (const std::string_view suffix : {"", "-2"}) {
       if (!actual) break;
       const auto granted = labels.find_slug(actual->kind, slug_of(actual->name).append(suffix));
@@ -85,7 +87,8 @@ struct GrantCheck {
     const NetworkState* const state = plan.network(id);
     return state != nullptr ? check_role_at(decision, role, state->network, address) : std::nullopt;
   }
-  // Requires the role editor unless `purpose` is empty (see allocator_limits.hpp).
+  // Checks that the caller has the editor role in the network. An empty `purpose` means that the
+  // role is not needed (see allocator_limits.hpp).
   Result as_editor(NetworkId id, std::string_view purpose) const {
     return purpose.empty() ? std::nullopt : in(id, Role::editor, purpose);
   }
@@ -129,14 +132,16 @@ struct GrantCheck {
     return as_editor(held.network_id(), editor_purpose_of_metadata(decision, before, after));
   }
 
-  // For an imported row, the import first finds the network and then repeats this check.
+  // An imported reservation has no network id at this point. The import repeats this check after it
+  // has found the network.
   Result operator()(const CreateReservation& command) const {
     return at(command.network_id, Role::editor, command.first);
   }
   Result operator()(const UpdateReservation& command) const { return in(command.id); }
   Result operator()(const DeleteReservation& command) const { return in(command.id); }
 
-  // footprint.hpp also checks everything that these commands go on to change.
+  // The following network commands are checked here only for the network that they name.
+  // check_footprint() also checks everything else that they change.
   Result operator()(const CreateNetwork& command) const {
     const VrfState* const vrf = plan.vrf(command.vrf);
     if (vrf == nullptr) return std::nullopt;
@@ -177,8 +182,8 @@ struct GrantCheck {
     Needs needs;
     needs.add(decision, vrf->vrf.id, command.within);
     if (auto error = check_needs(decision, needs)) return error;
-    // The subnets are checked only if they set a site or a tenant, because all other subnets are
-    // covered by the same grant as their parent.
+    // Also check the subnets that set their own site or tenant. All other subnets are covered by
+    // the same grant as their parent.
     vrf->tree.for_each_within(command.within, [&](const NetworkState& state) {
       const Metadata& metadata = metadata_of(state.network);
       if (find_value(metadata, site_key) != nullptr || find_value(metadata, tenant_key) != nullptr)
@@ -187,7 +192,8 @@ struct GrantCheck {
     return check_needs(decision, needs);
   }
 
-  // Each operation or row is checked separately.
+  // These commands need only the allocator role somewhere, because each of their operations or rows
+  // is checked separately.
   template <OneOf<Transaction, Import, RecordRefusal> Body>
   Result operator()(const Body&) const {
     return somewhere(Role::allocator);
@@ -231,7 +237,8 @@ Position counted_position(Decision& decision, VrfId vrf, const Prefix& prefix) {
   return position;
 }
 
-// The text is stored under an idempotency key, so it must be the same on every node.
+// The error text must be the same on every node, because it is stored under the command's
+// idempotency key.
 Error grant_refusal(const Decision& decision, std::string_view reason) {
   std::vector<std::string_view> groups = decision.permissions->group_names();
   const std::size_t count = groups.size();
@@ -245,7 +252,8 @@ Error grant_refusal(const Decision& decision, std::string_view reason) {
                       decision.actor, names)};
 }
 
-// Slugs are in lower case, so looking up the slug finds the other spelling without a scan.
+// Looking up the slug finds the label with the other spelling without a scan, because generated
+// slugs are in lower case.
 std::string letter_case_hint(const Decision& decision, LabelKind kind, std::string_view name) {
   const auto other = decision.plan.catalog().labels().find_slug(kind, slug_of(name));
   if (!other || !differs_only_in_case(other->name, name) || !may_see_label(decision, *other))
@@ -294,8 +302,9 @@ std::optional<Error> check_needs(Decision& decision, const Needs& needs) {
     const auto is_same_prefix = [&](const Position& one) {
       return one.vrf == outside->vrf && one.prefix == outside->prefix;
     };
-    // If the same prefix was covered before the operation, then the operation has removed the site
-    // or tenant on which the grant depends.
+    // Report a missing role, unless the grant covered the same prefix before the operation. In that
+    // case the operation removed the site or tenant on which the grant depends, and the message
+    // explains that.
     if (std::none_of(needs.positions.begin(), outside, is_same_prefix))
       return missing_role(decision, needs.role, *outside, needs.purpose);
     return grant_refusal(

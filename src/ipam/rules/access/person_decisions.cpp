@@ -10,8 +10,9 @@
 namespace ipam {
 namespace {
 
-// Names can change and be reused, so only the issuer and the subject identify a person (OpenID
-// Connect Core §5.7). The result is stored, so its form must never change.
+// Returns a person's identity, which is a hash of the issuer and the subject. The name is not used,
+// because names can change and be reused (OpenID Connect Core §5.7). The result is stored, so its
+// format must never change.
 std::string person_identity(const SignIn& command) {
   constexpr std::ptrdiff_t bytes_kept = 16;
   const base::Sha256 hash = base::sha256(command.issuer + '\n' + command.subject);
@@ -59,7 +60,7 @@ std::optional<Error> check_new_hash(const Decision& decision, const base::Sha256
   return Error{ErrorCode::invalid_argument, "a token with this secret already exists"};
 }
 
-// Completes the token and stores it.
+// Gives the token an id, a revision, and creation and expiry times, and then stores it.
 Token issue_person_token(Decision& decision, Token token, std::uint64_t ttl_seconds) {
   token.id = TokenId(decision.counters.next_token++);
   token.created_at = decision.counters.now;
@@ -94,7 +95,8 @@ void update_person(Decision& decision, const std::string& identity, const std::s
                              before.groups.size()));
 }
 
-// Returns nullptr unless the command came with a session or a personal token.
+// Returns the session or personal token that authenticated the command, or nullptr if there is
+// none.
 const Token* token_of_sender(const Decision& decision) {
   const Token* const token =
       decision.permissions != nullptr ? decision.permissions->token() : nullptr;
@@ -109,8 +111,8 @@ Outcome Decision::decide(const SignIn& command) {
   const bool has_usable_name =
       !command.name.empty() && tokens.find(std::string_view(command.name)) == nullptr;
   if (auto error = check_new_hash(*this, command.hash)) return *std::move(error);
-  // A person who has tokens is never refused here, because the groups in those tokens must be
-  // updated.
+  // If the limit on people's tokens is reached, refuse only a person who has no tokens yet. For a
+  // person with tokens, the command must go on to update the groups in those tokens.
   if (!has_room_for_people(*this) && tokens.of_person(identity).empty())
     return no_room_for_people();
   drop_expired_of_people(*this);

@@ -13,8 +13,8 @@
 namespace ipam {
 namespace {
 
-// Returns the site or the tenant of the VLAN at this place, which need not exist yet. The VLAN's
-// own value takes precedence over that of its VLAN group.
+// Returns the name of the site or tenant (depending on `kind`) of the VLAN at `place`. The VLAN
+// need not exist yet. The VLAN's own metadata takes precedence over that of its VLAN group.
 std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, LabelKind kind) {
   if (const Vlan* const vlan = catalog.vlan(place))
     if (const std::string* const own = find_value(vlan->metadata, to_string(kind))) return *own;
@@ -27,8 +27,10 @@ std::string vlan_owner_name(const Catalog& catalog, const VlanPlace& place, Labe
 
 // How the site and the tenant of a VLAN compare with those of a network.
 struct VlanOwnership {
-  std::string foreign = {};  // the site or the tenant that differs, if any
-  bool matches = false;      // The VLAN has a site or a tenant, and the network has the same.
+  // Describes the VLAN's site or tenant if it differs from the network's, and is otherwise empty.
+  std::string foreign = {};
+  // True if the VLAN has a site or a tenant, and the network has the same one.
+  bool matches = false;
   bool is_managed = false;   // The caller's grant covers the VLAN's whole site.
 };
 
@@ -70,7 +72,8 @@ bool edits_network_with(Decision& decision, Term term, const auto& predicate) {
     decision.plan.catalog().visit_networks(term, {}, visit);
     return is_found;
   }
-  // In address order, the search can skip the networks of other teams.
+  // Visit the networks in address order, so that the search can skip those that none of the
+  // caller's grants cover.
   for (const VrfId vrf : vrfs) {
     const auto& ordered = decision.plan.networks_in_order(term.in_vrf(vrf));
     for (auto it = ordered.begin(); it != ordered.end();) {
@@ -97,8 +100,9 @@ bool edits_network_in_vlan_group(Decision& decision, const std::string& group) {
   });
 }
 
-// Explains why the network would create a duplicate VLAN. Grants use the site of an enclosing
-// network, but only the network's own site selects the group of its VLAN.
+// Returns an error text if the network would create a duplicate of its site's VLAN, and otherwise
+// an empty string. This happens if the network only inherits its site from an enclosing network.
+// Grants use the inherited site, but the VLAN's group is selected only by the network's own site.
 std::string why_vlan_is_duplicate(const Catalog& catalog, const VlanMember& member,
                                   std::uint32_t vid) {
   const auto site = catalog.labels().find(member.position.site);
@@ -162,7 +166,8 @@ std::string why_name_is_ignored(Decision& decision, const VlanMember& member) {
     return refusal(
         "only an editor of the whole address plan can rename a VLAN that was created "
         "or renamed directly");
-  // A limited caller sees an inherited name only if a network in the caller's VRFs has that name.
+  // Do not reveal the VLAN's inherited name to a caller who is limited to certain VRFs, unless a
+  // network in those VRFs has that name.
   const auto is_same = [vlan](std::string_view own) { return own == vlan->name; };
   if (!decision.vrfs.empty() &&
       find_naming_network(decision.plan, place, decision.vrfs, is_same) == nullptr)

@@ -1,6 +1,7 @@
 // Decides which VLANs an editor with a scoped grant may use and name. A VLAN has no prefix, so its
-// site, its tenant and its networks determine who owns it. The why_ functions return the reason for
-// a refusal, or an empty string. This code does no I/O.
+// site, its tenant and its networks determine who owns it. The functions whose names begin with
+// `why_` return the reason for a refusal, or an empty string if there is none. This code does no
+// I/O.
 // REQUIRES: Decision::permissions is set.
 #pragma once
 

@@ -1,6 +1,6 @@
-// Lets an operation of a transaction continue the search for a network where an earlier operation
-// with the same `where` has found one. Otherwise each operation would examine all full networks
-// again. This code does no I/O. The object lives for the length of one transaction.
+// Remembers which network an earlier operation of a transaction chose for a `where` filter. A later
+// operation with the same filter resumes its search at that network, so it does not examine all
+// full networks again. The data lives as long as the transaction. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@
 
 namespace ipam {
 
-// Everything in a command that decides whether a network has room for it.
+// The parameters of a command that determine whether a network has room for the request.
 struct WantedRoom {
   std::uint64_t count = 1;
   int prefix_length = 0;  // This is 0 if addresses are requested instead of subnets.
@@ -28,10 +28,11 @@ struct EarlierChoice {
   NetworkSelector selector;
   Role role = Role::allocator;
   WantedRoom room;
-  NetworkRank from;  // No network before this rank can be chosen.
+  // The position at which the search resumes. No network before it can be chosen.
+  NetworkRank from;
 };
 
-// The most recently used choice comes last.
+// The choices of one transaction, with the most recently used choice last.
 using EarlierChoices = std::vector<EarlierChoice>;
 
 }  // namespace ipam

@@ -41,8 +41,8 @@ void append_runs(const AddressSet& set, const FreeRun& within, std::vector<FreeR
   }
 }
 
-// Frees only the addresses that a DHCP server may have leased. That excludes the gateway, allocated
-// addresses and quarantined addresses.
+// Frees the addresses in `part` that a DHCP server may have leased. The gateway, allocated
+// addresses and quarantined addresses are skipped.
 void free_leasable(Decision& decision, const NetworkState& state, const FreeRun& part) {
   std::vector<FreeRun> runs;
   append_runs(state.free, part, runs);

@@ -1,6 +1,6 @@
-// Addresses that a host may have used become free only through this file, which first puts them
-// into the network's quarantine. taking.hpp is the counterpart for allocating. This code does no
-// I/O.
+// Frees addresses that a host may have used. All such addresses are freed by these functions, which
+// first put them into the network's quarantine. taking.hpp is the counterpart for allocating. This
+// code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,12 +16,12 @@ enum class Ending : std::uint8_t { release, expiry, undo };
 // Ends an active allocation, and records the change and its audit entry.
 void end_allocation(Decision& decision, AllocationId id, Ending ending);
 
-// Call this after removing or changing a reservation. If `before` was a DHCP pool, its addresses go
-// into quarantine, except those that `after` still has in a pool. `after` may be nullptr.
+// Puts the addresses that have left a DHCP pool into quarantine. Call it after removing or changing
+// a reservation. `before` is the old reservation, and `after` is the new reservation or nullptr.
 void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after);
-// Call this after creating or changing a reservation. If the reservation is a DHCP pool, this ends
-// the quarantine of its addresses that had left a pool, because the DHCP server knows which of them
-// are leased.
+// Ends the quarantine of addresses that left a DHCP pool earlier and are now in a pool again. That
+// is safe because the DHCP server knows which of them are leased. Call it after creating or
+// changing a reservation.
 void enter_dhcp_pool(Decision& decision, const Reservation& reservation);
 
 }  // namespace ipam

@@ -1,6 +1,6 @@
-// Observations follow a network to another VRF, because its hosts move with it. They are taken out
-// first and put in later, so that an undo can exchange the networks of two VRFs. This code does no
-// I/O.
+// Moves observations along with a network that moves to another VRF, because the network's hosts
+// move too. Removing and adding the observations are separate steps, so that an undo can swap
+// networks between two VRFs. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -10,7 +10,8 @@
 
 namespace ipam {
 
-// Each moved observation becomes a change that is queued for state.db, so their number is limited.
+// The maximum number of observations that move with a network. The limit exists because each moved
+// observation queues a change for state.db.
 inline constexpr std::size_t observations_moved_max = 100'000;
 
 // Returns an error if the network has too many observations to move.

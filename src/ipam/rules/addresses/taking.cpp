@@ -17,7 +17,8 @@ const Quarantine* find_foreign_quarantine(const AddressPlan& plan, NetworkId net
   }
 }
 
-// Returns the obstacle in a range that is not completely free.
+// Returns what prevents the claim from taking the range. Call it for a range that is not completely
+// free.
 std::optional<Obstacle> find_occupant(const AddressPlan& plan, const NetworkState& network,
                                       const AddressRange& range, const Claim& claim) {
   const auto& [first, last] = range;

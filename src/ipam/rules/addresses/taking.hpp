@@ -11,15 +11,16 @@
 
 namespace ipam {
 
-// Lists the checks that a caller may override when it takes addresses.
+// Describes which checks a caller overrides when it allocates addresses.
 struct Claim {
   Overrides overrides = {};
-  // An optional function that returns true for the quarantines that this same holder left behind.
-  // Those quarantines are not obstacles.
+  // An optional predicate that returns true for a quarantine that began when the same holder
+  // released the addresses. Such a quarantine is not an obstacle.
   std::function<bool(const Quarantine&)> is_own = {};
 };
 
-// Why addresses cannot be taken. The pointers are valid until the address plan changes.
+// The reasons why addresses cannot be allocated. The pointers in these structs are valid until the
+// address plan changes.
 namespace obstacle {
 struct NotActive {};
 struct NotUsable {};
@@ -40,9 +41,9 @@ using Obstacle =
     std::variant<obstacle::NotActive, obstacle::NotUsable, obstacle::Holder, obstacle::Child,
                  obstacle::InQuarantine, obstacle::Reserved, obstacle::Gateway, obstacle::Observed>;
 
-// Returns the first obstacle, in the order of the variant above, that the claim does not override.
-// If the range ends before it begins, it has wrapped around the address space and is reported as
-// NotUsable.
+// Returns the first obstacle that the claim does not override. Obstacles are checked in the order
+// of the Obstacle variant. A range that ends before it begins has wrapped around the address space,
+// and is reported as NotUsable.
 std::optional<Obstacle> find_obstacle(const AddressPlan& plan, const NetworkState& network,
                                       const AddressRange& range, const Claim& claim);
 

@@ -108,7 +108,8 @@ const Network* find_naming_network(AddressPlan& plan, const VlanPlace& place,
 
 void name_vlans(Decision& decision) {
   if (decision.version < command_version_with_address_rules) return;
-  // The network may not exist, because the operation that noted it may have been rolled back.
+  // Skip networks that no longer exist, because the operation that added them to the list may have
+  // been rolled back.
   for (const NetworkId id : decision.plan.catalog().naming_networks())
     if (const NetworkState* const state = decision.plan.network(id))
       name_vlan_of(decision, state->network);
@@ -151,8 +152,8 @@ void join_vlan(const Decision& decision, VrfId vrf, const Vlan& vlan, Metadata& 
   stay_in_vlan(decision, vlan, metadata);
   if (decision.version < command_version_with_address_rules || !vlan.is_implicit) return;
   if (!before || before == vlan.place() || vlan_name_in(metadata).empty()) return;
-  // The name of the network's former VLAN is replaced by the name that another network in this VRF
-  // gives to the new VLAN.
+  // The network's `vlan_name` still names its former VLAN. Replace it with the `vlan_name` of
+  // another network in the same VRF and the new VLAN, or remove it if there is no such network.
   const Network* const neighbor =
       find_naming_network(decision.plan, vlan.place(), {&vrf, 1}, [](auto) { return true; });
   metadata.erase(std::string(vlan_name_key));
@@ -198,10 +199,12 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
     const Vlan* const found = plan.catalog().vlan(VlanId(reversal.id.number));
     if (found == nullptr || !has_same_content(*found, reversal.later.value())) continue;
     const Vlan vlan = *found;
-    // A limited caller may change a VLAN only if the undo changes one of that VLAN's networks.
+    // A caller with limited access may change a VLAN only if the undo also changes one of that
+    // VLAN's networks.
     if (has_limited_caller(decision) && !relinked.contains(vlan.place())) continue;
-    // If the write created the VLAN, any network that uses it prevents the reversal. An older VLAN
-    // only loses its name, so only a network with that name prevents the reversal.
+    // Leave the VLAN unchanged if a network still needs it. If the undo would delete the VLAN,
+    // every network in the VLAN needs it. If the undo would only revert the VLAN's name, only
+    // networks with that `vlan_name` need it.
     const auto needs_it = [&](const Network& network) {
       return !reversal.earlier || vlan_name_in(metadata_of(network)) == vlan.name;
     };
@@ -224,8 +227,8 @@ void take_back_names(Decision& decision, const Undo& command, std::vector<Undone
     const std::string title = display_name(vlan);
     decision.audit(stays ? "vlan_updated" : "vlan_deleted", to_string(vlan.id),
                    fmt::format("{} {}", stays ? "Reverted" : "Deleted", title));
-    // The VLAN is not reported to a limited token, because the result would reveal whether another
-    // VRF uses it.
+    // Omit the VLAN from the report if the caller is limited to certain VRFs. The report would
+    // otherwise reveal whether another VRF uses the VLAN.
     if (!decision.vrfs.empty()) continue;
     report.push_back({stays ? UndoAction::reverted : UndoAction::removed, reversal.id,
                       reversal.id.number, title});

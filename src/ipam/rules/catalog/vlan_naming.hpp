@@ -1,5 +1,6 @@
-// How a VLAN gets its name from a network from command version 4 on, and how an undo takes that
-// name back (model/catalog/named_vlan.hpp). This code does no I/O.
+// Names a VLAN after the `vlan_name` of one of its networks, and reverts that name in an undo.
+// These rules apply from command version 4 on (see model/catalog/named_vlan.hpp). This code does no
+// I/O.
 #pragma once
 
 #include <functional>
@@ -18,22 +19,25 @@ struct Decision;
 // Returns the oldest network of the VLAN that satisfies the predicate, or nullptr.
 const Network* find_network_of(AddressPlan& plan, const VlanPlace& place,
                                const std::function<bool(const Network&)>& predicate);
-// Returns the oldest network of the VLAN in these VRFs whose `vlan_name` is not empty and satisfies
-// the predicate, or nullptr. REQUIRES: there is at least one VRF.
+// Returns the oldest network that is in the VLAN at `place`, is in one of `vrfs`, and has a
+// non-empty `vlan_name` that satisfies the predicate. Returns nullptr if there is none.
+// REQUIRES: `vrfs` is not empty.
 const Network* find_naming_network(AddressPlan& plan, const VlanPlace& place,
                                    std::span<const VrfId> vrfs,
                                    const std::function<bool(std::string_view)>& predicate);
 
-// Gives each unnamed implicit VLAN the `vlan_name` of a network that the operation wrote, which
-// makes the VLAN permanent. The caller must be an editor of all networks of that VLAN.
+// Names unnamed implicit VLANs after the `vlan_name` of the networks that the operation wrote. A
+// VLAN that gets a name becomes permanent. A VLAN is named only if the command's caller is an
+// editor of all of that VLAN's networks.
 void name_vlans(Decision& decision);
 
-// Returns true if this edit of a network corrects the name of its VLAN. A caller who may not edit
-// VLANs directly can correct an inherited name by changing `vlan_name` in a network that has that
-// name.
+// Returns true if this edit of a network also renames the network's VLAN. This lets a caller who
+// may not edit VLANs correct an inherited name. The caller does so by changing `vlan_name` in a
+// network whose `vlan_name` equals the VLAN's name.
 bool corrects_vlan_name(Decision& decision, const Network& before, const Network& after);
-// Renames the VLAN, and updates its other networks that have the former name.
-// REQUIRES: corrects_vlan_name() was true for the edit that has just written the network.
+// Renames the network's VLAN to the network's `vlan_name`. The VLAN's other networks are updated if
+// they still have the former name.
+// REQUIRES: the network was just edited, and corrects_vlan_name() returned true for that edit.
 void correct_vlan_name(Decision& decision, const Network& network);
 
 // These two functions link a network's metadata to the VLAN, without copying a VLAN name from
@@ -49,13 +53,15 @@ Outcome import_vlan(Decision& decision, const CreateVlan& row, bool is_name_inhe
 // Returns true if the reversal undoes what name_vlans() or correct_vlan_name() did. In such a
 // reversal, `later` holds the complete VLAN.
 bool is_naming(const Reversal& reversal);
-// Returns true if the reversal is about a VRF, or about a VLAN or a label that somebody has edited.
+// Returns true if the reversal changes a VRF, a VLAN or a label. A reversal for which is_naming()
+// is true does not count.
 inline bool changes_vrf_or_catalog(const Reversal& reversal) {
   return reversal.id.kind == ObjectKind::vrf ||
          (reversal.id.kind >= ObjectKind::vlan && !is_naming(reversal));
 }
-// Deletes each VLAN that the undone write created by naming it, or gives an older VLAN its former
-// name. A VLAN that has since been edited or is still needed stays, which is not a conflict.
+// Reverts the VLAN names that the undone write set through `vlan_name`. A VLAN that the write
+// created is deleted, and an older VLAN gets its former name back. A VLAN that has since been
+// edited or is still needed is left unchanged, and this is not reported as a conflict.
 // REQUIRES: the undo has already restored the networks.
 void take_back_names(Decision& decision, const Undo& command, std::vector<UndoneObject>& report);
 

@@ -1,6 +1,7 @@
-// Decides which derived values of an imported row (RowTerms::derived) must not replace the values
-// of an existing object. The state machine applies this rule. The API also applies it, for dry runs
-// and for imports in command version 3. This code does no I/O.
+// Decides which fields of an existing object an import must keep. The rule concerns values that the
+// importer derived, and that the row did not state directly (RowTerms::derived). The state machine
+// applies this rule. The API also applies it, for dry runs and for imports in command version 3.
+// This code does no I/O.
 #pragma once
 
 #include <algorithm>
@@ -11,7 +12,7 @@
 
 namespace ipam {
 
-// The names of fields as in RowTerms.
+// A list of field names, spelled as in RowTerms.
 using FieldNames = std::vector<std::string>;
 
 inline bool has_field(const FieldNames& names, std::string_view name) {
@@ -28,10 +29,10 @@ inline FieldNames kept_fields(const Reservation& held, FieldNames derived) {
   return derived;
 }
 
-// Returns the fields of `held` that the row must not replace. A row with a derived expiry time is a
-// DHCP lease. Such a row replaces the values of an earlier lease, meaning an allocation that
-// expires and that has a MAC address if the row has one. In any other allocation, derived values
-// only fill empty fields.
+// Returns the fields of the existing allocation `held` that the row must not replace. Normally, a
+// derived value only fills an empty field. The exception is a row with a derived expiry time, which
+// is a DHCP lease. Such a row replaces the values of an earlier lease. `held` counts as an earlier
+// lease if it expires, unless the row has a MAC address and `held` has none.
 inline FieldNames kept_fields(const Allocation& held, const Metadata& of_row, FieldNames derived) {
   const bool has_mac = find_value(metadata_of(held), mac_key) != nullptr;
   if (held.expires_at) {

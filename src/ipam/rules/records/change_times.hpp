@@ -1,5 +1,5 @@
-// The times at which objects were created and last edited. Command versions 1 to 3 record them only
-// for VRFs and networks, and leave those of other objects as they are. This code does no I/O.
+// Maintains the creation and modification times of objects. Command versions 1 to 3 record these
+// times only for VRFs and networks, and do not change them in other objects. This code does no I/O.
 #pragma once
 
 #include "ipam/model/command.hpp"
@@ -7,18 +7,20 @@
 namespace ipam {
 
 inline constexpr CommandVersion command_version_with_change_times = 4;
-// A time that is more than this far ahead of the clock was set before the clock was corrected.
+// The maximum amount by which a modification time may be ahead of the clock. A time that is further
+// ahead is assumed to date from before a clock correction.
 inline constexpr TimeMs change_time_lead_ms_max = 60'000;
 
-// Returns the time to record for an edit. It is later than `previous` even within one millisecond,
-// because clients detect an edit by comparing times.
+// Returns the modification time to record for an edit. The result is later than `previous` even if
+// both edits happen in the same millisecond, because clients detect an edit by comparing these
+// times.
 constexpr TimeMs time_of_change(TimeMs previous, TimeMs now) {
   const bool is_ahead = previous >= now && previous - now < change_time_lead_ms_max;
   return is_ahead && previous < time_ms_max ? previous + 1 : now;
 }
 
-// Sets `updated_at` of an edited object. `before` is its current version, and may be the same
-// object.
+// Sets `updated_at` in an edited object. `before` is the version from before the edit, and may be
+// the same object as `object`.
 template <class Object>
 void note_change(Object& object, const Object& before, TimeMs now, CommandVersion version) {
   if (version >= command_version_with_change_times)
@@ -27,8 +29,9 @@ void note_change(Object& object, const Object& before, TimeMs now, CommandVersio
     object.updated_at = now;
 }
 
-// Sets `created_at` and `updated_at` of a VLAN or a label. `before` is its current version, or
-// nullptr if it gets a new id. A record that an undo restores keeps its original `created_at`.
+// Sets `created_at` and `updated_at` in a VLAN or a label. `before` is the stored version of the
+// record, or nullptr if the record gets a new id. A record that an undo restores keeps its original
+// `created_at`.
 template <class Record>
 void note_record_times(Record& record, const Record* before, TimeMs now, CommandVersion version) {
   if (before != nullptr) {

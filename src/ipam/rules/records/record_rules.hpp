@@ -1,5 +1,5 @@
-// The steps that the decisions about all kinds of records share. They follow the tables of fields
-// in model/records/kinds.hpp. This code does no I/O.
+// Generic helpers that create, update and delete records of any kind. They are driven by the field
+// tables in model/records/kinds.hpp. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -29,7 +29,8 @@ typename Create::Record record_from(const Create& command) {
   return record;
 }
 
-// Copies the fields that the command gives. It fails if the metadata would have too many entries.
+// Copies the fields that are set in the command into the record. Returns an error if the metadata
+// would have too many entries.
 template <class Update>
 std::optional<Error> apply_update(typename Update::Record& record, const Update& command) {
   std::optional<Error> error;
@@ -57,8 +58,9 @@ std::string changed_fields(const Record& before, const Record& after) {
   return names.names();
 }
 
-// Adds the record or replaces the one with its id. Returns it with the current revision and times.
-// `removed` is its current version, if the caller has already taken that out of the address plan.
+// Adds the record, or replaces the stored record that has the same id. Returns the record with its
+// new revision and timestamps. If the caller has already removed the old version from the address
+// plan, it passes that version as `removed`.
 template <CatalogRecord Record>
 Record put_record(Decision& decision, Record record, const Record* removed = nullptr) {
   ASSERT(record.id);

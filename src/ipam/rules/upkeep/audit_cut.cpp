@@ -1,5 +1,6 @@
-// Decides the command that deletes the oldest part of the audit log (a cut). The state machine
-// stores only the checkpoint of the cut. state.db deletes the entries before it in the background.
+// Decides the CutAudit command, which deletes the oldest part of the audit log. The state machine
+// stores only a checkpoint that marks the cut. state.db deletes the older entries in the
+// background.
 #include <fmt/format.h>
 
 #include "ipam/rules/decision.hpp"

@@ -8,9 +8,9 @@
 namespace ipam {
 namespace {
 
-// Nodes may number and name provisional records differently, so provisional records must not
-// influence a saved record. A provisional record that conflicts with it is removed here and created
-// again afterwards.
+// Saves provisional labels and VLANs. A saved record must not depend on any provisional record,
+// because nodes may number and name provisional records differently. If a provisional record
+// conflicts with the record being saved, it is removed and is created again afterwards.
 class RecordSaver {
  public:
   explicit RecordSaver(Decision& decision)
