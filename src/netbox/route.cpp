@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::string_view root = "/api";
 
-// Tells the client how to change objects that are read-only in this API.
+// Returns advice for the error message if the path is read-only in this API. The advice says how to
+// make the change in another way. Other paths get an empty string.
 std::string_view advice_for(std::string_view path) {
   if (path.starts_with("/api/ipam/aggregates"))
     return ". To change an aggregate, use /api/ipam/prefixes/";

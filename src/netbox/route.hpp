@@ -1,5 +1,5 @@
-// Routes the IPAM part of NetBox's API, which is served under /api next to /api/v1. Requests become
-// the same actions as in api::route(). This code does no I/O.
+// Routes requests for the IPAM part of NetBox's API, which is served under /api, next to the native
+// /api/v1. Each request becomes an api::Action, as in api::route(). This code does no I/O.
 #pragma once
 
 #include <span>
@@ -26,6 +26,7 @@ api::Action route(const http::Request& request, const api::Identity& identity,
 // including those that the server creates outside a handler.
 http::Response translated(http::Response response);
 
-std::span<const api::Route> route_table();  // the patterns are below /api
+// Returns the routes. Their patterns are relative to /api.
+std::span<const api::Route> route_table();
 
 }  // namespace netbox

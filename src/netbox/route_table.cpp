@@ -41,7 +41,8 @@ api::Body get_status(const api::Call&) {
       answer(200, {{"netbox-version", netbox_version}, {"ipam-version", IPAM_VERSION}})};
 }
 
-// Ansible sends OPTIONS to look up a status or a role before it uses one.
+// Describes the valid choices of a field for an OPTIONS response. Ansible sends OPTIONS to look up
+// a status or a role before using it.
 json::object described(Choices choices) {
   json::array all;
   for (const Choice& choice : choices)
@@ -100,13 +101,15 @@ api::Route filtered_route(std::string pattern, api::Handler* handler, FilterTabl
   return list;
 }
 
-// The body of a write is one object or an array. NetBox has no dry runs.
+// Returns a route for a write, whose body is one object or an array. The route has no dry run,
+// because NetBox has none.
 api::Route write_route(Method method, std::string pattern, api::Handler* handler,
                        api::Access access = api::for_editors) {
   return {method, std::move(pattern), handler, access, api::Trait::keyed | api::Trait::own_body};
 }
 
-// The catalog models have the same routes, and differ only in their filters.
+// Adds the routes for sites, tenants, roles, VLAN groups, VLANs and tags. These models have the
+// same routes, and differ only in their filters.
 void add_catalog_routes(api::Routes& routes) {
   constexpr api::Access editors = api::for_editors_of_all_vrfs;
   for (const CatalogModel& model : catalog_models()) {
@@ -184,7 +187,8 @@ api::Routes all_netbox_routes() {
   return routes;
 }
 
-// A tag that is not stored yet has its slug in place of an id.
+// Returns whether the path segment can be an object's id. For tags a slug is accepted too, because
+// a tag that is not stored yet uses its slug in place of an id.
 bool is_netbox_id(const api::Route& route, std::string_view segment) {
   return api::parse_whole_number(segment) ||
          (route.pattern.starts_with("/extras/tags/") && ipam::is_slug(segment));

@@ -10,7 +10,7 @@ namespace netbox {
 inline constexpr const char* api_version = "4.6";
 inline constexpr const char* netbox_version = "4.6.5";
 
-// The patterns of these routes are below /api.
+// Returns the matcher for the routes. Their patterns are relative to /api.
 const api::RouteMatcher& netbox_routes();
 
 }  // namespace netbox

@@ -1,5 +1,6 @@
-// A value that is fetched on demand and shared by threads. One thread fetches at a time, and it
-// holds no lock while it does. Other threads use the old value, or wait until their own deadline.
+// A cached value that is fetched on demand and shared by threads. Only one thread fetches at a
+// time, and it holds no lock during the fetch. Meanwhile, other threads use the old value. If there
+// is no old value, they wait until their own deadline.
 #pragma once
 
 #include <chrono>
@@ -42,9 +43,9 @@ class Cached {
     return value_;
   }
 
-  // Fetches the value again, for a caller that has found the value from get() to be outdated. `now`
-  // is the time that the caller passed to get(). Within `refetch_pause_seconds` of the previous
-  // renewal, this returns the result of that renewal instead.
+  // Fetches the value again because the caller has found the result of get() to be outdated. `now`
+  // is the time that the caller passed to get(). If the previous renewal was less than
+  // `refetch_pause_seconds` ago, nothing is fetched, and that renewal's result is returned.
   Outcome<Value> renew(Time now, Time deadline, std::string_view source, const Fetch& fetch) {
     std::unique_lock lock(mutex_);
     if (!idle_.wait_until(lock, deadline, [this] { return !is_fetching_; }))

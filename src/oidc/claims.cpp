@@ -28,7 +28,8 @@ std::optional<double> time_claim(const Claims& claims, std::string_view name) {
   return value.to_number<double>();
 }
 
-// Subjects and names appear in logs and terminals, so they must have no control characters.
+// Returns whether the text is acceptable as a subject or a name. Control characters are refused,
+// because these values appear in logs and terminals.
 bool is_usable_identifier(std::string_view text) {
   if (text.empty() || text.size() > identifier_bytes_max) return false;
   while (!text.empty()) {
@@ -52,9 +53,9 @@ std::vector<std::string> groups_claims_of(const Settings& settings) {
   return settings.groups_claims;
 }
 
-// Returns the claim that lists groups, or null unless it is a string or an array. The `email` claim
-// counts only if `email_verified` is true in the same set of claims, because the ID token and
-// UserInfo may have different email addresses.
+// Returns the claim `name` as a source of groups, or nullptr unless it is a string or an array. The
+// `email` claim is used only if `email_verified` is true in the same set of claims, because the ID
+// token and UserInfo may have different email addresses.
 const boost::json::value* find_groups_claim(const Claims& claims, std::string_view name) {
   if (name == "email" && client::member(claims, "email_verified") != boost::json::value(true))
     return nullptr;

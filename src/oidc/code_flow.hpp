@@ -11,8 +11,8 @@
 
 namespace oidc {
 
-// The nonce is derived from the verifier, so a stolen code is useless without the verifier even if
-// the provider ignores PKCE (RFC 9700 §2.1.1).
+// Derives the nonce from the PKCE verifier. A stolen authorization code is then useless without the
+// verifier, even if the provider ignores PKCE (RFC 9700 §2.1.1).
 std::string nonce_of(std::string_view verifier);
 
 std::string authorization_url(const Settings& settings, const Discovery& discovery,

@@ -20,7 +20,7 @@ struct Discovery {
 
 Outcome<Url> discovery_url(std::string_view issuer);
 
-// `source` is the URL from which the document was fetched.
+// Parses the discovery document. `source` is the URL from which it was fetched.
 Outcome<Discovery> read_discovery(const boost::json::object& document, const Url& source,
                                   std::string_view issuer);
 

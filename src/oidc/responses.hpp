@@ -20,9 +20,9 @@ using Outcome = base::Result<T, Failure>;
 base::Failure<Failure> provider_failed(std::string detail);
 base::Failure<Failure> refused(std::string detail);
 
-// What a request asked for. An error response for `personal` data can mean that the provider
-// refuses the sign-in. An error response for a public `document` always counts as a provider
-// failure.
+// The kind of resource that was requested, which determines how an error response is classified. An
+// error for `personal` data can mean that the provider refuses the sign-in. An error for a public
+// `document` always counts as a provider failure.
 enum class Resource : std::uint8_t { document, personal };
 
 Outcome<boost::json::object> read_object(const http::Response& response, const Url& url,

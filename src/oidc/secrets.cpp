@@ -10,9 +10,10 @@ namespace oidc {
 namespace {
 
 constexpr std::size_t quoted_bytes_max = 300;
-// A provider may truncate a secret, so this many consecutive bytes of one count as the secret.
+// A text counts as revealing a secret if it contains this many consecutive bytes of the secret.
+// Partial matches count because a provider may truncate a secret.
 constexpr std::size_t secret_part_bytes = 8;
-// The header and the payload of a JWT begin with {", which has this form in Base64.
+// The Base64 encoding of `{"`, with which the header and the payload of a JWT begin.
 constexpr std::string_view jwt_beginning = "eyJ";
 
 }  // namespace

@@ -1,5 +1,6 @@
-// Quotes a provider's text in error messages without revealing a code, a secret or a token, which
-// some providers repeat in their errors. Each sign-in has its own object. This code does no I/O.
+// Quotes a provider's text in error messages without revealing an authorization code, a client
+// secret or a token. Some providers repeat such values in their errors. Each sign-in has its own
+// Secrets object. This code does no I/O.
 #pragma once
 
 #include <string>

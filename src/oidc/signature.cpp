@@ -65,7 +65,8 @@ std::optional<PublicKey> read_public_key(const boost::json::value& jwk) {
   return PublicKey{text("kid"), text("alg"), "", "", point};
 }
 
-// Returns null if OpenSSL rejects the key, for example because its point is not on the curve.
+// Converts the key to an OpenSSL key. Returns null if OpenSSL rejects it, for example because its
+// point is not on the curve.
 OwnedKey import_public_key(const PublicKey& key) {
   const bool is_rsa = key.point.empty();
   const Owned<OSSL_PARAM_BLD, OSSL_PARAM_BLD_free> builder(OSSL_PARAM_BLD_new());
@@ -146,7 +147,7 @@ Outcome<KeySet> read_key_set(const boost::json::object& document, const Url& sou
   if (keys.size() > signing_keys_max)
     return provider_failed(
         fmt::format("{} lists more than {} signing keys", source.text, signing_keys_max));
-  // An empty list of keys is valid, because it must replace cached keys that the provider has
+  // Accept an empty list of keys, so that it replaces any cached keys that the provider has
   // withdrawn.
   if (!client::member(document, "keys").is_array())
     return provider_failed(fmt::format("the response of {} has no list of keys", source.text));

@@ -1,6 +1,6 @@
-// Reads signed tokens (RFC 7515) and public keys (RFC 7517), and lets OpenSSL verify signatures.
-// Keys come only from the provider's key set. Keys that a token's header names with jku, jwk, x5u
-// or x5c are ignored. This code does no I/O.
+// Parses signed tokens (RFC 7515) and public keys (RFC 7517), and verifies signatures with OpenSSL.
+// Only keys from the provider's key set are used. The header fields jku, jwk, x5u and x5c, with
+// which a token can supply its own key, are ignored. This code does no I/O.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The absolute URLs of the provider and of the web UI. This code does no I/O.
+// Helpers for the absolute URLs of the identity provider and the web UI. This code does no I/O.
 #pragma once
 
 #include <string>

@@ -1,5 +1,6 @@
-// Serves the web UI from the files of web/, which are embedded in the binary. The files contain no
-// user data and need no authentication; the web UI gets its data from the API. This code is pure.
+// Serves the web UI from the files of web/, which are embedded in the binary. The files need no
+// authentication, because they contain no user data. The web UI gets its data from the API. This
+// code does no I/O.
 #pragma once
 
 #include <optional>
@@ -11,16 +12,17 @@
 namespace page {
 
 struct File {
-  std::string_view name;  // "index.html", "map.js"
+  // The file name, such as "index.html" or "map.js".
+  std::string_view name;
   std::string_view content_type;
   std::string_view bytes;
   std::string_view gzipped;
 };
 
-// Made by scripts/embed_page.py.
+// Returns the embedded files. scripts/embed_page.py generates the definition of this function.
 std::span<const File> files();
-// Returns a value that changes whenever a file changes. It is part of the files' paths, so browsers
-// can cache them.
+// Returns a version string that changes whenever a file changes. The string is part of each file's
+// URL, so browsers can cache the files.
 std::string_view version();
 
 // Serves the web UI at `/` to browsers, and its files below /ui/VERSION/. Returns nothing if the

@@ -1,6 +1,6 @@
-// The precompiled header, which holds the headers that nearly every unity group includes.
-// meson.build in this folder defines when it is used. No source includes it or relies on it
-// (tests/style/alone.py).
+// The precompiled header. It holds the headers that nearly every unity group (a batch of sources
+// compiled together) includes. meson.build in this folder defines when it is used. No source file
+// includes it or relies on it, which tests/style/alone.py checks.
 #pragma once
 
 #include <fmt/format.h>

@@ -20,7 +20,8 @@ constexpr std::string_view clear_line = "\r\x1b[K";
 struct ScanRequest {
   std::vector<ipam::Prefix> networks;
   std::string vrf;
-  // The networks are filled in later, because their address ranges come from the server.
+  // The scan options. Their `networks` member is filled in later, because the address ranges come
+  // from the server.
   Options options;
   std::optional<client::Endpoint> name_server;
 };

@@ -27,7 +27,8 @@ Ipv4 ip_in(const sockaddr* address) {
   return ntohl(reinterpret_cast<const sockaddr_in*>(address)->sin_addr.s_addr);
 }
 
-// Returns the fields that all addresses of the entry's interface share.
+// Returns a LocalAddress with only the interface's properties, such as its name and MAC address.
+// The IP address is left unset.
 LocalAddress link_of(const ifaddrs& entry) {
   LocalAddress link{.interface = entry.ifa_name,
                     .has_carrier = (entry.ifa_flags & carrier_flag) != 0};

@@ -1,6 +1,6 @@
-// The schedule of the name lookups of one scan. This code does no I/O. The caller supplies the
-// time, sends the queries and reports how each query ended. Hosts and name servers are identified
-// by their indexes.
+// Schedules the reverse DNS lookups of one scan. The caller supplies the time, sends the queries
+// and reports how each query ended. Hosts and name servers are identified by their indexes. This
+// code does no I/O.
 #pragma once
 
 #include <chrono>

@@ -7,8 +7,8 @@ namespace {
 
 using namespace std::string_view_literals;
 
-// The fields are the hardware type (Ethernet), the protocol (IPv4), both address sizes, and the
-// operation.
+// The fixed headers of ARP packets. Their fields are the hardware type (Ethernet), the protocol
+// (IPv4), both address sizes, and the operation.
 constexpr std::string_view arp_request_header = "\x00\x01\x08\x00\x06\x04\x00\x01"sv;
 constexpr std::string_view arp_reply_header = "\x00\x01\x08\x00\x06\x04\x00\x02"sv;
 // Some devices use the hardware type of IEEE 802 networks on Ethernet (RFC 1042).

@@ -64,8 +64,8 @@ void explain_unreachable(const Network& network, const Targets& targets, Finding
                                           network.cidr, unreachable_reason(missed.front())));
 }
 
-// Adds a message to `findings` if no host in the network replied and this machine has no address
-// there. In that case, it is unknown whether the probes reached the network.
+// Adds a message to `findings` if no host in the network replied and this machine has no address in
+// the network. In that case, it is unknown whether the probes reached the network.
 void explain_silence(const Network& network, const Targets& targets,
                      const std::vector<Host>& replies, Findings& findings) {
   const auto probed = entries_in(targets.probed, network.range);
@@ -98,8 +98,8 @@ base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
   Time next_progress = {};
   for (;;) {
     const auto now = std::chrono::duration_cast<Time>(std::chrono::steady_clock::now() - start);
-    // The sockets are read after `now` was taken. If the process was stalled until the end of the
-    // scan, the waiting replies are therefore still received.
+    // Read the sockets only after taking `now`. Waiting replies are then still received, even if
+    // the process was stalled until the scan's deadline.
     sockets.receive(Time(0), sweep);
     const Sweep::Step step = sweep.next(now);
     if (step.is_done) return base::Ok{};

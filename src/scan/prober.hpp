@@ -26,10 +26,9 @@ struct Findings {
   // True if a directly attached network was probed with ICMP, because the process lacks the
   // privileges for ARP.
   bool lacked_arp = false;
-  // Each of these messages names addresses about which the scan can say nothing.
+  // Messages about addresses that could not be scanned.
   std::vector<std::string> failures = {};
-  // Each of these messages names a network from which no reply came, but which may still have
-  // hosts.
+  // Messages about networks that sent no reply but may still have hosts.
   std::vector<std::string> warnings = {};
 };
 

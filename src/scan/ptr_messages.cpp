@@ -26,8 +26,8 @@ using DnsPacket = std::unique_ptr<ldns_pkt, void (*)(ldns_pkt*)>;
 constexpr std::uint16_t dns_response_bytes_max = 1232;
 constexpr int cname_chain_max = 8;  // A longer chain is probably a loop.
 
-// Returns the domain name in lower case. ldns escapes unusual bytes with a backslash, so a name
-// with such bytes is never accepted as a hostname.
+// Returns the domain name in lower case and without its final dot. ldns escapes unusual bytes with
+// a backslash, so a name with such bytes later fails hostname validation.
 std::string domain_name_of(const ldns_rdf* field) {
   const std::unique_ptr<char, void (*)(void*)> text(ldns_rdf2str(field), std::free);
   std::string name = text ? text.get() : "";

@@ -117,7 +117,8 @@ class Resolver {
         parse_ptr_response({buffer.data(), static_cast<std::size_t>(size)}, pending.question);
     if (!result) return;
     if (!*result) return fail({host, pending.server}, result->error());
-    // The names are sorted, so the choice does not depend on the order in the response.
+    // Choose the first valid hostname. The names are sorted, so the choice does not depend on their
+    // order in the response.
     const std::vector<std::string>& names = **result;
     const auto valid = std::ranges::find_if(names, [](const std::string& name) {
       return !name.empty() && !api::check_hostname("hostname", name);

@@ -13,7 +13,8 @@
 
 namespace scan {
 
-// Parses ADDRESS or ADDRESS:PORT. Names are refused, because their lookup has no time limit.
+// Parses a name server given as ADDRESS or ADDRESS:PORT. A host name is refused, because resolving
+// it would have no time limit.
 std::optional<client::Endpoint> parse_name_server(const std::string& text);
 
 // Returns the name servers in /etc/resolv.conf. If there are none, returns this machine, as
@@ -22,7 +23,7 @@ std::vector<client::Endpoint> system_name_servers();
 
 struct Names {
   std::map<Ipv4, std::string> found;
-  // The number of addresses without a PTR record that has a valid hostname.
+  // The number of addresses that have no PTR record, or none with a valid hostname.
   std::size_t unnamed = 0;
   // The number of failed lookups, including those for which no time was left.
   std::size_t failed = 0;

@@ -68,7 +68,7 @@ class KeyTable {
 
   std::vector<std::unique_ptr<std::array<KeyEntry, chunk_slots>>> chunks_;
   std::array<Shard, shard_count> shards_;
-  KeySlot slots_ = 0;                 // The number of slots that have ever been taken.
+  KeySlot slots_ = 0;  // The number of slots that have ever been taken.
   // The head of the list of free slots, which is linked through KeyEntry::next.
   KeySlot first_free_ = no_key_slot;
   std::size_t size_ = 0;

@@ -13,8 +13,9 @@ inline constexpr std::size_t tags_max = 64;
 inline constexpr std::size_t tag_bytes_max = 128;
 // The maximum number of networks that one command creates or merges.
 inline constexpr std::uint64_t subnets_max = 1000;
-// The maximum number of records that one command moves or ends. It counts allocations, quarantines,
-// and the networks that the command creates for them. The value equals transaction_records_max.
+// The maximum number of records that one command moves or ends, such as allocations, reservations
+// and quarantines. The networks that the command creates for them count too. The value equals
+// transaction_records_max.
 inline constexpr std::size_t moves_max = 20'000;
 // The maximum number of allocations that one command releases. The limit exists because each
 // release writes an audit entry.
@@ -44,7 +45,7 @@ inline constexpr std::size_t personal_tokens_per_person_max = 20;
 inline constexpr std::size_t expired_per_sign_in_max = 100;
 // The maximum number of groups of one person. Only groups that have a grant are counted.
 inline constexpr std::size_t person_groups_max = 1000;
-inline constexpr std::size_t subject_bytes_max = 255;   // OpenID Connect Core §2
+inline constexpr std::size_t subject_bytes_max = 255;  // OpenID Connect Core §2
 inline constexpr std::size_t issuer_bytes_max = 1024;
 // The interval at which a single write records when each token was last used.
 inline constexpr TimeMs token_use_interval_ms = 60'000;
@@ -55,7 +56,7 @@ inline constexpr std::size_t metadata_value_bytes_max = 256;
 // metadata.
 inline constexpr std::size_t label_name_bytes_max = metadata_value_bytes_max;
 inline constexpr std::size_t vlan_name_bytes_max = metadata_value_bytes_max;
-inline constexpr std::size_t slug_bytes_max = 100;     // as in NetBox
+inline constexpr std::size_t slug_bytes_max = 100;  // as in NetBox
 // The maximum number of VID ranges in one request for the next free VID.
 inline constexpr std::size_t vid_ranges_max = 64;
 // The maximum number of addresses or ranges that one request may exclude.

@@ -144,7 +144,7 @@ class Undoing {
   std::map<LabelName, const Label*> labels_before_;
   // The deleted implicit VLANs that must be recreated because a restored network belongs to them.
   std::map<VlanPlace, const Vlan*> ended_vlans_;
-  std::set<AllocationId> released_;               // the allocations that this undo has released
+  std::set<AllocationId> released_;  // the allocations that this undo has released
   UndoReport report_;
   // The conflict messages, one per line.
   std::string conflicts_;

@@ -1,6 +1,6 @@
-// Lists prefixes, aggregates, addresses, IP ranges and VRFs in steps. Lists are ordered by VRF and
-// address, and scan only the ranges that their filters can match. With `start`, they are ordered by
-// id.
+// Lists prefixes, aggregates, addresses, IP ranges and VRFs. The work is divided into short steps.
+// A list is normally ordered by VRF and address, and only the address ranges that its filters can
+// match are scanned. If the request has the `start` parameter, the list is ordered by id.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -15,12 +15,14 @@
 namespace netbox {
 namespace {
 
-// Rendering this many bytes of an object counts as one visit toward the limit of a step.
+// The number of rendered JSON bytes that count as one visited object. Each step may visit only a
+// limited number of objects.
 constexpr std::size_t bytes_per_visit = 64;
 // A position with this prefix length sorts after all networks that begin at the same address.
 constexpr int beyond_all_lengths = 129;
-// The maximum number of addresses whose ranges are looked up directly. Each address is looked up in
-// every VRF within one step.
+// The maximum number of addresses in a filter for which the containing IP ranges are looked up
+// directly, without a scan. The limit is low because each address is looked up in every VRF within
+// one step.
 constexpr std::size_t ranges_looked_up_max = 16;
 
 class List : public CountedWalk {
@@ -51,8 +53,8 @@ class List : public CountedWalk {
 
   void begin() override {
     if (listed_ == Listed::vrfs) return;
-    // The condition on addresses is removed for a walk by address, which applies that condition
-    // itself.
+    // If the list is ordered by address, choose the candidates without the filter's address
+    // condition. The walk by address applies that condition itself.
     candidates_ = api::Candidates(
         table(), is_by_id() ? filter() : filter().without(api::object_fields::addresses),
         caller_.vrfs);
@@ -119,7 +121,8 @@ class List : public CountedWalk {
     visit_candidates(candidates_, from, visit);
   }
 
-  // Returns the only objects that can match, if the filter or an index names few of them.
+  // Returns the ids of all objects that can match, if the filter or an index narrows them down to a
+  // few. Otherwise it returns nullopt.
   std::optional<std::vector<std::uint64_t>> few_ids() const {
     const ipam::StateMachine& state = plan().current();
     std::vector<std::uint64_t> ids = filter().required<std::uint64_t>(api::object_fields::id);
@@ -214,8 +217,9 @@ class List : public CountedWalk {
     }
   }
 
-  // Walks the addresses in segments that each belong to one most specific network, or to none. A
-  // segment ends where that network ends or where another network begins.
+  // Walks the addresses from `at` to `last` in segments. All addresses of a segment have the same
+  // most specific network, or no network. A segment ends where that network ends or where another
+  // network begins.
   void walk_addresses(ipam::VrfId vrf, ipam::Address at, ipam::U128 last) {
     while (reaches({vrf.value(), {at, 0}})) {
       ipam::U128 end = last;
@@ -262,7 +266,7 @@ class List : public CountedWalk {
   }
   void offer(const ipam::Allocation& held) { offer(held, *plan().network(held.network_id)); }
   void offer(const ipam::Allocation& held, const ipam::Network& network) {
-    // A block of several addresses is not an IP address.
+    // Skip allocations of several addresses, because a NetBox IP address is a single address.
     if (held.first == held.last && admits(held, network) && counts(held.id.value()))
       show(display_.address(plan(), held));
   }
@@ -276,12 +280,14 @@ class List : public CountedWalk {
   const Listed listed_;
   const api::Caller caller_;
   const Display display_;
-  const bool reads_nesting_;  // Whether a network matches depends on other networks.
+  // True if the filter uses `depth` or `children`, so that a match depends on other networks.
+  const bool reads_nesting_;
   api::Candidates candidates_;
-  // If this is set, it has the ids of the only objects that can match.
+  // The list positions and ids of all objects that can match. It is set only if there are few of
+  // them.
   std::optional<std::map<ListPosition, std::uint64_t>> places_;
   std::vector<ipam::Prefix> windows_;  // the prefixes to search in each VRF, in ascending order
-  // If true, only these exact prefixes match, and not their subnets.
+  // If true, only the exact prefixes in `windows_` match, and their subnets do not.
   bool is_exact_ = false;
 };
 

@@ -1,4 +1,4 @@
-// The route `available-ips` of an IP range, which is a reservation.
+// Handles the `available-ips` route of a NetBox IP range. ipam stores an IP range as a reservation.
 #include <fmt/format.h>
 
 #include "api/core/problems.hpp"
@@ -40,7 +40,8 @@ void take_range_address(Item& item) {
   if (item.version >= ipam::command_version_with_address_rules) {
     options.reservation = range->id;
   } else {
-    // Until all nodes are upgraded, this node has to choose the address.
+    // Older command versions cannot allocate from a reservation, so this node chooses the address
+    // until all nodes are upgraded.
     options.ip = next_in_range(item, *range);
     options.force = true;
   }

@@ -18,7 +18,8 @@ std::optional<Interface> read_range_end(Item& item, std::string_view field) {
   return address;
 }
 
-// Returns the prefix length that the request gives for both ends, if any.
+// Returns the prefix length that the request gives with `start_address` or `end_address`, if any.
+// It records a field error if the two lengths differ.
 std::optional<int> length_of_range(Item& item, const std::optional<Interface>& start,
                                    const std::optional<Interface>& end) {
   const std::optional<int> first = start ? start->length : std::nullopt;
@@ -41,7 +42,8 @@ ipam::UpdateReservation read_range_fields(Item& item, const ipam::Reservation& b
   Form& form = item.form;
   ipam::MetadataPatch patch = form.custom_fields();
   const RangeFields had(before);
-  // An empty field must not remove an ordinary custom field that has the same name.
+  // Stores a NetBox field in the metadata. An empty value is skipped unless the field was set
+  // before, so that it cannot remove a custom field with the same name.
   const auto keep = [&](const std::string& key, const std::string& value, bool was_set) {
     if (was_set || !value.empty()) item.keep(patch, key, value);
   };
@@ -108,8 +110,8 @@ void update_range(Item& item) {
     item.form.complain("vrf", "cannot be changed: delete this IP range and create a new one");
   ipam::UpdateReservation command =
       read_range_fields(item, *range, network, length_of_range(item, start, end));
-  // Only the ends that change are set, because a PUT repeats both ends and must also work while an
-  // older command version is active.
+  // Set only the ends of the range that change. A PUT always repeats both ends, and it must also
+  // work while the active command version cannot change them.
   if (first != range->first) command.first = first;
   if (last != range->last) command.last = last;
   item.add(std::move(command));
@@ -126,7 +128,8 @@ const ipam::Reservation* find_range(const ipam::StateMachine& state, const api::
 }
 
 json::object Display::range(const ipam::StateMachine& state, const ipam::Reservation& range) const {
-  // The network may be gone if this is a replay and the history no longer has it.
+  // The network may be missing if the response is replayed for a retried request and the history no
+  // longer has the network.
   const ipam::Network* const network = caller_.network(state, range.network_id);
   return this->range(state, range, network, network ? state.vrf(network->vrf) : nullptr);
 }

@@ -1,4 +1,4 @@
-// NetBox's IP ranges, which are a view of reservations. This code does no I/O.
+// Handlers for NetBox's IP ranges, which ipam stores as reservations. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"

@@ -1,4 +1,5 @@
-// Reads that take one step: a single object, or the free space in a prefix.
+// Handles the reads that finish in one step, which return a single object or the free space in a
+// prefix.
 #include <fmt/format.h>
 
 #include "api/core/render.hpp"

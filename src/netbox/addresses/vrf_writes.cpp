@@ -1,5 +1,5 @@
-// Creates, changes and deletes VRFs. A VRF has only a name and a description here. This code does
-// no I/O.
+// Creates, changes and deletes VRFs through the NetBox API. ipam stores only a VRF's name and
+// description. This code does no I/O.
 #include <algorithm>
 
 #include "netbox/core/handlers.hpp"
@@ -31,7 +31,8 @@ ipam::UpdateVrf read_vrf_fields(Item& item) {
   return fields;
 }
 
-// The VRF `default` is NetBox's global table, which is not an object there.
+// Refuses the request with 404 if the VRF does not exist or is the VRF `default`. That VRF
+// corresponds to NetBox's global table, which NetBox does not expose as a VRF object.
 void require_named_vrf(Item& item) {
   const ipam::VrfId id(item.id);
   if (id == ipam::vrf_default || item.state.vrf(id) == nullptr)

@@ -1,6 +1,7 @@
-// Each object in a request body becomes an operation, and several objects form one transaction. The
-// translation reads the address plan, because NetBox names an address without its network. The
-// state machine chooses free addresses and checks that the objects have not changed since.
+// Translates NetBox write requests into commands. Each object in a request body becomes an
+// operation, and several objects form one transaction. The translation reads the address plan,
+// because NetBox clients give an address without its network. The state machine then chooses any
+// free addresses, and checks that the objects have not changed since the translation.
 #include <fmt/format.h>
 
 #include "api/core/error_wording.hpp"
@@ -18,7 +19,8 @@
 namespace netbox {
 namespace {
 
-// This is enough for an array of results_max objects, which is the maximum.
+// The maximum size of a request body. It is enough for the largest allowed array, which has
+// results_max objects.
 constexpr std::size_t objects_bytes_max = 1 << 20;
 // From this command version on, an operation can refer to a subnet that an earlier operation
 // created, and a parent can take over the addresses of a deleted network.
@@ -99,7 +101,7 @@ void update_prefix(Item& item) {
   item.add(std::move(command));
 }
 
-// The addresses of the prefix remain, as they do in NetBox.
+// Deletes the network but keeps its addresses, as NetBox does.
 void delete_prefix(Item& item) {
   item.add(ipam::DeleteNetwork{ipam::NetworkId(item.id), item.version >= version_of_netbox});
 }
@@ -130,8 +132,8 @@ void take_prefix(Item& item) {
     return;
   }
   ipam::UpdateNetwork fields = read_prefix_fields(item, {});
-  // A subnet would inherit these keys from its parent. They are removed, because NetBox's clients
-  // expect only what they sent.
+  // Prevent the subnet from inheriting its parent's site and tenant, because NetBox clients expect
+  // a new prefix to have only the values that they sent.
   for (const std::string_view key : {ipam::site_key, ipam::tenant_key})
     if (ipam::find_value(ipam::metadata_of(*parent), key) != nullptr)
       fields.metadata->entries.try_emplace(std::string(key));
@@ -175,7 +177,8 @@ bool put_dns_name(Form& form, const std::string& name, const ipam::Allocation& b
   return fields.hostname != name;
 }
 
-// `length` is the prefix length of the address, if the request gives one.
+// Reads the fields of an IP address into an update command. `length` is the address's prefix
+// length, if the request gives one.
 ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& before,
                                            const ipam::Network& network,
                                            std::optional<int> length) {
@@ -222,8 +225,8 @@ void create_address(Item& item) {
     return item.form.complain(
         "address", fmt::format("no prefix in this VRF contains {}: create the prefix first",
                                ipam::to_string(ip)));
-  // A client that names an address gets it, even in a container or an IP range. A quarantine still
-  // applies.
+  // Allow a specifically requested address even in a container network or an IP range. A
+  // quarantined address is still refused.
   const ipam::UsableRange usable = ipam::usable_range(network->prefix, network->is_pool());
   ipam::AllocateOptions options;
   options.ip = ip;
@@ -262,8 +265,8 @@ void update_address(Item& item) {
   item.add(read_address_fields(item, *held, network, given ? given->length : std::nullopt));
 }
 
-// An address that does not exist is left for the state machine to report, because only the state
-// machine knows whether this request is a retry.
+// Releases the allocation. If it does not exist, the state machine reports the error, because only
+// the state machine knows whether this request is a retry.
 void delete_address(Item& item) {
   const auto held = item.state.allocation(ipam::AllocationId(item.id));
   if (held && held->first != held->last && item.caller.network(item.state, held->network_id))
@@ -361,7 +364,8 @@ class Submission {
     const auto* const several = std::get_if<ipam::Outcomes>(&outcome);
     json::array all;
     ipam::Revision revision;
-    // A new subnet is rendered from the outcome of the update that follows its creation.
+    // A new subnet has two outcomes, from its creation and from the update that follows. Only the
+    // update's outcome is rendered.
     for (const ipam::Outcome& one :
          several ? std::span(several->of_operations) : std::span(&outcome, 1)) {
       if (const auto* network = std::get_if<ipam::NetworkView>(&one)) {
@@ -413,7 +417,8 @@ class Submission {
   json::array objects_;
   bool is_array_ = false;
   bool has_if_match_ = false;
-  const ipam::StateMachine* state_ = nullptr;  // prepare() sets it.
+  // The state machine, which is set by prepare().
+  const ipam::StateMachine* state_ = nullptr;
 };
 
 }  // namespace

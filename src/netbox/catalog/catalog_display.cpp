@@ -20,7 +20,8 @@ json::object shown_status(Choices choices, std::string_view value) {
   return {{"value", known ? known->value : value}, {"label", known ? known->label : value}};
 }
 
-// The native API accepts any string in metadata, so the value may not be a number.
+// Converts a metadata value to a JSON number. Returns a JSON null if the text is not a number,
+// because the native API accepts any string in metadata.
 json::value shown_number(const std::string& text) {
   boost::system::error_code error;
   json::value number = json::parse(text, error);
@@ -38,7 +39,8 @@ std::optional<ipam::Vlan> vlan_seen_by(const ipam::StateMachine& state, const ap
 
 std::string vlan_group_name(const ipam::Vlan& vlan) {
   if (!vlan.is_grouped_by_site()) return vlan.group;
-  // A group that has the same name as the VLAN's site is recorded in the metadata.
+  // The VLAN appears to be grouped by its site. It may still be in a VLAN group with the same name
+  // as the site, and in that case the metadata names the group.
   const std::string* const group = ipam::find_value(vlan.metadata, ipam::vlan_group_key);
   return group != nullptr ? *group : "";
 }

@@ -5,19 +5,22 @@
 
 namespace netbox {
 
-// Returns the VLAN with the site and the name that its networks imply, or nullopt if none of the
-// networks of a VRF-limited caller uses it.
+// Returns the VLAN as the caller sees it, with the site and the name that its networks imply.
+// Returns nullopt if the caller is limited to certain VRFs and no network in those VRFs uses the
+// VLAN.
 std::optional<ipam::Vlan> vlan_seen_by(const ipam::StateMachine& state, const api::Caller& caller,
                                        ipam::Vlan vlan);
-// Returns the name of the VLAN's group, or an empty string if it has only a site or neither.
+// Returns the name of the VLAN's VLAN group, or an empty string if it is in none. A site does not
+// count as a group here.
 std::string vlan_group_name(const ipam::Vlan& vlan);
 
 class CatalogDisplay {
  public:
   CatalogDisplay(const api::Call& call, const CatalogModel& model);
 
-  // If `visits` is given, it receives the number of objects visited to count the label's uses, for
-  // comparison with api::list_visits_max.
+  // Renders a label or a VLAN as a NetBox object. The optional `visits` receives the number of
+  // objects that were visited to count the label's uses. The caller compares it with
+  // api::list_visits_max.
   json::object object(const ipam::StateMachine& state, const ipam::Label& label,
                       std::size_t* visits = nullptr) const;
   json::object object(const ipam::StateMachine& state, const ipam::Vlan& vlan) const;
@@ -39,7 +42,8 @@ class CatalogDisplay {
   const CatalogModel& model_;
   api::Caller caller_;
   std::string base_url_;
-  std::string fields_;  // separated by commas; empty for all
+  // The comma-separated names of the fields to show. An empty string means all fields.
+  std::string fields_;
   std::string omitted_;
 };
 

@@ -12,7 +12,8 @@
 namespace netbox {
 namespace {
 
-// Returns a field of the label's model as clients see it, which is its default if it is not stored.
+// Returns the value of the label's NetBox field `key` as clients see it. If the label does not
+// store the field, the result is the field's default.
 std::string_view stored_text(const ipam::Label& label, const std::string& key) {
   const auto models = catalog_models();
   const auto model = std::ranges::find(models, std::optional(label.kind), &CatalogModel::kind);
@@ -30,8 +31,9 @@ api::FieldValue stored_field(const api::Subject& subject, const std::string& key
   return stored_text(*subject.as<ipam::Label>(), key);
 }
 
-// The native API can give a label a tag that has no record. Clients see such a tag with a slug that
-// is derived from its name, so that slug is added to the names.
+// Returns the label's tags for filtering. The native API can give a label a tag that has no label
+// record of its own. Clients see such a tag with a slug derived from its name, so the result also
+// includes that slug.
 api::FieldValue label_tags_field(const api::Subject& subject, const std::string&) {
   subject.texts = transfer::split_tags(stored_text(*subject.as<ipam::Label>(), "tags"));
   const ipam::LabelTable& labels = subject.plan->current().catalog().labels();
@@ -125,7 +127,8 @@ constexpr FilterRow role_filters[] = {
     {"weight", FilterType::number, stored_field},
 };
 
-// NetBox selects the site of a VLAN group by its id, even with the parameter `site`.
+// The filters for VLAN groups. The `site` filter also accepts an id, because NetBox expects a site
+// id in that parameter.
 constexpr FilterRow vlan_group_filters[] = {
     id_filter,
     created_filter,

@@ -9,8 +9,8 @@ namespace netbox {
 
 FilterTable filters_of(const CatalogModel& model);
 
-// The field for a VLAN's group as NetBox clients see it. It is empty if the VLAN is grouped by its
-// site.
+// Extracts a VLAN's group for filters, as NetBox clients see it. The value is empty if the VLAN is
+// grouped by its site.
 api::Field vlan_group_field;
 
 }  // namespace netbox

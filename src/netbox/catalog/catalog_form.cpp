@@ -75,7 +75,8 @@ std::optional<std::string> CatalogForm::read_scope() {
   return by_id ? by_id : nested;
 }
 
-// Clients for NetBox 4.0 and earlier give a VLAN group one range with min_vid and max_vid.
+// Reads `min_vid` and `max_vid`, with which clients for NetBox 4.0 and earlier set a VLAN group's
+// VID range. Returns the range as text, or nullopt if it is unchanged.
 std::optional<std::string> CatalogForm::read_vid_bounds() {
   const ipam::VidRange before = stored_vid_bounds(metadata_before_);
   const std::uint64_t first = form_.number("min_vid").value_or(before.first);
@@ -167,8 +168,8 @@ void CatalogForm::create_label(ipam::LabelKind kind, const std::string& slug) {
   store_tags(patch);
 }
 
-// Creates permanent labels for the tags of a label. Those tags are only a metadata value, so they
-// are not created automatically.
+// Creates a permanent tag label for each tag that the patch gives to a label. A label's tags are
+// only a metadata value, so the state machine does not create their records automatically.
 void CatalogForm::store_tags(const ipam::MetadataPatch& patch) {
   const auto entry = patch.entries.find("tags");
   if (request_.model.kind == ipam::LabelKind::tag || entry == patch.entries.end()) return;
@@ -184,9 +185,10 @@ void CatalogForm::store_tags(const ipam::MetadataPatch& patch) {
   }
 }
 
-// Command version 3 does not track references between labels, such as the site of a VLAN group.
-// This function rewrites those references when a label is renamed. If `new_name` is nullopt, the
-// label is being deleted, which is refused while any references exist.
+// Rewrites the references from other labels to `label` when it is renamed, such as a VLAN group's
+// reference to its site. This is needed only in command version 3, which does not track such
+// references. If `new_name` is nullopt, the label is being deleted, and the request is refused if
+// any reference exists.
 void CatalogForm::follow(const ipam::Label& label, const std::optional<std::string>& new_name) {
   if (request_.version >= ipam::command_version_with_address_rules) return;
   const auto rewrite = [&](const ipam::Label& user, const StoredField& field) {

@@ -9,15 +9,15 @@
 
 namespace netbox {
 
-// The state that the objects of one request share.
+// The state that is shared while the objects of one request are translated.
 struct CatalogRequest {
   const ipam::StateMachine& state;
   const api::Caller& caller;
   const CatalogModel& model;
   http::Method method;
   ipam::CommandVersion version;  // the active command version
-  // The operations of all objects. Only the first operation of each object returns a record of the
-  // request's model.
+  // The operations for all objects of the request. For each object, only its first operation
+  // returns the record that the response shows.
   std::vector<ipam::Operation> operations = {};
   // The new metadata of the labels that refer to a renamed label.
   std::map<ipam::LabelId, ipam::Metadata> rewritten = {};
@@ -28,11 +28,12 @@ class CatalogForm {
  public:
   CatalogForm(CatalogRequest& request, const json::object& object);
 
-  // Each function appends operations to the request, or records an error.
+  // Each of the next four functions appends operations to the request, or records an error.
   void create();
   void take_vlan(std::uint64_t group_id);
   void change(std::uint64_t id);  // updates or deletes the record, depending on the method
-  // Ansible addresses a tag that is not stored yet by its slug. An update creates the tag.
+  // Changes the tag with this slug, and creates the tag if an update finds none. Ansible uses the
+  // slug in place of the id for a tag that is not stored yet.
   void change_tag(const std::string& slug);
 
   Form& form() { return form_; }

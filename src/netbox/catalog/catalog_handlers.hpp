@@ -1,5 +1,5 @@
-// The handlers for sites, tenants, roles, VLAN groups, VLANs and tags. Each finds its model by the
-// path of the request. This code does no I/O.
+// The handlers for sites, tenants, roles, VLAN groups, VLANs and tags. Each handler determines the
+// type of object (its CatalogModel) from the request path. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"

@@ -16,9 +16,9 @@
 namespace netbox {
 namespace {
 
-// Rendering a record costs about as much as this many visits.
+// The cost of rendering one record, expressed as a number of visited objects.
 constexpr std::size_t visits_per_catalog_record = 32;
-// A tag that is not stored yet gets this id, which is the highest that fits 32 bits.
+// The placeholder id of a tag that is not stored yet. It is the highest signed 32-bit number.
 constexpr std::uint64_t unstored_tag_id = INT32_MAX;
 
 std::optional<json::object> show_record(const ipam::StateMachine& state,
@@ -91,7 +91,9 @@ class CatalogList : public CountedWalk {
     }
   }
 
-  // The index of kinds describes the current labels, so it is used only if none has changed.
+  // Visits the labels of one kind as the pinned view sees them. The index by kind is used only if
+  // no label has changed since the view was opened, because that index describes the current
+  // labels.
   void visit_labels(ipam::LabelKind kind, ipam::LabelId from,
                     const ipam::PinnedView::Visit<ipam::Label>& visit) const {
     const ipam::StateMachine& state = plan().current();
@@ -129,10 +131,10 @@ class CatalogList : public CountedWalk {
     }
   }
 
-  // Returns a placeholder for a tag that does not exist yet. Tags need not be created before use,
-  // but Terraform and Ansible look them up first, so a lookup always succeeds except in strict
-  // mode. Ansible looks up a slug and sends back only the id. The slug is therefore shown as the
-  // id, unless it looks like a number.
+  // Returns a placeholder for a tag that does not exist yet. ipam does not require tags to be
+  // created before use, but Terraform and Ansible look a tag up first. A lookup therefore always
+  // succeeds, except in strict mode. Ansible looks up a slug and sends back only the id, so the
+  // response shows the slug as the id. A slug that looks like a number gets no placeholder.
   std::optional<ipam::Label> unstored_tag(const std::string& text, bool is_name) const {
     if (is_strict_ || display_.model().kind != ipam::LabelKind::tag) return std::nullopt;
     if (api::check_tag("tag", text) ||
@@ -157,7 +159,8 @@ class CatalogList : public CountedWalk {
     const auto seen = vlan_seen_by(plan().current(), display_.caller(), vlan);
     if (seen && is_on_page(*seen)) show(display_.object(plan().current(), *seen));
   }
-  // Counts the record if it matches the filter.
+  // Counts the record if it matches the filter, and returns whether it belongs on the requested
+  // page.
   bool is_on_page(const auto& record) {
     return filter().admits(api::Subject{&record, nullptr, &plan()}) && counts(record.id.value());
   }
@@ -170,8 +173,10 @@ class CatalogList : public CountedWalk {
   const std::vector<std::string> names_;  // the names and slugs that the filter requires, if any
   const std::vector<std::string> slugs_;
   const bool is_strict_;
-  const bool reads_tags_;     // Whether a label matches depends on the labels of its tags.
-  ipam::LabelId last_label_;  // Later labels were created after the list had begun.
+  // True if the filter's result for a label depends on the records of the label's tags.
+  const bool reads_tags_;
+  // The highest label id when the list began. Labels with higher ids are skipped.
+  ipam::LabelId last_label_;
   std::optional<std::set<ipam::VlanId>> few_vlans_;
 };
 

@@ -1,5 +1,6 @@
-// The six NetBox models that are views of our labels and VLANs, and the NetBox fields that they
-// store in metadata. The keys are those that an import uses. This code does no I/O.
+// Describes the six NetBox models that ipam serves from its labels and VLANs, and the NetBox fields
+// that are stored in metadata. The metadata keys are the same as those that an import writes. This
+// code does no I/O.
 #pragma once
 
 #include <optional>
@@ -34,10 +35,12 @@ enum class StoredType : std::uint8_t {
 };
 
 struct StoredField {
-  // The metadata key. Except for a scope, it is also the name of the NetBox field.
+  // The metadata key. It is also the name of the NetBox field, unless the type is
+  // StoredType::scope.
   std::string_view name;
   StoredType type = StoredType::text;
-  std::string_view otherwise = {};               // the default, which is not stored
+  // The default value, which is not stored in the metadata.
+  std::string_view otherwise = {};
   // The kind of label that the field refers to, if any.
   ipam::LabelKind kind = ipam::LabelKind::site;
 
@@ -48,11 +51,12 @@ struct StoredField {
 };
 
 struct CatalogModel {
-  std::string_view path;                // below /api/
+  // The model's URL path, relative to /api/.
+  std::string_view path;
   std::optional<ipam::LabelKind> kind;  // nullopt for VLANs
   std::span<const StoredField> fields;
   Choices statuses = {};
-  // NetBox has these fields, but ipam does not.
+  // The fields that NetBox has and ipam does not store. Responses show them as null.
   std::span<const std::string_view> null_fields = {};
 
   std::string_view noun() const { return kind ? ipam::noun_of(*kind) : "VLAN"; }

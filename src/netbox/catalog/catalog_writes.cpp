@@ -101,7 +101,8 @@ class CatalogSubmission {
     return answer(status, all.front());
   }
 
-  // NetBox reports a duplicate as an error of a field.
+  // Converts an error into a response. A duplicate VLAN or label is reported as a field error, as
+  // NetBox does.
   http::Response refused(const ipam::Error& error) const {
     const std::string detail = api::detail_for_users(error);
     const std::size_t operation = error.operation.value_or(0);
@@ -121,7 +122,8 @@ class CatalogSubmission {
   const std::string id_;  // from the path
   json::array objects_;
   bool is_array_ = false;
-  std::vector<std::size_t> owners_;            // for each operation, the index of its object
+  // For each operation, the index of the request object that it came from.
+  std::vector<std::size_t> owners_;
   const ipam::StateMachine* state_ = nullptr;  // set by prepare()
 };
 

@@ -12,7 +12,7 @@
 namespace netbox {
 namespace {
 
-// Visits the VLANs whose VIDs are unique within the site or the VLAN group with this name.
+// Visits the VLANs that are grouped under this name, which is the name of a site or a VLAN group.
 void visit_vlans_at(const ipam::Catalog& catalog, const std::string& group, const auto& visit) {
   const auto& vlans = catalog.vlans_by_place();
   for (auto it = vlans.lower_bound({group, 0}); it != vlans.end() && it->first.group == group; ++it)
@@ -96,7 +96,8 @@ std::uint64_t LabelCounter::sites_with(ipam::Term term) {
   return count;
 }
 
-// Returns the percentage of the VIDs in the group's ranges that `available-vlans` does not offer.
+// Returns the percentage of the group's VID ranges that is in use. These are the VIDs that
+// `available-vlans` does not offer.
 double LabelCounter::utilization_of(const ipam::Label& group) {
   std::bitset<ipam::vid_max + 1> in_ranges;
   for (const ipam::VidRange& range : stored_vid_ranges(group.metadata))

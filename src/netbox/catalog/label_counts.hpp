@@ -1,5 +1,5 @@
-// Counts the objects that use a label. Each count is the length of the list that the same caller
-// gets by filtering for that label. This code does no I/O.
+// Counts the objects that use a label. Each count equals the length of the list that the same
+// caller gets when filtering by that label. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +9,10 @@
 
 namespace netbox {
 
-// A tenant can have millions of allocations, so only this many are inspected to exclude blocks and
-// other VRFs. The rest are counted if the caller can read all VRFs, and omitted otherwise.
+// The maximum number of allocations that are inspected for one count, because a tenant can have
+// millions. The inspection excludes multi-address blocks and VRFs that the caller cannot read.
+// Allocations beyond the limit are all counted if the caller can read all VRFs, and are otherwise
+// not counted.
 inline constexpr std::uint64_t counted_addresses_max = 10'000;
 
 class LabelCounter {
@@ -19,7 +21,8 @@ class LabelCounter {
   LabelCounter(const ipam::StateMachine& state, const api::Caller& caller)
       : state_(state), caller_(caller) {}
 
-  // Adds the fields of the label's kind, such as `vlan_count` and `utilization`.
+  // Adds the count fields for this kind of label to `object`, such as `vlan_count` and
+  // `utilization`.
   void add_counts(const ipam::Label& label, json::object& object);
   std::uint64_t networks_with(ipam::Term term);
 

@@ -1,8 +1,9 @@
-// Remembers how many objects of a recently read list lie in each section of it, so that only the
-// first page has to scan the whole list. After a write, only the sections in which something has
-// changed are counted again (counted_walk.hpp). A position in the `next` link was rejected, because
-// many clients compute the offsets themselves. This is not part of the replicated state. This code
-// does no I/O and runs on the io thread.
+// A cache that speeds up paging by offset. A recently read list is divided into sections, and a
+// bookmark stores each section's start and number of objects. Only the first page request therefore
+// scans the whole list. After a write, only the changed sections are counted again (see
+// counted_walk.hpp). A cursor in the `next` link would not be enough, because many clients compute
+// offsets themselves. The cache is not part of the replicated state. This code does no I/O and runs
+// on the io thread.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,7 @@ namespace netbox {
 inline constexpr std::uint32_t objects_per_bookmark = 128;
 inline constexpr std::size_t bookmarked_lists_max = 32;
 
-// A place in the order of a list.
+// A position in the sort order of a list.
 struct ListPosition {
   std::uint64_t id = 0;      // the id of the object, or of its VRF if the list is sorted by address
   ipam::Prefix prefix = {};  // For a single address, the prefix length is 0.
@@ -35,7 +36,8 @@ struct Bookmark {
 };
 
 struct BookmarkedList {
-  std::string key;  // identifies the filters and the VRFs that the caller may see
+  // The cache key. It identifies the list's filters and the VRFs that the caller may see.
+  std::string key;
   // The counts were correct when `changes` was at the position `mark`.
   std::weak_ptr<ipam::RecentChanges> changes;
   ipam::RecentChanges::Mark mark = 0;
@@ -45,7 +47,8 @@ struct BookmarkedList {
 
 class Bookmarks {
  public:
-  // The result is valid until the next call of keep().
+  // Returns the cached list with this key, or nullptr. The pointer is valid until the next call of
+  // keep().
   const BookmarkedList* find(const std::string& key) const {
     for (const BookmarkedList& list : lists_)
       if (list.key == key) return &list;

@@ -11,7 +11,8 @@ namespace netbox {
 void use_changelog_message(const http::Request& request, api::Body& body) {
   auto* const write = std::get_if<api::Write>(&body);
   if (write == nullptr || request.body.find(changelog_message_field) == std::string::npos) return;
-  boost::system::error_code not_json;  // The handler reports invalid JSON, if it reads the body.
+  // A parse error is ignored here. The handler reports invalid JSON if it reads the body.
+  boost::system::error_code not_json;
   json::value parsed = json::parse(request.body, not_json);
   const std::span<json::value> objects =
       parsed.is_array() ? std::span(parsed.get_array().data(), parsed.get_array().size())

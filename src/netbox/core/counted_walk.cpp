@@ -11,15 +11,16 @@
 namespace netbox {
 namespace {
 
-// A section also ends after this many visits, so that it is quick to count again.
+// The maximum number of visited objects in one section, including those that do not match. The
+// limit keeps a section quick to count again.
 constexpr std::size_t visits_per_bookmark = 512;
 
 void append_to_key(std::string& key, std::string_view text) {
   key += fmt::format("&{}:{}", text.size(), text);
 }
 
-// Appends the filter's resolved values to the key of the bookmarks, because a slug, an id or a VRF
-// name can refer to a different record in the next request.
+// Appends the filter's resolved values to the cache key. The query text alone is not enough,
+// because a slug, an id or a VRF name can refer to a different record in the next request.
 void append_resolved_values(std::string& key, const api::Filter& filter) {
   for (const api::Condition& condition : filter.conditions())
     for (const api::FilterValue& value : condition.any_of) {
@@ -50,7 +51,8 @@ CountedWalk::CountedWalk(std::string_view name, const api::Call& call, api::Filt
   for (const auto& [parameter, value] : parameters) {
     append_to_key(list_.key, parameter);
     append_to_key(list_.key, value);
-    // A condition without a field is either a search or a lookup on a label.
+    // Note whether the filter may have a lookup suffix on a label. Only such a lookup or a text
+    // search produces a condition without a field.
     if (without_lookup(parameter) != parameter && filter_.has(nullptr)) reads_labels_ = true;
   }
 }
@@ -120,7 +122,7 @@ bool CountedWalk::count_outdated_sections() {
   return true;
 }
 
-// Keeps the bookmarks, and finds the section in which the page begins.
+// Stores the bookmarks in the cache, and finds the section in which the requested page begins.
 void CountedWalk::finish_counting() {
   is_outdated_.clear();
   const std::vector<Bookmark>& bookmarks = *list_.bookmarks;
@@ -162,8 +164,8 @@ bool CountedWalk::walk_section() {
 
 bool CountedWalk::reaches(const ListPosition& position) {
   if (has_stopped()) return false;
-  // A walk can pause only when it first arrives at a position, because it resumes at the start of
-  // that position.
+  // Do not pause in the middle of a position. A paused walk resumes at the start of its position,
+  // so it may pause only when it first arrives there.
   if (position <= *position_) return true;
   const bool is_counting = !is_outdated_.empty();
   if (position >= end_ || (!is_counting && page_.is_whole())) {

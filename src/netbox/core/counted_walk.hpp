@@ -1,7 +1,7 @@
-// Reads one page of a list and computes the list's total length. It first counts the sections
-// (bookmarks.hpp) that have no count yet or have changed, and then walks only the sections that
-// contain the page. A subclass walks its objects in order and reports which positions a change
-// affects. This code does no I/O.
+// A base class that reads one page of a list and computes the list's total length. The list is
+// divided into sections (see bookmarks.hpp). The class first counts the objects in every section
+// that is new or has changed. It then walks only the sections that contain the page. A subclass
+// walks its objects in order, and reports which positions a change affects. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -26,7 +26,7 @@ class CountedWalk : public Walk {
   void use(Bookmarks& bookmarks) { bookmarks_ = &bookmarks; }
 
  protected:
-  // `name` identifies this kind of list in the key of its bookmarks.
+  // `name` identifies this kind of list in the cache key of its bookmarks.
   CountedWalk(std::string_view name, const api::Call& call, api::Filter filter, Page page);
 
   // This is called once, in the first step, after the filter was resolved.
@@ -34,7 +34,8 @@ class CountedWalk : public Walk {
   // Walks the list in ascending order, starting at `from`. It must call reaches() for each position
   // and stop when that returns false. It must call counts() for each match at that position.
   virtual void walk_from(const ListPosition& from) = 0;
-  // Reports the positions from `first` to `last` at which the change may add or remove a match.
+  // find_affected() calls `outdate` for each range of positions in which the change may add or
+  // remove a match.
   using Outdate = std::function<void(const ListPosition& first, const ListPosition& last)>;
   virtual void find_affected(const ipam::ChangedPlace& change, const Outdate& outdate) const = 0;
 
@@ -58,7 +59,8 @@ class CountedWalk : public Walk {
   bool count_outdated_sections();
   void finish_counting();
   bool fill_page();
-  // Returns false if the step ends before the section does.
+  // Walks the current section. Returns false if the step's budget runs out before the end of the
+  // section.
   bool walk_section();
 
   api::Filter filter_;
@@ -68,11 +70,14 @@ class CountedWalk : public Walk {
   const ipam::PinnedView* plan_ = nullptr;
 
   BookmarkedList list_;
-  std::vector<bool> is_outdated_;  // While counting, this has one element for each bookmark.
+  // For each bookmark, whether its section must be counted again. The vector is empty when counting
+  // is finished.
+  std::vector<bool> is_outdated_;
   std::vector<Bookmark> counted_;  // the new bookmarks, which replace the old ones
   std::size_t section_visits_ = 0;
   std::size_t section_ = 0;  // The index of the bookmark whose section is being walked.
-  std::optional<ListPosition> position_;  // This is nullopt between two sections.
+  // The position that the walk has reached, or nullopt between two sections.
+  std::optional<ListPosition> position_;
   ListPosition end_;
   Stop stop_ = Stop::none;
 };

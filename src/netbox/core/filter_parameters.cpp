@@ -19,7 +19,8 @@ namespace {
 using api::Comparison;
 using api::FilterValue;
 
-// The error completes a sentence that begins with the name of the parameter.
+// A parsed filter value or an error text. The caller puts the parameter's name in front of the
+// error text.
 using ParsedFilterValue = base::Result<FilterValue, std::string>;
 
 constexpr std::string_view lookup_separator = "__";
@@ -29,7 +30,8 @@ struct Lookup {
   Comparison comparison;
   FilterType operand;
 };
-// The letter "n" before a suffix negates it, and without a suffix it negates the plain filter.
+// The supported lookup suffixes. A leading "n" negates a suffix, as in `__nic`. The suffix `__n`
+// negates the plain filter.
 constexpr Lookup lookups[] = {{"ie", Comparison::equal_folded, FilterType::text},
                               {"ic", Comparison::contains_folded, FilterType::text},
                               {"isw", Comparison::starts_folded, FilterType::text},
@@ -72,7 +74,8 @@ ParsedFilterValue parse_filter_addresses(FilterType type, const std::string& tex
   return FilterValue(api::WantedAddresses(given->host(), length));
 }
 
-// As in NetBox, the zone, the seconds or the whole time of day can be left out.
+// Parses the value of a time filter. As in NetBox, the time zone, the seconds or the whole time of
+// day may be omitted.
 ParsedFilterValue parse_filter_time(const std::string& text) {
   constexpr std::size_t date_bytes = std::string_view("2024-01-15").size();
   std::string time = text;
@@ -138,7 +141,8 @@ ParsedFilterValue parse_filter_value(const FilterRow& row, const std::string& te
   }
 }
 
-// A lookup on a string still requires a value that the plain filter accepts.
+// Parses the value of a filter that has a lookup suffix. For a string lookup, the value must also
+// be valid for the same filter without a suffix.
 ParsedFilterValue parse_lookup_value(const FilterRow& row, const Lookup& lookup,
                                      const std::string& text) {
   if (row.type == FilterType::time && lookup.operand == FilterType::number)
@@ -149,7 +153,8 @@ ParsedFilterValue parse_lookup_value(const FilterRow& row, const Lookup& lookup,
   return FilterValue(base::fold_case(text));
 }
 
-// Objects store the names of labels, but a lookup compares the slug or the id that clients see.
+// Returns a predicate that applies a lookup to an object's labels. Objects store label names, but
+// the lookup must compare the slug or the id that clients see.
 api::Predicate label_lookup(const FilterRow& row, api::Condition names) {
   return [kind = row.kind, is_slug = row.type == FilterType::label_slug,
           names = std::move(names)](const api::Subject& subject) {
@@ -175,7 +180,8 @@ std::string unsupported_lookup(const FilterRow& row) {
   return "has an unsupported lookup. This filter supports: " + supported;
 }
 
-// `suffix` is the part of the parameter after its two underscores, if it has one.
+// Builds the condition for one filter parameter. `suffix` is the lookup suffix without its two
+// underscores, if the parameter has one.
 base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
                                                          std::optional<std::string_view> suffix,
                                                          std::span<const std::string> texts) {
@@ -196,15 +202,16 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
   api::Condition condition{row.field, std::string(key.empty() ? row.name : key),
                            lookup != nullptr ? lookup->comparison : row.comparison};
   for (const std::string& text : texts) {
-    // An empty value is refused. NetBox ignores it, so a script with an unset variable would get
-    // every object.
+    // Refuse an empty value. NetBox ignores such a filter, which makes a script with an unset
+    // variable get every object.
     if (text.empty())
       return base::fail(std::string("must have a value. Give one, or omit the parameter"));
     auto value =
         lookup != nullptr ? parse_lookup_value(row, *lookup, text) : parse_filter_value(row, text);
     if (!value) return base::fail(value.error());
     condition.any_of.push_back(*std::move(value));
-    // Python clients send True for a boolean custom field, which is stored as true.
+    // Also match the lower-case form of a boolean. Python clients send "True" for a boolean custom
+    // field, but the stored value is "true".
     const std::string lower = base::lower_case(text);
     if (row.type == FilterType::custom && lookup == nullptr &&
         (lower == "true" || lower == "false"))
@@ -253,7 +260,7 @@ std::string_view without_lookup(std::string_view parameter) {
 }
 
 base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table) {
-  // A search is the slowest filter, so it is checked last.
+  // Sort the search parameter `q` last, because it is the slowest filter.
   std::map<std::pair<bool, std::string_view>, std::vector<std::string>> given;
   for (const auto& [parameter, text] : query.pairs())
     if (!is_page_parameter(parameter)) given[{parameter == "q", parameter}].push_back(text);

@@ -1,10 +1,10 @@
-// Reads the filters of a NetBox list into the conditions that the native API uses too. Each list
-// has a table with one row for each filter, which the route table reads as well. This code does no
-// I/O.
+// Converts the filter parameters of a NetBox list into the same conditions that the native API
+// uses. Each list has a FilterTable with one row for each filter. The route table also reads these
+// tables. This code does no I/O.
 //
-// If a filter is repeated, an object must match one of the values, except that all tags are
-// required. A filter on a string, a number or a label accepts NetBox's lookup suffixes, as in
-// `description__ic=web` or `vid__lt=200`.
+// If a filter is repeated, an object must match any one of the values. Tag filters are the
+// exception and require all values. A filter on a string, a number or a label accepts NetBox's
+// lookup suffixes, as in `description__ic=web` or `vid__lt=200`.
 #pragma once
 
 #include <span>
@@ -17,7 +17,7 @@
 
 namespace netbox {
 
-// The type of a filter determines the syntax of its values and the lookups that it takes.
+// The type of a filter determines the syntax of its values and the lookup suffixes that it accepts.
 enum class FilterType : std::uint8_t {
   text,
   nullable_text,  // "null" finds the objects that have no value.
@@ -37,11 +37,13 @@ enum class FilterType : std::uint8_t {
   block,      // 10.0.0.5/24 means 10.0.0.0/24.
   host,       // 10.0.0.5/24 means 10.0.0.5.
   interface,  // 10.0.0.5/24 means 10.0.0.5 with that prefix length.
-  search,     // FilterRow::predicate gets the folded text.
+  // A text search. FilterRow::predicate receives the case-folded search text.
+  search,
   // A search that can be negated. A string lookup suffix is accepted and ignored, for compatibility
   // with released versions.
   catalog_search,
-  in_ranges,  // FilterRow::predicate gets the digits of a number.
+  // FilterRow::predicate receives the filter value, which is a number in decimal digits.
+  in_ranges,
 };
 
 struct FilterRow {
@@ -58,7 +60,7 @@ struct FilterRow {
 };
 using FilterTable = std::span<const FilterRow>;
 
-// Returns the row of a filter that finds objects by the label in their metadata or their tags.
+// Returns a FilterRow that matches objects by a label in their metadata or their tags.
 constexpr FilterRow label_filter(std::string_view name, FilterType type, ipam::LabelKind kind,
                                  api::Field* field = api::object_fields::metadata) {
   return {.name = name, .type = type, .field = field, .kind = kind};
@@ -74,7 +76,7 @@ constexpr FilterRow search_filter(api::Predicate (*predicate)(const std::string&
 // These are the fields `created` and `last_updated`, in milliseconds.
 api::Field created_field, last_updated_field;
 
-// Many lists have these rows.
+// The following filters are shared by many lists.
 inline constexpr FilterRow created_filter{"created", FilterType::time, created_field};
 inline constexpr FilterRow last_updated_filter{"last_updated", FilterType::time,
                                                last_updated_field};
@@ -101,12 +103,14 @@ inline constexpr FilterRow role_id_filter =
 
 // This is the field `scope_type`, which is "dcim.site" if the object has a site.
 api::Field scope_type_field;
-// Returns true if the string contains the folded search text in any letter case.
+// Returns true if `text` contains the search text, ignoring letter case. `search` must already be
+// case-folded.
 bool contains_search(std::string_view text, const api::FilterValue& search);
 
-// Every list also takes filters on custom fields, whose names begin with this.
+// The name prefix of filters on custom fields, which every list accepts.
 inline constexpr std::string_view custom_filter_prefix = "cf_";
-// Returns "description" for "description__ic".
+// Removes the lookup suffix from a parameter name. For example, "description__ic" becomes
+// "description".
 std::string_view without_lookup(std::string_view parameter);
 
 // Builds the filter from the query. On failure, it returns the HTTP error response. The Subjects

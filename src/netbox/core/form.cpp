@@ -28,12 +28,14 @@ std::string text_of(const json::value& value) {
   return value.is_double() ? fmt::format("{}", value.get_double()) : json::serialize(value);
 }
 
-// A number may arrive as a string, because templates turn numbers into strings.
+// Reads a non-negative integer from a JSON number or string. Strings are accepted because clients'
+// templates turn numbers into strings.
 std::optional<std::uint64_t> number_of(const json::value& value) {
   return api::parse_whole_number(text_of(value));
 }
 
-// Clients also send null as an object whose members are all null.
+// Returns true if the value refers to nothing. Besides an empty value, clients also send an object
+// whose members are all null.
 bool is_null_reference(const json::value& value) {
   if (!value.is_object()) return is_empty(value);
   return std::ranges::all_of(value.get_object(),
@@ -57,11 +59,13 @@ std::optional<ipam::Label> referenced_label(const json::value& value, ipam::Labe
   return slug != nullptr ? find_label_by_slug(state, caller, kind, text_of(*slug)) : std::nullopt;
 }
 
-// Returns an empty string if the element of `tags` is an unknown id.
+// Returns the tag name that one element of `tags` refers to, or an empty string if the element is
+// an unknown id.
 std::string name_of_tag(const json::value& tag, const ipam::StateMachine& state,
                         const api::Caller& caller) {
   if (tag.is_string()) {
-    // A client that looked up a tag before it was stored sends the slug in place of the id.
+    // The string is a name or a slug. A client sends the slug in place of the id if it looked the
+    // tag up before the tag was stored.
     const std::string text = text_of(tag);
     if (find_label(state, caller, ipam::LabelKind::tag, text)) return text;
     const auto label = find_label_by_slug(state, caller, ipam::LabelKind::tag, text);
@@ -222,7 +226,7 @@ void Form::complain(std::string_view name, const api::Complaint& complaint) {
 }
 
 std::optional<FieldError> Form::error() {
-  // A client may send read-only fields back with an object that it has read.
+  // Ignore the read-only fields, because a client may send back a complete object that it has read.
   pass_over({"id", "url", "display", "display_url", "family", "created", "last_updated", "children",
              "_depth"});
   pass_over({changelog_message_field});  // use_changelog_message() reads this field.

@@ -1,5 +1,6 @@
-// Reads one object sent by a NetBox client. Each getter consumes its field and returns nothing if
-// the field is absent. The first error is recorded. This code does no I/O.
+// Reads the fields of one JSON object that a NetBox client sent. Each getter marks its field as
+// consumed, and returns nullopt if the field is absent. The form records the first error. This code
+// does no I/O.
 #pragma once
 
 #include <initializer_list>
@@ -31,13 +32,14 @@ class Form {
   std::optional<bool> boolean(std::string_view name);
   std::optional<std::uint64_t> number(std::string_view name);
   std::optional<ipam::VrfId> vrf(const ipam::StateMachine& state, const api::Caller& caller);
-  // Returns the name of the label that the field refers to by its id, or by an object with `id`,
-  // `name` or `slug`. The name is empty for null.
+  // Returns the name of the label that the field refers to. The field holds an id, or an object
+  // with `id`, `name` or `slug`. If the field is null, the name is empty.
   std::optional<std::string> label(std::string_view field, ipam::LabelKind kind,
                                    const ipam::StateMachine& state, const api::Caller& caller);
   // Reads the field `vlan`. If the field is null, the result holds nullptr.
   std::optional<const ipam::Vlan*> vlan(const ipam::StateMachine& state, const api::Caller& caller);
-  // Returns the names of the tags. A name or slug that no tag has yet creates a tag.
+  // Returns the names of the tags in the field. An unknown name or slug is accepted and becomes a
+  // new tag.
   std::optional<std::vector<std::string>> tags(const ipam::StateMachine& state,
                                                const api::Caller& caller,
                                                std::string_view field = "tags");
@@ -47,8 +49,8 @@ class Form {
   void pass_over(std::initializer_list<std::string_view> names);
 
   void complain(std::string_view name, const api::Complaint& complaint);
-  // Call this last. A field that has a value but was not consumed is an error, because its value
-  // would be lost.
+  // Returns the first error, if any. Call it after reading all fields. A field that has a value but
+  // was never read is an error, because its value would be lost.
   std::optional<FieldError> error();
 
  private:

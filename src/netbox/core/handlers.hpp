@@ -1,4 +1,4 @@
-// The handlers behind the table of route_table.cpp. This code does no I/O.
+// Declares the handlers that the routes in route_table.cpp call. This code does no I/O.
 #pragma once
 
 #include "api/core/handlers.hpp"

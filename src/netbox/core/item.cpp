@@ -7,8 +7,9 @@
 namespace netbox {
 namespace {
 
-// Removes the copy of a NetBox field from the custom fields of a request. If the request lacks the
-// field itself, the copy is kept and sets the value, except in strict mode.
+// Removes the custom field `key` from `patch`, because that metadata key stores a regular NetBox
+// field. `has_field` is true if the request also has the regular field. If it does not, the custom
+// field is kept and sets the value, except in strict mode.
 void drop_copy(Item& item, std::string_view key, bool has_field, const ipam::Metadata& metadata,
                ipam::MetadataPatch& patch) {
   const auto copy = patch.entries.find(std::string(key));
@@ -21,17 +22,20 @@ void drop_copy(Item& item, std::string_view key, bool has_field, const ipam::Met
   patch.entries.erase(copy);
 }
 
-// Stores the label that the request names. Several fields can name a site, and a client that sends
-// back an object it has read changes only one of them. A new name therefore takes precedence over
-// the current name. Null takes precedence over the current name only if the object was read from
-// the server, because other clients send null for every field that they do not use. An empty string
-// in `names` stands for null.
+// Stores the label name that the request gives in `patch`. `names` has one element for each request
+// field that names the label, and an empty string stands for null.
+//
+// Several fields can name a site, and a client that sends back an object changes only one of them.
+// A new name therefore takes precedence over the current name. Null takes precedence over the
+// current name only if the client read the object from the server. Other clients send null for
+// every field that they do not use.
 void put_label_name(Item& item, ipam::LabelKind kind, std::vector<std::string> names,
                     const ipam::Metadata& metadata, ipam::MetadataPatch& patch) {
   const std::string key(ipam::to_string(kind));
   drop_copy(item, key, !names.empty(), metadata, patch);
   const std::string* const stored = ipam::find_value(metadata, key);
-  // A stored value that has no label is shown as null, so a null in the request must not remove it.
+  // Responses show null for a stored name that has no label record. A null in the request must
+  // therefore not remove such a name.
   const bool is_shown = stored != nullptr && item.state.catalog().labels().find_name(kind, *stored);
   const std::string current = is_shown ? *stored : "";
   const bool has_null = std::erase(names, "") > 0;
@@ -50,8 +54,8 @@ void put_label_name(Item& item, ipam::LabelKind kind, std::vector<std::string> n
 constexpr std::string_view keys_of_vlan_link[] = {ipam::vlan_key, ipam::vlan_group_key,
                                                   ipam::vlan_name_key};
 
-// The state machine would give a network without a site the site of its VLAN. This function links
-// the network through its metadata instead.
+// Links the network to the VLAN by setting its metadata keys, so that the network still has no
+// site. Setting `fields.vlan` would make the state machine copy the VLAN's site to the network.
 void link_without_site(const ipam::Vlan& vlan, bool is_new_link, ipam::MetadataPatch& patch) {
   patch.entries[std::string(ipam::vlan_key)] = std::to_string(vlan.vid);
   patch.entries[std::string(ipam::vlan_group_key)] =
@@ -128,7 +132,8 @@ void Item::read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork&
   const std::vector<std::string> sites = read_site_names(*this);
   const auto given = form.vlan(state, caller);
   drop_copy(*this, ipam::site_key, !sites.empty(), before, patch);
-  // These keys are ordinary custom fields unless they name a VLAN.
+  // Treat `vlan`, `vlan_group` and `vlan_name` as ordinary custom fields, unless the network has a
+  // VLAN before or after the request.
   if (linked != nullptr || given.value_or(nullptr) != nullptr || place_after())
     for (const std::string_view key : keys_of_vlan_link)
       drop_copy(*this, key, given.has_value(), before, patch);
@@ -143,8 +148,8 @@ void Item::read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork&
       patch.entries[std::string(key)] = std::nullopt;
     return;
   }
-  // The site is part of the link to the VLAN, so a new site requires linking the network again.
-  // Otherwise it would select another VLAN.
+  // Nothing is left to do if the metadata still selects the same VLAN. The site is part of the
+  // link, so after a change of site the network must be linked to its VLAN again.
   if (wanted == linked && place_after() == linked->place()) return;
   const bool stays_without_site =
       (is_strict || !sites.empty()) &&

@@ -1,4 +1,5 @@
-// One object of a write request, while it is translated into operations. This code does no I/O.
+// Holds one object of a NetBox write request while it is being translated into operations. This
+// code does no I/O.
 #pragma once
 
 #include "netbox/core/form.hpp"
@@ -11,15 +12,17 @@ struct Item {
   const api::Caller& caller;
   std::vector<ipam::Operation>& operations;  // the operations of the whole request
   Form form;
-  std::uint64_t id;  // the object's id, from the path or from the array element
-  bool is_partial;   // true for PATCH
+  // The object's id. It comes from the URL path, or from the object's `id` field in a bulk request.
+  std::uint64_t id;
+  bool is_partial;  // true for PATCH
   std::optional<http::Response> refusal = {};
-  // The object must still have this revision, because the operation was computed from it.
+  // If set, the operation succeeds only if the object still has this revision. It is set when the
+  // operation was computed from the object's current state.
   std::optional<ipam::Revision> if_revision = {};
   bool is_strict = false;
 
   void add(ipam::CommandBody body) { operations.push_back({std::move(body), {}}); }
-  // Returns the network with this id. If there is none, it sets `refusal` and returns nullptr.
+  // Returns the network whose id is `id`. If there is none, it sets `refusal` and returns nullptr.
   const ipam::Network* network();
   std::optional<std::string> required(std::string_view name);
   // Stores a NetBox field in the metadata. An empty value removes the key.
@@ -27,9 +30,9 @@ struct Item {
   // Reads `tags`, `add_tags` and `remove_tags`, given the object's current tags and revision.
   std::optional<std::vector<std::string>> tags(const std::vector<std::string>& current,
                                                ipam::Revision revision);
-  // Reads `tenant` or `role` into a patch that already has the request's custom fields. If the
-  // custom fields have a key of the same name, the request's own field takes precedence, even if it
-  // is null.
+  // Reads the `tenant` or `role` field into `patch`, which already holds the request's custom
+  // fields. The regular field takes precedence over a custom field with the same name, even if the
+  // regular field is null.
   void read_label(ipam::LabelKind kind, const ipam::Metadata& current, ipam::MetadataPatch& patch);
   // Reads the scope, site and VLAN of a prefix. REQUIRES: `fields` has a metadata patch.
   void read_site_and_vlan(const ipam::Network& current, ipam::UpdateNetwork& fields);
@@ -40,8 +43,9 @@ struct Item {
 void allocate(Item& item, const ipam::Network& network, std::optional<int> length,
               ipam::AllocateOptions options);
 
-// Translates each object of the request, and submits the operations as one command. `target` is
-// the kind of command that a request for a single object becomes, which lets If-Match be checked.
+// submit() calls `translate` for each object of the request, and submits the operations as one
+// command. `target` is a command of the type that a request for a single object produces. It is
+// needed to check the If-Match header.
 using Translate = void(Item&);
 api::Body submit(const api::Call& call, Translate* translate, ipam::CommandBody target = {});
 

@@ -175,7 +175,8 @@ json::object Display::prefix(const ipam::StateMachine& state, const ipam::Networ
 
 json::object Display::address(const ipam::StateMachine& state,
                               const ipam::Allocation& allocation) const {
-  // The network may be gone if this is a replay and the history no longer has it.
+  // The network may be missing if the response is replayed for a retried request and the history no
+  // longer has the network.
   const ipam::Network* const network = caller_.network(state, allocation.network_id);
   return address(state, allocation, network, network ? state.vrf(network->vrf) : nullptr);
 }
@@ -303,7 +304,8 @@ json::object Display::selected(json::object object, std::string_view brief) cons
 http::Response answer(int status, const json::value& body) {
   std::string text = json::serialize(body);
   if (base::is_utf8(text)) return api::json_response(status, std::move(text));
-  // An error can quote a path or a query, which may contain any bytes, but JSON must be UTF-8.
+  // Replace invalid UTF-8, which JSON does not allow. An error message can quote a path or a query,
+  // and those may contain any bytes.
   std::string valid;
   for (std::string_view rest = text; !rest.empty();)
     base::append_utf8(valid, base::take_code_point(rest));

@@ -1,6 +1,6 @@
-// Renders our objects in NetBox's format. A NetBox id is the number in our id, and the VRF
-// `default` is null. NetBox fields that we lack are stored in metadata, under the keys that an
-// import uses. This code does no I/O.
+// Renders ipam's objects in NetBox's JSON format. An object's NetBox id is the number in its ipam
+// id, and the VRF `default` is shown as null. NetBox fields that ipam lacks are stored in metadata,
+// under the same keys that an import writes. This code does no I/O.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -32,17 +32,20 @@ inline constexpr Choice address_statuses[] = {{"active", "Active"},
 inline constexpr Choice address_roles[] = {
     {"loopback", "Loopback"}, {"secondary", "Secondary"}, {"anycast", "Anycast"}, {"vip", "VIP"},
     {"vrrp", "VRRP"},         {"hsrp", "HSRP"},           {"glbp", "GLBP"},       {"carp", "CARP"}};
-const Choice* find_choice(Choices choices, std::string_view value);  // ignores letter case
+// Returns the choice with this value, ignoring letter case, or nullptr.
+const Choice* find_choice(Choices choices, std::string_view value);
 // Returns a text such as "must be one of a, b".
 std::string must_be_one_of(Choices choices);
 
-// These render the value of one field. An absent choice or label is null.
+// The next three functions render the value of one field. An absent choice or label is rendered as
+// null.
 json::value shown(const Choice* choice);
 json::object shown(ipam::Family family);
 json::value label_in_metadata(const ipam::StateMachine& state, std::string_view base_url,
                               ipam::LabelKind kind, const ipam::Metadata& metadata);
 
-// Adds `created` and `last_updated`. A time that was never recorded is the beginning of 1970.
+// Adds `created` and `last_updated` to the object. A time that was never recorded is shown as
+// 1970-01-01.
 void add_times(json::object& object, ipam::TimeMs created, ipam::TimeMs last_updated);
 void add_times(json::object& object, const auto& record) {
   add_times(object, ipam::creation_of(record), ipam::last_change_of(record));
@@ -52,8 +55,8 @@ void add_times(json::object& object, const auto& record) {
 // and fits a signed 32-bit integer.
 std::uint64_t id_of_name(std::string_view name);
 
-// Returns the NetBox field, such as "vlan", whose value this metadata key stores. The result is
-// empty for every other key.
+// Returns the name of the NetBox field, such as "vlan", that is stored under this metadata key.
+// Returns an empty string if the key does not store a NetBox field.
 std::string_view field_stored_under(std::string_view key);
 
 // These are the fields `_depth` and `children` of a prefix.
@@ -69,30 +72,33 @@ struct Interface {
   std::optional<int> length;
 
   ipam::Prefix host() const { return {address, ipam::bits_of(address.family)}; }
-  ipam::Prefix network() const;  // Without a length, this returns host().
+  // Returns the network that the address and length denote, or host() if there is no length.
+  ipam::Prefix network() const;
 };
 std::optional<Interface> parse_interface(std::string_view text);
 
-// The NetBox fields that an allocation stores in its metadata. Any other value under one of these
-// keys is shown as an ordinary custom field.
+// The NetBox fields that an allocation stores in its metadata. If a stored value is not valid for
+// its field, it is shown as an ordinary custom field.
 struct AddressFields {
   explicit AddressFields(const ipam::Allocation& allocation);
 
   const Choice* status = nullptr;  // nullptr means active
   const Choice* role = nullptr;
-  std::optional<int> prefix_length;  // by default, the prefix length of the allocation's network
-  bool has_final_dot = false;        // The DNS name was given with a dot at its end.
+  // The prefix length that is shown with the address. If unset, the network's length is shown.
+  std::optional<int> prefix_length;
+  bool has_final_dot = false;  // The DNS name was given with a dot at its end.
 };
 inline constexpr const char* final_dot_key = "dns_name_final_dot";
 
-// A name such as *.apps.example.com is not a hostname. Like an import, this API stores it as the
-// allocation's `name`.
+// Returns true for a name such as *.apps.example.com. Such a name is not a valid hostname, so this
+// API stores it in the allocation's `name`, as an import does.
 bool is_wildcard_name(std::string_view name);
-// Returns the field `dns_name` in lower case: the hostname with its final dot, or a wildcard name.
+// Returns the NetBox field `dns_name` in lower case. It is the allocation's hostname or wildcard
+// name. A hostname has a final dot if the client gave one.
 std::string dns_name_of(const ipam::Allocation& allocation);
 
-// Finds an active allocation of one address that the caller may see. A block is not an IP address
-// in NetBox.
+// Returns the allocation with this id if it is active, holds a single address, and is visible to
+// the caller. An allocation of several addresses is not an IP address in NetBox.
 std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
                                              const api::Caller& caller, std::uint64_t id);
 
@@ -101,14 +107,15 @@ std::optional<ipam::Allocation> find_address(const ipam::StateMachine& state,
 class Display {
  public:
   explicit Display(const api::Call& call);
-  // Makes the display read labels and VLANs from this state, because the address plan of an earlier
-  // revision does not contain them.
+  // Sets the state from which labels and VLANs are read. This is needed to render objects from an
+  // earlier revision, because a point-in-time address plan contains no labels or VLANs.
   void use_catalog_of(const ipam::StateMachine& state) { catalog_state_ = &state; }
   bool is_strict() const { return is_strict_; }
 
   json::object prefix(const ipam::StateMachine& state, const ipam::Network& network) const;
   json::object address(const ipam::StateMachine& state, const ipam::Allocation& allocation) const;
-  // The counts `children` and `_depth` of a prefix are those of the current state.
+  // These overloads render an object from a pinned view. A prefix's `children` and `_depth` are
+  // still counted in the current state.
   json::object prefix(const ipam::PinnedView& plan, const ipam::Network& network) const;
   json::object address(const ipam::PinnedView& plan, const ipam::Allocation& allocation) const;
   json::object vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf) const;
@@ -127,7 +134,8 @@ class Display {
                        const ipam::Network* network, const ipam::Vrf* vrf) const;
   json::value nested_vrf(const ipam::Vrf* vrf) const;
   json::object head(std::string_view path, std::uint64_t id, std::string_view display) const;
-  // Adds `tags` and `custom_fields`. REQUIRES: the object has its site, tenant, role and VLAN.
+  // Adds `tags` and `custom_fields` to the object.
+  // REQUIRES: the object's site, tenant, role and VLAN fields have already been added.
   void add_labels(const ipam::StateMachine& state, json::object& object,
                   const std::vector<std::string>& tags, const ipam::Metadata& metadata) const;
   void add_site_and_vlan(const ipam::StateMachine& state, json::object& object,

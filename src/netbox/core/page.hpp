@@ -1,6 +1,6 @@
-// One page of a NetBox list. The total number of matches is computed when paging by `offset`, but
-// not when paging by `start` (an id). All objects of a page are read at the same revision. This
-// code does no I/O.
+// One page of a NetBox list. A client pages either by `offset` or by `start`, which is an object
+// id. The total number of matches is computed only for paging by `offset`. All objects of a page
+// are read at the same revision. This code does no I/O.
 #pragma once
 
 #include "api/core/json_writer.hpp"
@@ -9,17 +9,19 @@
 
 namespace netbox {
 
-// These page sizes are the same as in NetBox.
+// The default and the maximum number of objects on a page, which are the same as in NetBox.
 inline constexpr std::uint64_t results_default = 50;
 inline constexpr std::uint64_t results_max = 1000;
-// A page that grows beyond this size is streamed, with its count and links after the results.
+// The size above which a page is streamed. A streamed page has its count and links after the
+// results.
 inline constexpr std::size_t results_bytes_max = 2 << 20;
 
 // Returns true if the parameter controls paging or the output format, and is therefore not a
 // filter.
 bool is_page_parameter(std::string_view name);
 
-// A limit of 0 or above the maximum means the maximum. On failure, returns the HTTP error response.
+// Reads the `limit` parameter, whose default is `otherwise`. A value of 0 or above results_max
+// means results_max. On failure, it returns the HTTP error response.
 base::Result<std::uint64_t, http::Response> read_limit(const api::Query& query,
                                                        std::uint64_t otherwise);
 
@@ -29,25 +31,30 @@ class Page {
 
   const std::optional<std::uint64_t>& start() const { return start_; }
   std::uint64_t offset() const { return offset_; }
-  std::uint64_t count() const { return count_; }  // Returns the number of objects so far.
-  // Skips to the object with this index in a list whose length is known.
+  // Returns the number of objects that have been counted so far.
+  std::uint64_t count() const { return count_; }
+  // Continues counting at the object with this index, and records that the whole list has `length`
+  // objects.
   void resume(std::uint64_t index, std::uint64_t length);
-  // Call this for each object of the list in order. If it returns true, the object is on this page
-  // and must be passed to add().
+  // Counts one object of the list. Call it for each object in order. If it returns true, the object
+  // is on this page and must be passed to add().
   bool counts(std::uint64_t id);
-  std::size_t add(const json::object& object);  // Returns the size of the object in bytes.
+  // Appends the object to the page, and returns its serialized size in bytes.
+  std::size_t add(const json::object& object);
   // Returns true if no further object would change the page.
   bool is_whole() const { return next_start_ || (length_ && count_ >= offset_ + limit_); }
   http::Response response() const;
 
-  // A large page is sent with take_piece() instead of response().
+  // Returns true if the page is so large that it must be sent with take_piece() and not with
+  // response().
   bool is_streamed() const { return has_sent_ || results_.size() > results_bytes_max; }
   api::ListReader::Step take_piece(bool is_last);
 
  private:
   void write_links(api::JsonWriter& out) const;
 
-  std::string link_;  // the link to other pages, without its final number
+  // The URL of the `next` and `previous` links, without the offset or id at its end.
+  std::string link_;
   std::uint64_t limit_ = 0;
   std::uint64_t offset_ = 0;
   std::optional<std::uint64_t> start_;
@@ -59,12 +66,13 @@ class Page {
   bool has_sent_ = false;
 };
 
-// A reader that uses only memory. Each step ends after a limited amount of work.
+// A base class for list readers that read only from memory. The work is divided into steps, and
+// each step visits a limited number of objects.
 class Walk : public api::PinnedReader {
  protected:
   // Performs one step. If it returns nullopt, it is called again in the next step.
   virtual std::optional<http::Response> go_on(const ipam::PinnedView& plan) = 0;
-  // Returns the page that go_on() fills, if it may be streamed.
+  // Returns the page that go_on() fills, or nullptr if the response may not be streamed.
   virtual Page* page_to_stream() { return nullptr; }
   // Counts one unit of work. Returns false if the current step must end first. Each step can do at
   // least one unit of work.

@@ -11,7 +11,8 @@
 namespace netbox {
 namespace {
 
-// The records that the objects of an outcome name. A value is empty until it has been found.
+// The labels and VLANs that the objects of an outcome refer to. Each map value is nullopt until its
+// record has been found.
 struct NamedRecords {
   std::map<std::pair<ipam::LabelKind, std::string>, std::optional<ipam::Label>> labels;
   std::map<ipam::VlanPlace, std::optional<ipam::Vlan>> vlans;
@@ -38,8 +39,8 @@ struct NamedRecords {
         labels.try_emplace({kind, *name});
   }
 
-  // These two functions copy the records that have not changed since `at` from the current catalog.
-  // They return false if some records are still missing.
+  // These two functions copy records from the current catalog if they have not changed since the
+  // revision `at`. They return false if some records are still missing.
   bool take_unchanged_labels(const ipam::Catalog& catalog, ipam::Revision at) {
     for (auto& [key, found] : labels) {
       auto label = catalog.labels().find_name(key.first, key.second);
@@ -73,7 +74,8 @@ struct NamedRecords {
 
 using UseCatalog = std::function<void(const ipam::StateMachine&)>;
 
-// Takes unchanged records from memory, and reads the history only if some have changed.
+// Loads the labels and VLANs as of the revision `at`, passes them to `use`, and then runs `replay`.
+// Unchanged records come from memory. The history is read only if some records have changed.
 api::Reading<http::Response> replay_after_catalog(api::Steps& steps, ipam::Revision at,
                                                   NamedRecords named, UseCatalog use,
                                                   std::shared_ptr<api::ListReader> replay) {

@@ -1,5 +1,6 @@
-// Gives a retry with an Idempotency-Key the labels and VLANs that its first response showed. They
-// may have been renamed or deleted since. This code does no I/O.
+// Loads past labels and VLANs for a request that is retried with an Idempotency-Key. The replayed
+// response must show the same labels and VLANs as the first response, even if they have since been
+// renamed or deleted. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -8,9 +9,10 @@
 
 namespace netbox {
 
-// Before a replayed outcome is rendered, `use` receives a state that holds the labels and VLANs of
-// its objects. It is not called if the history no longer has them. The state lives until the
-// response is rendered. REQUIRES: api::replay_with_plan() was called with PlanMoment::after.
+// Arranges for `use` to be called before a replayed outcome is rendered. `use` receives a state
+// with the labels and VLANs that the outcome's objects referred to. That state lives until the
+// response is rendered. `use` is not called if the history no longer has those records.
+// REQUIRES: api::replay_with_plan() was called with PlanMoment::after.
 void replay_with_catalog(api::Write& write, std::function<void(const ipam::StateMachine&)> use);
 
 }  // namespace netbox

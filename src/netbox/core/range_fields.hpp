@@ -23,8 +23,9 @@ struct RangeFields {
     }
   }
 
-  const Choice* status = nullptr;    // nullptr means active
-  std::optional<int> prefix_length;  // by default, that of its network
+  const Choice* status = nullptr;  // nullptr means active
+  // The prefix length that is shown with the range. If unset, the network's length is shown.
+  std::optional<int> prefix_length;
   bool is_populated = false;
   bool is_utilized = false;
 };

@@ -1,5 +1,5 @@
-// Finds the labels and VLANs that NetBox objects refer to, and renders their nested forms. The
-// NetBox id of a label or VLAN is the number in its id. This code does no I/O.
+// Finds the labels and VLANs that NetBox objects refer to, and renders them as nested objects. The
+// NetBox id of a label or VLAN is the number in its ipam id. This code does no I/O.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -13,8 +13,9 @@ namespace netbox {
 
 namespace json = boost::json;
 
-// A token that is limited to VRFs sees a label only if one of its networks or addresses uses it,
-// and a VLAN only if one of its networks does.
+// These two functions return whether the caller may see a label or a VLAN. A token that is limited
+// to certain VRFs sees a label only if a network or an address in those VRFs uses it. It sees a
+// VLAN only if a network in those VRFs uses it.
 bool may_see(const ipam::StateMachine& state, const api::Caller& caller, const ipam::Label& label);
 bool may_see(const ipam::StateMachine& state, const api::Caller& caller, const ipam::Vlan& vlan);
 

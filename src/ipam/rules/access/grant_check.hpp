@@ -61,8 +61,8 @@ bool has_role_in(Decision& decision, Role role, const Network& network);
 // empty, follows the words "is required" in the message.
 std::optional<Error> check_role_in(Decision& decision, Role role, const Network& network,
                                    std::string_view purpose = {});
-// Like check_role_in(), but for a request about one address. The error mentions if creating a
-// subnet around the address would make the caller's grant apply.
+// Like check_role_in(), but for a request about one address. If creating a subnet around the
+// address would make the caller's grant apply, the error message says so.
 std::optional<Error> check_role_at(Decision& decision, Role role, const Network& network,
                                    const Address& address);
 

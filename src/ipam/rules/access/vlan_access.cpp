@@ -31,7 +31,7 @@ struct VlanOwnership {
   std::string foreign = {};
   // True if the VLAN has a site or a tenant, and the network has the same one.
   bool matches = false;
-  bool is_managed = false;   // The caller's grant covers the VLAN's whole site.
+  bool is_managed = false;  // The caller's grant covers the VLAN's whole site.
 };
 
 VlanOwnership vlan_ownership(Decision& decision, const VlanPlace& place, const Position& position) {
