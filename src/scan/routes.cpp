@@ -75,7 +75,7 @@ Route RoutingTable::find(Ipv4 ip) const {
   request.interface_header = {attribute_bytes, RTA_OIF};
   request.interface_index = interface_index_;
   if (::send(socket_.get(), &request, sizeof request, 0) < 0) return {.error = errno};
-  // There is no need to wait, because the kernel queues its response before send() returns.
+  // Read the response without waiting. The kernel has queued it before send() returns.
   std::array<char, 1024> buffer{};
   const ssize_t size = ::recv(socket_.get(), buffer.data(), buffer.size(), MSG_DONTWAIT);
   if (size < 0) return {.error = errno};

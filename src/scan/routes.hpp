@@ -12,7 +12,7 @@ namespace scan {
 class RoutingTable {
  public:
   // Opens the routing table. If `interface` is not empty, only routes through that interface are
-  // considered. An error is a message for the user.
+  // considered. On failure, returns a message for the user.
   static base::Result<RoutingTable, std::string> open(const std::string& interface);
 
   // Returns the route to the address. If open() was given an interface that has no route to the

@@ -16,16 +16,17 @@
 namespace scan {
 namespace {
 
-// Echo requests are spread over this many sockets. A request that waits for ARP resolution stays in
-// its socket's send buffer for three seconds, so at attached_echo_rate_max the requests would fill
-// the buffer of a single socket.
+// The number of sockets over which echo requests are spread. A request stays in its socket's send
+// buffer for up to three seconds while the kernel resolves the address with ARP. At
+// attached_echo_rate_max, these requests would fill the buffer of a single socket.
 constexpr std::size_t echo_socket_count = 8;
 // One call of receive() reads at most this many packets from a socket, so that a flood of packets
 // cannot delay the probes indefinitely.
 constexpr int packets_per_receive_max = 256;
 constexpr int socket_flags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-// A packet that exceeds this buffer is truncated, which is harmless because replies are shorter.
+// The buffer for one received packet. A longer packet is truncated, which is harmless because every
+// valid reply fits.
 using PacketBuffer = std::array<char, 128>;
 
 template <typename Address>
@@ -114,7 +115,8 @@ bool Sockets::receive_arp(Sweep& sweep) const {
   sockaddr_ll from{};
   const auto packet = receive_packet(arp_, buffer, from);
   if (!packet) return false;
-  // In promiscuous mode, the socket also receives the frames of other hosts and other VLANs.
+  // Ignore frames that are addressed to other hosts or other VLANs. The socket receives such frames
+  // if the interface is in promiscuous mode.
   if (from.sll_pkttype == PACKET_OTHERHOST) return true;
   if (const auto reply = parse_arp_reply(*packet)) sweep.on_arp_reply(*reply, from.sll_ifindex);
   return true;

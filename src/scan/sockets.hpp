@@ -1,4 +1,5 @@
-// The sockets that send probes and receive replies. They belong to the thread of the command.
+// The sockets that send a scan's probes and receive the replies. Only the thread that runs the scan
+// command uses them.
 #pragma once
 
 #include <cstddef>
@@ -21,14 +22,14 @@ class Sockets {
 
   // Opens the ARP socket. Returns false if the process may not send ARP requests.
   bool open_arp();
-  // Opens the ICMP sockets, and binds them to `interface` unless it is empty. An error is a message
-  // for the user.
+  // Opens the ICMP sockets. If `interface` is not empty, the sockets are bound to that interface.
+  // On failure, returns a message for the user.
   base::Result<base::Ok, std::string> open_echo(const std::string& interface);
 
   // Sends one probe, and returns 0 or the errno value. REQUIRES: the sockets for the target's
   // method are open.
   int send(const Target& target);
-  // Waits for packets until the timeout ends, and passes the replies among them to the sweep.
+  // Waits up to `timeout` for packets, and passes each ARP reply and echo reply to `sweep`.
   void receive(Time timeout, Sweep& sweep);
 
  private:

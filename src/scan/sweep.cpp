@@ -30,7 +30,7 @@ Sweep::Step Sweep::next(Time now) {
 void Sweep::sent(Time now) {
   const bool is_limited = targets_[position_].method == Method::attached_echo;
   const int rate = is_limited ? std::min(rate_, attached_echo_rate_max) : rate_;
-  // The interval is rounded up.
+  // The time between two probes is one second divided by the rate, rounded up.
   const Time interval = (Time(std::chrono::seconds(1)) + Time(rate - 1)) / rate;
   due_ = std::max(due_, now - catch_up_max) + interval;
   last_sent_ = now;

@@ -22,12 +22,14 @@ inline constexpr int rate_max = 2000;
 // The rate limit for echo requests to directly attached networks. Each such request occupies an
 // entry in the kernel's neighbor table for several seconds.
 inline constexpr int attached_echo_rate_max = 100;
-// The pause can be short, because replies to the first pass count until the scan ends.
+// The pause between the first and the second pass. It can be short, because late replies to the
+// first pass are accepted until the scan ends.
 inline constexpr Time pause_between_passes = std::chrono::milliseconds(100);
 // The scan waits this long after its last probe, because Wi-Fi clients that save power can take
 // most of a second to reply.
 inline constexpr Time final_wait = std::chrono::seconds(1);
-// After a delay, the scan catches up by at most this much, so that it never sends a long burst.
+// The maximum delay that the scan makes up for by sending probes faster. This limit prevents a long
+// burst of probes after the process was held up.
 inline constexpr Time catch_up_max = std::chrono::milliseconds(10);
 inline constexpr Time send_retry_pause = std::chrono::milliseconds(20);
 inline constexpr Time send_retry_time_max = std::chrono::seconds(10);
@@ -54,11 +56,12 @@ class Sweep {
   };
   Step next(Time now);
   void sent(Time now);
-  // Schedules the same probe again. Returns false if it has been failing for too long.
+  // Schedules the current probe again after it could not be sent. Returns false if sending has been
+  // failing for send_retry_time_max.
   bool retry(Time now);
 
-  // These two functions record a reply. They ignore a reply from an address that has not been
-  // probed with that protocol on that interface.
+  // These two functions record a reply. A reply is ignored unless its sender was probed with the
+  // same protocol and, for ARP, on the same interface.
   void on_arp_reply(const ArpReply& reply, int interface_index);
   void on_echo_reply(Ipv4 sender);
 

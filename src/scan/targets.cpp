@@ -28,8 +28,8 @@ bool is_network_or_broadcast(Ipv4 ip, Ipv4 mask) {
   return host_bits > 1 && ((ip & host_bits) == 0 || (ip & host_bits) == host_bits);
 }
 
-// Returns the interface's entry with the address 0.0.0.0, or null if the interface does not use
-// ARP.
+// Returns the LocalAddress with the IP address 0.0.0.0 for this interface, which is the source of
+// ARP probes. Returns null if the interface does not use ARP.
 const LocalAddress* arp_link(int interface_index, const std::vector<LocalAddress>& locals) {
   const auto found = std::ranges::find_if(locals, [interface_index](const LocalAddress& local) {
     return local.ip == 0 && local.interface_index == interface_index && local.mac;
@@ -45,7 +45,8 @@ void add_own(const LocalAddress& own, const std::vector<LocalAddress>& locals, b
     targets.probed.push_back({own.ip, Method::arp, link});
 }
 
-// Adds an address that lies in no subnet of this machine.
+// Adds `ip` to `targets` as probed or unreachable, depending on its route. This function handles
+// the addresses outside the subnets of this machine's interfaces.
 void add_by_route(Ipv4 ip, const Route& route, const std::vector<LocalAddress>& locals,
                   bool can_send_arp, Targets& targets) {
   using enum Unreachable::Cause;

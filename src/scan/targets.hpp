@@ -44,7 +44,8 @@ enum class Method : std::uint8_t {
 struct Target {
   Ipv4 ip = 0;
   Method method = Method::echo;
-  const LocalAddress* source = nullptr;  // Null for Method::echo.
+  // The local address from which the probe is sent. It is null for Method::echo.
+  const LocalAddress* source = nullptr;
   // If true, the second pass uses Method::attached_echo instead of ARP. An ARP proxy ignores probes
   // from 0.0.0.0, so only an echo request reaches the hosts behind it.
   bool retries_with_echo = false;
@@ -55,8 +56,9 @@ struct Unreachable {
   enum class Cause : std::uint8_t { no_route, no_carrier, no_source_address };
   Ipv4 ip = 0;
   Cause cause = Cause::no_route;
-  int error = 0;                       // The errno value for Cause::no_route.
-  const LocalAddress* link = nullptr;  // Null for Cause::no_route.
+  int error = 0;  // The errno value for Cause::no_route.
+  // The interface that cannot send the probe. It is null for Cause::no_route.
+  const LocalAddress* link = nullptr;
 };
 
 struct Host {

@@ -10,7 +10,7 @@
 namespace sqlite {
 namespace {
 
-// SQLite's file format, §4.1.
+// The header sizes in a write-ahead log, from §4.1 of SQLite's file format documentation.
 constexpr std::int64_t wal_header_bytes = 32;
 constexpr std::int64_t frame_header_bytes = 24;
 
@@ -24,7 +24,7 @@ sqlite3_file& open_file_of(Connection& connection, int which) {
   return *file;
 }
 
-// Bytes beyond the end of the file are returned as zeros.
+// Reads `size` bytes at `offset`. Bytes beyond the end of the file are returned as zeros.
 std::string read_bytes(sqlite3_file& file, std::int64_t offset, std::int64_t size) {
   std::string bytes(static_cast<std::size_t>(size), '\0');
   const int code = file.pMethods->xRead(&file, bytes.data(), static_cast<int>(size), offset);
@@ -71,8 +71,8 @@ void FileGuard::check() {
   if (is_replaced(path_, *file_id_)) fail_lost(path_, "deleted, moved or replaced");
   if (read_file_mark() != file_mark_) fail_overwritten(path_);
   if (read_frame_mark() != frame_mark_) fail_overwritten(wal_path_);
-  // If only the write-ahead log was replaced, no data is lost: closing the connection copies the
-  // log, which is still open, into the database file.
+  // Fail if the write-ahead log was replaced. No data is lost in this case, because the old log is
+  // still open and closing the connection copies it into the database file.
   if (is_replaced(wal_path_, *wal_id_)) fail_lost(wal_path_, "deleted, moved or replaced");
 }
 
@@ -104,8 +104,8 @@ bool FileGuard::is_replaced(const std::filesystem::path& path, const FileId& id)
   return files_.id_of(path).value_or(id) != id;
 }
 
-// Disables the checkpoint on close before failing, because that checkpoint would write this
-// database's pages into the file that now holds other data.
+// Throws FileLost for a file that was overwritten. The checkpoint on close is disabled first,
+// because it would write this database's pages over the file's new content.
 void FileGuard::fail_overwritten(const std::filesystem::path& path) {
   connection_.checkpoint_on_close(false);
   fail_lost(path, "overwritten or truncated");

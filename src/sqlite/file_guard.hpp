@@ -1,8 +1,8 @@
-// Notices that an open database was deleted, moved, replaced or overwritten by another program.
-// Writes to an open file still succeed after that, but no later start would find them. Owned by the
-// owner of the connection and used on its thread.
+// Detects that another program has deleted, moved, replaced or overwritten an open database. Writes
+// to the open file would still succeed, but they would be lost at the next start. The owner of the
+// connection also owns the guard, and uses both on the same thread.
 //
-// Rejected: comparing modification times. `touch` and network file systems change them too.
+// Modification times are not compared, because `touch` and network file systems also change them.
 #pragma once
 
 #include <cstdint>
@@ -22,16 +22,17 @@ class FileLost : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Every function throws FileLost or Error. The guard checks nothing if the file system cannot
-// identify files.
+// Every method can throw FileLost or Error. The guard checks nothing if the file system provides no
+// file ids (FileId).
 class FileGuard {
  public:
   // REQUIRES: `connection` comes from open_database(), and the database has a table `meta`.
   // `files` and `connection` outlive the guard.
   FileGuard(FileSystem& files, std::filesystem::path path, Connection& connection);
 
-  // Call this after each commit, before the commit is reported as durable. It looks up two file
-  // names and reads 48 cached bytes, and it syncs nothing.
+  // Checks that the files are still in place. Call this after each commit, before reporting the
+  // commit as durable. The check is cheap, because it only looks up two file names and reads 48
+  // cached bytes.
   void after_commit();
   // Makes the checks of after_commit(), and also verifies that the database file was not
   // overwritten. Call this about once a second.
@@ -54,9 +55,12 @@ class FileGuard {
   const std::optional<FileId> wal_id_;
   std::int64_t page_bytes_ = 0;
   std::int64_t meta_page_ = 0;
-  std::string file_mark_;   // The size of the database file and its page of `meta`.
+  // The size of the database file and the content of the page that holds the table `meta`. A change
+  // in either shows that the file was overwritten.
+  std::string file_mark_;
   std::int64_t frame_ = 0;  // The last frame that was committed to the write-ahead log, or 0.
-  std::string frame_mark_;  // That frame's header, which has a checksum of all frames so far.
+  // The header of the frame `frame_`. It includes a checksum over all earlier frames.
+  std::string frame_mark_;
 };
 
 }  // namespace sqlite

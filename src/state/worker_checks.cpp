@@ -1,4 +1,5 @@
-// The part of Worker that finds damage in state.db and keeps running after it.
+// The part of Worker that detects damage in state.db and keeps the store running despite the
+// damage.
 #include <fmt/format.h>
 
 #include <stdexcept>
@@ -34,7 +35,8 @@ base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::History
   }
 }
 
-// Returns true if more entries are left.
+// Adds one batch of old audit entries to the search index. Returns true if more entries remain to
+// be indexed.
 bool Worker::index_older_entries() {
   if (!database_->has_unindexed_entries() || is_damaged_) return false;
   database_->flush();
@@ -66,6 +68,7 @@ void Worker::repeat_transaction() {
     database_->append(append.counters, append.position, *append.changes);
 }
 
+// Opens state.db without checking its structure.
 // REQUIRES: the structure of the file needs no check.
 void Worker::open_database() {
   auto database =

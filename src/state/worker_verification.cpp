@@ -1,7 +1,7 @@
-// The part of Worker that verifies state.db on request without holding up writes and queries.
-// SQLite checks the structure of a file in one long statement, so a large file is copied in steps,
-// and another thread verifies the copy. The copy has the same pages, and therefore the same damage.
-// Without room for a copy, the rows and the audit chain are verified in steps.
+// The part of Worker that verifies state.db on request, without blocking writes and queries. SQLite
+// checks a file's structure in one long statement. A large file is therefore copied in steps, and
+// another thread verifies the copy. The copy has the same pages, so it has the same damage. If the
+// disk has no room for a copy, only the rows and the audit log's hash chain are verified, in steps.
 #include <fmt/format.h>
 
 #include <utility>
@@ -50,7 +50,8 @@ void Worker::continue_verification() {
       verifying.scans_rows = true;
     }
   } else if (verifying.scans_rows) {
-    commit();  // A malformed page must not be read within a transaction.
+    // Commit first, because SQLite cannot commit a transaction that has read a malformed page.
+    commit();
     if (!verifying.scan) verifying.scan.emplace(database_->schema().tables);
     if (auto found = verify_rows(database_->connection(), *verifying.scan, database_->counters(),
                                  verified_rows_per_step))

@@ -77,8 +77,8 @@ Candidates best_of(std::string_view head, FormatTable table, bool is_binary, Mat
   return candidates;
 }
 
-// Returns the first bytes in lower case if the text begins with a tag, and otherwise an empty
-// string.
+// Returns the first 2 KiB of the text in lower case if the text begins with an XML or HTML tag.
+// Otherwise returns an empty string.
 std::string markup_start(std::string_view text) {
   constexpr std::size_t start_bytes = 2048;
   text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
@@ -183,9 +183,9 @@ std::string undecided_format(std::string_view text, const Candidates& candidates
 bool looks_binary(std::string_view bytes) {
   const bool may_be_utf16 = bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff") ||
                             has_part(bytes.substr(0, 2), std::string_view("\0", 1));
-  // Data counts as binary if more than one byte in this many is a control character. In random
-  // data, one byte in 13 is. Backspaces and escapes are not counted, because terminal output
-  // contains them.
+  // Data counts as binary if more than 1 in 32 bytes is a control character. For comparison, about
+  // 1 in 13 random bytes is a control character. Backspace and escape are not counted, because
+  // terminal output contains them.
   constexpr std::size_t bytes_per_control = 32;
   const auto controls = std::ranges::count_if(
       bytes, [](char c) { return (c >= 1 && c < '\a') || (c > '\r' && c < '\x1a'); });

@@ -26,11 +26,11 @@ Candidates text_candidates(std::string_view text, FormatTable table);
 // Returns the format of a text, or `automatic` if no format is clearly the best.
 Format recognise(std::string_view text);
 
-// These functions return an error message that tells the user what to do. The first two functions
-// return an empty string unless the bytes belong to a known kind of file that cannot be imported.
-// Called before the binary formats are tried.
+// The next three functions return an error message that tells the user what to do. The first two
+// recognize known file types that cannot be imported, and return an empty string for any other
+// file. Call unsupported_file() before trying the binary formats.
 std::string unsupported_file(std::string_view bytes);
-// Called if no binary format has matched.
+// Call unsupported_container() if no binary format has matched.
 std::string unsupported_container(std::string_view bytes);
 std::string undecided_format(std::string_view text, const Candidates& candidates);
 

@@ -53,8 +53,8 @@ Step read_oidc_issuer(std::string_view name, const std::string& text, ServerOpti
   return base::Ok{};
 }
 
-// Spaces are accepted as separators between scopes, as in OAuth. This is safe because a scope
-// cannot contain a space.
+// Returns the Kind for a setting whose value is a list separated by commas. The list of scopes may
+// also be separated by spaces, as in OAuth, because a scope cannot contain a space.
 template <std::vector<std::string> oidc::Settings::*list>
 Kind oidc_list_kind() {
   const auto read = [](std::string_view name, const std::string& text,

@@ -11,7 +11,8 @@ Kind oidc_scopes_kind();
 Kind oidc_name_claim_kind();
 Kind oidc_groups_claim_kind();
 
-// Checks the combination of the settings, after all their sources have been read.
+// Checks that the OpenID Connect settings are consistent with each other. Call this after all
+// settings have been read.
 Step check_oidc_settings(const ServerOptions& options);
 
 }  // namespace server

@@ -55,7 +55,8 @@ Step read_groups(std::string_view name, const std::string& text, ServerOptions& 
   return base::fail(usage(fmt::format("{} must not be empty", name)));
 }
 
-// Origins are stored as browsers send them, without a path and without the scheme's default port.
+// Parses the list of allowed CORS origins. Each origin is stored as browsers send it, without a
+// path and without the scheme's default port.
 Step read_origins(std::string_view name, const std::string& text, ServerOptions& options) {
   options.cors_origins.clear();
   for (std::string origin : cli::split_list(text)) {
@@ -76,7 +77,8 @@ Step read_origins(std::string_view name, const std::string& text, ServerOptions&
   return base::fail(usage(fmt::format("{} must not be empty", name)));
 }
 
-// An invalid header name is refused, because it would never match.
+// Stores `text` in `header` if it is a valid HTTP header name. An invalid name is an error, because
+// no request could have such a header.
 Step read_header(std::string_view name, const std::string& text, std::string& header) {
   const auto is_good = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||

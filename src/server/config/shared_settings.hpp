@@ -1,5 +1,5 @@
-// The settings that must match on all nodes, in the form in which nodes send them to each other:
-// "auth=off,history-retention=400". Pure.
+// Encodes and compares the settings that must match on all nodes. Nodes send these settings to each
+// other as a string such as "auth=off,history-retention=400". This code does no I/O.
 #pragma once
 
 #include <string>
@@ -12,9 +12,9 @@ struct ServerOptions;
 // Encodes the settings that the table in settings.cpp marks with `must_match`.
 std::string shared_settings(const ServerOptions& options);
 
-// Describes how the settings of `peer`, such as "node 2", differ from this node's. The result is
-// empty if they match. A setting that only one side sends is skipped, because the other side runs a
-// version that does not know or send it.
+// Describes how a peer's encoded settings (`of_peer`) differ from this node's (`own`). `peer` is a
+// name such as "node 2". Returns an empty string if the settings match. A setting that only one
+// node sends is skipped, because the other node runs a version that does not send it.
 std::string describe_differences(std::string_view own, std::string_view peer,
                                  std::string_view of_peer);
 

@@ -14,7 +14,8 @@
 namespace server {
 namespace {
 
-// A node whose cluster.json is kept elsewhere leaves this empty file in its data directory.
+// The name of an empty file that marks a data directory as belonging to a cluster node. A node
+// creates this file if its cluster.json is stored outside the data directory.
 constexpr std::string_view cluster_marker_name = "cluster-node";
 
 std::string refuse_standalone(sqlite::FileSystem& files, const std::filesystem::path& directory) {
@@ -76,8 +77,8 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
 ipam::CommandVersion stored_command_version(const NodeFiles& files) {
   std::uint32_t version = std::max<std::uint32_t>(
       ipam::command_version_first, raft::latest_configuration(files.durable).command_version());
-  // Check the commands in the log too, because a standalone server can write a command of a version
-  // that no configuration entry has activated yet.
+  // Include the versions of the commands in the log. A standalone server can write a command before
+  // any configuration entry has activated the command's version.
   for (const raft::Entry& entry : files.durable.entries) {
     if (entry.kind != raft::EntryKind::command) continue;
     const auto envelope = raft::open_envelope(*entry.data);

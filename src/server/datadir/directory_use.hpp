@@ -11,21 +11,22 @@
 
 namespace server {
 
-// `ipam cluster recover` creates this file before it changes the directory and removes it when it
-// has finished, so the file reveals an interrupted recovery.
+// The name of the file that marks an unfinished recovery. `ipam cluster recover` creates the file
+// before it changes the data directory, and removes the file at the end.
 inline constexpr const char* recovery_marker_name = "recovering";
 
 // True if the directory was prepared for a cluster node, whether or not that node ever ran.
 bool is_cluster_directory(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
-// Opens the files like open_node_files(), unless that would create or run a standalone database in
-// the directory of a cluster node, or a recovery of the directory was interrupted. A standalone
-// database that already exists beside a cluster.json still opens.
+// Opens the node's files with open_node_files(). Fails if `ipam cluster recover` was interrupted in
+// the directory, or if a standalone server tries to use the directory of a cluster node. As an
+// exception, an existing standalone database opens even if its directory has a cluster.json.
 base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, const NodeSpec& spec,
                                                   std::uint64_t incarnation, state::Post post,
                                                   state::OnFailure on_failure);
 
-// Returns the highest command version that the files contain or have activated.
+// Returns the highest command format version that is used in the Raft log or that the cluster
+// configuration has activated.
 ipam::CommandVersion stored_command_version(const NodeFiles& files);
 
 }  // namespace server

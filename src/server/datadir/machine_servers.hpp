@@ -1,6 +1,6 @@
-// Lets a command that names no server find the servers on its machine. systemd gives each ipam unit
-// a directory below /run/ipam (RuntimeDirectory). The server publishes its URL there, so that users
-// who cannot read the data directory can find it too.
+// Finds the ipam servers that run on this machine, for CLI commands that are run without --server.
+// systemd gives each ipam unit a directory below /run/ipam (RuntimeDirectory). Each server writes
+// its URL there, so that even users without access to the data directory can find the server.
 #pragma once
 
 #include <filesystem>
@@ -17,16 +17,17 @@ namespace server {
 
 inline constexpr const char* machine_servers_directory = "/run/ipam";
 
-// Returns this process's directory from RUNTIME_DIRECTORY, or nullptr if there is none. It is
-// locked like a data directory, so files that a crashed server left there are ignored.
+// Locks the directory in $RUNTIME_DIRECTORY and returns the lock, or nullptr if this process has no
+// such directory. Clients ignore a directory that is not locked, so they never use the files of a
+// crashed server.
 std::unique_ptr<DirectoryLock> hold_runtime_directory(base::Logger& logger);
 
 // Returns the running servers, sorted by the names of their directories.
 std::vector<cli::RunningServer> machine_servers(
     const std::filesystem::path& directory = machine_servers_directory);
 
-// Returns the name of an enabled unit that runs a server, whether or not it is running. The links
-// of a package that was removed do not count.
+// Returns the name of an enabled systemd unit for an ipam server, even if the unit is stopped.
+// Symbolic links that an uninstalled package left behind are ignored.
 std::optional<std::string> enabled_server_unit(
     const std::filesystem::path& directory = "/etc/systemd/system/multi-user.target.wants");
 

@@ -6,8 +6,8 @@
 namespace server {
 namespace {
 
-// The number of recent records that are cached. This is enough to compare with a follower that is
-// one second behind under heavy load, and it takes 400 KiB.
+// The number of recent records in the cache, which then takes 400 KiB. Even under heavy load, the
+// cache covers a follower that is one second behind.
 constexpr std::size_t latest_max = 16'384;
 
 }  // namespace

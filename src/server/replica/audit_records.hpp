@@ -21,24 +21,27 @@ bool is_client_write(const ipam::AuditEntry& entry);
 
 class AuditRecords {
  public:
-  // Takes the first and the last entry of state.db. Both are absent if the audit log is empty.
+  // Initializes the cache from the first and the last audit entry in state.db. Both arguments are
+  // nullopt if the audit log is empty.
   void load(const std::optional<ipam::AuditEntry>& first,
             const std::optional<ipam::AuditEntry>& last);
   void apply(const std::vector<ipam::Change>& changes);
 
   raft::Record first() const { return first_; }
   raft::Record latest() const { return latest_.empty() ? raft::Record() : latest_.back(); }
-  // Returns nullopt if the record is not cached, in which case state.db may have it.
+  // Returns the cached record with this number, or nullopt if it is not cached. A record that is
+  // not cached may still be in state.db.
   std::optional<raft::Record> find(std::uint64_t number) const;
-  // Returns the number of the latest client write, or 0 if there is none. Returns nullopt if
-  // state.db must be searched for it.
+  // Returns the audit entry number of the latest client write, or 0 if no client has written.
+  // Returns nullopt if the number is unknown, and the caller must then search state.db.
   std::optional<std::uint64_t> latest_of_client() const { return latest_of_client_; }
   void on_client_record_found(std::uint64_t number);
 
  private:
   raft::Record first_;
   std::optional<std::uint64_t> latest_of_client_;
-  std::deque<raft::Record> latest_;  // Their numbers are consecutive.
+  // The most recent records, oldest first. Their numbers are consecutive.
+  std::deque<raft::Record> latest_;
 };
 
 }  // namespace server

@@ -1,6 +1,6 @@
-// Supplies the boot guard (ipam/model/boot_guard.hpp) of a standalone server. The guard protects
-// stored data from a clock that may still be wrong during the first ten minutes after the machine
-// has booted. Pure; owned by Replica.
+// Creates the boot guard (ipam/model/boot_guard.hpp) of a standalone server. The system clock may
+// be wrong during the first ten minutes after a boot, so the guard keeps stored data from expiring
+// in that time. Replica owns this object. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -13,21 +13,24 @@ namespace server {
 
 class BootWatch {
  public:
-  // `stored` is the last entry of the log when the process starts, and `plan` the loaded state.
+  // `stored` is the revision of the last log entry at process start. `plan` is the state that was
+  // loaded from disk.
   BootWatch(ipam::Revision stored, const ipam::StateMachine& plan)
       : guard_{stored, plan.counters().now, {}, 0} {}
 
-  // Whether the entries that were stored at the start are still being applied.
+  // Returns true while the server is still applying the log entries that it found on disk at
+  // startup.
   bool is_replaying() const { return !guard_.first_allocation; }
 
   ipam::Revision last_stored() const { return guard_.revision; }
 
-  // Called once the stored commands are applied, and before any new one is.
+  // Ends the replay. Call this after the stored commands have been applied, and before the first
+  // new command is applied.
   void finish_replay(const ipam::StateMachine& plan, const raft::ClockReading& now) {
     if (!is_replaying()) return;
     guard_.stored_at = plan.counters().now;
-    // Another ipam process may have written to this database since the boot. For example, each CLI
-    // command that opens the data directory is such a process.
+    // Find the first allocation that was created after the boot. Another ipam process may have
+    // created it, for example a CLI command that opened the data directory directly.
     const ipam::TimeMs booted_at = now.wall_ms - now.monotonic_ms;
     const bool ran_since_boot = guard_.stored_at >= booted_at && guard_.stored_at <= now.wall_ms;
     guard_.first_allocation = ran_since_boot && is_young(now)

@@ -1,5 +1,5 @@
-// Counts the idempotency keys that are evicted before their retention has passed, and decides when
-// to log a warning about them. Pure.
+// Counts the idempotency keys that are evicted before the end of their retention period, and
+// decides when to log a warning about them. This code does no I/O.
 #pragma once
 
 #include <cstdint>

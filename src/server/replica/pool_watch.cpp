@@ -22,7 +22,8 @@ std::set<ipam::ReservationId> changed_reservations(const std::vector<ipam::Chang
   return ids;
 }
 
-// Returns the first address of the former pool that no pool covers now.
+// Returns the first address of the old pool `former` that is no longer in any DHCP pool, or nullopt
+// if there is no such address.
 std::optional<ipam::Address> first_outside_pools(const ipam::StateMachine& state, ipam::VrfId vrf,
                                                  const ipam::Reservation& former) {
   ipam::Address address = former.first;
@@ -41,8 +42,8 @@ std::string warning_about_pool(const ipam::PinnedView& before, const ipam::Reser
   const auto address = first_outside_pools(state, vrf, former);
   const ipam::Network* const network = address ? state.network_of(*address, vrf) : nullptr;
   if (network == nullptr) return {};
-  // Check below whether the address is really quarantined. During a rolling upgrade, no quarantine
-  // starts even if the network has a quarantine period.
+  // Return no warning if the address is really quarantined. The network's quarantine period alone
+  // does not prove that, because no quarantine starts during a rolling upgrade.
   const bool has_quarantine = network->quarantine_seconds > 0;
   if (has_quarantine && !state.is_free(*address, vrf)) return {};
   std::string text = fmt::format(

@@ -1,6 +1,7 @@
-// Notices that a write took addresses out of a DHCP pool without a quarantine, although DHCP
-// clients may still lease them. It compares the pools before and after the write, so it works for
-// every route. The replica uses it on the io thread, for the writes that this node received. Pure.
+// Detects a write that removes addresses from a DHCP pool without a quarantine. Such a write needs
+// a warning, because DHCP clients may still lease the addresses. The pools are compared before and
+// after the write, so the check works for every API endpoint. Replica uses this class on the io
+// thread for the writes that this node received. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -10,15 +11,17 @@
 
 namespace server {
 
-// Returns false for the commands that need no PoolWatch, which include all frequent ones.
+// Returns true if the command could remove addresses from a DHCP pool and so needs a PoolWatch. It
+// returns false for all frequently used commands.
 bool may_shrink_pool(const ipam::CommandBody& body);
 
 class PoolWatch {
  public:
-  // Create it before the command is applied. The state machine must outlive it.
+  // Create the PoolWatch before the command is applied. `state` must outlive the PoolWatch.
   explicit PoolWatch(const ipam::StateMachine& state) : before_(state) {}
 
-  // Returns the warning about the changes of that command, or an empty string.
+  // Returns a warning if the command's `changes` removed addresses from a pool without a
+  // quarantine. Otherwise returns an empty string.
   std::string warning(const std::vector<ipam::Change>& changes) const;
 
  private:

@@ -1,6 +1,7 @@
-// Chooses how far the epoch advances when `ipam restore` or `ipam cluster recover` creates a
-// cluster from one copy of the data. The range is large enough that two such clusters almost never
-// get the same epoch, and small enough that the epoch can advance a few hundred million times.
+// Chooses a random amount by which the cluster's epoch increases. `ipam restore` and `ipam cluster
+// recover` use it when they create a cluster from one copy of the data. The range is large, so two
+// clusters from the same copy almost never get the same epoch. The epoch can still be increased a
+// few hundred million times.
 #pragma once
 
 #include <cstdint>

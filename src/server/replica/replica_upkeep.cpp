@@ -1,5 +1,6 @@
-// The part of Replica that queries state.db with a time limit, and that proposes maintenance
-// commands. These commands delete old audit entries and save records after an upgrade.
+// The part of Replica that queries state.db with a time limit and proposes two maintenance
+// commands. CutAudit deletes old audit entries. SaveRecords completes the stored data after an
+// upgrade.
 #include <algorithm>
 #include <cstdlib>
 #include <utility>
@@ -22,8 +23,8 @@ StoreAnswer timed_out() { return base::fail(std::string(store_timeout_text)); }
 
 }  // namespace
 
-// The query is queued behind all pending writes to state.db, so its result reflects the same log
-// entry as the in-memory state does now.
+// Runs a history query on state.db. The query is queued behind all pending writes, so its result
+// matches the current in-memory state.
 void Replica::ask_store(ipam::HistoryQuery query, AnsweredByStore done) {
   if (auto* const asked = std::get_if<ipam::AddressQuery>(&query); asked && !asked->only_ended)
     for (const ipam::Allocation& holder : state_machine_.allocations_holding(asked->address))

@@ -12,21 +12,24 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// This folder exists only while data is being moved aside, so it marks an unfinished move.
+// The name of the folder that marks an unfinished move. The folder exists only while diverged data
+// is being moved to set-aside-N.
 constexpr const char* unfinished_name = "setting-aside";
 
-// While this file exists, the node takes no part in the cluster.
+// The name of the file that marks a node as rolled back to an old disk snapshot. While the file
+// exists, the node does not take part in the cluster.
 constexpr const char* note_name = "set-back";
 
-// This file lists the nodes with which a fork is undecided, one id on each line.
+// The name of a file with one node id per line. The logs of these nodes have diverged from this
+// node's log, and it is unknown which side was rolled back.
 constexpr const char* diverged_name = "diverged";
 
 fs::path folder(const fs::path& directory, unsigned number) {
   return directory / fmt::format("set-aside-{}", number);
 }
 
-// Makes the file self-contained, like a backup, so that `ipam restore` can read it. If that fails,
-// the data is still there, and `ipam restore` reports the problem.
+// Switches the moved state.db out of WAL mode, so that `ipam restore` can read it like a backup. A
+// failure is ignored, because no data is lost and `ipam restore` reports the problem.
 void make_readable(sqlite::FileSystem& files, const fs::path& state) {
   try {
     sqlite::Connection(state, sqlite::OpenMode::existing, files.vfs())

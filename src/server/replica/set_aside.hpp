@@ -13,12 +13,13 @@ namespace server {
 
 // Makes the next start move the data to set-aside-N, even after a crash. Throws std::system_error.
 void mark_for_setting_aside(sqlite::FileSystem& files, const std::filesystem::path& directory);
-// Removes the marks of mark_for_setting_aside() and note_set_back(), because the operator has
-// chosen to keep this data.
+// Removes the marker files that mark_for_setting_aside() and note_set_back() created. Call this
+// when the operator has chosen to keep this node's data.
 void forget_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
-// Moves the marked data and returns its new folder, or an empty path if nothing was marked.
-// REQUIRES: the directory's lock is held. Throws std::system_error.
+// Moves the data to set-aside-N if mark_for_setting_aside() was called. Returns that folder, or an
+// empty path if nothing was moved. Throws std::system_error.
+// REQUIRES: the directory's lock is held.
 std::filesystem::path set_aside_if_marked(sqlite::FileSystem& files,
                                           const std::filesystem::path& directory);
 
@@ -27,7 +28,8 @@ std::filesystem::path set_aside_if_marked(sqlite::FileSystem& files,
 void note_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 bool was_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
-// Stores and loads the nodes with which a fork is undecided (raft::Host::on_undecided_forks).
+// These two functions store and load the ids of nodes whose logs have diverged from this node's
+// log, when it is unknown which side was rolled back. See raft::Host::on_undecided_forks.
 void note_undecided_forks(sqlite::FileSystem& files, const std::filesystem::path& directory,
                           const std::set<raft::NodeId>& nodes);
 std::set<raft::NodeId> undecided_forks(sqlite::FileSystem& files,

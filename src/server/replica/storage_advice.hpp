@@ -10,26 +10,27 @@
 
 namespace server {
 
-// What to do if raft.db is missing or cannot be used.
+// Returns the advice for a raft.db that is missing or unusable.
 std::string advice_for_lost_log(const NodeSpec& spec);
 
-// Describes which files remain from which a lost state.db could be rebuilt.
+// Describes the remaining files that could help to rebuild a lost state.db.
 struct Remains {
   bool is_log_complete = false;  // raft.db holds every entry since the first.
   bool has_state_wal = false;
 };
-// What to do if state.db is missing, damaged or too old.
+// Returns the advice for a state.db that is missing, damaged or too old.
 std::string advice_for_lost_state(const NodeSpec& spec, const Remains& remains = {});
 
-// Replaces the general remedy at the end of a store's error with the advice above. The stores do
-// not know whether the node is standalone. Other errors are returned unchanged.
+// Returns `error` with its generic advice replaced by advice_for_lost_log() or
+// advice_for_lost_state(). The storage code gives only generic advice, because it does not know
+// whether the node is standalone. An error without generic advice is returned unchanged.
 std::string with_advice(const NodeSpec& spec, std::string error, const Remains& remains = {});
 
-// Returns the message for files that hold entries only up to `found`, although raft.last shows that
-// entries up to `written` existed.
+// Returns the message for lost log entries. The node's files end at the index `found`, but the file
+// raft.last shows that the node had written entries up to `written`.
 std::string explain_missing_entries(const NodeSpec& spec, raft::Index found, raft::Index written);
-// Returns the message for files that hold entries up to `found`, if it is unknown how many later
-// entries were lost.
+// Returns the message for a node whose files end at the log index `found`, when the number of lost
+// entries after that index is unknown.
 std::string explain_unknown_end(const NodeSpec& spec, raft::Index found);
 
 // Returns the message for damage to state.db that a running node has found. `what` describes the

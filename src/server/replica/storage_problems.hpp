@@ -1,4 +1,4 @@
-// What a replica reports about its storage, for the health of the node.
+// The storage information that Replica supplies for the node's health report.
 #pragma once
 
 #include <cstdint>
@@ -6,19 +6,23 @@
 
 namespace server {
 
-// Each string explains a problem and the next step. It is empty while there is no such problem.
+// Each string describes a problem and what the operator should do. A string is empty if the node
+// does not have that problem.
 struct StorageProblems {
   std::string state_damage = {};
   std::string log_damage = {};
   std::string missing_log = {};
-  std::string receive_failure = {};  // This node cannot store a snapshot.
-  std::string send_failure = {};     // This node cannot create a snapshot that another one needs.
+  // Set if this node cannot store a snapshot that it receives.
+  std::string receive_failure = {};
+  // Set if this node cannot create a snapshot that another node needs.
+  std::string send_failure = {};
 };
 
 // The snapshot that this node is receiving from the leader, or installing.
 struct IncomingSnapshot {
   std::uint64_t total_bytes = 0;
-  std::uint64_t received_bytes = 0;  // 0 if there is none.
+  // The number of bytes received so far, or 0 if no snapshot is being received.
+  std::uint64_t received_bytes = 0;
 
   bool is_complete() const { return received_bytes > 0 && received_bytes >= total_bytes; }
 };

@@ -13,9 +13,9 @@
 
 namespace server {
 
-// The thread counts as stalled if it finishes nothing for this long while something waits.
+// The state.db thread counts as stalled if it finishes no job for this long while a caller waits.
 inline constexpr std::chrono::milliseconds store_silence_max{10'000};
-// A query waits at most this long behind a backlog that does make progress.
+// The maximum time that a query waits in the queue, even if the state.db thread is making progress.
 inline constexpr std::chrono::milliseconds store_wait_max{60'000};
 // The error of a query that has waited for too long.
 inline constexpr std::string_view store_timeout_text = "state.db did not respond in time";
@@ -26,8 +26,9 @@ class StoreWaits {
   // responding. A brief job is limited to store_wait_max.
   enum class Job : std::uint8_t { brief, lengthy };
 
-  // Starts a wait, and returns the callback to pass to the store. `done` is called exactly once:
-  // with the store's result, or after a timeout with the result of `timed_out`.
+  // Wraps `done` in a callback with a time limit, and returns that callback for passing to the
+  // store. `done` is called exactly once. It receives the store's result, or the result of
+  // `timed_out()` if the time limit passes first.
   template <class Value>
   std::function<void(Value)> limit(Job job, std::function<void(Value)> done, Value (*timed_out)()) {
     const auto shared = std::make_shared<std::function<void(Value)>>(std::move(done));
@@ -48,8 +49,8 @@ class StoreWaits {
   // Returns true if the state.db thread has stopped making progress, so that queuing another job is
   // pointless.
   bool is_stalled() const { return silence_ >= store_silence_max; }
-  // Returns true if a lengthy job is pending. During such a job, only a separate query can show
-  // that the thread is still responding.
+  // Returns true if a lengthy job is pending. The owner must then send separate queries to check
+  // that the state.db thread still responds.
   bool has_lengthy_job() const;
 
  private:

@@ -10,7 +10,8 @@ namespace server {
 base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
                                                     NodeFiles& files, state::Execution execution) {
   ReplicaEvents events;
-  events.on_stop_wanted = [](const std::string&, bool) {};  // failure() is read below.
+  // Ignore stop requests, because the loop below checks replica.failure() instead.
+  events.on_stop_wanted = [](const std::string&, bool) {};
   std::string failure = "state.db could not be written";
   Replica replica(logger, spec, 0, files, std::move(events));
   for (const raft::Entry& entry : files.durable.entries) {
@@ -26,7 +27,8 @@ base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const 
     if (!replica.failure().empty()) return base::fail(replica.failure());
     replica.store().perform_due(state::Moment());
   }
-  // A store with its own thread writes what is queued when it is destroyed.
+  // With Execution::thread, no flush is needed here. The store's destructor writes the queued
+  // changes.
   if (execution == state::Execution::thread) return base::Ok();
   replica.store().flush([&failure](const state::StateStore::Flushed& flushed) {
     failure = flushed ? "" : flushed.error();

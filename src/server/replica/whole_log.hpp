@@ -8,9 +8,10 @@
 
 namespace server {
 
-// Applies the entries that state.db lacks, committed or not, and closes state.db. `execution` is
-// the one with which `files` was opened. With Execution::thread, a failure to write state.db is
-// reported only to the store's OnFailure. With Execution::caller, Post must run its work at once.
+// Applies all log entries that state.db lacks, including uncommitted entries, and closes state.db.
+// `execution` must be the mode in which `files` was opened. With Execution::thread, a failed write
+// to state.db is reported only to the store's OnFailure callback. With Execution::caller, the
+// store's Post callback must run each task immediately.
 base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
                                                     NodeFiles& files, state::Execution execution);
 

@@ -1,12 +1,14 @@
-// Estimates the cost of a request as the number of records that it may touch. The fair scheduler
-// receives it through http::Client::bear(). An estimate should be too high rather than low. Pure.
+// Estimates the cost of a request as the number of records that the request may touch. The estimate
+// is passed to the fair scheduler through http::Client::bear(). An estimate that is too high is
+// better than one that is too low. This code does no I/O.
 #pragma once
 
 #include "api/core/action.hpp"
 
 namespace server {
 
-// Returns 0 if the action is not a command. `body_bytes` is the size of its request body.
+// Returns the estimated cost of the action in `body`, or 0 if the action is not a command.
+// `body_bytes` is the size of the HTTP request body.
 std::size_t burden_of(const api::Body& body, std::size_t body_bytes,
                       const ipam::StateMachine& state);
 std::size_t burden_of(const ipam::Command& command, const ipam::StateMachine& state);

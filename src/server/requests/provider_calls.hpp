@@ -1,8 +1,9 @@
 // Runs the blocking calls to the identity provider on a few threads of their own. The io thread
 // owns this object and calls all of its methods.
 //
-// Anybody can cause such a call, so the threads and the queue are shared fairly among the sources
-// of the requests. One source can use all of them, but only while no other source wants them.
+// Unauthenticated clients can trigger these calls, so the threads and the queue are shared fairly
+// among client addresses (`source`). One client can use all the capacity only while no other client
+// needs it.
 #pragma once
 
 #include <asio/io_context.hpp>
@@ -40,19 +41,19 @@ class ProviderCalls {
   ProviderCalls(const ProviderCalls&) = delete;
   ProviderCalls& operator=(const ProviderCalls&) = delete;
 
-  // Queues a call. If the queue is full, this drops the newest call of the source that has the most
-  // waiting calls, and returns the id of the dropped call, which may be `call` itself.
+  // Queues a call. If the queue is full, one call is dropped and its id is returned. The dropped
+  // call is the newest call of the source with the most waiting calls, so it may be `call` itself.
   std::optional<std::uint64_t> submit(Call call);
 
  private:
   void work();
 
   asio::io_context& io_;
-  std::vector<std::thread> threads_;  // They are started when they are first needed.
-  std::mutex mutex_;                  // It guards the following members.
+  std::vector<std::thread> threads_;  // The worker threads, which start when first needed.
+  std::mutex mutex_;                  // Guards the members below.
   std::condition_variable wake_;
   std::deque<Call> waiting_;
-  std::multiset<std::string> running_;  // It holds the source of each running call.
+  std::multiset<std::string> running_;  // The source of each running call.
   bool is_ending_ = false;
 };
 

@@ -88,14 +88,15 @@ std::optional<http::Response> SignInPerformer::refuse(const http::Request& reque
   if (const auto why = api::check_session_origin(rules_, request))
     return api::problem(api::Problem::forbidden, *why);
   if (!rate_.admit(source, now_ms)) return api::denied(api::Denial::too_many_requests);
-  // Check first that the cluster's version can store a session, because an authorization code can
-  // be redeemed only once.
+  // Check that the cluster's command version supports sessions before calling the provider. An
+  // authorization code can be redeemed only once, so a later failure would waste it.
   if (!ipam::encode({.body = ipam::SignIn{}}, replica_.deciding_version()))
     return api::problem_too_new();
   return std::nullopt;
 }
 
-// The call runs on another thread, where it touches only the provider.
+// Returns the function that calls the identity provider. That function runs on a worker thread, so
+// it must not use any member except provider_.
 ProviderCalls::Work SignInPerformer::call_for(AttemptId id, api::AskProvider ask) {
   const auto deadline = std::chrono::steady_clock::now() + provider_timeout;
   return [this, id, deadline, ask = std::move(ask)]() -> std::function<void()> {

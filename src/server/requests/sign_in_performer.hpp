@@ -28,11 +28,12 @@ class SignInPerformer {
   SignInPerformer(const SignInPerformer&) = delete;
   SignInPerformer& operator=(const SignInPerformer&) = delete;
 
-  // `source` is the client's address, and `now_ms` is from a clock that never goes back.
-  // REQUIRES: the body of the action is an AskProvider.
+  // Performs one step of a sign-in. `source` is the client's IP address, and `now_ms` comes from a
+  // monotonic clock. REQUIRES: the body of the action is an AskProvider.
   void perform(api::Action action, const http::Request& request, const std::string& source,
                std::int64_t now_ms, Executor::Done done);
-  // Responds to all requests that wait for the provider, and ends the calls to it.
+  // Responds to every request that is waiting for the identity provider, and cancels the calls to
+  // the provider.
   void stop();
 
  private:
@@ -46,7 +47,8 @@ class SignInPerformer {
                                        std::int64_t now_ms);
   ProviderCalls::Work call_for(AttemptId id, api::AskProvider ask);
   void create_session(AttemptId id, oidc::Person person);
-  // Performs the last action of the attempt, unless stop() has already responded to it.
+  // Finishes the sign-in attempt by executing `body`. Does nothing if stop() has already responded
+  // to the attempt's request.
   void conclude(AttemptId id, api::Body body);
 
   const api::SessionRules rules_;
@@ -59,7 +61,8 @@ class SignInPerformer {
   AttemptId next_attempt_ = 1;
   bool is_stopped_ = false;
   oidc::Provider provider_;
-  ProviderCalls calls_;  // Its threads use the provider, so it is destroyed first.
+  // Declared after provider_ so that it is destroyed first, because its threads use provider_.
+  ProviderCalls calls_;
 };
 
 }  // namespace server

@@ -1,5 +1,5 @@
 // The table of everything that can be wrong with a node. /health, the cluster status, the log and
-// the metric ipam_condition are all derived from the same list of problems. Pure.
+// the metric ipam_condition are all derived from the same list of problems. This code does no I/O.
 //
 // To add a condition, add an enumerator and a row, and report it in diagnosis.cpp. The end-to-end
 // test `every_condition_has_an_alert_and_a_guide_entry` then asks for its alert rule and its entry
@@ -47,20 +47,24 @@ enum class Condition : std::uint8_t {
 };
 
 enum class Effect : std::uint8_t {
-  not_ready,        // /health returns 503.
-  warning,          // /health reports it at once.
-  // /health reports it only if it persists, so that a restart or a short burst causes no warning.
+  not_ready,  // /health returns 503.
+  warning,    // /health reports a warning immediately.
+  // /health reports a warning only if the condition persists. A restart or a short burst of load
+  // therefore causes no warning.
   lasting_warning,
-  // The code that detects it has already logged it once, so ProblemWatch logs only the reminders.
+  // A warning that was already logged by the code that detected the condition. ProblemWatch logs
+  // only the periodic reminders.
   known_warning,
 };
 
 struct ConditionRow {
   Condition condition;
-  std::string_view name;  // A label of the metric, and therefore a compatibility promise.
+  // The condition's label value in the metric ipam_condition. It must not change, because alert
+  // rules depend on it.
+  std::string_view name;
   Effect effect;
-  // The next step, without a final full stop. It is empty if the step depends on the details, in
-  // which case the cause includes it.
+  // What the operator should do, without a final full stop. This is empty if the advice depends on
+  // the details. Problem::cause then includes the advice.
   std::string_view advice = {};
 };
 
@@ -74,7 +78,7 @@ struct Problem {
   std::string subject = {};  // Distinguishes occurrences of one condition, such as "node 2".
 
   bool stops_service() const { return row_of(condition).effect == Effect::not_ready; }
-  // The cause followed by the advice.
+  // Returns the cause followed by the condition's advice.
   std::string message() const;
 };
 

@@ -11,8 +11,8 @@
 namespace server {
 namespace {
 
-// If a node is not ready and one write has taken this long, the disk is reported as the cause. This
-// equals the time limit for a prompt read in readiness.cpp.
+// If a node is not ready and one disk write has taken this long, the disk is reported as the cause.
+// The value equals the constant `prompt` in readiness.cpp, which limits a readiness check.
 constexpr std::chrono::seconds disk_blamed_after{2};
 // A disk that makes no progress for this long counts as hung and not merely as slow. This is three
 // times the time limit of a write request.
@@ -41,16 +41,17 @@ std::string backlog_text(const Symptoms& now) {
       now.queued_changes);
 }
 
-// The time for which state.db has been stalled, not counting the installation of a snapshot.
+// Returns how long state.db has been stalled. Returns zero if the node is installing a snapshot and
+// is still within installation_hung_after.
 Symptoms::Duration unexplained_state_stall(const Symptoms& now) {
   const bool is_installing =
       now.snapshot.is_complete() && now.state_stall < installation_hung_after;
   return is_installing ? Symptoms::Duration() : now.state_stall;
 }
 
-// A node that responds late still counts as responsive if a slow disk explains the delay.
-// Otherwise, if all nodes shared a slow storage system, a load balancer would remove all of them
-// although the cluster still commits writes.
+// Returns whether the node responds quickly enough to count as ready. A late response is accepted
+// if a slow disk explains the delay. Without this exception, slow shared storage would make a load
+// balancer remove every node, although the cluster still commits writes.
 bool is_responsive(const Symptoms& now) {
   if (now.responsiveness != Responsiveness::late)
     return now.responsiveness == Responsiveness::prompt;
@@ -62,8 +63,9 @@ std::optional<Problem> hung_disk(const Symptoms& now) {
   const bool is_impaired = !is_responsive(now) || now.is_commit_stalled;
   if (now.log_stall >= (is_impaired ? disk_blamed_after : disk_hung_after))
     return Problem{Condition::raft_log_stalled, log_stall_text(now.log_stall)};
-  // A stalled leader transfers leadership if another node has faster storage. So if this node still
-  // leads and accepts writes, it is the best node that a load balancer can choose.
+  // A leader that still accepts writes stays ready even if its state.db is stalled. It would have
+  // transferred leadership if another node had faster storage, so it is the best node for a load
+  // balancer to choose.
   const bool is_best_node = now.is_leader && !now.has_backlog;
   if (unexplained_state_stall(now) >= disk_hung_after && !is_best_node)
     return Problem{Condition::state_stalled, state_stall_text(now.state_stall)};

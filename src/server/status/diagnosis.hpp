@@ -1,4 +1,5 @@
-// Decides which conditions apply to a node, from what StatusReporter observes. Pure.
+// Decides which conditions (conditions.hpp) apply to a node, based on the symptoms that
+// StatusReporter collects. This code does no I/O.
 #pragma once
 
 #include <chrono>
@@ -22,8 +23,10 @@ inline constexpr std::chrono::seconds disk_slow_after{1};
 // port does not use TLS.
 struct PortCertificates {
   std::vector<net::Lifetime> lifetimes = {};  // The node's own certificate comes first.
-  std::string defect = {};          // Why peers refuse the certificate, whatever the date is.
-  std::string reload_failure = {};  // Why the last SIGHUP kept the old certificate.
+  // The reason why peers reject the certificate, other than its validity period.
+  std::string defect = {};
+  // The reason why the last SIGHUP could not load a new certificate.
+  std::string reload_failure = {};
 };
 struct Certificates {
   PortCertificates http = {};
@@ -38,8 +41,10 @@ struct Symptoms {
 
   std::string failure;  // Why the storage has failed.
   bool is_stopping = false;
-  std::string divergence;  // StatusReporter::two_histories
-  std::string duplicates;  // raft::Node::twins
+  // Explains how this node's Raft log has diverged from the logs of other nodes, or is empty.
+  std::string divergence;
+  // Describes a node id that two running nodes both use, or is empty.
+  std::string duplicates;
 
   Surroundings surroundings;
   bool knows_members = true;
@@ -53,19 +58,24 @@ struct Symptoms {
   StorageProblems storage;
   IncomingSnapshot snapshot;
   bool is_disk_low = false;
-  Duration log_stall{};       // How long the write to raft.db that is in flight has taken.
-  Duration last_log_write{};  // How long the last one took, or 0 if that was long ago.
-  Duration state_stall{};     // How long state.db has had work without finishing any.
-  bool has_backlog = false;   // So many changes wait for state.db that writes are refused.
+  Duration log_stall{};  // How long the write to raft.db that is in flight has taken.
+  // The duration of the last finished write to raft.db, or 0 if that write was not recent.
+  Duration last_log_write{};
+  // How long the state.db thread has had pending jobs without finishing one.
+  Duration state_stall{};
+  // True if writes are refused because too many changes are queued for state.db.
+  bool has_backlog = false;
   std::size_t queued_changes = 0;
 
   std::vector<std::string> ignored_settings;
-  std::string shared_settings;  // See config/shared_settings.hpp.
+  // The settings that must match on all nodes, encoded as in config/shared_settings.hpp.
+  std::string shared_settings;
   Certificates certificates;
   std::time_t now = 0;  // The wall clock, in Unix time.
 };
 
-// If the node cannot serve requests, the first problem is the cause. All others are warnings.
+// Returns the node's current problems. If the node cannot serve requests, the first problem is the
+// cause. All other problems are warnings.
 std::vector<Problem> diagnose(const Symptoms& symptoms);
 
 }  // namespace server

@@ -1,5 +1,6 @@
-// Keeps the counts of unknown hosts and address conflicts for the metrics. A scrape starts a count,
-// which continues in short steps if there are many observations. Pure; lives on the io thread.
+// Counts unknown hosts and address conflicts for the metrics. Each Prometheus scrape starts a
+// count. If there are many observations, the count continues in short steps on the io thread. This
+// code does no I/O.
 #pragma once
 
 #include <optional>

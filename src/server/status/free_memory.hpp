@@ -7,7 +7,7 @@
 
 namespace server {
 
-// Returns the memory that is allocated and not yet freed. It is known only with tcmalloc.
+// Returns the number of heap bytes in use, or nullopt if the binary is not linked with tcmalloc.
 std::optional<std::size_t> memory_in_use();
 
 // Returns free memory to the operating system, but only as much as can be released in a few

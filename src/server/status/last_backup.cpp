@@ -24,7 +24,8 @@ LastBackup::LastBackup(base::Logger& logger, std::filesystem::path data_dir, Nod
 }
 
 void LastBackup::note(const BackupReport& report) {
-  // The name of a token or a person begins with @, which distinguishes it from an address.
+  // Remove the leading @ for the log. It marks `client` as the name of a token or a person instead
+  // of an IP address.
   const std::string client = report.client.substr(report.client.starts_with('@') ? 1 : 0);
   if (!report.failure.empty()) {
     logger_.warning("server", "no backup was sent to {}: {}", client, report.failure);

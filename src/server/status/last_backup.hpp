@@ -1,9 +1,9 @@
 // Logs the backups that this node sends, and remembers the time of the last one in the file
 // `last-backup` of the data directory. Instance owns it, and it is used on the io thread.
 //
-// The time is not replicated, so the alert rule takes the latest time of all nodes. Recording it in
-// the Raft log was rejected, because a backup must work without a leader and must not change the
-// data that it saves.
+// The time is not replicated, so the Prometheus alert rule uses the latest time among all nodes.
+// The time cannot go into the Raft log, because a backup must work without a leader and must not
+// change the data.
 #pragma once
 
 #include <cstdint>
@@ -18,10 +18,13 @@ namespace server {
 
 // How a request for a backup ended.
 struct BackupReport {
-  std::string client;  // It is empty for a command that opened the database itself.
+  // The client that requested the backup. This is empty if a CLI command opened the database
+  // directly.
+  std::string client;
   std::uint64_t revision = 0;
   std::uint64_t bytes = 0;
-  std::string failure = {};  // It is empty if the complete backup was sent.
+  // The reason why the backup failed, or empty if it was sent completely.
+  std::string failure = {};
 };
 
 class LastBackup {
@@ -35,7 +38,8 @@ class LastBackup {
   base::Logger& logger_;
   const std::filesystem::path data_dir_;
   NodeMetrics& metrics_;
-  std::future<void> saving_;  // Another thread writes the file, and the destructor waits for it.
+  // The background task that writes the file `last-backup`. The destructor waits for it.
+  std::future<void> saving_;
 };
 
 }  // namespace server

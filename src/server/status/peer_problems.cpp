@@ -13,15 +13,15 @@ bool is_loopback(const std::string& address) {
   return parts && net::is_loopback(parts->host);
 }
 
-// The advice for a node whose address the other nodes cannot use.
+// The advice for a node that has an address which other machines cannot reach.
 constexpr const char* change_it =
     "give the node an address that other machines can reach (see docs/membership.md)";
 
 constexpr const char* recover_advice =
     "`ipam cluster recover` on a node that has the data (see docs/recovery.md)";
 
-// Lists the voters that run with a new data directory, such as "node 2" or "node 2 and node 3". The
-// result is empty if there are none.
+// Returns the voters whose data directory was replaced, as a string such as "node 2 and node 3".
+// Returns an empty string if there are none.
 std::string voters_with_new_directory(const Surroundings& now) {
   std::string text = now.is_voter && now.has_new_directory ? "this node" : "";
   for (const PeerView& peer : now.peers)
@@ -38,7 +38,8 @@ std::string why_not_founded(const std::string& missing) {
                      missing);
 }
 
-// The causes are ordered so that the one which explains the others comes first.
+// Returns the most likely reason why there is no leader. Root causes are checked before their
+// consequences.
 std::string cause_of_no_leader(const Surroundings& now) {
   const std::string missing = missing_voters(now);
   const std::string besides = missing.empty() ? "" : " In addition, " + missing + '.';

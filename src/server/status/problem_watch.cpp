@@ -5,8 +5,8 @@
 namespace server {
 namespace {
 
-// A warning that counts only if it persists is reported after this time, which is long enough for a
-// node to restart.
+// A condition with Effect::lasting_warning is reported only after it has lasted this long. The
+// delay is long enough for a node to restart.
 constexpr std::chrono::seconds patience{5};
 constexpr std::chrono::seconds not_ready_interval{10};
 constexpr std::chrono::minutes warning_interval{10};

@@ -1,5 +1,6 @@
-// Tracks the problems of a node over time. It delays warnings that matter only if they persist, and
-// decides what is logged. Pure: StatusReporter owns it and calls look() once a second.
+// Tracks the problems of a node over time and decides which of them are logged. Some warnings are
+// delayed until the problem has persisted. StatusReporter owns this object and calls look() once a
+// second. This code does no I/O.
 #pragma once
 
 #include <chrono>
@@ -15,7 +16,7 @@ namespace server {
 
 class ProblemWatch {
  public:
-  using Time = std::chrono::milliseconds;  // From any fixed point.
+  using Time = std::chrono::milliseconds;  // The time since an arbitrary fixed moment.
 
   struct Line {
     std::string text;
@@ -25,7 +26,7 @@ class ProblemWatch {
   // Returns the lines to log. The reason why the node is not ready is repeated every ten seconds,
   // and a warning every ten minutes. REQUIRES: `now` never goes back.
   std::vector<Line> look(Time now, const std::vector<Problem>& problems);
-  // Returns the problems without the warnings that have not lasted long enough yet.
+  // Returns `problems` after removing the delayed warnings that have not persisted long enough yet.
   std::vector<Problem> confirmed(std::vector<Problem> problems) const;
 
  private:
@@ -39,8 +40,8 @@ class ProblemWatch {
   void look_at_readiness(Time now, const std::vector<Problem>& problems, std::vector<Line>& lines);
 
   std::map<Key, Seen> warnings_;
-  // Tracks the time for which the node has not been ready, whatever the cause. With a separate
-  // timer for each cause, a node that alternates between causes would never be logged.
+  // Tracks how long the node has not been ready. All causes share this timer, so that a node is
+  // reported even if its cause keeps changing.
   std::optional<Seen> unready_;
 };
 

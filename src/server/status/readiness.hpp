@@ -1,6 +1,6 @@
-// Finds out whether this node can serve requests, by repeating a read that the leader must confirm.
-// Knowing the leader is not enough, because a node that is catching up knows it long before it can
-// respond. It is owned by StatusReporter and runs on the io thread.
+// Checks whether this node can serve requests, by repeatedly making a read that the leader must
+// confirm. It is not enough that the node knows the leader, because the node may still be catching
+// up. StatusReporter owns this object and uses it on the io thread.
 #pragma once
 
 #include <asio/io_context.hpp>
@@ -19,12 +19,12 @@ class Readiness {
 
   void start() { ask(); }
   void stop();
-  // Returns true if a recent read succeeded promptly and no later read has waited for long.
+  // Returns true if a recent read succeeded quickly and the read in flight, if any, is not overdue.
   bool answers() const;
   // Returns true if the last read succeeded, however long it took.
   bool has_succeeded() const { return has_succeeded_; }
-  // The time since a leader last confirmed promptly that this node is up to date. It is empty if
-  // that has not happened since the start.
+  // Returns the time since a leader last confirmed that this node is up to date. Only a quick
+  // confirmation counts. Returns nullopt if there has been none since the process started.
   std::optional<std::chrono::seconds> data_age() const;
 
  private:
@@ -35,7 +35,8 @@ class Readiness {
   raft::Node& node_;
   asio::steady_timer pause_;
   Clock::time_point answered_{};
-  std::optional<Clock::time_point> waits_since_;  // the start of the read that is in flight
+  // The time at which the read in flight started.
+  std::optional<Clock::time_point> waits_since_;
   bool has_succeeded_ = false;
   bool stopped_ = false;
 };

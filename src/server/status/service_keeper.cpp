@@ -11,8 +11,8 @@ namespace server {
 namespace {
 
 constexpr std::chrono::seconds services_save_interval{60};
-// The table is saved after this shorter interval if it has a new service. If a crash lost that
-// entry, nobody would notice if the service then stopped reporting.
+// The shorter save interval that applies after a new service has reported. If a crash lost the new
+// entry, ipam could not warn when that service stops reporting.
 constexpr std::chrono::seconds services_urgent_save_interval{1};
 constexpr std::chrono::seconds services_exit_patience{5};
 

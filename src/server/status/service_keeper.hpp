@@ -1,6 +1,6 @@
-// Owns this node's table of services. It exchanges reports with the other nodes, and saves the
-// table in the file `services` of the data directory. Instance owns it, and it is used on the io
-// thread.
+// Owns this node's table of status reports from services such as `ipam dns sync`. It exchanges the
+// reports with the other nodes, and saves the table in the file `services` of the data directory.
+// Instance owns this object and uses it on the io thread.
 #pragma once
 
 #include <chrono>
@@ -17,13 +17,14 @@ class ServiceKeeper {
  public:
   using Broadcast = std::function<void(base::SharedBytes)>;
 
-  // Reads the file. `logger` must outlive this object.
+  // Loads the table from the file `services`. `logger` must outlive this object.
   ServiceKeeper(base::Logger& logger, const std::filesystem::path& data_dir, Broadcast broadcast);
   ServiceKeeper(const ServiceKeeper&) = delete;
   ServiceKeeper& operator=(const ServiceKeeper&) = delete;
   ~ServiceKeeper() = default;
 
-  // Returns the time of this machine. Replicated time was rejected, because it needs a leader.
+  // Returns the time of this machine's clock. The cluster's replicated time is not used, because it
+  // needs a leader.
   static ipam::TimeMs now();
   api::ServiceTable& table() { return table_; }
 
@@ -49,9 +50,10 @@ class ServiceKeeper {
   const Broadcast broadcast_;
   api::ServiceTable table_;
   std::chrono::steady_clock::time_point saved_at_;
-  bool has_failed_ = false;  // The latest write failed, and this was logged.
+  // True if the latest write of the file failed and the failure was logged.
+  bool has_failed_ = false;
   bool has_logged_bad_message_ = false;
-  std::future<std::error_code> saving_;  // Another thread writes the file.
+  std::future<std::error_code> saving_;  // The background task that writes the file.
 };
 
 }  // namespace server

@@ -13,8 +13,7 @@
 namespace server {
 namespace {
 
-// The duration of the last write to raft.db is used to judge the disk for this long after the write
-// has finished.
+// The duration of a finished write to raft.db counts as evidence of a slow disk for this long.
 constexpr std::chrono::seconds log_write_memory{10};
 
 std::string_view role_name(const raft::RaftCore& core) {
@@ -27,7 +26,8 @@ std::string_view role_name(const raft::RaftCore& core) {
   return core.configuration().is_voter(core.id()) ? "follower" : "learner";
 }
 
-// Clients rely on these names in the `raft_state` field.
+// Returns the value of the `raft_state` field. Clients rely on these names, so they must not
+// change.
 std::string_view raft_state_name(raft::Role role) {
   switch (role) {
     case raft::Role::leader: return "StateLeader";

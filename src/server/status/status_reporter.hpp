@@ -38,7 +38,8 @@ class StatusReporter {
         services_(services),
         readiness_(io, node) {}
 
-  // Call this once the Raft node runs. A cluster node is not ready before that.
+  // Starts the readiness checks. Call this once the Raft node is running. A cluster node is
+  // reported as not ready until then.
   void start();
   void stop() { readiness_.stop(); }
 
@@ -46,22 +47,25 @@ class StatusReporter {
   http::Response metrics_response();
   http::Response perform(const api::UseServices& use);
   Surroundings surroundings() const;
-  // Explains why this node refuses writes after the logs have diverged. The result is empty on the
-  // side of the fork that keeps running.
+  // Returns a message that explains why this node refuses writes after the Raft logs have diverged.
+  // Returns an empty string if the logs have not diverged, or if this node is among the nodes that
+  // keep running.
   std::string two_histories() const;
-  // Call this once a second, and after a change that should be logged at once. It returns the lines
-  // to log.
+  // Checks the node's problems and returns the lines to log. Call this once a second, and after any
+  // change that should be logged immediately.
   std::vector<ProblemWatch::Line> look_at_problems();
-  // Whether a database is waiting for a disk that is slow or hung.
+  // Returns true if raft.db or state.db is waiting for a slow or hung disk.
   bool waits_for_disk() const;
-  // Call this once a second. It continues a count of observations that a scrape has started.
+  // Continues counting unknown hosts and conflicts for the metrics, if a scrape has started a
+  // count. Call this once a second.
   void resume_counting() { findings_.resume(replica_.state_machine()); }
 
   // Sets the source of the HTTP server's counters for the metrics.
   void count_connections(std::function<http::Counts()> connections) {
     connections_ = std::move(connections);
   }
-  // Takes the settings that were given but do not apply, and those that must match on all nodes.
+  // Stores two inputs for the health warnings. `ignored` describes the configured settings that
+  // have no effect. `shared` encodes the settings that must match on all nodes.
   void use_settings(std::vector<std::string> ignored, std::string shared) {
     ignored_settings_ = std::move(ignored);
     shared_settings_ = std::move(shared);
@@ -86,7 +90,7 @@ class StatusReporter {
   FullestNetworks fullest_;
   FindingGauges findings_;
   ProblemWatch watch_;
-  Readiness readiness_;  // A standalone server does not use it.
+  Readiness readiness_;  // Only cluster nodes use this readiness check.
   std::vector<std::string> ignored_settings_;
   std::string shared_settings_;
   Certificates certificates_;

@@ -25,8 +25,8 @@ void check_by_reading(const Row& row) {
   (void)read(row);
 }
 
-// The values of these tables and of the CatalogKinds are verified too. For any other table, only
-// the checksums are.
+// Maps a table name to the function that verifies the values in its rows. The values of VLANs and
+// labels (CatalogKinds) are verified too. In all other tables, only the checksums are verified.
 constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck>>({
     {"allocations", check_by_reading<read_allocation>},
     {"old_allocations", check_by_reading<Versions<ipam::Allocation>::read>},
@@ -62,8 +62,9 @@ RowCheck value_check_of(std::string_view table) {
   return check;
 }
 
-// Returns how much this row adds to the reported count. The count stays the same as in format 8,
-// which had one row for each idempotency key and none of the rows that count as 0 here.
+// Returns how much this row adds to the row count that users see. A migration from format 8 must
+// not change that count. Each idempotency key therefore counts as one row, and the bookkeeping rows
+// of later formats count as 0.
 std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "outcomes") return count_keys(row);
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
@@ -125,7 +126,8 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
 
 void RowScan::follow_chain(const Row& row, MessageLookup* messages) {
   ipam::AuditEntry entry = read_audit(row);
-  if (entry.id < cut_.id) return;  // The entry is before the cut and will be deleted soon.
+  // Skip an entry that is older than the retention cutoff (`cut_`). It will be deleted soon.
+  if (entry.id < cut_.id) return;
   if (entry.id == cut_.id) {
     if (entry.hash != cut_.hash)
       throw Damage(fmt::format("the hash of {} does not match the checkpoint of the audit log",

@@ -1,6 +1,6 @@
-// Verifies every row of a state.db, a limited number of rows at a time: the checksum, the values
-// and the hash chain of the audit log. The database may be written between two steps, but not
-// migrated. Used on the thread that owns the connection.
+// Verifies every row of a state.db in steps of a limited size. It checks each row's checksum and
+// values, and the hash chain of the audit log. The database may be written between two steps, but
+// it must not be migrated. Use this class on the thread that owns the connection.
 #pragma once
 
 #include <cstddef>
@@ -23,8 +23,9 @@ class RowScan {
  public:
   explicit RowScan(std::vector<Table> tables) : tables_(std::move(tables)) {}
 
-  // Verifies the next rows, and returns true after the last table. Throws Damage or sqlite::Error.
-  // The hash chain begins at `cut`, which may advance between two steps.
+  // Verifies up to `rows_max` more rows, and returns true once all tables are done. `cut` marks
+  // where old audit entries were deleted, so the hash chain is verified from there. `cut` may
+  // advance between two steps. Throws Damage or sqlite::Error.
   bool step(sqlite::Connection& connection, std::size_t rows_max, const ipam::AuditCut& cut = {});
 
   std::uint64_t rows() const { return rows_; }
@@ -42,13 +43,15 @@ class RowScan {
     std::int64_t integer = 0;
     std::string bytes;
   };
-  // `messages` is nullptr if the file's format has no table of messages.
+  // Verifies that this audit row continues the hash chain. `messages` is nullptr if the file's
+  // format has no table `audit_messages`.
   void follow_chain(const Row& row, MessageLookup* messages);
 
   std::vector<Table> tables_;
   std::size_t table_ = 0;
   ipam::AuditCut cut_;
-  std::vector<KeyPart> last_key_;  // Empty before the first row of a table.
+  // The primary key of the last verified row. It is empty at the start of each table.
+  std::vector<KeyPart> last_key_;
   std::uint64_t rows_ = 0;
   std::uint64_t reported_rows_ = 0;
   std::uint64_t audit_entries_ = 0;

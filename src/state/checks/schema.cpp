@@ -20,7 +20,8 @@ std::string_view argument_bytes(sqlite3_value* value) {
   return {bytes, static_cast<std::size_t>(sqlite3_value_bytes(value))};
 }
 
-// The SQL function row_checksum('table', value, ...), which computes what put_row() computes.
+// Implements the SQL function row_checksum('table', value, ...). It returns the same checksum that
+// put_row() stores in a row.
 void row_checksum_function(sqlite3_context* context, int count, sqlite3_value** values) {
   const std::span arguments(values, static_cast<std::size_t>(count));
   ASSERT(!arguments.empty());

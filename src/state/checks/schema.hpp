@@ -1,6 +1,6 @@
-// The schema that each format of state.db must have, and the step from one format to the next. The
-// expected schema is read from an empty in-memory database that has run the same SQL, so no format
-// needs a second description. Used on the thread that owns the connection.
+// Computes the expected schema of each format of state.db, and migrates a file to the next format.
+// The expected schema comes from running the migrations on an empty in-memory database. Use these
+// functions on the thread that owns the connection.
 #pragma once
 
 #include <string>
@@ -22,8 +22,9 @@ struct Table {
 };
 
 struct Schema {
-  std::string text;           // As returned by schema_text().
-  std::vector<Table> tables;  // In the order in which they are verified. The audit log is last.
+  std::string text;  // The result of schema_text().
+  // The tables in the order in which they are verified. The audit log comes last.
+  std::vector<Table> tables;
 };
 
 // Returns the definitions of all tables and indexes of a database.

@@ -24,7 +24,7 @@ class CopyCheck {
 
   // True if finish() would not wait for the thread.
   bool can_finish() const;
-  // Throws if the copy cannot be read.
+  // Waits for the check to end and returns its result. Throws if the copy cannot be read.
   ipam::Verification finish() { return found_.get(); }
 
  private:

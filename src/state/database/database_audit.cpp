@@ -1,5 +1,5 @@
-// The part of Database that searches the audit log by place or by message, and that deletes and
-// indexes its old entries in the background.
+// The part of Database that searches the audit log by message or by place, such as an address, a
+// network or a VRF. It also deletes and indexes old audit entries in the background.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,8 +21,8 @@ void find_network(sqlite::Connection& connection, AuditPlaces& places, ipam::Net
   for (cidrs.start(id.value()); cidrs.step();)
     if (const auto prefix = ipam::parse_prefix(cidrs.text(0)))
       places.find(Place::of_network(id, *prefix), found);
-  // The network's own audit entries are also found by its id, because they remain after its old
-  // versions have been deleted.
+  // Also search by the network's id. This finds the audit entries about the network itself even
+  // after its rows in `old_networks` have been deleted.
   const ipam::AuditQuery own{.limit = found.limit(),
                              .before = ipam::AuditId(found.end()),
                              .from = ipam::AuditId(found.begin()),
@@ -31,7 +31,8 @@ void find_network(sqlite::Connection& connection, AuditPlaces& places, ipam::Net
     found.add(entry.id.value());
 }
 
-// Returns one set of places for each condition of the query, and one for its VRFs.
+// Converts the query to index keys (Place). The result has one set of keys for each condition, and
+// one set for the query's VRFs.
 std::vector<std::vector<Place>> sets_of_places(const ipam::AuditPlacesQuery& wanted) {
   std::vector<std::vector<Place>> sets;
   for (const ipam::AuditCondition& condition : wanted.conditions) {
@@ -65,7 +66,8 @@ void Database::find_address(const ipam::AuditPlacesQuery& wanted, NewestIds& fou
   }
 }
 
-// Returns false if the index cannot narrow the search.
+// Adds the ids of the audit entries that may match `wanted` to `found`, using the index. Returns
+// false if the index cannot narrow the search.
 bool Database::find_places(const ipam::AuditPlacesQuery& wanted, NewestIds& found) {
   AuditPlaces& places = audit_.value().places();
   places.flush();

@@ -1,4 +1,4 @@
-// Defines the values that the database, its copies and the store exchange.
+// Defines the types that are passed between Database, StateStore and the code that copies state.db.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +17,8 @@ struct Position {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   base::Bytes configuration;
-  // A command version that all members support at this position. When a file is written or
-  // installed at this position, the migrations up to that version are run. The value itself is not
+  // A command version that all cluster members support at this log position. Writing or installing
+  // state.db at this position runs the migrations up to this version. The value itself is not
   // stored.
   ipam::CommandVersion command_version = 0;
 };
@@ -31,11 +31,11 @@ struct Loaded {
   std::optional<ipam::AuditEntry> last_audit_entry = {};
 };
 
-// Says whether a thread of the store or the caller of perform_due() does the work.
+// Selects who does the store's work: the store's own thread, or the caller of perform_due().
 enum class Execution : std::uint8_t { thread, caller };
 
-// This advice is appended to every error that means that state.db is lost. A caller may replace it
-// with different advice.
+// The advice that is appended to every error about a lost state.db. A caller may replace it with
+// more specific advice.
 inline constexpr std::string_view lost_database_remedy =
     "Move the data directory away. Then restore a backup, or add the node to the cluster under a "
     "new node id.";

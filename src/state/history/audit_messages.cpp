@@ -93,7 +93,8 @@ void AuditMessages::attach(std::vector<ipam::AuditEntry>& entries, const ipam::A
 
 std::set<std::uint64_t> AuditMessages::search(const ipam::AuditQuery& query, std::uint64_t begin,
                                               std::uint64_t end) {
-  // The newest message may reach beyond `end`.
+  // Select the messages that overlap the id range, newest first. The subquery also includes a
+  // message whose entries start before `end` and continue past it.
   sqlite::Statement rows = connection_.prepare(
       "SELECT * FROM audit_messages WHERE last_entry >= ?1 AND first_entry < ?2 AND last_entry <= "
       "coalesce((SELECT min(last_entry) FROM audit_messages WHERE last_entry >= ?2), ?2) "

@@ -1,7 +1,7 @@
-// The table `audit_messages`, which format 14 adds for the messages of writes. Each message is
-// stored once, with the range of the write's audit entries, and a write without a message stores
-// nothing. The hash of each of those audit entries covers the message. Used on the thread that owns
-// the connection.
+// Reads and writes the table `audit_messages` (format 14), which holds the optional message that a
+// client attaches to a write. A message is stored once, together with the id range of the write's
+// audit entries. The hash of each of those entries covers the message. Use this code on the thread
+// that owns the connection.
 #pragma once
 
 #include <cstdint>
@@ -30,9 +30,10 @@ struct StoredMessage {
   bool is_visible_in(const std::vector<ipam::VrfId>& readable) const;
 };
 
-// Returns the message among the changes of one write, without its VRFs.
+// Returns the message of the write that made `changes`, or nullopt if the write has no message. The
+// result's `vrfs` is left empty.
 std::optional<StoredMessage> find_message(const std::vector<ipam::Change>& changes);
-// Throws Damage if the row is invalid.
+// Decodes a row of `audit_messages`. Throws Damage if the row is invalid.
 StoredMessage read_message(const Row& row);
 
 // Finds the messages of audit entries. If the ids are requested in ascending order, each message
@@ -41,13 +42,15 @@ class MessageLookup {
  public:
   explicit MessageLookup(sqlite::Connection& connection);
 
-  // Returns nullptr if the entry has no message. The result is valid until the next call.
+  // Returns the message of this audit entry, or nullptr if it has none. The pointer is valid until
+  // the next call.
   const StoredMessage* find(ipam::AuditId entry);
 
  private:
   sqlite::Statement select_;
   std::optional<std::uint64_t> searched_from_;
-  std::optional<StoredMessage> next_;  // the first message that ends at or after `searched_from_`
+  // The first message whose last entry has the id `searched_from_` or a higher id.
+  std::optional<StoredMessage> next_;
 };
 
 class AuditMessages {
@@ -57,12 +60,12 @@ class AuditMessages {
   void write(const StoredMessage& message);
   // Deletes the messages whose entries have all been deleted.
   void forget_deleted();
-  // Adds the messages to the entries that the query returned, except the messages that its reader
-  // may not see.
+  // Fills in the message of each entry in `entries`. A message is omitted if the reader who made
+  // `query` may not see it.
   void attach(std::vector<ipam::AuditEntry>& entries, const ipam::AuditQuery& query);
-  // Returns the newest entries from `begin` up to but not including `end` whose message contains
-  // the query's text. If the search stops early, the result also includes the entry at which it
-  // stopped, so that the next search can continue there.
+  // Returns the ids of the newest audit entries in [begin, end) whose message contains
+  // query.message_text. The search may stop early to limit its time. The result then also includes
+  // the id at which it stopped, so that the next search can continue there.
   std::set<std::uint64_t> search(const ipam::AuditQuery& query, std::uint64_t begin,
                                  std::uint64_t end);
 

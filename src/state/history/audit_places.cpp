@@ -13,20 +13,23 @@ namespace {
 constexpr std::uint64_t entries_per_block = 64;
 constexpr std::int64_t kind_of_vrf = 1;
 constexpr std::int64_t kind_of_cover = 2;
-// The kind of a field is this plus the AuditField's value.
+// For an AuditField, Place::kind is this constant plus the numeric value of the field.
 constexpr std::int64_t kind_of_fields = 10;
-// The kind of a network is one of these constants plus its prefix length, which is capped at 64.
+// For a network, Place::kind is one of these two constants plus the prefix length. The length is
+// capped at prefix_bits_max.
 constexpr std::int64_t kind_of_ipv4 = 100;
 constexpr std::int64_t kind_of_ipv6 = 200;
 constexpr int prefix_bits_max = 64;
-// The maximum number of overlapping networks to look up, each of which costs one search. With more
-// networks, most entries of the log are likely to match anyway.
+// The maximum number of networks that networks_around() returns, because each network costs one
+// index search. If more networks overlap a prefix, most audit entries probably match anyway.
 constexpr std::size_t networks_around_max = 2000;
-// One search for several sets of places reads about this many rows, which takes milliseconds.
+// The approximate limit on the rows that one call of find_in_all() reads. Reading them takes a few
+// milliseconds.
 constexpr std::size_t intersected_rows_max = 5000;
 constexpr int place_checksum_column = 5;
 
-// The leading bits of an address, shifted so that SQLite's signed order is that of the addresses.
+// Returns an IPv4 address, or the first 64 bits of an IPv6 address, as a signed integer. The top
+// bit of an IPv6 address is flipped, so that SQLite sorts the integers in address order.
 std::int64_t leading_bits(const ipam::Address& address) {
   if (address.family == ipam::Family::ipv4) return static_cast<std::int64_t>(address.value);
   return static_cast<std::int64_t>(static_cast<std::uint64_t>(address.value >> 64) ^ (1ULL << 63));
@@ -94,8 +97,8 @@ void AuditPlaces::add(ipam::AuditId entry, const Place& place) {
   bits |= std::uint64_t{1} << (entry.value() % entries_per_block);
 }
 
-// Returns the stored bits of the place in the current block. For a damaged row it returns all bits,
-// which is safe because searches tolerate false matches.
+// Returns the stored bitmap of `place` for the current block of audit entries. If the row is
+// damaged, all bits are set. That is safe because searches tolerate false matches.
 std::uint64_t AuditPlaces::stored_bits(const Place& place) {
   std::uint64_t bits = 0;
   select_.start(place.kind, place.value, place.network_id, block_, block_);
@@ -152,8 +155,8 @@ AuditPlaces::Block AuditPlaces::newest_block(const std::vector<Place>& places,
   return newest;
 }
 
-// Each set in turn skips the blocks in which it has no entries, so the cost depends on the set with
-// the fewest entries.
+// Intersects the sets, from the newest block to the oldest. Each set skips the blocks in which it
+// has no entries, so the cost depends on the smallest set.
 void AuditPlaces::find_in_all(const std::vector<std::vector<Place>>& sets, NewestIds& found) {
   ASSERT(waiting_.empty() && !sets.empty() && found.end() > 0);
   std::uint64_t block = (found.end() - 1) / entries_per_block;

@@ -1,8 +1,8 @@
-// The index that finds the audit entries of a place, from format 12 on. A place is an address, a
-// network, a VRF or a value of an AuditField. A row of `audit_places` has a place and a block of 64
-// consecutive entries, with one bit for each entry that concerns the place. A row for each entry
-// was rejected, because allocations in one network would then write 64 times as many rows. Only
-// Database uses it.
+// The search index of the audit log, which exists from format 12 on. Its key is called a place, and
+// is an address, a network, a VRF or a value of an AuditField. Each row of `audit_places` covers
+// one place and one block of 64 consecutive audit entries. The row has one bit for each entry,
+// which is set if the entry concerns the place. So 64 allocations in one network need one row
+// instead of 64. Only Database uses this index.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +18,8 @@
 
 namespace state {
 
-// The first three columns of a row of `audit_places`. The values of `kind` are written to disk, so
-// a value must never be reused.
+// The key of the index, which is stored in the first three columns of `audit_places`. The values of
+// `kind` are written to disk, so their meanings must never change.
 struct Place {
   // The kind 0 marks an entry whose place is unknown. Every search finds such an entry.
   std::int64_t kind = 0;
@@ -27,9 +27,9 @@ struct Place {
   std::int64_t network_id = 0;
 
   static Place of_vrf(ipam::VrfId vrf);
-  // The place of the smallest prefix around an allocation or a reservation, or of a network with a
-  // single address. The entry that created an allocation is not indexed this way, because it can be
-  // found through the table `allocations`.
+  // Returns the place for the smallest prefix that contains an allocation or a reservation. It is
+  // also used for a network with a single address. The entry that created an allocation is not
+  // indexed under this place, because the table `allocations` already leads to that entry.
   static Place of_cover(std::uint64_t cover_key);
   // The place of a network and its contents. `prefix` is the network's prefix at the time of the
   // entry.
@@ -41,14 +41,15 @@ struct Place {
   friend bool operator==(const Place&, const Place&) = default;
 };
 
-// Collects the highest ids from `begin` up to but not including `end`.
+// Collects the highest audit entry ids in the range [begin, end), up to `limit` ids.
 class NewestIds {
  public:
   NewestIds(std::uint64_t begin, std::uint64_t end, std::size_t limit)
       : begin_(begin), end_(end), limit_(limit) {}
 
   void add(std::uint64_t id);
-  // Ends the search early. This id becomes the lowest one, so that the next search begins below it.
+  // Ends the search early at `id`. Adds `id` to the result and drops all lower ids, so that the
+  // next search continues below `id`.
   void stop_at(std::uint64_t id);
   // Returns the lowest id that can still be added to the result.
   std::uint64_t begin() const { return begin_; }
@@ -67,7 +68,8 @@ class AuditPlaces {
  public:
   explicit AuditPlaces(sqlite::Connection& connection);
 
-  // Sets the id of the next audit entry, which avoids lookups of blocks that cannot have rows yet.
+  // Tells the index the id of the next audit entry. The index then skips lookups of later blocks,
+  // which cannot have rows yet.
   void set_next_entry(std::uint64_t entry);
   // Buffers the entry in memory. Call flush() before a commit or a search.
   void add(ipam::AuditId entry, const Place& place);
@@ -76,7 +78,8 @@ class AuditPlaces {
   void forget_before(std::uint64_t entry);
 
   void find(const Place& place, NewestIds& found);
-  // Finds the entries that concern at least one place of every set.
+  // Adds the audit entries that match all `sets` to `found`. An entry matches a set if it concerns
+  // at least one place in that set.
   void find_in_all(const std::vector<std::vector<Place>>& sets, NewestIds& found);
   // Returns the networks that have ever overlapped the prefix, or nullopt if there are too many.
   std::optional<std::vector<Place>> networks_around(const ipam::Prefix& prefix);
@@ -88,14 +91,14 @@ class AuditPlaces {
   };
 
   std::uint64_t stored_bits(const Place& place);
-  // Returns the highest block, up to `highest`, that has an entry for one of the places. If there
-  // is none, the result has no bits set.
+  // Returns the newest block that has an entry for any of the places. Blocks above `highest` are
+  // ignored. If there is no such block, the result has no bits set.
   Block newest_block(const std::vector<Place>& places, std::uint64_t highest);
 
   sqlite::Statement put_, select_, select_next_, delete_;
-  std::uint64_t block_ = 0;  // the block of the entries that wait for flush()
+  std::uint64_t block_ = 0;  // The number of the block that the entries in waiting_ belong to.
   std::vector<std::pair<Place, std::uint64_t>> waiting_;
-  std::uint64_t last_stored_block_;  // No later block has a row.
+  std::uint64_t last_stored_block_;  // The table has no rows for blocks after this one.
 };
 
 }  // namespace state

@@ -13,8 +13,8 @@ namespace {
 
 constexpr std::size_t cached_networks_max = 65'536;
 
-// Returns the entry's object if it is a network, an allocation or a reservation. VRFs, VLANs and
-// labels have no place in the address space.
+// Returns the id of the object that the audit entry is about, if that object is a network, an
+// allocation or a reservation. Returns nullopt for VRFs, VLANs and labels, which have no addresses.
 std::optional<ipam::ObjectId> placed_object_of(const ipam::AuditEntry& entry) {
   const auto id = ipam::parse_object_id(entry.resource);
   const bool has_place =
@@ -28,7 +28,7 @@ bool changes_network(const ipam::Change& change) {
          std::holds_alternative<ipam::NetworkDeleted>(change);
 }
 
-// Whether the change can give an allocation another site or tenant.
+// Returns whether the change can alter the site or the tenant of an allocation.
 bool may_relabel(const ipam::Change& change) {
   const auto* const appended = std::get_if<ipam::AuditAppended>(&change);
   if (appended == nullptr) return false;
@@ -36,7 +36,7 @@ bool may_relabel(const ipam::Change& change) {
   return action == "allocation_updated" || action == "label_updated" || action == "label_deleted";
 }
 
-// Returns the places of the site and the tenant.
+// Returns the index keys (Place) for the site and the tenant in `metadata`.
 std::vector<Place> label_places(const ipam::Metadata& metadata) {
   std::vector<Place> places;
   for (const auto& [key, value] : metadata) {
@@ -48,7 +48,8 @@ std::vector<Place> label_places(const ipam::Metadata& metadata) {
 
 }  // namespace
 
-// The final versions of the objects that a write has created. They have no earlier version.
+// The objects that one write created, by id. Each pointer refers to the object's state at the end
+// of the write.
 struct AuditTables::NewObjects {
   std::unordered_map<std::uint64_t, const ipam::Network*> networks;
   std::unordered_map<std::uint64_t, const ipam::Allocation*> allocations;
@@ -94,12 +95,13 @@ void AuditTables::flush() {
           as_blob(cut_.hash), as_blob(first_hash_), first_time_, indexed_from_);
 }
 
-// ---- the cut ----
+// ---- deleting old entries ----
 
 void AuditTables::cut(const ipam::AuditCut& cut) {
   ASSERT(cut.id > cut_.id);
   if (!cut_.id) {
-    // This row was verified when the node started.
+    // Remember the hash and time of the first audit entry before it is deleted. Its row was already
+    // verified when the node started.
     sqlite::Statement row = connection_.prepare(fmt::format("{} WHERE id=1", select_audit_sql));
     if (!row.step()) throw Damage("audit-1 is missing from the audit log");
     const ipam::AuditEntry first = read_audit(row);
@@ -191,8 +193,8 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
       if (network) places_.add(entry.id, Place::of_network(network->id, network->prefix));
       if (network) add_labels(entry.id, ipam::metadata_of(*network));
       add_labels(entry.id, ipam::metadata_of(one));
-      // A released or expired allocation can outlive its network, or lie outside the network after
-      // that was resized.
+      // Also index the entry under the object's own addresses if its network does not contain them.
+      // That happens to a released or expired allocation after its network was deleted or resized.
       if (!network || !network->prefix.contains(cover))
         places_.add(entry.id, Place::of_network(one.network_id, cover));
     } else if constexpr (requires { one.metadata; }) {
@@ -205,7 +207,8 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
 // Indexes the entry by the versions of its object before and after the write. GET /history uses the
 // same versions to decide whether the entry matches.
 void AuditTables::add_by_versions(const ipam::AuditEntry& entry, ObjectVersions& versions) {
-  // Readers of every VRF see this entry, so every search must find it.
+  // Index a gap_end entry under the empty Place, which every search finds. Such an entry is visible
+  // to the readers of every VRF.
   if (entry.action == ipam::gap_end_action) places_.add(entry.id, Place());
   const auto id = ipam::parse_object_id(entry.resource);
   if (!id) return;
@@ -218,8 +221,9 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
                         std::set<ipam::VrfId>* vrfs) {
   vrfs_of_write_.reset();
   if (vrfs != nullptr) vrfs_of_write_.emplace();
-  // An allocation moves only in a write that changes a network. In any other write, the change that
-  // precedes an audit entry shows where the allocation is, so no old version has to be read.
+  // Allocations can move to another network only if the write changes a network. In all other
+  // writes, the change just before an audit entry gives the allocation's network, so no old version
+  // has to be read.
   const bool may_move = std::ranges::any_of(changes, changes_network);
   const bool has_same_labels = std::ranges::none_of(changes, may_relabel);
   NewObjects created;
@@ -252,14 +256,17 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
     if (appended == nullptr) continue;
     add_actor_and_action(appended->entry);
     const auto id = placed_object_of(appended->entry);
-    // The last entry of an undo only summarizes the other entries, so it does not affect the set of
-    // VRFs.
+    // An entry without a network, allocation or reservation means that the write is not limited to
+    // certain VRFs. The final entry of an undo is an exception, because it only summarizes the
+    // other entries.
     if (!id && appended->entry.action != ipam::undone_action) vrfs_of_write_.reset();
     try {
       if (id && add_from_changes(appended->entry, *id)) continue;
       if (id) flush_rows();
       add_by_versions(appended->entry, versions);
-    } catch (const Damage&) {  // The damage is reported by the first query that needs the row.
+    } catch (const Damage&) {
+      // Index the entry under the empty Place, which every search finds. The first query that needs
+      // the damaged row reports the damage.
       connection_.reset_statements();
       places_.add(appended->entry.id, Place());
       vrfs_of_write_.reset();

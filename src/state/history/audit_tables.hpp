@@ -1,13 +1,14 @@
-// The tables of format 12, which keep the audit log bounded and searchable.
+// Manages the two tables that format 12 adds for deleting old audit entries and for searching the
+// audit log.
 //
-// `audit_meta` has the checkpoint of the latest cut, which is the point up to which old entries
-// were deleted. The entry at the cut stays in `audit` until the next cut, so that its successor has
-// a previous hash, but no query returns it. The row also has the hash and time of the very first
-// entry, which identify the cluster.
+// A cut deletes all audit entries up to a certain entry. `audit_meta` stores the position and hash
+// of the latest cut. The entry at the cut stays in the table `audit`, because the next entry's hash
+// depends on it, but no query returns it. `audit_meta` also stores the hash and time of the very
+// first entry, which identify the cluster.
 //
-// `audit_places` is the index of audit_places.hpp. A migration must not take long, so the entries
-// that existed before the migration are indexed later in small steps, newest first. Only Database
-// uses this class.
+// `audit_places` is the search index (audit_places.hpp). The migration to format 12 must be fast,
+// so existing entries are indexed afterwards in small steps, newest first. Only Database uses this
+// class.
 #pragma once
 
 #include <functional>
@@ -27,26 +28,27 @@ class AuditTables {
  public:
   explicit AuditTables(sqlite::Connection& connection);
 
-  // Must be called once, in the transaction of the migration.
+  // Initializes the new tables. Call this once, in the transaction that migrates to format 12.
   void begin(std::uint64_t next_entry);
   void read_meta(ipam::Counters& counters);
   // Writes the buffered changes. Call this before a commit.
   void flush();
 
-  // ---- the cut ----
+  // ---- deleting old entries ----
   void cut(const ipam::AuditCut& cut);
   // Returns the id, time and hash of the very first audit entry if a cut has deleted it, and
   // otherwise nullopt.
   std::optional<ipam::AuditEntry> cut_first_entry() const;
-  // Deletes at most this many entries before the cut, and returns true if more are left.
+  // Deletes up to `rows_max` audit entries that are older than the cut. Returns true if more such
+  // entries remain.
   bool delete_cut_entries(std::size_t rows_max);
 
   // ---- the index ----
   //
-  // Indexes the audit entries among the changes of one write, which the tables must already hold.
-  // `before` holds the counters before the write, and `flush_rows` makes buffered rows readable.
-  // Unless `vrfs` is nullptr, it receives the VRFs that the write affects, or an empty set if the
-  // write also affects something that belongs to no VRF.
+  // Indexes the audit entries in `changes`, which come from one write. The changes must already
+  // have been written to the tables. `before` holds the counters before the write. `flush_rows`
+  // writes buffered rows so that they can be read. If `vrfs` is not nullptr, it receives the VRFs
+  // that the write affects. That set is empty if the write also affects an object outside any VRF.
   void index(const std::vector<ipam::Change>& changes, const ipam::Counters& before,
              ObjectVersions& versions, const std::function<void()>& flush_rows,
              std::set<ipam::VrfId>* vrfs = nullptr);
@@ -81,8 +83,10 @@ class AuditTables {
   ipam::TimeMs first_time_ = 0;
   std::uint64_t indexed_from_ = 1;
   bool has_new_meta_ = false;
-  std::unordered_map<std::uint64_t, NetworkPlaces> networks_;  // a cache, by id
-  // This is set only if the caller of index() asks for the VRFs.
+  // A cache of each network's index keys, by network id.
+  std::unordered_map<std::uint64_t, NetworkPlaces> networks_;
+  // The VRFs that the current write affects. They are collected only if the caller of index()
+  // passes `vrfs`.
   std::optional<std::set<ipam::VrfId>> vrfs_of_write_;
 };
 

@@ -27,7 +27,8 @@ void CatalogTables::read_meta(ipam::Counters& counters) {
 }
 
 void CatalogTables::begin_history(ipam::Revision last, const ipam::Counters& counters) {
-  // If there never was a reservation, no history is missing.
+  // The history of reservations is complete from the start if no reservation was ever created.
+  // Otherwise it begins at the migration.
   history_begins_ = counters.next_reservation == 1 ? ipam::Revision() : last;
   write_meta(counters);
 }

@@ -1,5 +1,6 @@
-// The tables of the CatalogKinds with their history, the history of reservations, and
-// `catalog_meta`, which holds the counters of VLANs and labels. Database owns it from format 9 on.
+// Manages the tables that format 9 adds: VLANs and labels with their history, the history of
+// reservations, and `catalog_meta`. `catalog_meta` holds the id counters of VLANs and labels.
+// Database owns this object.
 #pragma once
 
 #include <optional>
@@ -15,19 +16,22 @@ class CatalogTables {
   // The connection must outlive this object.
   explicit CatalogTables(sqlite::Connection& connection);
 
-  // Prepares the tables that this format has. It must be called again after a migration.
+  // Prepares the SQL statements for the tables that exist in `format`. Call this again after a
+  // migration.
   void open(std::int32_t format);
 
   // Reads the counters of VLANs and labels into `counters`. Throws Damage.
   void read_meta(ipam::Counters& counters);
-  // Must be called after the migration. `last` is the last revision that was written before it.
+  // Records the revision at which the history of reservations begins. Call this after the migration
+  // to format 9. `last` is the last revision before the migration.
   void begin_history(ipam::Revision last, const ipam::Counters& counters);
   // Writes the counters if they have changed.
   void write_meta(const ipam::Counters& counters);
-  // Before this revision, changes of reservations left no old versions.
+  // Returns the revision at which the history of reservations begins. Older versions of
+  // reservations were not stored.
   ipam::Revision history_begins() const { return history_begins_; }
 
-  // The result is empty if the format of the file lacks the table.
+  // Returns the table for this record type, or nullopt if the file's format does not have it.
   template <ipam::CatalogRecord Record>
   std::optional<RecordTable<Record>>& table() {
     return std::get<OptionalTable<Record>>(tables_);

@@ -5,8 +5,8 @@
 namespace state {
 namespace {
 
-// Finds the current id of an object that undos have restored, by following the audit entries that
-// record each new id. Such an entry is always the last entry about the former id.
+// Returns the current id of an object. An undo restores a deleted object under a new id, and
+// records the new id in the last audit entry about the old id. This function follows those entries.
 ipam::ObjectId latest_id(sqlite::Statement& last_entry, ipam::ObjectId id) {
   while (true) {
     const std::string resource = ipam::to_string(id);

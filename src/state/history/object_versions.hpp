@@ -17,10 +17,10 @@ struct ObjectVersions {
   Versions<ipam::Vrf>& vrfs;
   Versions<ipam::Network>& networks;
   Versions<ipam::Allocation>& allocations;
-  CatalogTables* catalog;  // nullptr before format 9
+  CatalogTables* catalog;  // This is nullptr if the file's format is older than 9.
   ipam::Revision oldest;
 
-  // Returns nullptr if the format of the file has no history of this kind.
+  // Returns the history table for this record type, or nullptr if the file's format has none.
   template <ipam::PlanRecord Record>
   Versions<Record>* of() {
     if constexpr (std::is_same_v<Record, ipam::Vrf>)

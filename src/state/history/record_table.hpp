@@ -1,5 +1,5 @@
-// The table of one CatalogRecord, together with its history. CatalogTables owns one for each kind
-// that the format of the file has. Used on the thread of state.db.
+// The table and the history table for one type of CatalogRecord (VLANs or labels). CatalogTables
+// owns one RecordTable for each type that the file's format supports. Used on the state.db thread.
 #pragma once
 
 #include <fmt/format.h>
@@ -22,7 +22,8 @@ class RecordTable {
         put_(connection.prepare(put_sql())),
         delete_(connection.prepare(fmt::format("DELETE FROM {} WHERE id=?", table))) {}
 
-  // `before` holds the counters before the log entry with this revision.
+  // Stores the record and keeps its previous version as history. `before` holds the id counters as
+  // they were before the log entry `revision`.
   void write(const Record& record, std::uint64_t revision, const ipam::Counters& before) {
     keep_version(record.id, revision, before);
     put(put_, record);

@@ -44,7 +44,8 @@ void GrantRows::write(const ipam::Token& token) {
   if (!token.groups.empty())
     put_row(put_groups_, "token_groups", token.id.value(), to_json(token.groups));
   if (!token.owner) return;
-  // Only the tokens of people can lose their groups, which happens when the person signs in again.
+  // Delete the stored groups if the token no longer has any. This can happen only to a person's
+  // token, when the person signs in again.
   if (token.groups.empty()) delete_groups_.run(token.id.value());
   const ipam::TokenOwner& owner = *token.owner;
   put_row(put_owner_, "token_owners", token.id.value(), owner.identity, owner.subject, owner.name,

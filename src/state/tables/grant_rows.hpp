@@ -1,7 +1,7 @@
-// The tables that format 13 adds (migrations.cpp). `grants` has no history. `token_groups` has a
-// row for each token that is in a group, `token_owners` has one for each session and personal
-// token, and `grant_meta` has one row once a grant id was used.
-// Database owns this from that format on.
+// Reads and writes the tables that format 13 adds (migrations.cpp). `grants` holds the current
+// grants, without history. `token_groups` has a row for each token that is in a group.
+// `token_owners` has a row for each session and each personal token. `grant_meta` holds the next
+// grant id, and is empty until the first grant is created. Database owns this object.
 #pragma once
 
 #include <cstdint>
@@ -23,10 +23,11 @@ class GrantRows {
   // These two store and delete the groups and the owner of a token.
   void write(const ipam::Token& token);
   void erase(ipam::TokenId id);
-  // Writes the counter if it has changed.
+  // Writes the next grant id to `grant_meta` if that id has changed.
   void write_meta(const ipam::Counters& counters);
 
-  // These two throw Damage.
+  // These two functions read stored values into their argument. They throw Damage if a row is
+  // invalid.
   void read_meta(ipam::Counters& counters);
   void read_groups_and_owner(ipam::Token& token);
 
@@ -37,7 +38,7 @@ class GrantRows {
   std::uint64_t next_grant_ = 1;  // the value stored in `grant_meta`
 };
 
-// These throw Damage if a value or the checksum is wrong.
+// These functions decode one row. They throw Damage if a value or the checksum is wrong.
 ipam::Grant read_grant(const Row& row);
 std::vector<std::string> read_token_groups(const Row& row);
 ipam::TokenOwner read_token_owner(const Row& row);

@@ -1,7 +1,7 @@
-// The encoding of the column `records` of table `outcomes` (key_rows.hpp). The records follow each
-// other in revision order. Each has the fields of ipam::KeyRecord in their order (base/bytes.hpp).
-// The revision and the retention are varints, and the other numbers have eight bytes. This code
-// does no I/O.
+// Encodes and decodes the idempotency keys in the column `records` of the table `outcomes`
+// (key_rows.hpp). The records are concatenated in revision order. Each record has the fields of
+// ipam::KeyRecord in declaration order, encoded as in base/bytes.hpp. The revision and the
+// retention are varints, and the other numbers have eight bytes. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -21,7 +21,8 @@ struct StoredKey {
   base::BytesView encoded;  // This is the whole record.
 };
 
-// Stops and returns false at the first record that is invalid or out of order.
+// Calls `visit` for each record. Stops and returns false at the first record that is invalid or out
+// of order.
 bool read_key_records(base::BytesView records, const std::function<void(const StoredKey&)>& visit);
 
 }  // namespace state

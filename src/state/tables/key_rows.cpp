@@ -12,7 +12,8 @@
 namespace state {
 namespace {
 
-// A row of this size fits into a page of 4 KiB. A larger record gets a row of its own.
+// The maximum size of the records in one row, chosen so that the row fits into a 4 KiB page. A
+// single record that is larger gets its own row.
 constexpr std::size_t records_bytes_max = 4032;
 
 [[noreturn]] void damaged_key(ipam::Revision revision, std::string_view what) {
@@ -60,7 +61,8 @@ void KeyRows::write(const ipam::KeyRecord& record) {
   open_row_.last_revision = record.revision;
 }
 
-// Moves the first `bytes` of the open row into the table.
+// Inserts the first `bytes` bytes of the buffered records (open_row_) into the table as one row,
+// and removes them from the buffer.
 void KeyRows::insert_open_row(std::size_t bytes) {
   if (bytes == 0) return;
   put_row(insert_, "outcomes", open_row_.last_revision.value(),

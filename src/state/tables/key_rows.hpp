@@ -1,5 +1,6 @@
-// The tables `outcomes` and `clock_offsets`, which format 11 adds (migrations.cpp). They hold the
-// idempotency keys of command version 3 and later (ipam::KeyRecord).
+// Reads and writes the tables `outcomes` and `clock_offsets`, which format 11 adds
+// (migrations.cpp). They hold the idempotency keys (ipam::KeyRecord) that are stored by commands
+// with CommandVersion 3 or later.
 //
 // A row of `outcomes` holds up to a page of records (key_records.hpp), so most keys are written and
 // deleted without a separate SQL statement. A row's `last_revision` is the highest revision that
@@ -26,11 +27,11 @@ class KeyRows {
   void write(const ipam::KeyRecord& record);
   void write(const ipam::ClockOffset& offset);
   void erase(ipam::Revision revision) { erased_.push_back(revision); }
-  // Performs the buffered writes and deletions. Call it before a commit. It throws Damage rather
-  // than give a damaged row a new checksum.
+  // Performs the buffered writes and deletions. Call this before a commit. It throws Damage if it
+  // would have to rewrite a damaged row, because a new checksum would hide the damage.
   void flush();
 
-  // These throw Damage if a row is wrong or a key is missing.
+  // These two functions throw Damage if a row is invalid or an idempotency key is missing.
   ipam::EncodedOutcome outcome_of(ipam::Revision revision);
   void load(ipam::StateMachine& machine, ipam::Revision last_applied);
 
@@ -41,12 +42,13 @@ class KeyRows {
   };
 
   void insert_open_row(std::size_t bytes);
-  // Returns the row that would hold this revision. It has no records if there is no such row.
+  // Returns the row whose range of revisions includes `revision`. If there is no such row, the
+  // result has no records.
   KeyRow row_of(ipam::Revision revision);
 
   sqlite::Connection& connection_;
   sqlite::Statement insert_, replace_, delete_, select_, put_offset_;
-  KeyRow open_row_;  // collects the records that are not in the table yet
+  KeyRow open_row_;  // Buffers the records that are not in the table yet.
   std::vector<ipam::Revision> erased_;
 };
 

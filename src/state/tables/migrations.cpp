@@ -6,8 +6,9 @@
 namespace state {
 namespace {
 
-// Add rows at the end, and raise the size. Never change the SQL of a released row, not even its
-// white space, because verification compares the schema of a file with the text of this SQL.
+// The list of migrations. Add a new migration at the end, and increase the array size. Never change
+// the SQL of a released migration, not even its white space, because verification compares a file's
+// schema with this text.
 constexpr std::array<Migration, 6> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
@@ -84,7 +85,7 @@ constexpr std::array<Migration, 6> migration_table = {{
                               message TEXT NOT NULL, vrfs TEXT NOT NULL, crc INTEGER NOT NULL);)"},
 }};
 
-// Released binaries with this command version can open only format_first.
+// The highest command version whose released binaries can open only format_first.
 constexpr ipam::CommandVersion last_version_of_first_format = 2;
 
 static_assert(std::ranges::is_sorted(migration_table, {}, &Migration::command_version));

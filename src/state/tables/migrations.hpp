@@ -1,5 +1,6 @@
-// The migrations of state.db. Each one raises the format by one, and belongs to the command version
-// that needs it. README.md explains when a migration runs and how to add one.
+// The schema migrations of state.db. Each migration increases the file's format number by one, and
+// is tied to the command version that needs the new format. README.md explains when a migration
+// runs and how to add one.
 #pragma once
 
 #include <cstdint>
@@ -20,21 +21,23 @@ inline constexpr std::int32_t format_with_audit_tables = 12;  // audit_tables.hp
 inline constexpr std::int32_t format_with_grants = 13;        // grant_rows.hpp
 inline constexpr std::int32_t format_with_messages = 14;      // audit_messages.hpp
 
-// Returns the first format with the tables of a CatalogRecord, which the type of the id selects.
+// Returns the first format that has the table for VLANs or for labels. The argument's type selects
+// the table, and its value is unused.
 constexpr std::int32_t format_with_table(ipam::VlanId) { return format_with_catalog; }
 constexpr std::int32_t format_with_table(ipam::LabelId) { return format_with_catalog; }
 
 struct Migration {
   ipam::CommandVersion command_version = 0;
-  // Any number of statements, without transaction control. A statement that writes rows computes
-  // their last column with row_checksum('table', value, ...).
+  // The SQL statements of the migration, without BEGIN or COMMIT. A statement that writes rows must
+  // compute the checksum column with row_checksum('table', value, ...).
   std::string_view sql;
 };
 
-// The first element leads to format_first + 1, the second to format_first + 2, and so on.
+// A list of migrations in order. The first one migrates a file to format_first + 1, the second to
+// format_first + 2, and so on.
 using Migrations = std::span<const Migration>;
 
-// The migrations of this binary. Tests append their own.
+// Returns the migrations that this binary knows. Tests extend this list with their own migrations.
 Migrations known_migrations();
 
 }  // namespace state

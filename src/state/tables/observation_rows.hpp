@@ -1,6 +1,7 @@
-// The table `observations`, which format 10 adds (migrations.cpp). It has no history. `sort_key` is
-// the family and the address in network byte order, so that one statement deletes a range. Days
-// count from 1970, and an absent MAC address is NULL. Database owns this from that format on.
+// Writes the table `observations`, which format 10 adds (migrations.cpp). The table has no history.
+// `sort_key` is the address family followed by the address in network byte order, so one statement
+// can delete an address range. Dates are stored as days since 1970, and an unknown MAC address as
+// NULL. Database owns this object.
 #pragma once
 
 #include "ipam/model/change.hpp"
@@ -22,7 +23,7 @@ class ObservationRows {
   sqlite::Statement put_, delete_range_, delete_vrf_;
 };
 
-// Throws Damage if a value or the checksum is wrong.
+// Decodes a row of `observations`. Throws Damage if a value or the checksum is wrong.
 ipam::Observation read_observation(const Row& row);
 
 }  // namespace state

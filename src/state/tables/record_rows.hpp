@@ -1,7 +1,7 @@
-// Converts between a CatalogRecord and its row. The table is named after the kind's collection. It
-// has one column for each of the record's fields(), in that order, and then the checksum. Ids,
-// numbers, enums and flags are INTEGER columns. Strings are TEXT, and so are tags and metadata,
-// which are stored as JSON. The schemas are in migrations.cpp.
+// Converts between a CatalogRecord (a VLAN or a label) and its database row. The tables are named
+// `vlans` and `labels`. A row has one column for each field in Record::fields(), in that order, and
+// then the checksum. Ids, numbers, enums and flags are INTEGER columns. Strings are TEXT columns.
+// Tags and metadata are stored as JSON in TEXT columns. The schemas are in migrations.cpp.
 //
 // A released table cannot get another column, so a field that is marked with base::since() has no
 // column. The two timestamps of a VLAN or a label are stored next to its metadata (Extended in
@@ -77,7 +77,8 @@ auto to_column([[maybe_unused]] const Record& record, const Value& value) {
     return value.value();
 }
 
-// Returns false if the column holds no value of this type.
+// Reads one column into `value`. Returns false if the column does not hold a valid value of that
+// type.
 template <class Record, class Value>
 bool from_column(const Row& row, int column, [[maybe_unused]] Record& record, Value& value) {
   if constexpr (std::is_same_v<Value, std::string>) {
@@ -113,7 +114,7 @@ void put(sqlite::Statement& statement, const Record& record) {
   });
 }
 
-// Throws Damage if a value or the checksum is wrong.
+// Decodes a record from its row. Throws Damage if a value or the checksum is wrong.
 template <ipam::CatalogRecord Record>
 Record read_record(const Row& row) {
   using Kind = ipam::RecordKind<Record>;

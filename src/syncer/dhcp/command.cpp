@@ -24,8 +24,8 @@ namespace {
 constexpr std::uint64_t reload_interval_seconds_max = 86'400;
 // While a reload is postponed, Kea's state is polled at this interval.
 constexpr std::chrono::milliseconds pair_poll_interval{500};
-// The minimum interval between change events that is requested from the server. Each event causes
-// an export, so the interval limits the load on a busy cluster.
+// The minimum interval between change events, which this command passes to the ipam server. Each
+// event causes an export, so the interval limits the load on a busy cluster.
 constexpr const char* event_interval_ms = "1000";
 
 base::Result<std::uint64_t, cli::UsageError> reload_interval_of(const cli::Arguments& arguments) {
@@ -119,8 +119,9 @@ class Synchronizer {
                             .target = server_.file,
                             .is_single_run = arguments_.has("once")}) {}
 
-  // Synchronizes once. If this member of a Kea high-availability pair must let its partner reload
-  // first, the function waits, because a later run would not know how long the member has waited.
+  // Synchronizes once. In a Kea high-availability pair, this server may have to wait until its
+  // partner has reloaded. The function waits instead of exiting, because a later run would have to
+  // start the wait again.
   cli::CommandResult run_once() {
     auto result = round();
     while (result && result->kind == Installed::Kind::awaiting_turn) {
@@ -223,9 +224,9 @@ class Synchronizer {
     return check_subnets(present, wanted, plan_.questions());
   }
 
-  // Saves the bookmark, which records the revision of the last export. It is saved even if the DHCP
-  // file did not change, so that the revision stays within the server's retained history. After a
-  // failure, the previous bookmark remains until the next round.
+  // Saves the bookmark, which records the revision of the last export. The bookmark is updated even
+  // if the DHCP file did not change, so that its revision stays within the ipam server's retained
+  // history. If saving fails, the previous bookmark remains until the next round.
   void record_bookmark(std::uint64_t revision) {
     const auto bookmark = plan_.bookmark_at(revision);
     std::string problem = bookmark ? "" : bookmark.error().message;
@@ -238,8 +239,8 @@ class Synchronizer {
       warn("the revision was not recorded, so a restore may go unnoticed: " + problem);
   }
 
-  // Runs one round of synchronization and logs its result. A state that is the same as in the
-  // previous round is not logged again.
+  // Runs one round of synchronization and logs its result. A problem is not logged again if the
+  // previous round had the same problem.
   Schedule::Round logged_round() {
     using Kind = Installed::Kind;
     const auto result = round();
@@ -333,11 +334,12 @@ class Synchronizer {
   Installer installer_;
   PlanReader plan_;
   cli::ServiceReporter reporter_;
-  // The revision of the export that the last round received, if it received one.
+  // The revision of the export in the last round, or nullopt if that round received no export.
   std::optional<std::uint64_t> revision_;
   // The sorted warnings about addresses that the last export left out.
   std::vector<std::string> omissions_;
-  // The problem of the last round. It is empty after a success, and unset before the first round.
+  // The error or the reason for a pending reload in the last round. This is an empty string after a
+  // success, and nullopt before the first round.
   std::optional<std::string> problem_;
   // The reason why the last round postponed a reload.
   std::optional<std::string> postponement_;

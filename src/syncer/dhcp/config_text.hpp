@@ -20,16 +20,16 @@ struct FileHost {
   friend auto operator<=>(const FileHost&, const FileHost&) = default;
 };
 
-// Returns the sorted hosts, one for each MAC address outside comments. The file may have the format
-// of Kea, dhcpd or dnsmasq, and it may have been written by hand.
+// Returns one FileHost for each MAC address in the file, in sorted order. Comments are skipped. The
+// file may be in the format of Kea, dhcpd or dnsmasq, and may be written by hand.
 std::vector<FileHost> hosts_in(std::string_view text);
 
-// Returns the comments in which an export lists the addresses that it leaves out, without the
-// comment markers.
+// Returns the text of the "# left out:" comments in an exported file, without the comment markers.
+// Each of these comments describes something that could not be exported.
 std::vector<std::string> left_out_in(std::string_view text);
 
-// Returns the Kea or dhcpd configuration with the names of included files replaced by the names
-// that `replacement_of` returns. Returns nullopt if no name is replaced.
+// Returns a copy of a Kea or dhcpd configuration in which the name of each included file is
+// replaced with `replacement_of(name)`. Returns nullopt if no name was replaced.
 std::optional<std::string> with_includes_replaced(
     std::string_view configuration,
     const std::function<std::optional<std::string>(std::string_view)>& replacement_of);

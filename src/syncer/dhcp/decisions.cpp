@@ -25,7 +25,8 @@ void Schedule::round_ended(Round round, Time now) {
 
 void Schedule::plan_changed() { next_ = std::min(next_, earliest_); }
 
-// The pause prevents a busy loop if exports succeed while the stream keeps failing.
+// Schedules an early round after the change stream was lost. The round still waits for `pause`,
+// which prevents a busy loop if the stream keeps failing.
 void Schedule::stream_lost() { next_ = std::min(next_, ended_ + pause); }
 
 std::string metrics_text(const Gauges& gauges) {

@@ -1,5 +1,5 @@
-// Decides when the next round of `ipam dhcp sync` starts and what the metrics say. This code does
-// no I/O.
+// Schedules the rounds of `ipam dhcp sync` and formats its metrics. A round exports the address
+// plan and installs the result on the DHCP server. This code does no I/O.
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,7 @@
 
 namespace syncer::dhcp {
 
-// Says when the next round starts. Times count from any fixed moment.
+// Computes when the next round starts. All times are measured from an arbitrary fixed moment.
 class Schedule {
  public:
   using Time = std::chrono::milliseconds;

@@ -45,7 +45,7 @@ std::optional<ipam::Prefix> enclosing_subnet(const SubnetServices& subnets, ipam
 struct SubnetChanges {
   // Subnets that disappear, or lose their router or all their pools.
   std::vector<ipam::Prefix> lost;
-  // Maps a new, larger subnet to the present subnets that it replaces.
+  // Maps each new, larger subnet to the existing subnets that it replaces.
   std::map<ipam::Prefix, std::vector<ipam::Prefix>> swallowed;
   // Maps a present subnet to a new, smaller subnet inside it that has no router.
   std::map<ipam::Prefix, ipam::Prefix> unrouted;
@@ -54,7 +54,8 @@ struct SubnetChanges {
 SubnetChanges subnet_changes(const SubnetServices& present, const SubnetServices& wanted) {
   SubnetChanges changes;
   for (const auto& [prefix, before] : present) {
-    // A prefix sorts before the prefixes inside it.
+    // Find the first wanted subnet inside `prefix`. In the sort order, the prefixes inside a prefix
+    // directly follow it.
     auto next = wanted.lower_bound(prefix);
     const auto is_inside = [&wanted, outer = prefix](SubnetServices::const_iterator subnet) {
       return subnet != wanted.end() && outer.contains(subnet->first);

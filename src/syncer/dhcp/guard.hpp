@@ -22,10 +22,12 @@ inline constexpr std::size_t unguarded_removals_max = 10;
 // regardless of the total number of subnets.
 inline constexpr std::size_t unguarded_subnets_max = 10;
 
-// Queries to the address plan that show why the file changed. The checks call them only if they
-// would otherwise refuse the file. An error says why the address plan cannot be read.
+// Callbacks that query the address plan to find out why the DHCP file changed. The checks below
+// call them only when they are about to refuse the file. A callback returns an error if the address
+// plan cannot be read.
 struct PlanQuestions {
-  // Returns those of the hosts whose allocation had an expiry time and has ended.
+  // Returns the subset of the given hosts whose leases have ended. A lease is an allocation with an
+  // expiry time.
   std::function<base::Result<std::set<FileHost>, std::string>(const std::vector<FileHost>&)>
       ended_leases;
   // Returns the networks inside the prefix, including the prefix itself.
@@ -36,15 +38,17 @@ struct PlanQuestions {
 // Each check below compares the `present` file with the `wanted` file. It returns nullopt to accept
 // the change, or else the reason for refusing it and what the user can do.
 
-// Refuses a file that lacks more than half of the present hosts, apart from leases that have ended.
-// A host is identified by its MAC address, so a new IP address is not a removal.
+// Refuses the change if it removes more than half of the hosts. Hosts whose lease has ended are not
+// counted. Hosts are identified by MAC address, so a changed IP address is not a removal.
 std::optional<std::string> check_hosts(std::string_view present, std::string_view wanted,
                                        const PlanQuestions& plan);
 
-// Refuses a Kea file in which a change of tags replaces subnets with their parent, or with children
-// that have no router. Also refuses a file in which many subnets disappear, or lose their router or
-// all their pools. Resizing, splitting or merging a network is accepted, because the old network
-// then no longer exists in the address plan.
+// Refuses a new Kea file in these cases:
+// - A change of tags replaces subnets with their parent network.
+// - A change of tags replaces a subnet with child networks that have no router.
+// - Many subnets disappear, or lose their router or all their pools.
+// Resizing, splitting or merging a network is accepted. These changes are recognized because the
+// old network no longer exists in the address plan.
 std::optional<std::string> check_subnets(std::string_view present, std::string_view wanted,
                                          const PlanQuestions& plan);
 

@@ -38,10 +38,11 @@ Done remove_file(const std::string& path) {
   return base::Ok{};
 }
 
-// Holds temporary copies of the configuration files that include the generated file, directly or
-// indirectly. The copies include the draft of the new file instead, so that the draft can be
-// checked. They are named after the generated file, so that two processes can check the same
-// configuration. The destructor removes them.
+// Holds temporary copies of the DHCP server's configuration files, so that a draft of the generated
+// file can be checked. Each file that includes the generated file, directly or indirectly, is
+// copied and changed to include the draft. The name of each copy is derived from the generated
+// file's name, so that two processes can check the same configuration. The destructor removes the
+// copies.
 class ConfigurationCopies {
  public:
   ConfigurationCopies(const Server& server, const std::string& draft)
@@ -76,9 +77,10 @@ class ConfigurationCopies {
   std::string error_;
 };
 
-// Checks the draft of the new file. A failed reload makes Kea stop serving, so the server's own
-// checker first reads a copy of the main configuration that includes the draft. Kea's config-test
-// command would not notice that the main configuration on disk is broken.
+// Runs the DHCP server's own configuration checker on the draft of the new file, because Kea stops
+// serving after a failed reload. The checker reads a copy of the main configuration that includes
+// the draft. Kea's config-test command is not used, because it would miss errors in the main
+// configuration on disk.
 Done check_draft(const Server& server, const std::string& draft) {
   if (server.configuration.empty()) return base::Ok{};
   const bool is_kea = server.format == transfer::ExportFormat::kea;
@@ -98,8 +100,8 @@ Done check_draft(const Server& server, const std::string& draft) {
                                 checked.error()));
 }
 
-// Returns the path of the control socket in Kea's configuration. Kea places a socket with a
-// relative name in its socket directory.
+// Returns the path of the control socket according to Kea's configuration. A relative name is
+// resolved against Kea's socket directory, as Kea does.
 std::string configured_socket(const KeaSettings& settings) {
   if (settings.socket.empty()) return default_kea_socket;
   const char* const folder = std::getenv("KEA_CONTROL_SOCKET_DIR");
@@ -157,8 +159,8 @@ base::Result<Installed, std::string> Installer::install(const std::string& text,
     return refuse(marked.error());
   if (!draft.finish(true)) return base::fail(draft.error());
 
-  // Kea is updated without a reload only if it is known to have loaded the previous file. After an
-  // interrupted round, that is unknown.
+  // Try to update Kea without a reload, but only if Kea is known to have loaded the previous file.
+  // After an interrupted round, Kea may have loaded either file.
   if (previous && was_in_sync && update_without_reload(*previous, text))
     return Installed{Installed::Kind::updated};
   const auto waiting = reason_to_wait();
@@ -181,9 +183,9 @@ std::string Installer::socket() const {
   return server_.socket.empty() ? configured_socket(settings_) : server_.socket;
 }
 
-// Returns an error if --socket is wrong. Its value may legitimately differ from the socket in Kea's
-// configuration, for example with a container. It counts as wrong only if Kea responds on the
-// configured socket and not on this one.
+// Returns an error message if --socket is wrong. The option may differ from the path in Kea's
+// configuration, for example if Kea runs in a container. It is therefore wrong only if Kea responds
+// at the configured path but not at the --socket path.
 std::optional<std::string> Installer::check_socket() const {
   const std::string configured = configured_socket(settings_);
   if (settings_.socket.empty() || socket() == configured || send_to_kea(socket(), "version-get") ||
@@ -252,8 +254,8 @@ Installer::Outcome Installer::reload() {
   if (uses_socket()) {
     const auto reloaded = send_to_kea(socket(), "config-reload");
     if (!reloaded && reloaded.error().kind == KeaError::Kind::not_running) return not_running();
-    // A failed reload also interrupts the service, so it also starts the minimum interval between
-    // reloads.
+    // Record the time even if the reload failed. A failed reload also interrupts DHCP service, so
+    // the minimum interval between reloads applies to it too.
     timing_.reset();
     SyncState state = read_sync_state(server_.file);
     state.reloaded_ms =
@@ -288,8 +290,8 @@ base::Result<std::string, std::string> read_file(std::string_view path) {
   std::error_code ec;
   if (!std::filesystem::is_regular_file(path, ec))
     return fail(ec ? ec.message() : "it is not a regular file");
-  // There is no size limit, because the generated files grow with the address plan. A regular file
-  // cannot be endless.
+  // Read the file without a size limit, because generated files grow with the address plan. The
+  // check above excludes devices and pipes, which could be endless.
   auto text = base::read_file(path, std::numeric_limits<std::size_t>::max());
   if (!text) return fail(text.error().message());
   return *std::move(text);

@@ -22,10 +22,13 @@ inline constexpr const char* default_kea_socket = "/run/kea/kea4-ctrl-socket";
 
 struct Server {
   transfer::ExportFormat format = transfer::ExportFormat::kea;
-  std::string file = {};            // An absolute path without symbolic links.
-  std::string configuration = {};   // The path of the main configuration file. Empty for dnsmasq.
-  std::string reload_command = {};  // If this is empty, Kea is controlled through its socket.
-  std::string socket = {};          // If this is empty, the configuration names the socket.
+  // The path of the generated file. It is absolute and has no symbolic links.
+  std::string file = {};
+  std::string configuration = {};  // The path of the main configuration file. Empty for dnsmasq.
+  // The command that reloads the DHCP server. If it is empty, Kea's control socket is used.
+  std::string reload_command = {};
+  // The path of Kea's control socket. If it is empty, the path is read from Kea's configuration.
+  std::string socket = {};
   std::optional<std::chrono::seconds> reload_interval = {};
   // If true, reloads are never postponed, even if that interrupts a high-availability pair.
   bool reloads_at_once = false;
@@ -38,7 +41,8 @@ struct Installed {
     reloaded,
     not_running,  // The file is in place, and Kea is not running.
     postponed,    // The file is in place, and Kea must not be reloaded yet.
-    // Like `postponed`, but only because the primary server of the pair reloads first.
+    // The file is in place, and the reload waits only for the primary server of the
+    // high-availability pair to reload first.
     awaiting_turn,
   };
   Kind kind = Kind::unchanged;
@@ -51,8 +55,8 @@ struct Installed {
 class Installer {
  public:
   using Warn = std::function<void(const std::string&)>;
-  // A Guard receives the content of the present file. It returns the reason why the file must not
-  // be replaced, or nullopt to allow the replacement.
+  // A callback that can veto the replacement of the file. It receives the file's current content,
+  // and returns the reason for refusing the change, or nullopt to allow it.
   using Guard = std::function<std::optional<std::string>(const std::string&)>;
 
   Installer(Server server, Warn warn) : server_(std::move(server)), warn_(std::move(warn)) {}
@@ -61,9 +65,9 @@ class Installer {
   // error says what failed and in which state the file and the server are.
   base::Result<Installed, std::string> install(const std::string& text, const Guard& guard);
 
-  // Returns the postponed state if the reload that install() postponed must still wait, and
-  // otherwise nullopt. This is much cheaper than install(). Calling it every second lets a member
-  // of a high-availability pair notice when its partner reloads.
+  // Checks whether the reload that install() postponed must still wait. Returns the reason as an
+  // Installed value if so, and otherwise nullopt. This is much cheaper than install(). Call it
+  // every second, so that a member of a high-availability pair notices when its partner reloads.
   std::optional<Installed> still_postponed();
 
  private:
@@ -81,7 +85,7 @@ class Installer {
 
   const Server server_;
   const Warn warn_;
-  KeaSettings settings_;  // The settings are read again before each change.
+  KeaSettings settings_;  // Kea's settings, which are read again before each change.
   ReloadTiming timing_;
   bool has_warned_of_pair_ = false;
 };

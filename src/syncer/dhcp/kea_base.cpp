@@ -27,7 +27,8 @@ class SubnetList {
   base::Result<KeaNodes, std::string> parse(std::string_view text, const std::string& name) {
     findings_.set_source(name);
     const KeaNodes& values = parser_.parse(text).children;
-    // The parser warns only about an include that cannot be read, which is an error here.
+    // Treat a parser warning as an error. The parser's only warning is about an included file that
+    // cannot be read.
     if (!findings_.warnings().empty())
       return base::fail(fmt::format("{}, line {}: the included file cannot be read",
                                     findings_.warnings().front().source,

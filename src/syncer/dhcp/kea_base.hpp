@@ -1,5 +1,6 @@
-// Reads the administrator's own files for Kea: the list of subnets that is merged with the export
-// (--base), and the lease database of the main configuration. This code does no I/O.
+// Reads two Kea files that the administrator maintains. The base file (--base) is a list of subnets
+// that is merged with the export. The main configuration says where Kea stores its leases. This
+// code does no I/O.
 #pragma once
 
 #include <functional>
@@ -16,8 +17,8 @@ using ReadFile = std::function<base::Result<std::string, std::string>(std::strin
 
 struct MergedSubnets {
   std::string text;
-  // The warnings say where the base file differs from the address plan, which subnets only the base
-  // file has, and which of its settings are lost.
+  // Warnings about differences between the base file and the address plan, about subnets that exist
+  // only in the base file, and about base file settings that the merge drops.
   std::vector<std::string> warnings;
 };
 
@@ -27,8 +28,8 @@ base::Result<MergedSubnets, std::string> merge_with_base(std::string_view export
                                                          const std::string& base_file,
                                                          const ReadFile& read_file);
 
-// Returns whether Kea keeps its leases only in memory, which a reload clears. Parts of the
-// configuration that cannot be read are skipped, because Kea's checker reports them.
+// Returns whether Kea keeps its leases only in memory, so that a reload loses them. Unreadable
+// parts of the configuration are skipped, because Kea's configuration checker reports them.
 bool forgets_leases_at_reload(const std::string& configuration_file, const ReadFile& read_file);
 
 }  // namespace syncer::dhcp

@@ -42,7 +42,7 @@ bool index_subnets(const boost::json::array& subnets, SubnetsById& index) {
 }
 
 // Adds the subnet's hosts to `index` by MAC address. Returns false if a MAC address is missing or
-// not unique, which is possible in the base file.
+// duplicated. Such hosts can come from the administrator's base file (--base).
 bool index_hosts(const value& subnet, HostsByMac& index) {
   return std::ranges::all_of(list_at(subnet, "reservations"), [&index](const value& host) {
     const std::string_view mac = string_at(host, "hw-address");
@@ -50,9 +50,9 @@ bool index_hosts(const value& subnet, HostsByMac& index) {
   });
 }
 
-// Returns the subnet in `subnets` with the same ID and prefix, or null. The ID is derived from the
-// network address, so a resized subnet can keep its ID. It still counts as a different subnet,
-// because Kea cannot update a prefix.
+// Returns the subnet in `subnets` that has the same ID and prefix as `subnet`, or null. A resized
+// subnet can keep its ID, because the ID is derived from the network address. It still counts as a
+// different subnet, because Kea cannot change the prefix of an existing subnet.
 const value* counterpart_in(const SubnetsById& subnets, std::uint64_t id, const value& subnet) {
   const auto found = subnets.find(id);
   const bool is_same =
@@ -156,8 +156,8 @@ std::string compact_text(std::string_view text) {
   return compact;
 }
 
-// Returns the subnet's pools as ranges in one notation, because Kea prints a pool as a prefix if it
-// can.
+// Returns the subnet's pools, each in the form "FIRST-LAST". This normalization is needed because
+// Kea prints a pool as a prefix whenever possible.
 std::multiset<std::string> pool_ranges_of(const value& subnet) {
   std::multiset<std::string> ranges;
   for (const value& pool : list_at(subnet, "pools")) {
@@ -181,8 +181,9 @@ std::multiset<std::string> host_summaries_of(const value& subnet) {
   return hosts;
 }
 
-// Compares an option of the running Kea with an option of the file. The comparison allows for Kea
-// adding a name or code that the file omits, and for Kea reformatting binary data.
+// Returns whether a DHCP option in Kea's running configuration equals an option in the file. Two
+// differences are ignored: Kea adds the option's name or code if the file omits it, and Kea
+// reformats binary data.
 bool is_same_option(const value& running, const value& wanted) {
   for (const std::string_view key : {"name", "code", "space"}) {
     const value& expected = client::member(wanted, key);

@@ -29,9 +29,10 @@ struct KeaCommand {
 base::Result<std::vector<KeaCommand>, std::string> commands_between(
     const boost::json::array& present, const boost::json::array& wanted);
 
-// Compares the hosts, pool ranges and options in `running`, which is the value of "Dhcp4" in the
-// response to config-get, with `wanted`. Returns the first subnet that differs. Subnets that are in
-// neither list belong to other files and are ignored.
+// Compares Kea's running configuration with the subnets in `wanted`, and returns the first subnet
+// whose hosts, pools or options differ. `running` is the value of "Dhcp4" in the response to
+// config-get. A running subnet that is in neither `present` nor `wanted` comes from another file
+// and is ignored.
 std::optional<std::string> first_difference(const boost::json::value& running,
                                             const boost::json::array& present,
                                             const boost::json::array& wanted);

@@ -12,7 +12,8 @@ namespace {
 
 // Kea stores "heartbeat-delay" in 16 bits.
 constexpr std::uint64_t heartbeat_ms_max = 65'535;
-// This value takes the place of the synchronized file while the main configuration is read.
+// The JSON value that is substituted for the included file that ipam generates. It shows where
+// Kea's main configuration includes that file.
 constexpr std::string_view file_placeholder = R"("ipam")";
 
 // Converts a parsed node to JSON. The recursion is bounded because the parser limits the nesting.

@@ -13,8 +13,8 @@ namespace syncer::dhcp {
 
 struct ReloadNeeded {
   std::string reason;
-  // True if Kea is not running or lacks the hook libraries, so that the need for a reload is not a
-  // fault.
+  // True if the reload is needed for a normal reason and not because of an error. The normal
+  // reasons are that Kea is not running or has not loaded the hook libraries.
   bool is_expected = false;
 };
 

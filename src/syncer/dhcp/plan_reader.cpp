@@ -56,9 +56,9 @@ base::Result<boost::json::array, cli::CommandError> PlanReader::list(std::string
   return client_.list(*body);
 }
 
-// A host counts as an ended lease if its ended allocation has an expiry time. The server keeps the
-// last expiry time, so the result is correct even if a lease was made permanent, or the reverse,
-// while no synchronization was running.
+// Returns the hosts whose newest allocation has ended and has an expiry time. The ipam server keeps
+// the last expiry time of an ended allocation. The result is therefore correct even if the expiry
+// time was added or removed while `ipam dhcp sync` was not running.
 base::Result<std::set<FileHost>, std::string> PlanReader::ended_leases(
     const std::vector<FileHost>& hosts) {
   using client::member;

@@ -1,5 +1,5 @@
-// Reads from the ipam server the data that the checks of guard.hpp need in addition to the export.
-// Every call blocks.
+// Queries the ipam server for the additional data that the safety checks in guard.hpp need. Every
+// call blocks.
 #pragma once
 
 #include <cstdint>
@@ -25,9 +25,9 @@ class PlanReader {
 
   base::Result<PlanBookmark, cli::CommandError> bookmark_at(std::uint64_t revision);
 
-  // Checks that the server's history still contains the state that the bookmark identifies, and
-  // returns the reason for refusing the export if it does not. That happens after a restore, which
-  // loses the revisions after the backup. `revision` is the revision of the export.
+  // Checks that the bookmarked state is still in the ipam server's history. If it is not, returns
+  // the reason for refusing the export. This happens after a restore, because the revisions after
+  // the backup are lost. `revision` is the revision of the new export.
   std::optional<std::string> check_history(const PlanBookmark& bookmark, std::uint64_t revision);
 
  private:

@@ -1,5 +1,5 @@
-// Talks to other processes on this machine: checkers, reload commands and Kea's control socket.
-// Every call blocks, for at most `command_time_max`.
+// Runs configuration checkers and reload commands, and sends commands to Kea's control socket.
+// Every call blocks for at most `command_time_max`.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -14,9 +14,9 @@
 
 namespace syncer::dhcp {
 
-// Runs a program, which is looked up in PATH and in the sbin directories. An error is a phrase that
-// follows the program's name, such as "exited with code 1", and then the last lines of the
-// program's output.
+// Runs a program, which is looked up in PATH and in the sbin directories. On failure, returns a
+// phrase such as "exited with code 1", followed by the last lines of the program's output. The
+// caller puts the program's name before that phrase.
 base::Result<base::Ok, std::string> run_program(std::vector<std::string> words);
 
 struct KeaError {

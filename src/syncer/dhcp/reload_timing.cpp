@@ -34,18 +34,19 @@ std::optional<PairStatus> pair_status_in(const boost::json::value& status) {
 std::optional<Postponement> ReloadTiming::postponement(const Situation& situation, Time now) {
   const auto& pair = situation.pair;
   if (pair && !pair->problem.empty()) {
-    // The wait for the primary starts again after the pair has recovered. Otherwise both members
-    // would reload at that moment.
+    // Restart the wait for the primary server once the pair has recovered. Otherwise both members
+    // would reload at the moment of recovery.
     if (normal_since_) has_seen_interruption_ = true;
     normal_since_.reset();
     return Postponement{pair->problem};
   }
   if (!normal_since_) normal_since_ = now;
   const Time interval = situation.interval.value_or(pair ? Time(pair_reload_interval) : Time(0));
-  // A negative time means that the clock was changed, which must not block reloads.
+  // Postpone the reload until the minimum interval has passed. A negative `since` means that the
+  // system clock was set back, and must not block the reload.
   if (const auto since = situation.since_reload; since && *since >= Time(0) && *since < interval) {
-    // If the primary has not reloaded yet, its reload interval may end at the same moment as this
-    // server's. The wait for the primary therefore starts only when the interval ends.
+    // Start the wait for the primary server only when the reload interval ends, unless the primary
+    // has already reloaded. The intervals of both servers may end at the same moment.
     if (!has_seen_interruption_) normal_since_ = now;
     return Postponement{
         fmt::format("reloads are at least {} seconds apart (--reload-interval)",

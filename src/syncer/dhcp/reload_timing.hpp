@@ -1,9 +1,9 @@
-// Decides when Kea may be reloaded. A reloaded member of a high-availability pair answers no client
-// until it has synchronized with its partner, so a pair is reloaded rarely and in turn. This code
-// does no I/O.
+// Decides when Kea may be reloaded. After a reload, a member of a high-availability pair serves no
+// clients until it has synchronized with its partner. The members are therefore reloaded rarely and
+// one at a time. This code does no I/O.
 //
-// Kea's ha-maintenance-start would shorten the outage a little, but it can leave a pair stuck in
-// maintenance.
+// Kea's command ha-maintenance-start is not used. It would shorten the outage a little, but it can
+// leave a pair stuck in maintenance.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -17,11 +17,14 @@ inline constexpr std::chrono::seconds pair_reload_interval{300};
 
 struct PairStatus {
   bool is_primary = false;
-  std::string problem = {};  // Empty if both members of the pair are in their normal state.
+  // Describes the abnormal state of the pair, or is empty if both members are in their normal
+  // state.
+  std::string problem = {};
 };
 
-// Reads the arguments of the response to status-get. Returns nullopt for a server without a
-// partner, which includes a backup server and the mode passive-backup.
+// Extracts the high-availability status from the arguments of Kea's response to status-get. Returns
+// nullopt if the server has no partner. A backup server and a server in the mode passive-backup
+// count as having no partner.
 std::optional<PairStatus> pair_status_in(const boost::json::value& status);
 
 struct Postponement {
@@ -44,12 +47,13 @@ class ReloadTiming {
   // Returns why the reload must wait, or nullopt if it may happen now. The caller calls this
   // repeatedly while a reload is pending.
   std::optional<Postponement> postponement(const Situation& situation, Time now);
-  // The caller calls this when no reload is pending any more, or when the state of Kea is unknown.
+  // Forgets the tracked state. Call this when no reload is pending any more, or when Kea's state is
+  // unknown.
   void reset() { *this = {}; }
 
  private:
-  // The time since which the pair has been in its normal state. A member that is not the primary
-  // waits from this time on, so that the primary reloads first.
+  // The time at which the pair entered its normal state. A non-primary server measures its wait
+  // from this time, so that the primary server reloads first.
   std::optional<Time> normal_since_;
   // True if the pair left its normal state while a reload was pending, as it does when the primary
   // reloads.

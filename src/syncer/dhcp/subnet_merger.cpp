@@ -92,7 +92,8 @@ bool is_host_identifier(std::string_view key) {
   return is_one_of(key, {"hw-address", "duid", "client-id", "circuit-id", "flex-id"});
 }
 
-// Returns whether a host of the base file has a setting that the planned host does not get.
+// Returns whether the merge drops `member`, which is a setting of a host in the base file. The
+// setting is not lost if the exported `host` or its `subnet` has the same value.
 bool is_lost_host_setting(const KeaNode& member, const KeaNode& host, const KeaNode& subnet) {
   if (!is_filled(&member) || member.text == "0.0.0.0") return false;
   if (is_one_of(member.key, {"hw-address", "ip-address", "hostname", "comment", "user-context"}))
@@ -116,8 +117,9 @@ std::vector<ipam::Prefix> planned_overlaps(const EntryByPrefix& planned, const K
   return found;
 }
 
-// Matches the entries of the base file with the planned subnets, first by equal prefix and then by
-// overlap. Each entry is matched at most once, because its subnet ID must stay unique.
+// Assigns entries of the base file to the subnets of the address plan (`planned`). Equal prefixes
+// are matched first, and then overlapping prefixes. Each entry is assigned at most once, because
+// its subnet ID must stay unique.
 void assign_entries(EntryByPrefix& planned, const KeaNodes& entries) {
   for (const bool is_exact : {true, false}) {
     for (const KeaNode* const entry : entries) {
@@ -252,9 +254,10 @@ void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned)
     put_kea_member(subnet, make_list("option-data", std::move(options)));
 }
 
-// Gives each planned pool the client classes of the base file's pools that it overlaps. If it
-// overlaps none, all pools of the entry are considered, so that moving or splitting a restricted
-// pool never opens it to all clients.
+// Copies client classes from the pools of the base file's `entry` to the pools of the `planned`
+// subnet. A planned pool gets the classes of the base pools that it overlaps. If it overlaps none,
+// it gets the classes of all the entry's pools. Moving or splitting a restricted pool therefore
+// never opens it to all clients.
 SubnetMerger::Merged SubnetMerger::merge_pools(const KeaNode& entry, const KeaNode& planned) {
   const KeaNodes own_pools = kea_elements(entry, "pools");
   std::set<std::string> lost;
@@ -307,8 +310,9 @@ const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& pl
     const bool has_address = !is_one_of(own->text_of("ip-address"), {"", "0.0.0.0"});
     const bool is_planned = match != index_by_mac.end();
     if (!is_planned && !is_blocked_host(own) && (has_address || !is_restricted(own))) {
-      // A host with a MAC address, a fixed address and no classes that is missing from the address
-      // plan was released, so it is dropped without a warning.
+      // Drop this host, and count it for the warning unless it is an ordinary host. An ordinary
+      // host has a MAC address, a fixed address and no client classes. If such a host is missing
+      // from the address plan, its address was released on purpose.
       if (!mac || !has_address || is_restricted(own)) ++unserved_count;
       continue;
     }

@@ -1,12 +1,14 @@
 // Combines the subnets of the address plan with the entries of the administrator's base file. This
 // code does no I/O.
 //
-// - An entry belongs to the planned subnet with the same prefix, or else to one that it overlaps.
-//   It keeps its id, options and other settings, and gets the plan's prefix, pools and hosts, as
-//   well as the plan's settings that it does not have.
-// - No entry is copied beside a planned subnet that it overlaps. All other entries stay unchanged.
-// - A client class that restricts a subnet or a pool is kept, or the merge fails.
-// - Every setting that is lost, and every entry that is not in the plan, gets a warning.
+// - Each entry is matched with the exported subnet that has the same prefix. If there is none, the
+//   entry is matched with an exported subnet that it overlaps.
+// - A matched entry keeps its id, options and other settings. It gets its prefix, pools and hosts,
+//   and any settings that it lacks, from the address plan.
+// - An unmatched entry is dropped if it overlaps an exported subnet, and is otherwise unchanged.
+// - A client class that restricts a subnet or a pool is always kept. If that is impossible, the
+//   merge fails.
+// - A warning is given for each dropped setting and each entry that is not in the address plan.
 #pragma once
 
 #include <deque>
@@ -45,7 +47,8 @@ class SubnetMerger {
   const KeaNode* merge_hosts(const KeaNode& entry, const KeaNode& planned);
   const KeaNode* make(KeaNode node) { return &made_.emplace_back(std::move(node)); }
   const KeaNode* make_list(std::string_view key, KeaNodes elements);
-  // Returns a message that names the entry of the base file and continues with `predicate`.
+  // Returns a sentence whose subject is the base file's `entry`. `predicate` is the rest of the
+  // sentence.
   std::string about(const KeaNode& entry, std::string_view predicate) const;
   void warn(const KeaNode& entry, std::string_view predicate);
 

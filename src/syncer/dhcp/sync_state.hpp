@@ -1,6 +1,6 @@
-// FILE.state stores what a later process must know about the generated DHCP file: the state of the
-// address plan that it was exported from, and when Kea was last reloaded. If FILE.state is missing,
-// the next round creates it.
+// Reads and writes FILE.state, where FILE is the generated DHCP file. FILE.state records which
+// state of the address plan was exported, and when Kea was last reloaded. A later process needs
+// both. If FILE.state is missing, the next round creates it.
 #pragma once
 
 #include <cstdint>

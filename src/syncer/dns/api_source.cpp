@@ -59,9 +59,9 @@ std::optional<SourceError> ApiSource::read_list(
     cli::Query query = {{"vrf", fmt::format("vrf-{}", plan.vrf())},
                         {"limit", std::string(page_objects)}};
     if (!cursor.empty()) query.emplace_back("cursor", cursor);
-    // The page is first requested without `at`, and is used if the server is still at the plan's
-    // revision. The server reads the current state from memory, which is several times faster than
-    // reading history.
+    // Request the page without the `at` parameter first, and use the response if the server is
+    // still at the plan's revision. A read of the current state is several times faster than a read
+    // from history.
     std::optional<base::Result<Page, SourceError>> current;
     if (may_be_current) current = get(path, query);
     may_be_current = current && (!*current || (*current)->revision == plan.revision());

@@ -1,4 +1,4 @@
-// Reads the address plan through the API, one page at a time and all pages at the same revision.
+// Reads the address plan from the ipam API, page by page. All pages are read at the same revision.
 #pragma once
 
 #include <boost/json.hpp>

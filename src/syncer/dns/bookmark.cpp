@@ -11,8 +11,8 @@ namespace syncer::dns {
 namespace {
 
 constexpr std::size_t sum_digits = 16;
-// The largest time that is accepted in a bookmark. Every update increments the time, so it must be
-// far from overflowing.
+// The largest timestamp that is accepted in a bookmark. Every update increases the timestamp, so
+// the limit is far below the point of overflow.
 constexpr std::int64_t bookmark_time_max = std::int64_t{1} << 62;
 
 // Removes the first word from `text`, and returns what follows `key` in that word.

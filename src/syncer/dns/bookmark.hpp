@@ -12,7 +12,8 @@ namespace syncer::dns {
 
 struct Bookmark {
   std::uint64_t revision = 0;
-  std::string sum;  // A checksum of the records that the address plan required at that revision.
+  // A checksum of the DNS records that the zone should have according to that revision.
+  std::string sum;
   std::int64_t time_ms = 0;  // A timestamp that increases with every update message.
 
   friend bool operator==(const Bookmark&, const Bookmark&) = default;
@@ -20,13 +21,14 @@ struct Bookmark {
 
 std::string bookmark_name(std::uint64_t vrf, std::string_view zone);
 
-// These two functions use the wire format of a TXT record, in which a length byte precedes the
-// string.
+// These two functions convert a bookmark to and from the RDATA of a TXT record. In RDATA, a length
+// byte precedes the string.
 std::string to_rdata(const Bookmark& bookmark);
 std::optional<Bookmark> parse_bookmark(std::string_view rdata);
 
-// Returns the checksum for Bookmark::sum. REQUIRES: `lines` holds the sorted lines "name type
-// value\n".
+// Returns the checksum for Bookmark::sum.
+// REQUIRES: `lines` holds one line of the form "name type value\n" for each record, in sorted
+// order.
 std::string sum_of(std::string_view lines);
 
 }  // namespace syncer::dns

@@ -16,8 +16,8 @@ namespace {
 
 constexpr std::size_t key_file_bytes_max = 64 * 1024;
 constexpr std::uint64_t ttl_seconds_max = 0x7fff'ffff;  // RFC 2181 §8
-// The interval between comparisons is at most a day, because a comparison refreshes the zone's
-// bookmark, which should not become much older than that.
+// The maximum interval between two comparisons of a zone with the address plan. Each comparison can
+// refresh the zone's bookmark record, which should not become much older than one day.
 constexpr std::uint64_t interval_seconds_max = 86'400;
 
 base::Result<Key, cli::CommandError> read_key_file(const std::string& file) {
@@ -102,7 +102,8 @@ cli::CommandResult check_dns_sync(const cli::Arguments& arguments) {
 }
 
 // Warns if the zone's name is the reverse name of a single IPv4 address. Some providers name a
-// classless zone after its first address, but such a name does not give the size of the zone.
+// classless reverse zone (RFC 2317) after its first address. ipam cannot tell the size of the zone
+// from such a name.
 void warn_if_single(cli::Io& io, const std::string& zone) {
   const auto address = transfer::pointer_address(zone);
   if (!address || address->family != ipam::Family::ipv4) return;

@@ -127,7 +127,8 @@ std::string_view request_name(Request::Kind kind) {
   return kind == Request::Kind::update ? "update" : "query for the bookmark";
 }
 
-// Returns the error for a message with a valid signature, or nothing if it reports success.
+// Converts the RCODE of a correctly signed response to an error. Returns nullopt if the RCODE means
+// success.
 std::optional<Response> refusal_of(Request::Kind kind, ldns_pkt_rcode rcode, std::string returned) {
   if (rcode == LDNS_RCODE_NOERROR || (kind == Request::Kind::query && rcode == LDNS_RCODE_NXDOMAIN))
     return std::nullopt;
@@ -184,8 +185,9 @@ void DnsConnection::send() {
   if (const auto reason = channel_->send(output_, dns_connect_timeout)) fail_transport(*reason);
 }
 
-// Sends the request again if it failed on a reused connection, and otherwise reports the failure.
-// An update cannot be applied twice, because it requires the previous bookmark as a prerequisite.
+// Handles a transport error. If the connection was reused, the request is sent again on a new
+// connection. Otherwise the request fails. Resending an update is safe, because its prerequisite on
+// the previous bookmark record keeps it from being applied twice.
 void DnsConnection::fail_transport(const std::string& reason) {
   channel_.reset();
   if (may_resend_) return send();

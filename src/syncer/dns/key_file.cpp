@@ -10,7 +10,8 @@
 namespace syncer::dns {
 namespace {
 
-// Splits the text as BIND does. Comments are dropped, and strings lose their quotes.
+// Splits a key file into tokens by the rules of BIND. Comments are dropped, and quotes are removed
+// from strings.
 std::optional<std::vector<std::string_view>> key_tokens(std::string_view text) {
   std::vector<std::string_view> tokens;
   while (!text.empty()) {
@@ -64,7 +65,9 @@ bool is_base64(std::string_view text) {
   if (text.empty() || text.size() % 4 != 0) return false;
   constexpr std::string_view digits =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::size_t unused_values = 1;  // Each padding character leaves two bits that must be zero.
+  // The last Base64 digit must be a multiple of this value, because each padding character requires
+  // two more of its low bits to be zero.
+  std::size_t unused_values = 1;
   for (int padding = 0; padding < 2 && text.ends_with('='); ++padding) {
     text.remove_suffix(1);
     unused_values *= 4;

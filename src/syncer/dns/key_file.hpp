@@ -15,8 +15,8 @@ struct Key {
   std::string secret;  // Encoded in Base64.
 };
 
-// Parses the key file. An error never quotes the file, because any part of a damaged file can be
-// the secret.
+// Parses the key file. Error messages never quote the file, because any part of a damaged file
+// could contain the secret.
 base::Result<Key, std::string> parse_key_file(std::string_view text);
 
 }  // namespace syncer::dns

@@ -1,6 +1,6 @@
-// Defines what the decision logic exchanges with a DNS server, independently of the wire format.
-// Names have no final dot. They are in lower case, except that a PTR value from a zone transfer, or
-// one that is being deleted, keeps the letter case that it has on the server.
+// Defines the DNS requests and responses that the synchronization uses, independently of the wire
+// format. Names are in lower case and have no final dot. As an exception, a PTR value keeps the
+// server's letter case in a zone transfer and in a deletion.
 #pragma once
 
 #include <array>
@@ -11,7 +11,8 @@
 
 namespace syncer::dns {
 
-// The synchronization manages the first four types and only reads the others.
+// The DNS record types. ipam manages the A, AAAA, PTR and CNAME records of hosts. It also writes
+// one TXT record per zone as its bookmark, and only reads the other types.
 enum class Type : std::uint8_t { a, aaaa, ptr, cname, dname, ns, txt, dhcid, other };
 
 inline std::string_view type_name(Type type) {
@@ -20,7 +21,7 @@ inline std::string_view type_name(Type type) {
   return names.at(static_cast<std::size_t>(type));
 }
 
-// Returns the number of a type on the wire. REQUIRES: it is not Type::other.
+// Returns the numeric code of a record type in DNS messages. REQUIRES: `type` is not Type::other.
 inline std::uint16_t type_number(Type type) {
   constexpr std::array<std::uint16_t, 8> numbers = {1, 28, 12, 5, 39, 2, 16, 49};
   return numbers.at(static_cast<std::size_t>(type));
@@ -42,8 +43,8 @@ struct RRsetChange {
   std::vector<std::string> before = {};
   std::vector<std::string> deletions = {};
   std::vector<std::string> additions = {};
-  // If true, the update requires that the name has no record of any type, which takes a single
-  // prerequisite. If false, it requires `before`, and that the name has no DHCID record.
+  // Selects the prerequisites of the update. If true, the name must have no record of any type. If
+  // false, the RRset must equal `before` and the name must have no DHCID record.
   bool is_name_unused = false;
 
   bool deletes_rrset() const { return !before.empty() && deletions.size() == before.size(); }
@@ -54,7 +55,7 @@ struct Request {
   Kind kind = Kind::transfer;
   std::string zone;
   std::string name = {};  // For a query, the name whose TXT records are requested.
-  // For an update, the changes to make. The last change replaces the bookmark.
+  // For an update, the changes to make. The last change replaces the zone's bookmark record.
   std::vector<RRsetChange> changes = {};
 };
 

@@ -30,19 +30,20 @@ struct Options {
   std::size_t message_rrsets_max = 500;
 };
 
-// One line of the report, about one record. The action is add, delete, adopt, keep, conflict, skip,
-// shared or unknown.
+// One row of the report, which describes one DNS record. `action` is "add", "delete", "adopt",
+// "keep", "conflict", "skip", "shared" or "unknown".
 struct Row {
   std::string_view action;
   Record record;
   std::string reason = {};
 };
 
-// Remembers the reported rows, so that a lasting problem is reported once and not again by every
-// comparison of the zone with the address plan.
+// Remembers which rows were already reported. The zone is compared with the address plan
+// periodically, and a lasting problem should be reported only once.
 class SeenRows {
  public:
-  // Rows that do not recur between these two calls are forgotten.
+  // Call these two functions around each comparison. A remembered row is forgotten if the
+  // comparison does not produce it again.
   void begin_comparison() { earlier_ = std::exchange(current_, {}); }
   void end_comparison() { earlier_.clear(); }
   bool is_new(const Row& row) {
@@ -68,7 +69,7 @@ struct Summary {
 };
 
 struct Observer {
-  // The zone is empty if the row concerns no particular zone.
+  // Receives each report row. `zone` is empty if the row is not about a particular zone.
   std::function<void(const std::string& zone, const Row& row)> on_row;
   std::function<void(const std::string& message)> on_error;
   std::function<void(const std::string& zone, const Summary& summary)> on_summary;

@@ -18,8 +18,8 @@ bool is_word_for_on(std::string_view value) {
   });
 }
 
-// Interprets the value of dns.sync. An unknown word has its own result, because a typo must neither
-// publish a host nor delete its records.
+// Interprets the value of the metadata key dns.sync. An unrecognized value returns
+// Publication::unknown_word, so that a typo neither publishes a host nor deletes its records.
 Publication publication_of(std::string_view sync) {
   if (sync.empty() || is_word_for_on(sync)) return Publication::on;
   if (transfer::means_off(sync)) return Publication::off;
@@ -27,8 +27,8 @@ Publication publication_of(std::string_view sync) {
                                                              : Publication::unknown_word;
 }
 
-// Returns the key of a name in Plan::by_name_. The key of a zone is a prefix of the keys of all
-// names in that zone.
+// Returns the reversed name followed by a dot, which is its key in Plan::by_name_. With this
+// encoding, the keys of all names in a zone begin with the key of the zone.
 std::string backwards(std::string_view name) {
   return std::string(name.rbegin(), name.rend()) + '.';
 }
@@ -43,7 +43,8 @@ void Plan::load(const Network& network) {
 
 void Plan::erase_network(std::uint64_t id) {
   const auto network = networks_.find(id);
-  // During a split or a merge, another network may already have taken the prefix.
+  // Remove the entry only if it still belongs to this network. During a split or a merge, another
+  // network may already have the same prefix.
   const auto configured = configured_.find(network->second.prefix);
   if (configured != configured_.end() && configured->second == id) configured_.erase(configured);
   prefixes_.erase(prefixes_.find(network->second.prefix));

@@ -1,5 +1,6 @@
-// Holds the part of one VRF's address plan that DNS depends on. Applying an event takes time in
-// proportion to the hosts that it affects. This code does no I/O.
+// Holds a local copy of the networks and allocations of one VRF, limited to the fields that DNS
+// needs. The time to apply a change event is proportional to the number of affected hosts. This
+// code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +43,8 @@ struct Allocation {
   bool is_lease = false;
   Settings settings = {};
   std::string aliases = {};  // The value of the metadata key dns.aliases.
-  // Set only for a Kubernetes pod. The string can be empty.
+  // The Kubernetes namespace if the allocation belongs to a pod, and otherwise nullopt. The string
+  // can be empty.
   std::optional<std::string> pod_namespace = {};
 };
 
@@ -53,8 +55,8 @@ struct Event {
   std::vector<Allocation> allocations = {};
 };
 
-// Says whether a host is published in DNS. The records of a host with `keep` or `unknown_word` (an
-// invalid value of dns.sync) are neither added nor deleted.
+// Says whether a host is published in DNS. With `keep` and `unknown_word`, the host's records are
+// neither added nor deleted. `unknown_word` means that the metadata dns.sync has an invalid value.
 enum class Publication : std::uint8_t { on, off, keep, unknown_word, incomplete_pod };
 
 // A host is an active allocation that has a hostname.
@@ -74,18 +76,20 @@ struct Host {
   friend bool operator==(const Host&, const Host&) = default;
 };
 
-// Says how a record is treated once its host no longer needs it. This depends on the latest state
-// of the allocation, and not on its state when the record was added, because a lease can become
-// permanent and vice versa.
+// Says how to treat a DNS record that its host no longer needs. The treatment depends on the
+// allocation's latest state, because a lease can become permanent after the record was added, and
+// vice versa.
 struct Ending {
-  // If true, the deletion does not count toward the limit on mass deletions.
+  // True if the allocation was a lease. Deleting its record then does not count toward the limit on
+  // mass deletions.
   bool is_lease = false;
   bool is_kept = false;  // If true, the record stays in DNS and ipam no longer manages it.
 };
 
 struct HostChange {
   Host host;
-  // Set if the host was removed. An edit is reported as a removal and an addition.
+  // Set if the host was removed, and nullopt if it was added. An edit is reported as a removal and
+  // an addition.
   std::optional<Ending> ending = {};
 };
 
@@ -109,9 +113,9 @@ class Plan {
   void load(const Network& network);
   void load(const Allocation& allocation) { put(allocation, nullptr); }
 
-  // Applies an event and returns the hosts that it changed. Returns nothing if an existing network
-  // was moved into the VRF, because no event lists that network's allocations. The plan is then
-  // unusable and must be read again.
+  // Applies an event and returns the changed hosts. Returns nullopt if the event moves an existing
+  // network into this VRF, because the event does not list that network's allocations. The caller
+  // must then discard this Plan and read a new one.
   std::optional<std::vector<HostChange>> apply(const Event& event);
 
   std::uint64_t vrf() const { return vrf_; }
@@ -128,11 +132,11 @@ class Plan {
   void for_each_host_below(std::string_view zone, const HostVisitor& visit) const;
   void index_names();
 
-  // Returns the host according to the rules of ipam 1.1.0, so that bookmarks written by that
-  // version remain usable. That version had no aliases and no rule for pods, and it published a
-  // host for every value of dns.sync except "off".
+  // Returns the host as ipam 1.1.0 would have published it. This is needed to verify bookmarks that
+  // 1.1.0 wrote. That version had no aliases and no special names for pods. It published a host for
+  // every value of dns.sync except "off".
   Host by_former_rules(const Host& host) const;
-  // Returns the allocation with this ID, or nullptr unless it is active and has a hostname.
+  // Returns the allocation with this ID if it is active and has a hostname, and otherwise nullptr.
   const Allocation* find(std::uint64_t id) const;
   Ending ending_of(const Allocation& latest) const;
 
@@ -171,16 +175,17 @@ struct SourceError {
   std::string message;
 };
 
-// Reads the address plan. A plan is either returned complete or not at all.
+// The interface for reading the address plan. A read returns either a complete Plan or an error.
 class PlanSource {
  public:
   virtual ~PlanSource() = default;
   virtual base::Result<Plan, SourceError> current() = 0;
   virtual base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) = 0;
-  // Returns the latest state of an allocation, which may have ended, or nothing if it is unknown.
+  // Returns the latest state of an allocation, even if it was released or has expired. Returns
+  // nullopt if the server does not know the allocation.
   virtual base::Result<std::optional<Allocation>, SourceError> latest(std::uint64_t id) = 0;
-  // Without `revision`, returns the current revision. With `revision`, checks that at() can read
-  // it, and returns it.
+  // Returns the current revision if `revision` is nullopt. Otherwise checks that at() can read
+  // `revision`, and returns that revision.
   virtual base::Result<std::uint64_t, SourceError> probe(std::optional<std::uint64_t> revision) = 0;
 };
 

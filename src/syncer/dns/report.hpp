@@ -1,5 +1,5 @@
-// Formats the rows and the metrics of `ipam dns sync`. The rows never become a JSON tree, because a
-// first pass can have hundreds of thousands of them. This code does no I/O.
+// Formats the report rows and the metrics of `ipam dns sync`. Rows are formatted directly as text,
+// because a JSON tree for hundreds of thousands of rows would be too large. This code does no I/O.
 #pragma once
 
 #include <array>
@@ -18,7 +18,8 @@ class Report {
   Report(std::ostream& out, cli::OutputFormat format) : out_(out), format_(format) {}
 
   void add(const std::string& zone, const Row& row);
-  // Makes the columns wide enough for usual rows, so that a running log stays aligned.
+  // Sets the initial column widths to fit typical rows, so that rows which are printed later line
+  // up.
   void reserve_widths(const std::vector<std::string>& zones);
   bool has_rows() const { return !rows_.empty(); }
   // Prints the rows that were added since the last call. In the JSON format, they form one array.

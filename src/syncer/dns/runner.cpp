@@ -19,8 +19,9 @@
 namespace syncer::dns {
 namespace {
 
-// Requests normally run one after another on one connection. A request that takes longer than this
-// continues in the background, and the other zones use another connection.
+// How long the runner waits for a response before it moves on. Requests normally run one after
+// another on one connection. A slower request continues in the background, and the other zones use
+// another connection.
 constexpr std::chrono::milliseconds foreground_patience(200);
 constexpr std::chrono::milliseconds background_patience(5);
 // The limit on simultaneous connections to the DNS server. BIND allows ten concurrent zone
@@ -146,8 +147,8 @@ class Runner {
     if (!summaries_.empty()) io_.err << std::exchange(summaries_, {}) << std::flush;
   }
 
-  // Logs an error. In a single pass, the latest error is held back, because it becomes the result
-  // of the command.
+  // Logs an error. In a single pass, each error is logged only when the next error arrives, because
+  // the last error is returned as the command's result.
   void note_error(const std::string& message) {
     // Errors during shutdown are ignored, because the stop signal interrupts the requests to ipam.
     if (follower_.is_stopping()) return;

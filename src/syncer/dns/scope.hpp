@@ -1,5 +1,6 @@
-// Finds which of the zones that the user listed a host belongs to, and which records the host needs
-// in each zone. No lookup takes time in proportion to the number of zones. This code does no I/O.
+// Maps each host to the DNS zones that contain it, and computes the host's records in each zone.
+// Only the zones that the user listed are considered. No lookup iterates over all zones. This code
+// does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -22,16 +23,17 @@ class ZoneList {
   explicit ZoneList(const std::vector<std::string>& zones);
 
   std::size_t forward_count() const { return forward_.size(); }
-  // Returns every zone that contains the name, an alias or the address of the host.
+  // Returns the index of every zone that contains the host's name, one of its aliases or its
+  // address.
   std::set<std::size_t> zones_of(const Host& host) const;
   // These two functions find the most specific listed zone that contains the name or the address.
   // They return the zone's name or its prefix length, or nothing if no zone matches.
   std::optional<std::string_view> innermost_zone(std::string_view name) const;
   std::optional<int> innermost_length(const ipam::Address& address) const;
-  // Returns whether a more specific zone is listed within `zone`.
+  // Returns whether the list also contains a subzone of `zone`.
   bool has_inner_zones(std::string_view zone) const { return outer_.contains(zone); }
-  // Returns report rows that explain why a name of the host gets no record in any zone. Names that
-  // the user excluded on purpose are listed only if `is_thorough` is set.
+  // Returns a report row for each name of the host that gets no record in any zone. The row gives
+  // the reason. Names that the user excluded on purpose get a row only if `is_thorough` is true.
   std::vector<Row> omissions_of(const Host& host, bool is_thorough) const;
 
  private:
@@ -41,8 +43,8 @@ class ZoneList {
   std::set<std::string, std::less<>> outer_;  // The zones that contain another listed zone.
 };
 
-// Determines which records belong to one zone, and which of them belong to a more specific listed
-// zone instead.
+// Determines which records belong to one zone. A record does not belong to the zone if the user
+// also listed a subzone that contains the record.
 class Scope {
  public:
   // `listed` outlives the scope.
@@ -52,8 +54,8 @@ class Scope {
   bool is_reverse() const { return reverse_.has_value(); }
   // Visits every host that has a record in the zone. It may also visit other hosts.
   void for_each_host(const Plan& plan, const std::function<void(const Host&)>& visit) const;
-  // Replaces `rows` with the records of the host and its aliases, whether or not it is published.
-  // A row has the action "skip" if its name is unusable, and "add" otherwise.
+  // Fills `rows` with the records for the host's name and aliases, even if the host is not
+  // published. A row has the action "skip" if its name is invalid, and "add" otherwise.
   void find_rows(const Host& host, std::vector<Row>& rows) const;
   bool is_covered(std::string_view name) const;
 

@@ -1,9 +1,10 @@
 // Signs DNS requests with TSIG (RFC 8945), and reads and verifies the responses. This code does no
 // I/O.
 //
-// ldns_pkt_tsig_sign() is not used, because it always compresses names, which took more than half
-// of the CPU time of a first pass. ldns_wire2pkt() is not used, because it rejects a whole message
-// for one rare record, and ldns cannot verify a signature that covers several messages.
+// Two ldns functions are deliberately not used. ldns_pkt_tsig_sign() always compresses names, which
+// would take more than half of the CPU time of a first pass. ldns_wire2pkt() rejects a whole
+// message if it cannot parse one unusual record. ldns also cannot verify a signature that covers
+// several messages.
 #pragma once
 
 #include <cstdint>
@@ -71,7 +72,8 @@ class SignatureChain {
   bool is_verified() const { return !is_first_ && unsigned_count_ == 0; }
 
  private:
-  // The bytes that the next signature must cover: the previous MAC and the unsigned messages since.
+  // The bytes that the next signature must cover. They are the previous MAC, followed by the
+  // unsigned messages that arrived after it.
   std::string covered_;
   bool is_first_ = true;
   int unsigned_count_ = 0;

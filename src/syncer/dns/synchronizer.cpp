@@ -31,8 +31,8 @@ std::optional<Task> Synchronizer::next(Now now) {
   }
   if (has_all_results()) {
     past_.reset();
-    // The interval starts only when a comparison has finished, so that the next comparison cannot
-    // interrupt a slow one.
+    // Schedule the next comparison only now that all zones have finished. A slow comparison is
+    // therefore never interrupted by the next one.
     if (load_ms_ == never && options_.mode == Mode::follow)
       load_ms_ = now.steady_ms + options_.interval_ms;
   }
@@ -42,8 +42,8 @@ std::optional<Task> Synchronizer::next(Now now) {
 void Synchronizer::take(std::size_t zone, Response response, Now now) {
   ZoneSync& sync = zones_.at(zone);
   if (!sync.take(response, now) || !plan_) return;
-  // The address plan is read again if the zone's bookmark is newer. Another process may have
-  // written that bookmark, and it must never move backwards.
+  // Read the address plan again if the zone's bookmark has a newer revision than plan_. Another
+  // process may have written that bookmark, and the bookmark's revision must never decrease.
   const std::uint64_t revision = sync.revision_in(response.records, plan_->vrf()).value_or(0);
   if (revision > plan_->revision()) {
     const auto latest = source_.probe(std::nullopt);
@@ -104,8 +104,8 @@ void Synchronizer::apply(const Event& event) {
   }
 }
 
-// After the change stream is lost, all zones are compared again before anything is written, because
-// the next node may have a different database.
+// Discards the plan after the change stream was lost, so that all zones are compared again before
+// the next update. The ipam node that serves the new stream may have a different database.
 void Synchronizer::lose_stream(const std::string& reason, Now now) {
   if (!plan_) return;
   observer_.on_error("the change stream was lost, so all zones will be compared again: " + reason);
@@ -151,7 +151,8 @@ void Synchronizer::fail_plan(const SourceError& error, Now now) {
 
 std::int64_t Synchronizer::due_ms() const {
   if (!plan_) return load_ms_;
-  // next() must be called at once, so that it starts the interval until the next comparison.
+  // If all zones have just finished, next() is due immediately, because it schedules the next
+  // comparison.
   if (load_ms_ == never && has_all_results()) return 0;
   std::int64_t due = load_ms_;
   for (const ZoneSync& zone : zones_) due = std::min(due, zone.due_ms());

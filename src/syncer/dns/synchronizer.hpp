@@ -33,8 +33,8 @@ class Synchronizer {
   void work_ahead(std::size_t zone) { zones_.at(zone).work_ahead(); }
   void take(std::size_t zone, Response response, Now now);
 
-  // After each reading of the address plan, returns its revision once. The caller must then restart
-  // the change stream after that revision.
+  // Returns the plan's revision if the address plan was read since the last call, and otherwise
+  // nullopt. The caller must then restart the change stream after that revision.
   std::optional<std::uint64_t> take_stream_start() { return std::exchange(stream_start_, {}); }
   void apply(const Event& event);
   void lose_stream(const std::string& reason, Now now);
@@ -67,11 +67,12 @@ class Synchronizer {
   // The address plan at a bookmark's revision. It is cached during a comparison, because the
   // bookmarks of several zones often have the same revision.
   std::optional<Plan> past_;
-  // A cache of the results of PlanSource::latest(). It helps if a zone exceeds the limit on mass
-  // deletions, because such a zone is compared repeatedly.
+  // A cache of the results of PlanSource::latest(), by allocation ID. It saves requests when a zone
+  // exceeds the limit on mass deletions, because that zone is then compared repeatedly.
   std::map<std::uint64_t, std::optional<Allocation>> ended_;
   SeenRows seen_;
-  std::int64_t load_ms_ = 0;  // The plan is read again at this time.
+  // The time at which the address plan is read again.
+  std::int64_t load_ms_ = 0;
   std::int64_t loaded_ms_ = 0;
   std::optional<std::uint64_t> stream_start_;
   bool has_given_up_ = false;

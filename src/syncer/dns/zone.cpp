@@ -152,7 +152,8 @@ Zone::Verdict Zone::verdict_on_present(std::string_view name, const State& state
   return state.ending.is_lease ? Verdict::remove_lease : Verdict::remove;
 }
 
-// Decides whether the name can get a record of this type, without looking at the RRset itself.
+// Decides whether a record of this type may be added at `name`. Conflicts within the RRset are
+// checked later, in review_additions().
 Zone::Verdict Zone::verdict_on_name(std::string_view name, Type type, Usage aliases,
                                     Usage others) const {
   if (scope_.is_covered(name)) return Verdict::none;
@@ -170,7 +171,8 @@ Zone::Verdict Zone::verdict_on_name(std::string_view name, Type type, Usage alia
   return others.is_present ? Verdict::add_later : Verdict::add;
 }
 
-// Reviews the name that begins at `next`, and moves `next` past it.
+// Decides what to do with all records of one name. `next` points to the name's first record, and is
+// advanced past its last record.
 void Zone::review_name(Records::iterator& next) {
   const std::string_view owner = owner_in(next->first);
   const std::string_view name = name_in(owner);
@@ -213,8 +215,9 @@ void Zone::review_name(Records::iterator& next) {
   }
 }
 
-// Returns the allocation whose alias at this name only gets a new target, because its host was
-// renamed. That allocation keeps the name even if a hostname or an older alias also needs it.
+// Detects an alias whose host was renamed, so that its CNAME record only needs a new target.
+// Returns the ID of that host's allocation, or nullopt. The allocation keeps the alias even if a
+// hostname or an older alias competes for the same name.
 std::optional<std::uint64_t> Zone::renamed_holder(Records::iterator first, Records::iterator end) {
   const auto old = std::find_if(first, end, [](const Entry& entry) {
     return entry.second.type == Type::cname && entry.second.is_leaving();
@@ -252,8 +255,8 @@ void Zone::review_additions(Records::iterator first, Records::iterator end, Verd
   const bool has_foreign =
       std::ranges::any_of(members, [](const Entry* one) { return one->second.implied == 0; });
   if (has_foreign && is_addition(verdict) && type != Type::cname) verdict = Verdict::foreign;
-  // The `preferred` allocation comes first and then the oldest, because the first one gets an RRset
-  // that is still empty.
+  // Sort the missing records by priority, because the first record wins if the RRset is still
+  // empty. The `preferred` allocation comes first, followed by the others from oldest to newest.
   std::ranges::sort(missing, {}, [preferred](const Entry* one) {
     return std::pair(one->second.allocation != preferred, one->second.allocation);
   });
@@ -355,8 +358,8 @@ bool Zone::is_unused(Records::const_iterator member) const {
   return !otherwise_used_.contains(name);
 }
 
-// Returns a change without additions or deletions, whose prerequisite is the current content of the
-// RRset of `line`. The TTL of an existing RRset is kept.
+// Returns an RRsetChange for the RRset that contains `line`, with no additions or deletions yet.
+// Its prerequisite is the RRset's current content. `ttl` is used only if the RRset does not exist.
 RRsetChange Zone::unchanged(std::string_view line, std::uint32_t ttl) const {
   const std::string_view rrset = rrset_in(line);
   auto next = records_.lower_bound(rrset);
@@ -384,8 +387,8 @@ Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
     }
     RRsetChange& change = batch.changes[position->second];
     bytes += wire_bytes(change, value_in(line));
-    // The size limit does not apply to a batch with a single RRset, because name compression makes
-    // one RRset fit.
+    // Stop if the batch is full. The byte limit does not apply to a batch with a single RRset,
+    // because one RRset always fits into a message with name compression.
     if (batch.changes.size() > options.message_rrsets_max ||
         (bytes > batch_bytes_max && batch.changes.size() > 1)) {
       if (is_new) batch.changes.pop_back();

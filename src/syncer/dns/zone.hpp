@@ -1,6 +1,8 @@
-// Holds the records of one zone and decides what happens to each. A record can be *present* on the
-// DNS server, *implied* by the current plan, and *owned*, which means that the plan implied it at
-// the bookmark's revision. This code does no I/O.
+// Holds the records of one zone and decides which of them to add or delete. This code does no I/O.
+// Three terms describe a record:
+// - It is *present* if the DNS server has it.
+// - It is *implied* if the current address plan requires it.
+// - It is *owned* if the address plan required it at the revision in the zone's bookmark record.
 #pragma once
 
 #include <cstddef>
@@ -30,7 +32,8 @@ inline constexpr std::size_t rrset_records_max = 500;
 struct Batch {
   std::vector<RRsetChange> changes = {};
   std::size_t records = 0;
-  // True if no deletion remains after this message, so that it advances the bookmark's revision.
+  // True if this message advances the revision in the zone's bookmark. That happens once no
+  // deletions remain to be sent.
   bool moves_revision = false;
 };
 
@@ -54,21 +57,25 @@ class Zone {
   // Decides what to do with the records of each name that has changed since the last review.
   void review();
 
-  // Returns the next message: deletions first, and additions only together with the last deletion
-  // or after it. REQUIRES: no imply() or withdraw() before the message is accepted or abandoned.
+  // Returns the records for the next update message. Deletions are sent first. Additions are
+  // included only if no deletions remain for a later message.
+  // REQUIRES: imply() and withdraw() are not called until the batch is accepted or abandoned.
   Batch next_batch(std::size_t records_max, const Options& options) const;
   void accept(const Batch& batch);
-  // Undoes accept(). REQUIRES: the batch only adds, and owns_exactly_implied() held before it.
+  // Undoes accept(). REQUIRES: the batch has only additions, and owns_exactly_implied() was true
+  // before accept().
   void retract(const Batch& batch);
-  // Stops assuming that a name is unused just because the zone transfer had no record for it. Other
-  // DNS clients may since have added records of any type, which must not make an update fail.
+  // Marks the data from the zone transfer as possibly outdated. Later updates no longer require a
+  // name to be completely unused, because other DNS clients may have added records of other types.
   void mark_stale() { is_fresh_ = false; }
-  // Marks a record that the DNS server refused to add as a conflict.
+  // Marks the record as a conflict. Call this when the DNS server has refused to add the record.
   void reject(const Record& record, const std::string& reason);
 
-  // Returns the conflicts and the protected records that were found since the last call.
+  // Returns the report rows that were added since the last call. They describe conflicts, and
+  // records that are kept instead of deleted.
   std::vector<Row> take_notes();
-  // Visits the records that become owned when the bookmark's revision moves.
+  // Visits the records that ipam adopts. These records already exist on the server, and become
+  // owned when the bookmark's revision advances.
   void for_each_adoption(const std::function<void(const Row&)>& visit) const;
   // Visits the rows of a dry run: the pending changes, the RRsets with addresses in several
   // networks, and the records that ipam does not own.
@@ -80,12 +87,14 @@ class Zone {
   bool has_changes() const { return !deletions_.empty() || !additions_.empty(); }
   // Returns whether the name has a CNAME or lies at or below a delegation or a DNAME.
   bool is_redirected(const std::string& name) const;
-  // Returns the numbers of planned and of present records. It takes time in proportion to the zone.
+  // Counts the records that the address plan requires and the records on the server. This iterates
+  // over the whole zone.
   Summary count() const;
   // Counts the owned records that are present on the server.
   std::size_t owned_count() const { return owned_count_; }
   std::size_t conflict_count() const { return conflict_count_; }
-  // Counts the pending deletions, except those of leases.
+  // Returns the number of pending deletions that count toward the limit on mass deletions. Records
+  // of leases do not count.
   std::size_t guarded_deletions() const { return guarded_deletions_; }
 
  private:
@@ -120,12 +129,13 @@ class Zone {
     std::uint64_t allocation = 0;
     std::uint64_t network = 0;
     std::uint32_t ttl = 0;
-    // The number of hosts that imply the record. It can exceed 1 if two hosts have the same alias,
-    // or briefly while an event is applied.
+    // The number of hosts that require this record. It can exceed 1 if two hosts have the same
+    // alias, or briefly while an event is applied.
     std::int32_t implied = 0;
     Type type = Type::a;
     Verdict verdict = Verdict::none;
-    Ending ending = {};  // Says how to treat the record once it is no longer implied.
+    // Says how to treat the record once the address plan no longer requires it.
+    Ending ending = {};
     bool is_shared = false;
     bool is_present = false;
     bool is_owned = false;
@@ -144,7 +154,8 @@ class Zone {
   // records.
   struct Usage {
     bool is_present = false;
-    // True if a present record is not being deleted, or is an alias that only gets a new target.
+    // True if the group has a record that will remain on the server. An alias that only gets a new
+    // target counts as remaining.
     bool stays = false;
     bool is_implied = false;
   };
@@ -157,7 +168,8 @@ class Zone {
                                                      Records::iterator end);
   void review_additions(Records::iterator first, Records::iterator end, Verdict verdict,
                         std::optional<std::uint64_t> preferred);
-  // `rival` is the record that causes a conflict.
+  // Stores the verdict for a record. If the verdict is a conflict, `rival` is the conflicting
+  // record.
   void set_verdict(Entry& entry, Verdict verdict, const Entry* rival = nullptr);
   std::string reason_of(Verdict verdict, const Entry* rival) const;
   bool is_delegated(std::string_view name) const;
@@ -169,16 +181,17 @@ class Zone {
   Records records_;
   Names cuts_;  // These names have a delegation or a DNAME.
   Names name_servers_;
-  Names dhcp_names_;      // These names have a DHCID record (RFC 4701).
-  Names otherwise_used_;  // These names have a type that the synchronization does not manage.
+  Names dhcp_names_;  // These names have a DHCID record (RFC 4701).
+  // These names have a record of a type other than A, AAAA, PTR and CNAME.
+  Names otherwise_used_;
   // The original letter case of PTR values, by the key of records_. PowerDNS deletes a single PTR
   // value only if the letter case matches.
   std::map<std::string, std::string, std::less<>> spellings_;
   // The prefix of each network by ID, for use in conflict messages.
   std::map<std::uint64_t, ipam::Prefix> prefixes_;
   bool is_fresh_ = true;  // True until mark_stale() is called.
-  // True after the first review. That review covers every name, so no changes are tracked before
-  // it.
+  // True after the first call of review(). That call covers every name, so touched_ is not filled
+  // before it.
   bool is_reviewed_ = false;
   // The names that need a review. Each has a trailing space, so it is a prefix of keys in records_.
   Names touched_;

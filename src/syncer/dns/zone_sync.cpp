@@ -12,8 +12,8 @@
 namespace syncer::dns {
 namespace {
 
-// The initial limit on the records in a batch. No message can hold this many, so the limit has an
-// effect only after rejections have halved it.
+// The initial limit on the number of records in a batch. The value is higher than any message can
+// hold. It takes effect only after the DNS server has rejected updates, which lowers the limit.
 constexpr std::size_t batch_records_max = message_bytes_max;
 constexpr std::int64_t query_pause_max_ms = 200;
 
@@ -56,8 +56,8 @@ std::optional<Request> ZoneSync::next(const Plan& plan, Now now) {
 
 void ZoneSync::work_ahead() {
   if (in_flight_ != Request::Kind::update || !zone_ || ahead_ || batch_.records == 0) return;
-  // Working ahead requires a batch that only adds records, which is the case if the owned and the
-  // implied records are the same.
+  // Work ahead only if the batch in flight has no deletions. That is guaranteed if the records that
+  // ipam owns are exactly those that the address plan requires.
   if (records_max_ < batch_records_max || !zone_->owns_exactly_implied()) return;
   zone_->accept(batch_);
   ahead_ = zone_->next_batch(records_max_, options_);
@@ -178,8 +178,8 @@ std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const Past& pa
   const std::uint64_t revision = bookmark_->revision;
   if (revision > plan.revision())
     return unusable(fmt::format("has revision {}, which this database has not reached", revision));
-  // If the checksums are equal, the plan implied the same records at the bookmark's revision as it
-  // does now.
+  // Equal checksums mean that the address plan requires the same records now as it did at the
+  // bookmark's revision.
   const bool is_unchanged = bookmark_->sum == zone_->implied_sum();
   const auto earlier = past.plan_at(revision, !is_unchanged);
   if (!earlier && earlier.error().kind != SourceError::Kind::no_such_revision)
@@ -223,8 +223,8 @@ std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& 
     scope_.for_each_host(earlier, own);
     return error;
   }
-  // For a forward zone, all hosts are visited, because the rules of version 1.1.0 may have put a
-  // pod whose name has a dot into a different zone.
+  // Mark the records that ipam 1.1.0 would have created as owned. For a forward zone, all hosts
+  // must be visited, because 1.1.0 may have put a pod with a dot in its name into a different zone.
   const auto own_former = [&](const Host& host) { own(earlier.by_former_rules(host)); };
   if (scope_.is_reverse())
     scope_.for_each_host(earlier, own_former);
@@ -234,8 +234,8 @@ std::optional<SourceError> ZoneSync::own_hosts(const Plan& earlier, const Past& 
 }
 
 void ZoneSync::preview(const Plan& plan, Now now) {
-  // ipam does not manage the records of hosts with dns.sync=keep, but it must not report them as
-  // unknown.
+  // Collect the records of hosts with dns.sync=keep. ipam does not manage these records, but must
+  // not report them as unknown.
   std::set<std::pair<std::string, std::string>> kept;
   std::vector<Row> rows;
   scope_.for_each_host(plan, [&](const Host& host) {
@@ -328,9 +328,9 @@ void ZoneSync::take_accepted(Now now) {
   if (batch_.records > 0) records_max_ = std::min(2 * records_max_, batch_records_max);
 }
 
-// Handles a rejected update. An update that changes only the bookmark is sent before and after a
-// series of rejections. If the server accepts that update, the rejections are caused by individual
-// records and not by the key or the zone.
+// Handles a rejected update by halving the batch size until the offending record is found. Before
+// and after this search, a test update changes only the bookmark. If the server accepts the test
+// update, the TSIG key and the zone are fine, and individual records are the cause.
 void ZoneSync::take_rejected(const Response& response, Now now) {
   if (batch_.records == 0)
     return fail(response.error + ". Check the server's log, and check that the key may update A, "
@@ -368,8 +368,8 @@ void ZoneSync::take_served(const std::vector<Record>& records, Now now) {
                             "seconds. Check that --dns-server is the primary, and check its log",
                             served_timeout_ms / 1000),
                 now);
-  // If the update is not served, the bookmark is sent once more. With inline signing, BIND can hold
-  // an update back until the next update arrives.
+  // Send the bookmark once more if queries still do not return the update. With inline signing,
+  // BIND can delay an update until the next update arrives.
   was_unserved_ = !is_served;
   needs_bookmark_ = needs_bookmark_ || !is_served;
 }
@@ -406,7 +406,8 @@ void ZoneSync::succeed(Now now) {
 }
 
 void ZoneSync::fail(const std::string& message, Now now) {
-  // A failed comparison has no counts, so the status keeps the earlier numbers.
+  // Update the counts in the status only if the zone has some. After a failed comparison, the
+  // status keeps the earlier counts.
   if (zone_ && zone_->owned_count() + zone_->conflict_count() > 0) {
     status_.records = zone_->owned_count();
     status_.conflicts = zone_->conflict_count();

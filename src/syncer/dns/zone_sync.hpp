@@ -27,15 +27,14 @@ inline constexpr std::int64_t served_timeout_ms = 10'000;
 inline constexpr std::int64_t bookmark_age_max_ms = 86'400'000;
 inline constexpr int once_attempts_max = 3;
 
-// Gives the comparison of a zone access to earlier revisions of the address plan and to allocations
-// that have ended.
+// Callbacks with which ZoneSync::compare() reads earlier revisions of the address plan, and
+// allocations that have ended.
 struct Past {
-  // Returns the plan at a bookmark's revision. If `is_needed` is false, it may return nullptr after
-  // it has checked that the revision can be read.
+  // Returns the address plan at a bookmark's revision. If `is_needed` is false, the callback may
+  // just check that the revision is readable, and return nullptr.
   std::function<base::Result<const Plan*, SourceError>(std::uint64_t revision, bool is_needed)>
       plan_at;
-  // For a host of that earlier plan, returns how to treat the records that the host no longer
-  // needs.
+  // Returns how to treat the obsolete records of `host`, which comes from the result of plan_at.
   std::function<base::Result<Ending, SourceError>(const Host& host)> ending_of;
 };
 
@@ -53,10 +52,11 @@ class ZoneSync {
   // Prepares the next update while the DNS server applies the current one. Calling this is
   // optional, and does not change which records are sent.
   void work_ahead();
-  // Takes the response to the request in flight. It returns true after a successful transfer,
-  // whose records the caller then passes to compare().
+  // Processes the response to the request in flight. Returns true after a successful zone transfer.
+  // The caller must then pass the transferred records to compare().
   bool take(const Response& response, Now now);
-  // Returns the revision of the bookmark in a transfer, if the comparison will use it.
+  // Returns the revision in the bookmark record among the transferred `records`. Returns nullopt if
+  // there is no bookmark that compare() would use.
   std::optional<std::uint64_t> revision_in(const std::vector<Record>& records,
                                            std::uint64_t vrf) const;
   // Compares the transferred records with the address plan. If ipam cannot be read, this marks the
@@ -103,7 +103,8 @@ class ZoneSync {
   bool has_result_ = false;
   std::optional<Request::Kind> in_flight_;
   SeenRows seen_;
-  std::optional<Summary> summary_ = Summary();  // The summary is reported once, and then cleared.
+  // The counts for the first pass. They are reported once, and this member is then nullopt.
+  std::optional<Summary> summary_ = Summary();
 
   // The following members describe the zone as it was last seen. zone_ is null until the zone has
   // been compared.
@@ -127,7 +128,8 @@ class ZoneSync {
   // True once a rejection in this pass has triggered a test update that changes only the bookmark.
   bool is_probed_ = false;
   bool is_probe_due_ = false;
-  // Set while the server has accepted the update but does not serve it yet.
+  // The time at which the DNS server accepted the last update. It is set only until a query shows
+  // that the server serves the update.
   std::optional<std::int64_t> awaited_since_ms_;
   bool was_unserved_ = false;
 };

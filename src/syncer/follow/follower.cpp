@@ -29,14 +29,14 @@ struct Follower::State {
     client.connection().leave_streaming_node();
   }
 
-  // Adds the complete events to `wakeup`.
+  // Parses more bytes of the stream, and adds each completed event to `wakeup`.
   void take(std::string_view bytes, Wakeup& wakeup) {
     parser.feed(bytes);
     while (auto event = parser.next()) {
       if (event->type == "error")
         return lose(cli::printable(client::reason_of_error_event(event->data)));
-      // The ID of the empty event that opens the stream is ignored. With view=touched, that ID
-      // arrives before the event that reports the missed changes, so it would advance the revision
+      // Ignore the ID of the empty event that opens the stream. With view=touched, the server sends
+      // this event before it reports the missed changes. Using its ID would advance the revision
       // too early.
       const bool is_opening = std::exchange(is_new, false) && event->data.empty();
       if (is_opening) opening_id = event->id;

@@ -1,5 +1,6 @@
-// Follows the change stream of a cluster for a long-running client. It uses the next node if one
-// fails, and it notices SIGTERM and SIGINT. It blocks, and it runs on the command's only thread.
+// Follows the change stream (/watch) of a cluster for a long-running command. The follower switches
+// to the next node after a failure, and detects SIGTERM and SIGINT. Its calls block, and run on the
+// command's only thread.
 #pragma once
 
 #include <chrono>
@@ -17,15 +18,18 @@ using Clock = std::chrono::steady_clock;
 // Describes why Follower::wait() returned.
 struct Wakeup {
   enum class Kind : std::uint8_t {
-    changes,   // `events` holds everything that has arrived.
+    changes,   // `events` holds all events that have arrived.
     deadline,  // Nothing arrived in time.
-    lost,      // The stream failed, ended or fell silent. Read the plan again, then call follow().
-    stop,      // The process was asked to end.
+    // The stream failed, ended or timed out. The caller must read the address plan again, and then
+    // call follow().
+    lost,
+    stop,  // SIGTERM or SIGINT has arrived.
   };
   Kind kind = Kind::deadline;
   std::vector<std::string> events = {};  // The JSON of each event, oldest first.
-  std::uint64_t revision = 0;            // The stream has covered everything up to this revision.
-  std::string reason = {};               // Why the stream was lost.
+  // All changes up to this revision have been received.
+  std::uint64_t revision = 0;
+  std::string reason = {};  // Why the stream was lost.
 };
 
 class Follower {
@@ -36,8 +40,9 @@ class Follower {
   Follower& operator=(const Follower&) = delete;
   ~Follower();
 
-  // Follows /watch after `revision`, with the additional parameters in `query`, and replaces any
-  // earlier stream. A failure is reported by the next wait().
+  // Opens the stream /watch for the changes after `revision`, and closes any earlier stream.
+  // `query` holds additional request parameters. If opening fails, the next wait() reports the
+  // failure.
   void follow(std::uint64_t revision, const cli::Query& query = {});
 
   // Waits until events arrive, the stream is lost, a stop signal arrives or the deadline passes.

@@ -28,9 +28,9 @@ constexpr off_t shown_output_bytes_max = 4000;
 
 std::string errno_text(int error) { return std::generic_category().message(error); }
 
-// Starts the program in its own process group, so that a timeout also kills the processes that it
-// has started. The child does not inherit this process's blocked or ignored signals. An error is an
-// errno value.
+// Starts the program and returns its process id, or an errno value. The program gets its own
+// process group, so that a timeout also kills its child processes. It does not inherit this
+// process's blocked or ignored signals.
 base::Result<pid_t, int> spawn(Program& program, int input, int output) {
   std::vector<char*> arguments;
   arguments.reserve(program.words.size() + 1);
@@ -67,7 +67,8 @@ base::Result<pid_t, int> spawn(Program& program, int input, int output) {
   return child;
 }
 
-// Frees the memory of the output that will not be shown, because a program may write endlessly.
+// Frees all but the last shown_output_bytes_max bytes of the in-memory output file. Otherwise a
+// program that writes endlessly would fill the memory.
 void discard_old_output(int output) {
   struct stat file {};
   if (::fstat(output, &file) == 0 && file.st_size > shown_output_bytes_max)
@@ -110,9 +111,9 @@ std::string indented_tail(int output) {
 
 }  // namespace
 
-// The input and the output are in-memory files, not pipes. Writing to a pipe would block if the
-// program does not read, and a daemon that the program starts would keep a pipe open. The output
-// file is sealed against growth at the end, so that such a daemon cannot fill the memory.
+// Runs the program with in-memory files as its input and output. Pipes are not used, because a
+// write blocks if the program does not read, and a daemon that the program starts would keep a pipe
+// open. When the program exits, the output file is sealed so that such a daemon cannot grow it.
 base::Result<std::string, std::string> run_to_end(Program program) {
   ASSERT(!program.words.empty());
   const auto not_started = [](int error) {

@@ -19,13 +19,14 @@ struct Program {
   std::string_view input = {};  // The program reads this from its standard input.
   // The name of an environment variable that the program must not inherit.
   std::string_view withheld_variable = {};
-  // After an interrupt and its grace period, the program is killed.
+  // Defines the interrupt that can end the wait early. The program is killed if it still runs when
+  // the grace period after the interrupt ends.
   client::WaitLimits limits = {};
 };
 
-// Runs the program and returns the last part of its output, with a line break and an indentation
-// before each line. An error is a phrase that follows the program's name, such as "exited with code
-// 1", and then the output in the same form. REQUIRES: `words` is not empty.
+// Runs the program and returns the end of its output. Each output line is preceded by a line break
+// and indented. On failure, the error is a phrase such as "exited with code 1", followed by that
+// output. The caller puts the program's name before the phrase. REQUIRES: `words` is not empty.
 base::Result<std::string, std::string> run_to_end(Program program);
 
 }  // namespace syncer

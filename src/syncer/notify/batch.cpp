@@ -19,8 +19,8 @@ std::string_view item_text(const Event& event, std::string_view key) {
   return client::view_of(client::member(event.item, key));
 }
 
-// Returns the event's details, or else the name of its object. A token that is limited to VRFs
-// receives no details.
+// Returns the event's "details" field, or the name of the affected object if there are no details.
+// The server omits the details if the API token is limited to certain VRFs.
 std::string description_of(const Event& event) {
   std::string text;
   for (const std::string_view key : {"details", "name", "resource"})
@@ -33,10 +33,9 @@ std::string description_of(const Event& event) {
       fmt::format("{} by {}: {}", item_text(event, "action"), item_text(event, "user"), text));
 }
 
-// Returns whether the character begins a pattern that a chat program would interpret. Chat programs
-// turn "@name", "#name", "<...>", "[...](...)", URLs and bare domain names into mentions and links.
-// A zero-width space after one character of each pattern prevents that. The dots and colons of IP
-// addresses are left unchanged, so that addresses can be copied.
+// Returns whether a zero-width space must follow `c` to keep a chat program from creating a mention
+// or a link. Chat programs do that for "@name", "#name", "<...>", "[...](...)", URLs and domain
+// names. The dots and colons in IP addresses get no space, so that addresses can be copied.
 bool begins_markup(char32_t c, std::string_view rest) {
   if (rest.empty() || rest.front() == ' ') return false;
   if (c == '.') return !base::is_digit(rest.front()) && rest.front() != '.';

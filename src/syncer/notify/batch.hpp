@@ -26,8 +26,8 @@ inline constexpr std::size_t chat_line_bytes_max = 1000;
 // direction of text are replaced with spaces.
 std::string as_one_line(std::string_view text);
 
-// The events of one delivery. For a chat message, the events beyond those shown are only counted,
-// so the memory use is bounded.
+// The events of one delivery. A chat message shows only the first events. The remaining events are
+// counted but not stored, which bounds the memory use.
 class Batch {
  public:
   explicit Batch(Format format) : format_(format) {}
@@ -41,8 +41,8 @@ class Batch {
   ipam::TimeMs first_time() const { return first_time_; }
   Position end() const { return {.cursor = last_cursor_}; }
 
-  // The formats json and text have one line for each event. A chat message is one line of JSON.
-  // The last line has no line break.
+  // Returns the body of the delivery, without a final line break. The formats json and text have
+  // one line for each event. A Slack or Teams message is one line of JSON.
   std::string body() const;
   std::string_view content_type() const;
 

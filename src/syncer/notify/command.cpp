@@ -77,10 +77,10 @@ std::string shell_word(const std::string& text) {
   return word + "'";
 }
 
-// Returns the options for a command that an error message suggests. Secret values are replaced with
-// placeholders instead of being omitted. Without its receiver, the command would print the waiting
-// events instead of delivering them, whereas a placeholder makes it fail until the operator fills
-// in the value.
+// Returns the current command-line options, for error messages that suggest a command to run.
+// Secret values are replaced with placeholders, so the suggested command fails until the operator
+// fills them in. If such an option were omitted, the command could print the waiting events instead
+// of delivering them.
 std::string repeated_options(const cli::Arguments& arguments) {
   constexpr std::array<std::string_view, 3> replaced = {"since", "reset", "once"};
   std::vector<std::string> words;
@@ -208,9 +208,9 @@ cli::CommandResult perform_notify(cli::Context& context) {
   return run(context, *read_notify_options(context.arguments));
 }
 
-// With --once, a local database is opened only if --db names it. Otherwise, a run during a server
-// outage would open an empty database, and report that the saved position belongs to a different
-// database.
+// Returns true unless both --once and --db are given. Without this rule, a run with --once during a
+// server outage would open an empty local database. It would then wrongly report that the saved
+// position belongs to a different database.
 bool needs_running_server(const cli::Arguments& arguments) {
   return !arguments.has("once") || !arguments.has("db");
 }

@@ -86,8 +86,8 @@ std::optional<Page> read_page(const http::Response& response, const Position& po
     if (!event) return std::nullopt;
     page.events.push_back(*std::move(event));
   }
-  // `since` is kept only until the first event has been found. As a permanent filter, it would skip
-  // events if the cluster's clock moves backwards.
+  // Keep the `since` time only until the first event has been found. If it stayed in effect, events
+  // would be skipped whenever the cluster's clock moves backwards.
   if (page.has_more && page.events.empty() && position.since != "now")
     page.next.since = position.since;
   page.start = page.next;

@@ -1,5 +1,5 @@
-// Defines a position in the audit log, its form in the state file, and the pages of GET /history
-// that follow it. This code does no I/O.
+// Defines a position in the audit log, and encodes it for the state file. It also requests and
+// parses the pages of GET /history that start at a position. This code does no I/O.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -21,8 +21,8 @@ inline constexpr std::size_t page_events_max = 1000;
 // entry.
 struct Position {
   std::string cursor = {};  // A cursor from the server, or an event ID.
-  // A time or "now". It filters out earlier entries until the server has found the first entry to
-  // deliver.
+  // The start time, or "now". Earlier audit entries are skipped. The value is cleared once the
+  // server has found the first event to deliver.
   std::string since = {};
 
   friend bool operator==(const Position&, const Position&) = default;
@@ -31,9 +31,10 @@ struct Position {
 // Parses the value of --since.
 std::optional<Position> parse_start(std::string_view text);
 
-// Version 1 of the state file is one line: {"version":1,"cursor":"...","since":"..."}.
+// Returns the content of the state file. Version 1 of that file is one line:
+// {"version":1,"cursor":"...","since":"..."}.
 std::string encode_state(const Position& position);
-// Returns nothing if the file is damaged or has another version.
+// Parses the state file. Returns nullopt if the file is damaged or has an unknown version.
 std::optional<Position> decode_state(std::string_view text);
 
 struct Event {
@@ -47,17 +48,18 @@ struct Page {
   std::vector<Event> events;
   Position next;  // The position after this page, and after any entries that the filters excluded.
   bool has_more = false;  // True if the log has entries after `next`.
-  // The position just before the first event, or `next` if there is none. Unlike "start" or a time,
-  // this position lets the server detect that the first event has been deleted.
+  // The position just before the first event of this page, or `next` if the page has no events. It
+  // is an exact cursor, so the server can later report that the first event was deleted. A start
+  // time cannot show that.
   Position start = {};
 };
 
 http::Request page_request(const Position& position, client::Query filters);
-// Returns nothing unless this is a complete response to page_request(position).
+// Parses the response to page_request(position). Returns nullopt if it is invalid or incomplete.
 std::optional<Page> read_page(const http::Response& response, const Position& position);
 
-// Returns the event of --test. Its ID contains the time, so that a receiver does not discard it as
-// a duplicate.
+// Returns the sample event that --test sends. Its ID contains the time, so that a receiver does not
+// discard it as a duplicate.
 Event test_event(ipam::TimeMs now);
 
 }  // namespace syncer::notify

@@ -32,9 +32,9 @@ struct Options {
   Position start = {};
   bool resets = false;
   bool is_single_run = false;
-  // The options for commands that error messages suggest. They omit --since, --reset and --once,
-  // and have placeholders for everything that may be secret. The words "ipam notify" are not
-  // included.
+  // The command-line options as one string, for error messages that suggest a command to run. The
+  // string omits the words "ipam notify" and the options --since, --reset and --once. Values that
+  // may be secret are replaced with placeholders.
   std::string repeated_options = {};
 };
 

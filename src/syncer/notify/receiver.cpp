@@ -23,13 +23,15 @@ namespace {
 constexpr std::size_t setting_file_bytes_max = 64 * 1024;
 constexpr std::size_t excerpt_bytes_max = 300;
 
-// A file that is read again for each attempt, so that a new secret needs no restart.
+// A file that holds a URL, secrets or headers. It is read again before each delivery attempt, so
+// that a changed secret takes effect without a restart.
 class SettingFile {
  public:
   SettingFile(std::string_view option, std::string path)
       : option_(option), path_(std::move(path)) {}
 
-  // Parses the file into `value`, or returns why it cannot. Without a file, it does nothing.
+  // Reads the file and parses it into `value`. Returns an error message on failure. Does nothing if
+  // no file was configured.
   template <class Value>
   std::optional<std::string> read_into(
       Value& value, base::Result<Value, std::string> (&parse)(std::string_view)) {

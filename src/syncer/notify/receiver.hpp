@@ -23,7 +23,8 @@ ipam::TimeMs wall_time_ms();
 struct Attempt {
   bool is_delivered = false;
   std::string text = {};  // Describes the response or the failure in one line.
-  // True if the receiver was reached but refused the delivery, so the events may be the cause.
+  // True if the receiver was reached but refused the delivery. The content of the events may then
+  // be the cause of the failure.
   bool is_rejected = false;
   std::chrono::seconds retry_after{0};
   // If this is not `ok`, another attempt cannot succeed, and the process ends with this code.
@@ -32,8 +33,8 @@ struct Attempt {
 
 class Receiver {
  public:
-  // Creates the receiver, after checking the configured files and the program. An error is
-  // permanent, so a restart cannot fix it.
+  // Checks the configured files and the program, and creates the receiver. Every error from this
+  // function is a configuration error that a restart cannot fix.
   static base::Result<std::unique_ptr<Receiver>, cli::CommandError> open(
       const ReceiverOptions& options, const cli::Environment& environment);
 

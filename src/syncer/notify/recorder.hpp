@@ -20,7 +20,8 @@ namespace syncer::notify {
 
 inline constexpr std::chrono::milliseconds save_interval{250};
 
-// The lock on a state file. It is held on FILE.lock, because each save replaces the file itself.
+// The state file of `ipam notify`, together with its lock. The lock is held on a separate file,
+// FILE.lock, because each save replaces the state file.
 struct StateFile {
   static base::Result<StateFile, std::string> lock(const std::string& name);
   // Reads the saved position. Returns nothing if the file does not exist. If the file is damaged,
@@ -49,7 +50,7 @@ class Recorder {
 
   void advance(Position position);
   void note_success();
-  // Notes the time of the oldest undelivered event, or that there is none.
+  // Records the time of the oldest undelivered event. Pass nullopt if no event is waiting.
   void note_waiting(std::optional<ipam::TimeMs> time);
 
   // Writes whatever has changed. Returns an error message if the state file could not be written.
@@ -71,7 +72,8 @@ class Recorder {
   const MetricsFile metrics_;
   std::ostream& log_;
 
-  // Guards the files and the members below, up to mutex_. Lock it before mutex_.
+  // Guards the state file, the metrics file and the next three members. If both mutexes are needed,
+  // lock this one before mutex_.
   std::mutex files_mutex_;
   std::optional<Position> saved_;
   std::string written_metrics_;

@@ -59,7 +59,8 @@ cli::CommandError history_error(const cli::Client& client, const http::Response&
         "continue with the oldest remaining event, run: {}",
         reset_command(options, "start")));
   if (problem.reason == "HISTORY_EXPIRED") {
-    // The server's explanation ends with the ID of the last event that it cannot evaluate.
+    // Extract the event ID at the end of the server's message, for the suggested --reset command.
+    // It identifies the last event whose history has expired.
     const std::string last_word = detail.substr(detail.rfind(' ') + 1);
     return cli::usage(
         fmt::format("{}. To do that, run: {}", detail,
@@ -77,8 +78,8 @@ cli::CommandError history_error(const cli::Client& client, const http::Response&
   return error;
 }
 
-// Returns the VRF to name in status reports. The token must be able to read that VRF, so the
-// default VRF is not always suitable.
+// Returns the VRF under which this command sends its status reports. This is --vrf, or else the
+// first VRF that the API token can read. The token may have no access to the default VRF.
 std::string vrf_of_report(cli::Context& context) {
   if (auto vrf = context.arguments.get("vrf")) return *std::move(vrf);
   const auto body = context.client.get_first("/vrfs", {}, 1);
@@ -154,14 +155,14 @@ class Notifier {
     return true;
   }
 
-  // The start position is saved only after the server has accepted it, so that --reset with a wrong
-  // position changes nothing.
+  // Saves the start position from the first page that the server returned. The position is not
+  // saved earlier, so that --reset with an invalid position leaves the state file unchanged.
   bool save_start(const Page& page) {
     recorder_.advance(page.start);
     return save();
   }
 
-  // Delivers the batch, if it has events, and repeats that until it succeeds.
+  // Delivers the batch and retries until the delivery succeeds. Does nothing if the batch is empty.
   bool deliver() {
     combined_pages_ = 0;
     if (batch_.count() == 0) return true;
@@ -204,7 +205,8 @@ class Notifier {
     return wait_until(Steady::now() + delay);
   }
 
-  // Saves the state file, and retries until that succeeds. A single run fails instead of retrying.
+  // Saves the state file, and retries until that succeeds. With --once, it fails instead of
+  // retrying.
   bool save() {
     while (const auto error = recorder_.save()) {
       if (options_.is_single_run) return end_with(cli::failed(*error));
@@ -260,8 +262,8 @@ class Notifier {
   std::optional<cli::ServiceReporter> reporter_;  // Created after the server's first response.
   base::Random random_{std::random_device()()};
 
-  // The position up to which the history has been read. Unlike the saved position, it can be ahead
-  // of the undelivered events in batch_.
+  // The position up to which the history has been read. It is ahead of the saved position while
+  // batch_ holds undelivered events.
   Position read_position_;
   bool has_start_ = false;
   Batch batch_;

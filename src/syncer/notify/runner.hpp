@@ -6,8 +6,8 @@
 
 namespace syncer::notify {
 
-// Runs the loop. Returns after SIGTERM or SIGINT, after a single run, or with an error that a retry
-// cannot fix.
+// Runs the loop. Returns after SIGTERM or SIGINT, after one run with --once, or after an error that
+// a retry cannot fix.
 cli::CommandResult run(cli::Context& context, const Options& options);
 
 }  // namespace syncer::notify

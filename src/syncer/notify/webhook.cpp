@@ -22,8 +22,8 @@ constexpr std::size_t key_bytes_min = 24;
 constexpr std::size_t key_bytes_max = 64;
 // Two keys allow the old and the new secret to be used together during a rotation.
 constexpr std::size_t keys_max = 2;
-// Parts of a URL or a header are removed from a logged response only if they have at least this
-// size. A shorter part is not a secret, and removing it would garble the response.
+// The minimum length of a URL part or header value that is redacted from a logged response. A
+// shorter string is not treated as a secret, because redacting it would garble the response.
 constexpr std::size_t secret_part_bytes_min = 8;
 
 constexpr std::array<std::string_view, 8> own_headers = {
@@ -117,8 +117,8 @@ base::Result<std::vector<http::Header>, std::string> parse_headers(std::string_v
       return base::fail(fmt::format("has the header {}, which ipam sets itself", field.name));
     headers.push_back({std::string(field.name), std::string(field.value)});
   }
-  // An empty file is an error, because it is probably being rewritten, and the request would lack
-  // its credentials.
+  // Treat a file without headers as an error. Another process is probably rewriting the file, and a
+  // request without these headers would lack its credentials.
   if (headers.empty()) return base::fail(std::string("has no header"));
   return headers;
 }

@@ -27,8 +27,8 @@ struct Webhook {
   std::vector<http::Header> headers = {};
 };
 
-// These functions parse the webhook's settings. An error is a phrase that follows the name of the
-// file or the option, such as "has no secret".
+// These functions parse the webhook's settings. On failure, they return a phrase such as "has no
+// secret". The caller puts the name of the file or the option before that phrase.
 base::Result<client::Url, std::string> parse_receiver_url(std::string_view text);
 base::Result<std::vector<std::string>, std::string> parse_secrets(std::string_view text);
 base::Result<std::vector<http::Header>, std::string> parse_headers(std::string_view text);

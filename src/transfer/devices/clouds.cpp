@@ -1,5 +1,5 @@
-// Reads the JSON lists of virtual networks and subnets that the command-line tools of AWS, Azure
-// and Google Cloud print. "VPC" stands for an Azure virtual network too.
+// Reads the JSON output of the AWS, Azure and Google Cloud command-line tools that lists virtual
+// networks and subnets. In this file, "VPC" also means an Azure virtual network.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -45,7 +45,8 @@ std::string json_text(const Json& object, std::string_view name) {
   return description_from(text_of(json_member(object, name)));
 }
 
-// Returns the elements of an array, nothing for null, and any other value itself.
+// Returns `value` as a list. An array gives its elements, null gives an empty list, and any other
+// value gives a list of one element.
 std::span<const Json> json_items(const Json& value) {
   if (value.is_array()) return {value.get_array().data(), value.get_array().size()};
   return {&value, value.is_null() ? 0U : 1U};
@@ -85,8 +86,9 @@ class CloudReader : public DocumentReader {
   // Reads one JSON object. Returns false if it is neither a subnet nor a VPC.
   virtual bool read_resource(const Json& object, Findings& findings) = 0;
 
-  // Returns the addresses of a subnet that the provider uses, apart from the IPv4 network and
-  // broadcast addresses. AWS and Azure use the first four and the last.
+  // Returns the addresses that the cloud provider reserves in a subnet. AWS and Azure reserve the
+  // first four addresses and the last address. The result omits the IPv4 network and broadcast
+  // addresses.
   virtual std::vector<Range> reserved_in(const ipam::Prefix& prefix) const {
     const auto [family, start] = prefix.base;
     std::vector<Range> ranges = {Range{{family, start + 1}, {family, start + 3}}};
@@ -105,8 +107,8 @@ class CloudReader : public DocumentReader {
     // All addresses of a secondary range are usable.
     row.is_pool = resource.block == Block::secondary_range;
 
-    // The memory use is estimated and limited, because each prefix gets a copy of its resource's
-    // metadata, so that a small file could need much memory.
+    // Estimate the memory use, and stop if it exceeds the limit. Even a small file can need much
+    // memory, because each prefix gets a copy of its resource's metadata.
     constexpr std::size_t entry_bytes = 128;
     bytes_ += sizeof(Entry) + row.description.size() + resource.vpc.id.size();
     for (const auto& [key, value] : row.metadata) bytes_ += entry_bytes + key.size() + value.size();
@@ -142,8 +144,8 @@ class CloudReader : public DocumentReader {
     std::set<std::pair<std::string, ipam::Prefix>> added;
     for (Entry& entry : entries_) {
       if (const auto vrf = vrfs.find(entry.vpc); vrf != vrfs.end()) entry.row.vrf = vrf->second;
-      // A subnet can have the same prefix as its VPC. The subnet is sorted first, so it is imported
-      // and the VPC's container network is not.
+      // Import each prefix only once per VRF. If a subnet has the same prefix as its VPC, the
+      // subnet is imported, because it sorts first.
       if (added.emplace(entry.row.vrf, entry.row.prefix).second)
         add_rows(entry, findings);
       else
@@ -216,10 +218,10 @@ class CloudReader : public DocumentReader {
   }
 
   std::string provider_;
-  std::uint64_t position_ = 0;  // the number of the current resource, from 1
+  std::uint64_t position_ = 0;  // The number of the current resource, counted from 1.
   std::size_t bytes_ = 0;
   std::vector<Entry> entries_;
-  std::map<std::string, Vpc> vpcs_;  // The key is the ID of the VPC.
+  std::map<std::string, Vpc> vpcs_;  // The VPCs by ID.
 };
 
 class AwsReader final : public CloudReader {
@@ -233,8 +235,8 @@ class AwsReader final : public CloudReader {
     const std::string cidr = json_text(object, "CidrBlock");
     const Json& ipv6_blocks = json_member(object, "Ipv6CidrBlockAssociationSet");
     if ((vpc.empty() && subnet.empty()) || (cidr.empty() && ipv6_blocks.is_null())) return false;
-    // An availability zone also identifies a subnet, because the AWS option `--query` can remove
-    // the subnet's ID from the output.
+    // Treat the object as a subnet if it has a subnet ID or an availability zone. The ID alone is
+    // not reliable, because the AWS option `--query` can remove it from the output.
     const std::string zone = json_text(object, "AvailabilityZone");
     Resource resource{subnet.empty() && zone.empty() ? Block::vpc : Block::subnet,
                       {vpc, vpc},
@@ -323,7 +325,8 @@ class GcpReader final : public CloudReader {
   GcpReader() : CloudReader("Google Cloud") {}
 
  private:
-  // Google uses the gateway and the second-to-last IPv4 address, and the first and last IPv6 /96.
+  // Returns the addresses that Google Cloud reserves in addition to the gateway. For IPv4, this is
+  // the second-to-last address. For IPv6, these are the first and the last /96.
   std::vector<Range> reserved_in(const ipam::Prefix& prefix) const override {
     const ipam::UsableRange usable = ipam::usable_range(prefix);
     if (prefix.base.family == ipam::Family::ipv4) return {{usable.last, usable.last}};
@@ -368,8 +371,9 @@ std::size_t json_key_at(std::string_view head, std::string_view name) {
   return head.npos;
 }
 
-// Scores JSON by whether it has one of a cloud provider's `keys`. An ipam export or a NetBox
-// document must not match, although it can have the same keys as metadata or custom fields.
+// Scores the start of a file as a cloud provider's JSON by looking for one of the member names in
+// `keys`. ipam exports and NetBox documents are excluded, because their metadata or custom fields
+// can use the same names.
 Match match_cloud(std::string_view head, std::initializer_list<std::string_view> keys) {
   const std::size_t first = head.find_first_not_of(" \t\n");
   if (first == head.npos || (head[first] != '{' && head[first] != '[')) return Match::none;

@@ -13,12 +13,13 @@ namespace transfer::devices {
 namespace {
 
 struct RouterCommand {
-  std::string menu = {};  // such as "ip pool"
+  std::string menu = {};  // The RouterOS menu, such as "ip pool".
   std::string_view verb = {};
   std::string_view arguments = {};
 };
 
-// Splits "/ip pool add name=a" or "/ip/pool/add name=a". A line can lack the menu or the command.
+// Splits a line such as "/ip pool add name=a" or "/ip/pool/add name=a" into its menu, verb and
+// arguments. A line may have only a menu, or only a verb with arguments.
 RouterCommand router_command(std::string_view line) {
   RouterCommand command;
   const bool has_menu = line.starts_with('/');
@@ -105,9 +106,9 @@ std::string_view router_place(std::string_view menu) {
   return has_text(menu, " dhcp-") ? "a DHCP setting" : "a RouterOS setting";
 }
 
-// Passes the values of any command to the check that warns about addresses which the file mentions
-// but the import leaves free. Unlike RouterProperties, this accepts every syntax, such as "set [
-// find default=yes ] name=value".
+// Reports the values of a command to `findings`, which later warns about mentioned addresses that
+// were not imported. Unlike RouterProperties, this function accepts any command syntax, such as
+// "set [ find default=yes ] name=value".
 void note_router_values(std::string_view menu, std::string_view text, std::uint64_t line,
                         Findings& findings) {
   const std::string_view place = router_place(menu);
@@ -135,13 +136,13 @@ class RouterExport {
   void statement(std::string_view text, std::uint64_t line) {
     const RouterCommand command = router_command(text);
     if (command.verb.empty()) {
-      // The menu name is truncated, because it is searched for every command, which would be slow
-      // for a long name.
+      // Truncate the menu name. It is scanned again for every following command, so a very long
+      // name would make the import slow.
       constexpr std::size_t menu_bytes_max = 100;
       menu_ = command.menu.substr(0, menu_bytes_max);
       return;
     }
-    // A command with its own menu leaves the current menu unchanged.
+    // If the line begins with a menu path, that menu applies only to this line.
     const std::string& menu = text.starts_with('/') ? command.menu : menu_;
     const Adder add = adder_of(menu);
     Findings& findings = inventory_.findings();
@@ -239,8 +240,8 @@ class RouterExport {
   }
 
   void add_subnet(const RouterProperties& item, std::uint64_t line) {
-    // This field selects DHCP clients, so it is not always a subnet. It can also match all clients
-    // or a single one.
+    // The "address" property of a DHCP network selects the clients that get its settings. It is
+    // usually a subnet, but it can also match all clients or a single client.
     const std::string_view text = item["address"].empty() ? "0.0.0.0/0" : item["address"];
     auto block = inventory_.interface(line, "address", text);
     if (!block) return;
@@ -255,7 +256,8 @@ class RouterExport {
   }
 
   void add_host(const RouterProperties& item, std::uint64_t line) {
-    // A lease can name a pool instead of an address, and a DNS entry can be a CNAME.
+    // Skip an entry that has no literal IP address. A DHCP lease can name a pool instead, and a DNS
+    // entry can be a CNAME.
     const std::string_view text = item["address"];
     const bool is_numeric = text.find_first_not_of("0123456789.") == text.npos;
     if (text.empty() || (!is_numeric && !has_text(text, ":")))
@@ -268,14 +270,14 @@ class RouterExport {
   Inventory& inventory_;
   RouterVrfs vrfs_;
   std::string menu_;
-  std::map<std::string, std::uint32_t> vids_;  // The key is the interface name.
+  std::map<std::string, std::uint32_t> vids_;  // The VLAN ID of each interface, by interface name.
   std::vector<Port> ports_;
 };
 
 }  // namespace
 
-// Even a fragment of a RouterOS export must be recognized. Otherwise another reader would get the
-// file, and could quote a line with a password in an error message.
+// Detects a RouterOS export, or even a fragment of one. If the file went to another format's
+// reader, that reader could quote a line with a password in an error message.
 Match match_mikrotik(std::string_view head) {
   for (Lines lines(head); lines.next();) {
     const std::string_view line = base::trim(lines.text());

@@ -37,7 +37,8 @@ struct UciSection {
 // Splits statements into words with the quoting rules of a shell.
 class UciWords {
  public:
-  // Returns false if the line ends inside a string, which then continues in the next line.
+  // Splits one more line into words. Returns false if the line ends inside a quoted string, which
+  // then continues on the next line.
   bool add_line(std::string_view line) {
     for (std::size_t at = 0; at < line.size(); ++at) {
       const char c = line[at];
@@ -91,7 +92,7 @@ std::string_view uci_place(std::string_view type) {
                                                              : "an OpenWrt setting";
 }
 
-// Collects the known options of the known sections.
+// Collects the sections and options of a UCI file that the import uses.
 class UciSections {
  public:
   explicit UciSections(Findings& findings) : findings_(findings) {}
@@ -146,7 +147,8 @@ class UciSections {
       const bool is_relevant = path[0] == "network" || path[0] == "dhcp";
       return begin(is_relevant ? words.front() : "", path[1], line);
     }
-    // The line that declares this section is missing, so the output of `uci show` was filtered.
+    // Start a new section if this option is not in the current section. The section's own
+    // declaration line is missing if the user filtered the output of `uci show`.
     if (key != shown_section_) {
       shown_section_ = key;
       begin(type_of_section(path[0], path[1]), path[1], line);
@@ -180,8 +182,8 @@ class UciSections {
                             "limit", "ignore", "dynamicdhcp", "dhcpv4", "dhcp_option", "mac",
                             "duid", "ip", "enable", "type", "ports"}))
       return;
-    // The known options have single-line values. A line break therefore means that an unclosed
-    // quote has pulled in other options, which may include a secret key.
+    // Refuse a value with a line break, because none of the imported options can have one. An
+    // unclosed quote has probably swallowed the following options, which may include a secret key.
     if (has_text(value, "\n")) return refuse_quote(line);
     std::string& stored = sections_.back().options[std::string(option)];
     if (!is_list) stored.clear();
@@ -226,7 +228,8 @@ class OpenWrtConfig {
   }
 
  private:
-  // Returns the ports of a VRF and the VRF's own device, which can also have addresses.
+  // Returns the names of the devices in a VRF. These are the VRF's ports and the VRF device itself,
+  // which can also have addresses.
   static std::vector<std::string_view> members_of(const UciSection& vrf) {
     std::vector<std::string_view> members = base::split_list(vrf["ports"], base::blanks);
     members.push_back(vrf["name"]);
@@ -235,7 +238,8 @@ class OpenWrtConfig {
 
   void read_port(const UciSection& port) {
     if (port.is_on("disabled")) return inventory_.findings().ignore("disabled entry");
-    // For other protocols, ipaddr is a requested address or the endpoint of a tunnel.
+    // Import addresses only from static and WireGuard interfaces. With other protocols, `ipaddr` is
+    // a requested address or the endpoint of a tunnel.
     if (!is_one_of(port["proto"], {"", "static", "wireguard"}))
       return inventory_.findings().ignore("dynamic interface address");
     const std::string device = description_from(port[port["device"].empty() ? "ifname" : "device"]);
@@ -306,14 +310,15 @@ class OpenWrtConfig {
 
   Inventory& inventory_;
   RouterVrfs vrfs_;
-  std::map<std::string_view, std::string_view> vids_;  // The key is the device name.
-  std::map<std::string_view, ipam::Prefix> networks_;  // the first IPv4 network of each interface
+  std::map<std::string_view, std::string_view> vids_;  // The VLAN ID of each device, by name.
+  // The first IPv4 network of each interface, by interface name.
+  std::map<std::string_view, ipam::Prefix> networks_;
 };
 
 }  // namespace
 
-// Every UCI file must be recognized. Otherwise another reader would get the file, and could quote a
-// line with a password in an error message.
+// Detects any file in OpenWrt's UCI syntax. If such a file went to another format's reader, that
+// reader could quote a line with a password in an error message.
 Match match_openwrt(std::string_view head) {
   bool is_after_config = false;
   for (Lines lines(head); lines.next();) {

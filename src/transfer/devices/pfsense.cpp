@@ -133,8 +133,9 @@ class FirewallConfig {
                          .origin = description.empty() ? Origin::made_up : Origin::configured});
   }
 
-  // Parses an address. An IPv6 address such as ::1000 is a suffix within the network of the
-  // interface `port`. Returns nullopt if that network is assigned dynamically, or after an error.
+  // Parses an address. A short IPv6 address such as ::1000 is a suffix, and is combined with the
+  // network prefix of the interface `port`. Returns nullopt if that prefix is assigned dynamically
+  // or the address is invalid.
   std::optional<ipam::Address> resolve(const XmlElement& place, std::string_view text,
                                        std::string_view port) {
     auto address = inventory_.address(place.line, "the address", text);
@@ -255,15 +256,15 @@ class FirewallConfig {
 
   const XmlElement& root_;
   Inventory& inventory_;
-  std::map<std::string_view, std::uint32_t> vids_;          // The key is the device name.
-  std::map<std::string_view, ipam::Address> gateways_;      // The key is the gateway name.
-  std::map<std::string_view, ipam::Prefix> ipv6_networks_;  // The key is the interface name.
+  std::map<std::string_view, std::uint32_t> vids_;          // The VLAN IDs by device name.
+  std::map<std::string_view, ipam::Address> gateways_;      // The gateway addresses by name.
+  std::map<std::string_view, ipam::Prefix> ipv6_networks_;  // The networks by interface name.
 };
 
 }  // namespace
 
-// Even a damaged configuration must be recognized. Otherwise another reader would get the file, and
-// could quote a line with a password in an error message.
+// Detects a pfSense or OPNsense configuration, even a damaged one. If the file went to another
+// format's reader, that reader could quote a line with a password in an error message.
 Match match_pfsense(std::string_view head) {
   if (is_one_of(xml_root_name(head), {"pfsense", "opnsense", "dhcpd", "dhcpdv6"}))
     return Match::certain;

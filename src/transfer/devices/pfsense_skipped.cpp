@@ -39,8 +39,9 @@ std::string_view firewall_place(const XmlValue& value) {
 
 void FirewallValues::note(const XmlValue& value) {
   const std::string_view name = value.name();
-  // These fields are not checked. A `username` only records the address from which a rule was
-  // edited. The ends of a dnsmasq range are either imported, or only select a network.
+  // Skip the fields whose addresses need no warning. For example, `username` only records the
+  // address from which a rule was edited. `start_addr` and `end_addr` belong to a dnsmasq range,
+  // which is either imported or only selects a network.
   if (is_secret_name(name) || value.is_in("rrddata") ||
       is_one_of(name, {"descr", "description", "detail", "username", "start_addr", "end_addr"}))
     return;
@@ -55,7 +56,8 @@ void FirewallValues::note(const XmlValue& value) {
 
 std::string FirewallValues::range_in_use(const XmlValue& value) const {
   const std::string_view name = value.name();
-  // The addresses of a WireGuard peer are routes, which can cover any network.
+  // Only the server side of WireGuard defines a tunnel network. The addresses of a peer are routes,
+  // which can cover any network.
   const bool is_tunnel =
       value.is_in("wireguard") && !value.is_in("client") && !value.is_in("peers");
   if (is_one_of(name, {"tunnel_network", "tunnel_networkv6"}) ||

@@ -1,6 +1,6 @@
-// Passes the values of a pfSense or OPNsense configuration to the check that warns about addresses
-// which the file mentions but the import leaves free. It also recognizes the networks and pools of
-// VPNs, which are not imported. This code does no I/O.
+// Reports the values of a pfSense or OPNsense configuration to Findings, which later warns about
+// mentioned addresses that were not imported. This code also recognizes the networks and pools of
+// VPNs, which are not imported. It does no I/O.
 #pragma once
 
 #include <string>
@@ -19,12 +19,13 @@ class FirewallValues {
   void note(const XmlValue& value);
 
  private:
-  // Returns the address range of a VPN that this value gives, alone or together with start_.
-  // Returns an empty string for other values.
+  // Returns the address range of a VPN if `value` defines one, and otherwise an empty string. If
+  // `value` is only a prefix length or the end of a range, it is combined with start_.
   std::string range_in_use(const XmlValue& value) const;
 
   Findings& findings_;
-  // The latest address whose prefix length or range end follows in a separate element.
+  // The most recent start address of a range. Its prefix length or end address follows in a later
+  // XML element.
   std::string start_;
 };
 

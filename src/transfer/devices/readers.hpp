@@ -18,13 +18,15 @@ namespace transfer::devices {
 // The maximum size of a file. Real configurations have a few MiB, or a few dozen MiB if a pfSense
 // backup includes its graphs.
 inline constexpr std::size_t file_bytes_max = 64 << 20;
-// Limits the entries of a reader's own tables, and the records that $GENERATE creates in a zone.
+// The maximum number of entries in a reader's internal tables. It also limits the records that
+// $GENERATE creates in a zone file.
 inline constexpr std::size_t entries_max = 300'000;
 
 // Returns the VID in an interface name such as "eth0.10", or an empty string.
 std::string vid_in_name(std::string_view device);
 
-// Collects the file and reads it at once, because its sections refer to each other in any order.
+// A reader that buffers the whole file before parsing it. It is for formats whose sections can
+// refer to each other in any order.
 class WholeFileReader final : public FormatReader {
  public:
   using Read = void (*)(std::string_view text, Inventory& inventory);

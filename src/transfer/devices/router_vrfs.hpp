@@ -19,8 +19,8 @@ class RouterVrfs {
   // The inventory outlives this object.
   explicit RouterVrfs(Inventory& inventory) : inventory_(inventory) {}
 
-  // Defines a VRF. Each member is an interface, an interface list or "all". A member of several
-  // VRFs belongs to the first of them.
+  // Defines a VRF. Each member is an interface, an interface list or "all". If several VRFs list
+  // the same member, the VRF that was defined first gets it.
   void define(std::uint64_t line, std::string_view name,
               const std::vector<std::string_view>& members);
   void add_to_list(std::string_view list, std::string_view interface);

@@ -116,8 +116,9 @@ void read_export_scope(const XmlElement& scope, Inventory& inventory) {
   for (const XmlElement& lease : scope["Leases"].children) read_export_lease(lease, inventory);
 }
 
-// Passes a value to the check that warns about addresses which the import leaves free. Old leases
-// and exclusions are skipped, because their addresses are meant to remain free.
+// Reports a value to `findings`, which later warns about mentioned addresses that were not
+// imported. Leases and exclusion ranges are skipped, because their addresses are meant to remain
+// free.
 void note_export_value(const XmlValue& value, Findings& findings) {
   if (value.is_in("Leases") || is_secret_name(value.name()) ||
       is_one_of(value.name(), {"StartRange", "EndRange", "Name", "Description"}))
@@ -140,10 +141,11 @@ void read_export(std::string_view text, Inventory& inventory) {
 
 // ---- netsh ----
 
-// A parsed command of this form: [netsh] dhcp server [SERVER] [v4|v6] [scope ID] VERB OBJECT
-// ARGUMENT...
+// A parsed netsh command of this form:
+//   [netsh] dhcp server [SERVER] [v4|v6] [scope ID] VERB OBJECT ARGUMENT...
 struct NetshCommand {
-  std::string action = {};  // the verb and the object in lower case, such as "add scope"
+  // The verb and the object in lower case, such as "add scope".
+  std::string action = {};
   std::string_view server = {};
   std::string_view scope = {};
   std::vector<std::string_view> arguments = {};
@@ -210,8 +212,8 @@ class NetshScript {
       if (range && action == "add iprange") inventory_.add_pool(line, {*range});
       if (range && action != "add iprange") inventory_.exclude_from_pools(line, *range);
     } else if (action == "add reservedip" || action == "add reservation") {
-      // In an IPv6 reservation, the name comes one argument later, because an IAID follows the
-      // DUID.
+      // Find the index of the name argument. It is one higher for IPv6, because an IPv6 reservation
+      // has an IAID after its DUID.
       const std::size_t name = command.is_ipv6 ? 3 : 2;
       if (const auto address = inventory_.address(line, action, command.argument(0)))
         inventory_.add_host(
@@ -245,7 +247,8 @@ class NetshScript {
   }
 
   void define_scope(const NetshCommand& command, std::uint64_t line) {
-    // The name follows the mask, or the optional preference of an IPv6 scope.
+    // Find the index of the name argument. For IPv4, the name follows the mask. For IPv6, it
+    // follows the prefix and an optional preference number.
     const std::size_t name =
         command.is_ipv6 && !base::parse_integer<std::uint32_t>(command.argument(1)) ? 1 : 2;
     const auto prefix =
@@ -263,15 +266,16 @@ class NetshScript {
       if (word.starts_with("vendor=")) return skip(command, "DHCP option", line);
       has_class = has_class || word.starts_with("user=");
       if (has_class) rank = RouterRank::never_gateway;
-      // After a class, words that are not addresses are skipped, because a class name can have
-      // several words.
+      // After a user= argument, skip words that are not addresses. They are part of a class name
+      // that contains spaces.
       if (!has_class || read_address(word))
         inventory_.add_dhcp_routers(line, word, prefix_of(command), rank);
     }
   }
 
   Inventory& inventory_;
-  std::map<std::string_view, ipam::Prefix> scopes_;  // The keys point into the file.
+  // The prefix of each DHCP scope, by scope ID. The keys point into the text of the file.
+  std::map<std::string_view, ipam::Prefix> scopes_;
 };
 
 }  // namespace

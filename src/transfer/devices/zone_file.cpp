@@ -1,6 +1,7 @@
-// Reads the A, AAAA and PTR records of a DNS zone file (RFC 1035 §5). This file splits the text
-// into entries and runs the directives, and ldns parses the records. The zone parser of ldns needs
-// a FILE, stops at the first error and knows neither $INCLUDE nor $GENERATE.
+// Reads the A, AAAA and PTR records of a DNS zone file (RFC 1035 §5). This code splits the text
+// into entries and executes the directives. ldns parses only the individual records. Its own zone
+// parser is not used, because it needs a FILE, stops at the first error, and supports neither
+// $INCLUDE nor $GENERATE.
 #include <fmt/format.h>
 // Without <stdbool.h>, ldns defines `bool` as a macro.
 #include <stdbool.h>  // NOLINT(modernize-deprecated-headers)
@@ -24,7 +25,7 @@ namespace {
 
 constexpr std::size_t include_depth_max = 8;
 constexpr std::size_t includes_max = 1000;
-// Enough for a domain name in which every byte is escaped.
+// The maximum length of one word. It is enough for a domain name in which every byte is escaped.
 constexpr std::size_t zone_word_bytes_max = 1024;
 
 struct ZoneEntry {
@@ -35,7 +36,7 @@ struct ZoneEntry {
   std::vector<std::string_view> words = {};
 };
 
-// Splits a zone into entries, which parentheses can extend over several lines.
+// Splits a zone file into entries. An entry is one line, or several lines joined by parentheses.
 class ZoneEntries {
  public:
   explicit ZoneEntries(std::string_view text) : lines_(text) {}
@@ -97,7 +98,7 @@ ldns_rr_type record_type(std::string_view word) {
   return ldns_get_rr_type_by_name(std::string(word).c_str());
 }
 
-// Returns the text of a name or an address. A name loses its final dot.
+// Converts an ldns name or address to a string. The final dot of a name is removed.
 std::string field_text(const ldns_rdf* field) {
   const std::unique_ptr<char, void (*)(void*)> text(ldns_rdf2str(field), std::free);
   std::string result = text ? text.get() : "";
@@ -105,7 +106,7 @@ std::string field_text(const ldns_rdf* field) {
   return result;
 }
 
-// Formats the "offset,width,base" of a $GENERATE substitution.
+// Formats `value` for a $GENERATE substitution. `modifiers` has the form "offset,width,base".
 std::optional<std::string> generated_number(std::string_view modifiers, std::int64_t value) {
   const std::vector<std::string_view> parts = base::split_list(modifiers, ",");
   std::string_view offset_text = parts.empty() ? "0" : parts[0];
@@ -126,7 +127,8 @@ std::optional<std::string> generated_number(std::string_view modifiers, std::int
   if (digits.empty()) return std::nullopt;
   if (radix != "n" && radix != "N")
     return std::string(*width - std::min<std::size_t>(*width, digits.size()), '0') + digits;
-  // The hexadecimal digits in reverse order, separated by dots. The width includes the dots.
+  // Write the number in nibble format, which has the hexadecimal digits in reverse order, separated
+  // by dots. The width includes the dots.
   std::string nibbles;
   for (std::size_t i = 0; i < digits.size() || nibbles.size() < *width; ++i) {
     if (i > 0) nibbles += '.';
@@ -189,8 +191,8 @@ class ZoneFile {
       const std::vector<std::string_view>& words = entry->words;
       const std::string first = base::lower_case(words[0]);
       if (first == "$origin" && words.size() == 2) {
-        // If there is no earlier origin, an $ORIGIN without a final dot cannot be relative, so the
-        // dot is added.
+        // Treat the first $ORIGIN as absolute even if it lacks the final dot, because there is no
+        // earlier origin to append.
         const bool lacks_dot = origin.empty() && !words[1].ends_with('.') && words[1] != "@";
         origin = qualified(words[1], origin) + (lacks_dot ? "." : "");
       } else if (first == "$include" && words.size() > 1) {
@@ -223,7 +225,8 @@ class ZoneFile {
         return add_record(entry.line, owner, type, entry.words.back(), origin);
       return findings_.refuse(entry.line, "an A, AAAA or PTR record needs exactly one value");
     }
-    // Nonstandard record types that some DNS servers and providers export are not errors.
+    // Refuse unknown record types, except for the nonstandard types that some DNS servers and
+    // providers export.
     if (type == 0 && !is_one_of(word, {"ALIAS", "ANAME", "WINS", "WINSR", "LUA"}))
       return findings_.refuse(entry.line, "the line is not a DNS record of a known type, such as "
                                           "\"www IN A 192.0.2.1\"");
@@ -256,7 +259,7 @@ class ZoneFile {
                    const std::string& target) {
     if (const auto address = pointer_address(owner))
       return inventory_.add_host(line, *address, {target});
-    // Service names contain an underscore (RFC 6763).
+    // A name with an underscore belongs to DNS service discovery (RFC 6763) and has no address.
     const bool is_service = has_text(owner, "_");
     if (!is_absolute && !is_service)
       return findings_.stop(line, "the file does not name its zone, so the addresses of its PTR "

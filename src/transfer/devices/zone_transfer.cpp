@@ -32,7 +32,8 @@ bool is_connection_error(std::string_view line) {
 struct ZoneTransfer {
   // The line of the transfer's heading, or 0 if the output has none.
   std::uint64_t heading_line = 0;
-  // The line of a connection error that no SOA record has followed yet, or 0.
+  // The line number of a connection error, or 0. It is reset to 0 when a later SOA record shows
+  // that the transfer started anyway.
   std::uint64_t error_line = 0;
   std::size_t missing_soa_count = 0;
   bool has_records = false;
@@ -77,7 +78,8 @@ void check_transfers(std::string_view text, Findings& findings) {
                            "and repeat the transfer");
     if (is_connection_error(line)) transfer.error_line = lines.number();
     if (is_dig_heading(line)) {
-      // dig prints the errors of its first attempts before its heading.
+      // Check the previous transfer only if it had a heading. Errors before the first heading do
+      // not count, because dig prints failed connection attempts before its heading.
       if (transfer.heading_line != 0) check_transfer_end(transfer, findings);
       transfer = {};
       if (!is_transfer_heading(line)) continue;

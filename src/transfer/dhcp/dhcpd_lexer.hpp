@@ -11,7 +11,9 @@ namespace transfer::dhcp {
 
 struct Statement {
   struct Word {
-    std::string text;  // A string with binary data is written in hexadecimal, as in "00:01:ff".
+    // The text of the word. A string with binary data is converted to hexadecimal, as in
+    // "00:01:ff".
+    std::string text;
     bool is_quoted = false;
   };
   std::vector<Word> words;
@@ -42,7 +44,7 @@ class DhcpdLexer {
 
   Statement statement_;
   std::string word_;
-  std::size_t bytes_ = 0;  // the size of the statement's words
+  std::size_t bytes_ = 0;  // The total size of the words in the current statement.
   std::uint64_t line_ = 1;
   bool in_string_ = false;
   bool is_escaped_ = false;

@@ -18,8 +18,8 @@
 namespace transfer::dhcp {
 namespace {
 
-// Returns a keyword that occurs inside this statement although it can only begin a statement, which
-// suggests a missing semicolon. Returns "" if there is none.
+// Detects a missing semicolon. Returns a keyword that should begin a new statement but occurs in
+// the middle of this one. Returns "" if there is no such keyword.
 std::string misplaced_keyword(const Statement& statement) {
   const std::string first = statement.keyword(0);
   if (is_one_of(first, {"if", "elsif", "else", "set", "log", "execute", "match"})) return "";
@@ -87,8 +87,8 @@ class DhcpdParser {
   };
   using Kind = Block::Kind;
 
-  // Parses the statements in `text`. `depth` is the number of blocks that were open when the file
-  // began.
+  // Parses the statements in `text`. `depth` is the number of blocks that were already open at the
+  // start of the current file, which may be an included file.
   void parse(DhcpdLexer& lexer, std::string_view text, std::size_t depth) {
     while (!findings_.is_over()) {
       auto statement = lexer.next(text);
@@ -127,7 +127,8 @@ class DhcpdParser {
     }
     if (statement.end == '{') return begin_block(statement);
     if (statement.words.empty()) return;
-    // These statements name a failover peer, or the name servers of a zone.
+    // Inside an opaque block, only the statements with addresses are reported. They name a failover
+    // peer or the name servers of a zone.
     if (current().kind == Kind::opaque) {
       if (is_one_of(statement.keyword(0), {"address", "peer", "primary", "secondary", "primary6",
                                            "secondary6"}))
@@ -199,7 +200,8 @@ class DhcpdParser {
     blocks_.pop_back();
     if (block.kind != Kind::host && block.kind != Kind::lease) return;
     if (!block.is_dynamic) return add_host(block);
-    // The lease file is a log, in which the last declaration of a host is the valid one.
+    // Replace any earlier declaration of this host. The lease file is append-only, so the last
+    // declaration is the valid one.
     const std::string name = block.label;
     if (block.addresses.empty())
       dynamic_hosts_.erase(name);
@@ -239,8 +241,8 @@ class DhcpdParser {
     }
   }
 
-  // Reads a statement inside a host declaration. Returns false if it does not describe the host
-  // itself.
+  // Reads a statement inside a host declaration into `block`. Returns false if the statement is not
+  // a host property, such as the MAC address or the hostname.
   bool read_host_statement(const Statement& statement, Block& block) {
     const std::string name = statement.keyword(0);
     const std::string option = name == "option" ? statement.keyword(1) : "";
@@ -295,8 +297,11 @@ class DhcpdParser {
       findings_.note_skipped(statement.line, setting, word.text);
   }
 
-  // Reads "range [dynamic-bootp] A [B]", "range6 A B", "range6 P [temporary]" and
-  // "range6 A temporary", which means a /64.
+  // Reads a pool in one of these forms:
+  //   range [dynamic-bootp] FIRST [LAST]
+  //   range6 FIRST LAST
+  //   range6 PREFIX [temporary]
+  //   range6 ADDRESS temporary (which means a /64)
   void read_pool(Statement statement) {
     auto& words = statement.words;
     const bool is_temporary = statement.keyword(words.size() - 1) == "temporary";

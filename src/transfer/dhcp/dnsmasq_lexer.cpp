@@ -37,8 +37,8 @@ DnsmasqLine split_dnsmasq_line(std::string_view text) {
     } else if (c == ',') {
       end_value();
     } else if (c == '#' && at > 0 && std::string_view(",:/").find(text[at - 1]) == text.npos) {
-      // The rest of the line is a comment. After the characters that are excluded above, "#"
-      // instead negates a tag or matches any domain.
+      // The rest of the line is a comment. Directly after ",", ":" or "/", a "#" does not start a
+      // comment, because there it negates a tag or matches any domain.
       line.comment = base::trim(text.substr(at + 1));
       break;
     } else {

@@ -17,15 +17,17 @@ struct DnsmasqLine {
 };
 DnsmasqLine split_dnsmasq_line(std::string_view text);
 
-// Returns the MAC address in a value of dhcp-host, unless it has wildcards or a hardware type.
+// Parses a value of dhcp-host as a MAC address. Returns nullopt for any other value, and for a MAC
+// address with wildcards or a hardware type.
 std::optional<std::string> dnsmasq_mac(std::string_view value);
-// Returns whether the value is meant as an address, even if it is an invalid one.
+// Returns whether the value looks like an IP address. The address may still be invalid.
 bool is_written_as_address(std::string_view value);
 // Returns whether the value is a lease time, such as "45m", "3600" or "infinite".
 bool is_lease_time(std::string_view value);
 
-// Returns the five words of a line of the lease file, or nothing if it is another line. They are
-// the end time, the MAC address or IAID, the address, the hostname and the client ID.
+// Splits a line of the lease file into its five words: the expiry time, the MAC address or IAID,
+// the IP address, the hostname and the client ID. Returns an empty vector if the line is not a
+// lease.
 std::vector<std::string_view> dnsmasq_lease_words(std::string_view text);
 
 }  // namespace transfer::dhcp

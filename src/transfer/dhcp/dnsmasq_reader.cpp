@@ -1,4 +1,5 @@
-// Reads the files of dnsmasq(8): the configuration, files of hosts and of options, and leases.
+// Reads the files of dnsmasq(8): the configuration, dhcp-hostsfile, dhcp-optsfile and the lease
+// file.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +24,8 @@ std::string without_brackets(std::string text) {
   return text;
 }
 
-// Returns whether the address is only a suffix, such as ::56, for the prefix of an interface.
+// Returns whether the address is only an IPv6 suffix such as ::56. dnsmasq combines such a suffix
+// with the prefix of an interface.
 bool is_suffix(const ipam::Address& address) {
   return address.family == ipam::Family::ipv6 && address.value >> 64 == 0;
 }
@@ -35,7 +37,8 @@ std::string tag_name(std::string_view value) {
   return std::string(value);
 }
 
-// Returns the index of the option's number or name, which follows the tags.
+// Returns the index of the value that gives the DHCP option's number or name. Any tags come before
+// that value.
 std::size_t option_index(const std::vector<std::string>& values) {
   const auto is_option = [](const std::string& value) {
     return base::parse_integer<std::uint64_t>(value) ||
@@ -72,7 +75,8 @@ class DnsmasqParser {
 
  private:
   struct File {
-    // In a dhcp-hostsfile or dhcp-optsfile, the setting that every line implicitly has.
+    // The setting that applies to every line of a dhcp-hostsfile or dhcp-optsfile. The lines of
+    // these files have only values.
     std::string implied_setting = {};
     std::string unfinished = {};
     std::uint64_t line = 1;
@@ -203,8 +207,8 @@ class DnsmasqParser {
     }
   }
 
-  // Reads the values of dhcp-range: "[tags,]first[,last][,mode][,netmask[,broadcast] or prefix
-  // length][,lease time]".
+  // Reads the values of dhcp-range, which have this form:
+  //   [tags,]first[,last][,mode][,netmask[,broadcast] or prefix length][,lease time]
   void read_pool(const DnsmasqLine& line, std::uint64_t number) {
     std::vector<std::string> addresses;
     std::string mask, tag, settings;
@@ -325,8 +329,8 @@ class DnsmasqParser {
   std::set<std::string> range_tags_;
 };
 
-// Scores how likely a line without a setting name is to come from dnsmasq. Such a line could also
-// be a row of a table.
+// Scores a line that has values but no setting name, as in a dhcp-hostsfile. The score is cautious,
+// because the line could also be a row of a CSV file.
 Match match_values(const std::vector<std::string>& values) {
   if (values.size() < 2) return Match::none;
   if (dnsmasq_mac(values[0]) || starts_with_any(values[0], {"id:", "set:", "tag:", "option:"}))

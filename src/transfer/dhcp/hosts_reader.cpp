@@ -16,8 +16,8 @@
 namespace transfer::dhcp {
 namespace {
 
-// Returns whether the address is in every machine's hosts file, as the loopback address is. That
-// includes fe00::, which Debian and SUSE call "ip6-localnet".
+// Returns whether the address is a standard entry of hosts files, such as a loopback or multicast
+// address. This includes fe00::, which Debian and SUSE list as "ip6-localnet".
 bool is_local(const ipam::Address& address) {
   static const std::array prefixes = {
       *ipam::parse_prefix("127.0.0.0/8"),  *ipam::parse_prefix("255.255.255.255/32"),
@@ -40,15 +40,16 @@ std::optional<std::string> pasted_mac(std::string_view word) {
   return word.find_first_of(":-.") == std::string_view::npos ? std::nullopt : read_mac(word);
 }
 
-// Returns whether the word is divided into groups as in the common notations for MAC addresses. A
-// hostname can have twelve hexadecimal digits too, such as "db-01.cafe.face".
+// Returns whether the word is grouped like a MAC address, with six groups or groups of equal size.
+// This excludes hostnames that happen to have twelve hexadecimal digits, such as "db-01.cafe.face".
 bool has_mac_groups(std::string_view word) {
   const std::vector<std::string_view> groups = base::split_list(word, ":-.");
   const auto has_first_size = [&groups](auto group) { return group.size() == groups[0].size(); };
   return groups.size() == 6 || (groups.size() > 1 && std::ranges::all_of(groups, has_first_size));
 }
 
-// Returns whether the address is followed by a mask, a MAC address or the output of `ip neigh`.
+// Returns whether the line comes from another kind of address list and not from a hosts file. In
+// such a line, the address is followed by a netmask, a MAC address or the fields of `ip neigh`.
 bool is_other_list(const std::vector<std::string_view>& words) {
   if (words.size() < 2) return false;
   const bool is_mac = has_mac_groups(words[1]) && read_mac(words[1]);

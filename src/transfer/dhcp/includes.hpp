@@ -28,8 +28,8 @@ class Includes {
                       const Parse& parse);
   bool is_directory(const std::string& path) const;
 
-  // Reports an error if some includes could not be read. It is meant for a configuration that has
-  // no content apart from its includes.
+  // Reports an error if any included file could not be read. Call this if the configuration has no
+  // content apart from its includes.
   void refuse_if_unread();
 
  private:
@@ -37,8 +37,8 @@ class Includes {
   void note_unread(std::string_view path, std::uint64_t line, std::string_view reason);
 
   Findings& findings_;
-  std::vector<std::string> open_;  // the files that are being read, outermost first
-  std::string unread_;             // the first few paths that were not read
+  std::vector<std::string> open_;  // The paths of the files being read, outermost first.
+  std::string unread_;             // The paths of the first few files that could not be read.
   std::size_t file_count_ = 0;
   std::size_t bytes_ = 0;
 };

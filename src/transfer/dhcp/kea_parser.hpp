@@ -1,6 +1,7 @@
-// Parses Kea's dialect of JSON, which has comments, extra commas, numbers such as .5 and <?include
-// "file"?>. Boost.JSON is not used, because it keeps no line numbers and drops repeated keys.
-// Errors never quote the text, which contains passwords. This code does no I/O.
+// Parses Kea's dialect of JSON. The dialect allows comments, extra commas, numbers such as .5, and
+// the directive <?include "file"?>. Boost.JSON is not used, because it keeps no line numbers and
+// drops repeated keys. Error messages never quote the text, because it contains passwords. This
+// code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -50,7 +51,7 @@ class KeaParser {
   Findings& findings_;
   Includes& includes_;
   std::deque<KeaNode> nodes_;
-  std::vector<KeaNode*> open_;  // the lists and maps that are not closed, outermost first
+  std::vector<KeaNode*> open_;  // The lists and maps that are still open, outermost first.
   std::set<std::string> sources_;
   const std::string* source_ = nullptr;
   std::string key_;

@@ -42,7 +42,8 @@ std::string serialized(const KeaNode& node) {
   return is_map ? "{" + members + "}" : "[" + members + "]";
 }
 
-// Returns whether the server or shared network passes its settings on to any subnet.
+// Returns whether the server or shared network contains an IPv4 subnet, directly or in a shared
+// network.
 bool has_kea_subnets(const KeaNode& node) {
   return std::ranges::any_of(node.children, [](const KeaNode* member) {
     if (member->key == "subnet4") return !member->children.empty();
@@ -52,9 +53,9 @@ bool has_kea_subnets(const KeaNode& node) {
   });
 }
 
-// Returns the options that the server's client classes set. In Kea, class options override global
-// options, but subnet options override class options. Copying a global option to a subnet would
-// therefore disable the class option.
+// Returns the DHCP options that any client class of the server sets. The global values of these
+// options must not be copied to subnets. In Kea, a class option overrides a global option, but a
+// subnet option would override the class option.
 std::set<Setting> options_of_kea_classes(const KeaNode& server) {
   std::set<Setting> options;
   for (const KeaNode* member : server.children) {
@@ -145,9 +146,8 @@ class KeaConfiguration {
     }
   }
 
-  // Adds the node's own DHCP settings to `level`, and records them so that they are not reported as
-  // ignored. A value that ipam cannot represent still overrides the inherited value, because Kea
-  // does not use the inherited value either.
+  // Adds the node's own DHCP settings to `level`, and marks them as imported. If ipam cannot
+  // represent a value, the inherited value is still removed, because Kea would not use it either.
   void take_settings(const KeaNode& node, Level& level) {
     if (!level.is_ipv4) return;
     const std::set<Setting> of_classes = options_of_kea_classes(node);
@@ -161,7 +161,7 @@ class KeaConfiguration {
     }
   }
 
-  // Reads the server or a shared network.
+  // Reads the top level of a DHCP server's configuration, or a shared network.
   void read_group(const KeaNode& node, Level level, std::initializer_list<std::string_view> known) {
     if (has_kea_subnets(node)) take_settings(node, level);
     read_level(node, level, known);
@@ -175,7 +175,8 @@ class KeaConfiguration {
                                member.key, owner));
   }
 
-  // Reads the server, a shared network or a subnet. The caller reads the members in `known`.
+  // Reads the members of a server, a shared network or a subnet. The members named in `known` are
+  // skipped, because the caller reads them.
   void read_level(const KeaNode& node, const Level& level,
                   std::initializer_list<std::string_view> known) {
     for (const KeaNode* member : node.children) {
@@ -220,8 +221,9 @@ class KeaConfiguration {
     note_skipped(member, setting_name(key));
   }
 
-  // Passes the strings of a setting that is not imported to the check for addresses that remain
-  // free. The recursion is bounded because the parser limits the nesting.
+  // Reports the strings of a skipped setting to findings_, which later warns about mentioned
+  // addresses that were not imported. The recursion is bounded because the parser limits the
+  // nesting.
   void note_skipped(const KeaNode& node, std::string_view setting) {
     if (is_secret_name(node.key) || node.key == "comment") return;
     if (node.kind == KeaNode::Kind::string) findings_.note_skipped(at(node), setting, node.text);

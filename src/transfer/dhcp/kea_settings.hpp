@@ -1,6 +1,6 @@
-// Finds the settings of a Kea configuration that the address plan can hold, and the settings that
-// restrict access. Both the import and `ipam dhcp sync --base` use these functions. This code does
-// no I/O.
+// Finds two kinds of settings in a Kea configuration: DHCP settings that ipam can store as
+// metadata, and settings that restrict a subnet or pool to certain clients. Both the import and
+// `ipam dhcp sync --base` use these functions. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -16,13 +16,15 @@ namespace transfer::dhcp {
 // Returns whether an entry of option-data is this standard DHCPv4 option, by its name or its code.
 bool is_kea_option(const KeaNode& option, std::string_view name, std::string_view code);
 
-// Returns the items of an option's data. With `has_addresses`, it also decodes hexadecimal data.
+// Returns the values in the "data" member of an option. If `has_addresses` is true, hexadecimal
+// data is decoded to IPv4 addresses.
 std::vector<std::string> kea_option_values(const KeaNode& option, bool has_addresses);
 
 struct KeaSetting {
   const SettingKind* kind = nullptr;
-  const KeaNode* node = nullptr;  // The member, or the entry of option-data, that has the setting.
-  // The canonical value. It is absent if the address plan cannot express what Kea does.
+  // The JSON member or the entry of "option-data" that defines the setting.
+  const KeaNode* node = nullptr;
+  // The value in ipam's canonical form, or nullopt if ipam cannot represent Kea's value.
   std::optional<std::string> value;
 };
 

@@ -11,15 +11,16 @@
 
 namespace transfer::dhcp {
 
-// Applies one statement of a lease block of ISC DHCP. REQUIRES: the statement has words.
+// Updates `lease` from one statement inside a lease block of dhcpd.leases.
+// REQUIRES: the statement has at least one word.
 void read_lease_statement(const Statement& statement, Lease& lease, Findings& findings);
 
 // Converts the words of a line in dnsmasq's lease file. REQUIRES: `words` is a non-empty result of
 // dnsmasq_lease_words().
 Lease dnsmasq_lease(const std::vector<std::string_view>& words);
 
-// Returns whether the columns `state` and `valid_lifetime` of Kea show that a lease was ended. The
-// lease file has numbers for states, and a dump of the database has their names.
+// Returns whether a Kea lease has ended, according to its columns `state` and `valid_lifetime`.
+// `state` is a number in Kea's lease file, and a name in a database dump.
 bool is_ended_kea_lease(std::string_view state, std::string_view lifetime);
 bool is_declined_kea_lease(std::string_view state);
 inline constexpr std::string_view kea_infinite_lifetime = "4294967295";

@@ -1,4 +1,5 @@
-// Limits on a DHCP configuration with its includes. They bound the time and memory of a reader.
+// The limits for importing a DHCP configuration, including the files that it includes. They bound
+// the time and memory that the import takes.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// The readers of hosts files and of DHCP servers on Unix, as formats.cpp registers them. Subnets
-// become networks, dynamic ranges become reservations, and hosts become allocations. This code does
-// no I/O.
+// Declares the import readers for hosts files and for the files of Unix DHCP servers. formats.cpp
+// registers them. Subnets become networks, dynamic ranges become reservations, and hosts become
+// allocations. This code does no I/O.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,8 @@ namespace transfer::dhcp {
 Match match_hosts(std::string_view head);
 std::unique_ptr<FormatReader> make_hosts(std::string_view head);
 
-// Reads the configuration of dnsmasq(8), its files of hosts and options, and its lease file.
+// Reads the files of dnsmasq(8): the configuration, dhcp-hostsfile, dhcp-optsfile and the lease
+// file.
 Match match_dnsmasq(std::string_view head);
 std::unique_ptr<FormatReader> make_dnsmasq(std::string_view head);
 

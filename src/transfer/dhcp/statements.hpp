@@ -1,6 +1,6 @@
-// Reads the values that the statements of all DHCP servers on Unix have in common. Unlike the error
-// messages of Inventory, the messages here quote the invalid value. That is safe because the value
-// is in a place meant for an address, not for a secret. This code does no I/O.
+// Parses address ranges and router options for the readers of Unix DHCP servers. Unlike the error
+// messages of Inventory, the messages here quote the invalid value. That is safe because these
+// fields hold addresses and not secrets. This code does no I/O.
 #pragma once
 
 #include <cstdint>

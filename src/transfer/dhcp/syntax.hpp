@@ -11,16 +11,16 @@
 
 namespace transfer::dhcp {
 
-// Returns false for an empty text.
+// Returns true if `text` is not empty and has only characters from `characters`.
 bool consists_of(std::string_view text, std::string_view characters);
 bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> prefixes);
-// Appends `more`, with the separator if both strings have content.
+// Appends `more` to `text`. The separator is inserted only if neither string is empty.
 void append(std::string& text, std::string_view separator, std::string_view more);
 
 // Returns whether the word is written like the name of a setting.
 bool is_keyword(std::string_view word);
-// Returns the name of a setting for use in a report. A word that does not look like such a name is
-// not returned, because it could be part of a secret.
+// Returns the name of a setting for use in a report. If `word` does not look like a setting name, a
+// placeholder is returned, because the word could be part of a secret.
 std::string setting_name(std::string_view word);
 
 // Returns the trimmed lines of a file's beginning that are neither empty nor comments.

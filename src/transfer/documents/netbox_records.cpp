@@ -22,8 +22,9 @@ std::optional<std::uint64_t> number_of(const json::value* value) {
   return ec ? std::nullopt : std::optional(number);
 }
 
-// Returns the model of a record from the REST API. Nautobot states it, and otherwise it is
-// recognized by fields that only one model has.
+// Returns the model name, such as "ipam.prefix", of a record from the REST API. Nautobot gives the
+// model in "object_type". Without that field, the model is inferred from fields that only one model
+// has.
 std::string model_of(const json::object& fields) {
   if (const json::value* type = find(fields, "object_type"); type && type->is_string())
     return text_of(*type);
@@ -101,8 +102,8 @@ void NetboxRecords::add(const json::value& value) {
     record.model = model_of(*object);
     record.fields = object;
     record.number = number_of(find(*object, "id"));
-    // VLANs are indexed by ID, because the copy of a VLAN that is nested in a prefix lacks the
-    // group and the site.
+    // Index VLANs by ID, so that their group and site can be looked up later. The abbreviated VLAN
+    // object inside a prefix record lacks both fields.
     if (record.number && record.model == "ipam.vlan")
       by_number_.emplace(std::pair(record.model, *record.number), record.fields);
   }
@@ -165,8 +166,8 @@ void NetboxRecords::note_group(const json::object& group, std::optional<std::uin
     groups_[text_of(*name)].insert(*number);
 }
 
-// Records a tag assignment of the form {"tag": 3, "content_type": ["ipam", "prefix"], "object_id":
-// 7}.
+// Records a tag assignment of this form:
+//   {"tag": 3, "content_type": ["ipam", "prefix"], "object_id": 7}
 void NetboxRecords::note_tag(const json::object& tagged) {
   const json::value* type = find(tagged, "content_type");
   const json::value* tag = find(tagged, "tag");
@@ -266,8 +267,8 @@ std::string NetboxRecords::group_of(const json::object& vlan) const {
     return group_name(*object, number_of(find(*object, "id")));
   if (const json::object* record = find_record("ipam.vlangroup", *group))
     return group_name(*record, number_of(group));
-  // A group that is known only by its ID gets a longer name than "#2", because that is the name of
-  // a site that is missing from the file. The two must not share their VIDs.
+  // Name a group that is known only by its ID "VLAN group #2" and not "#2". A site that is missing
+  // from the file is named "#2", and its VLANs must not end up in the same group.
   return group->is_number() ? "VLAN group #" + text_of(*group) : name_of(*group);
 }
 

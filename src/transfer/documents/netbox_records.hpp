@@ -19,10 +19,11 @@ struct NetboxRecord {
   std::string model;           // The NetBox model, such as "ipam.prefix".
   std::uint64_t position = 0;  // The position of the record in the document, counted from 1.
   const boost::json::object* fields = nullptr;
-  std::optional<std::uint64_t> number;  // the id by which other records refer to it
+  // The NetBox ID, which other records use to refer to this record.
+  std::optional<std::uint64_t> number;
 };
 
-// Returns nullptr if the member is missing or null.
+// Returns the member `name` of the object, or nullptr if that member is missing or null.
 const boost::json::value* find(const boost::json::object& object, std::string_view name);
 
 // Changes a VRF name that looks like an ipam id, such as "vrf-100", to "vrf_100". Other names are
@@ -31,16 +32,18 @@ std::string own_vrf_name(std::string name);
 
 class NetboxRecords {
  public:
-  // Reports missing pages and error responses of the API to `findings`.
+  // Collects the records in `document`. Missing pages and API error responses are reported to
+  // `findings`.
   NetboxRecords(const boost::json::value& document, Findings& findings);
 
   const std::vector<NetboxRecord>& all() const { return records_; }
 
-  // Returns the readable value of a field. A reference gives the name of its target, a list gives
-  // its joined strings, and an empty value gives "".
+  // Converts a field's value to a readable string. For a reference, this is the name of the
+  // referenced record. For a list, the strings are joined. For an empty value, the result is "".
   std::string name_of(const boost::json::value& value, std::string_view model = {}) const;
-  // Returns the name of a content type, such as "dcim.interface". The document may give it as a
-  // name, as two parts or as a number. The result is "" if the document does not define the number.
+  // Returns the name of a content type, such as "dcim.interface". `type` may be that name, a pair
+  // such as ["dcim", "interface"], or a numeric ID. Returns "" if the document does not define the
+  // ID.
   std::string model_named_by(const boost::json::value& type) const;
   // Returns the record of this model with this ID, or nullptr if the document does not have it.
   const boost::json::object* find_record(std::string_view model,
@@ -79,7 +82,8 @@ class NetboxRecords {
   std::map<std::string, std::set<std::uint64_t>> vrfs_;
   // The NetBox IDs of the VLAN groups with each name.
   std::map<std::string, std::set<std::uint64_t>> groups_;
-  // The key is the model and the size of the complete list, which is 0 if it is not stated.
+  // The pages seen for each list. A list is identified by its model and its total number of
+  // records. That number is 0 if the response does not state it.
   std::map<std::pair<std::string, std::uint64_t>, Pages> pages_;
   std::map<std::pair<std::string, std::uint64_t>, std::vector<std::string>> tags_;
 };

@@ -14,12 +14,12 @@
 namespace transfer {
 namespace {
 
-// The buffered sections are written once they reach this total size, so each group appears only
-// once in a small inventory.
+// The buffered sections are written out when their total size reaches this limit. An inventory
+// below the limit therefore lists each group only once.
 constexpr std::size_t pending_sections_bytes_max = 128U << 10U;
 
-// Returns whether the character may appear in a group name. Letters and digits may, but the Unicode
-// blocks of spaces and symbols may not.
+// Returns whether the character may appear in a group name. Letters and digits are allowed,
+// including non-ASCII letters. Unicode spaces and symbols are not allowed.
 bool is_group_letter(char32_t c) {
   if (c < 0x80) return base::is_digit(static_cast<char>(c)) || (c >= 'a' && c <= 'z');
   const bool is_symbol = c < 0xC0 || c == 0xD7 || c == 0xF7 || c == 0x1680 ||

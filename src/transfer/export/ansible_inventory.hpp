@@ -1,8 +1,9 @@
 // Writes hosts as an Ansible inventory, with a group for each site, tenant, role and tag. This code
 // does no I/O.
 //
-// The format is INI, because only there may a group appear several times. The file can therefore be
-// streamed. It contains no free text, because Ansible would evaluate a variable as a template.
+// The output uses Ansible's INI format, because only that format lets a group appear several times,
+// which streaming requires. The output has no free text such as descriptions, because Ansible
+// evaluates variable values as templates.
 #pragma once
 
 #include <cstddef>
@@ -21,8 +22,8 @@ std::string ansible_group(std::string_view kind, std::string_view name);
 class AnsibleWriter {
  public:
   void begin(std::string& out) const;
-  // Writes an allocation of one address that has a hostname, and ignores all other objects. The
-  // row's metadata must include what the allocation inherits from its network.
+  // Writes `object` if it is a single-address allocation with a hostname, and ignores all other
+  // objects. The allocation's metadata must already include the values inherited from its network.
   void write(std::string& out, const Object& object);
   void end(std::string& out);
 

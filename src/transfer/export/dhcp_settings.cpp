@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::string_view setting_key_prefix = "dhcp.";
 constexpr std::uint32_t dhcp_lease_seconds_min = 60;
-// The field of the DHCP header has 128 bytes, including the terminating zero (RFC 2131 §2).
+// The maximum length of a boot file name. The `file` field of the DHCP header has 128 bytes,
+// including the terminating zero (RFC 2131 §2).
 constexpr std::size_t boot_file_bytes_max = 127;
 
 bool is_plain_setting_character(char c) {

@@ -1,6 +1,6 @@
-// The DHCP settings of the address plan, which are metadata whose keys begin with "dhcp.". The
-// export, the import of Kea's configuration and the merge with a base file share this table. This
-// code does no I/O.
+// Defines the DHCP settings that ipam stores as metadata keys beginning with "dhcp.". The DHCP
+// export, the import of Kea's configuration and `ipam dhcp sync --base` share this table. This code
+// does no I/O.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@ struct SettingKind {
   Setting setting;
   std::string_view key;       // The metadata key.
   std::string_view kea_name;  // Kea's name for the setting, or empty if Kea has no such setting.
-  // The DHCP option code, or empty unless Kea has the setting in option-data.
+  // The DHCP option code if Kea configures the setting in "option-data", and otherwise empty.
   std::string_view option_code;
   std::string_view expected;  // The end of the error message "Its value must be ...".
   bool applies_to_hosts;
@@ -50,8 +50,8 @@ std::optional<std::string> parse_setting(Setting setting, std::string_view text)
 // Returns the value of the setting, or an empty string if it is absent.
 std::string_view value_of(const Settings& settings, Setting setting);
 
-// The kind of object that has the metadata. `hosts` means a network inside a DHCP subnet, whose
-// settings apply only to its hosts.
+// The kind of object whose metadata is read. `hosts` means a child network inside an exported DHCP
+// subnet. The settings of such a network apply only to the hosts in it.
 enum class SettingScope : std::uint8_t { subnet, hosts, pool };
 
 struct OwnSettings {
@@ -64,11 +64,11 @@ struct OwnSettings {
   std::vector<Problem> problems;
 };
 
-// Reads the keys that begin with "dhcp.". Without `is_for_kea`, only dhcp.sync has an effect, and
-// the values of the other known keys are not checked.
+// Reads the metadata keys that begin with "dhcp.". If `is_for_kea` is false, only dhcp.sync has an
+// effect, and the values of the other known keys are not validated.
 OwnSettings read_settings(const ipam::Metadata& metadata, SettingScope scope, bool is_for_kea);
 
-// Returns the settings of `own`, and those of `outer` that `own` does not have.
+// Merges two sets of settings. A setting in `own` overrides the same setting in `outer`.
 Settings inherit(Settings own, const Settings& outer);
 
 }  // namespace transfer::dhcp

@@ -1,6 +1,6 @@
-// Writes the address plan as a file for Kea, dnsmasq or ISC dhcpd, one subnet after the other. The
-// file is always valid, because an allocation that the DHCP server would reject or misread is left
-// out, and a comment says so. The same address plan always produces the same bytes. This code does
+// Writes the address plan as a file for Kea, dnsmasq or ISC dhcpd, subnet by subnet. If the DHCP
+// server would reject or misread an allocation, the allocation is replaced with a comment, so the
+// file is always valid. The same address plan always produces the same bytes. This code does
 // no I/O.
 #pragma once
 
@@ -22,8 +22,7 @@ namespace transfer::dhcp {
 // A reservation with this tag is a DHCP pool. By default, the same tag selects the networks to
 // export.
 inline constexpr std::string_view dhcp_tag = ipam::dhcp_pool_tag;
-// The prefix of a comment line about an address or a setting that could not be exported as the
-// address plan defines it.
+// The prefix of the comment lines that report an address or a setting which could not be exported.
 inline constexpr std::string_view left_out_comment = "# left out: ";
 
 class ExportWriter {
@@ -32,39 +31,38 @@ class ExportWriter {
   explicit ExportWriter(ExportFormat format)
       : format_(format), is_rehearsal_(format == ExportFormat::dnsmasq) {}
 
-  // Returns true during the first of two passes over the address plan, called the rehearsal, whose
-  // output the caller discards. Only dnsmasq needs it, because there the name of a host depends on
-  // the hosts of later subnets.
+  // Returns true during the rehearsal. The rehearsal is an extra first pass over the address plan,
+  // and the caller discards its output. Only dnsmasq needs it, because a host's name can conflict
+  // with the name of a host in a later subnet.
   bool is_rehearsal() const { return is_rehearsal_; }
   void end_rehearsal();
 
   void begin(std::string& out) const;
   void end(std::string& out) const;
 
-  // Takes a network that is outside all exported subnets, so that its children can inherit its
-  // settings. All networks must arrive in the order of their prefixes, so that parents come before
-  // their children.
+  // Records the settings of a network that is not exported, so that its child networks can inherit
+  // them. Networks must be passed in prefix order, which puts parents before their children.
   void pass_network(const ipam::Network& network);
   // Begins the DHCP subnet for this network. REQUIRES: the network is IPv4, and the previous subnet
   // has been written.
   void open_subnet(std::string& out, const ipam::Network& network);
-  // These functions take the contents of the open subnet and of its child networks. All pools come
-  // first, and each network comes directly before its allocations.
+  // These functions add the contents of the open subnet and of its child networks. Add all pools
+  // first. Then add each network, directly followed by its allocations.
   void add_pool(std::string& out, const ipam::Reservation& reservation);
   void add_network(std::string& out, const ipam::Network& network);
   void add_allocation(std::string& out, const ipam::Allocation& allocation);
   void add_quarantine(const ipam::Quarantine& quarantine);
-  // Returns the lowest address of the subnet's pools that is not below `from`.
+  // Returns the first address at or after `from` that lies in a pool of the open subnet.
   std::optional<ipam::Address> next_in_pool(ipam::U128 from) const;
   // Writes a few lines at most, so that the caller can interrupt a large subnet. Returns false once
   // the subnet is complete.
   bool write_more(std::string& out);
 
  private:
-  // An IPv4 address. It has 64 bits, so that the address after the last one does not wrap around.
+  // An IPv4 address as an integer. It has 64 bits, so that 255.255.255.255 + 1 does not overflow.
   using Number = std::uint64_t;
-  // A range of addresses that is in use. In UsedMap, its key is the first address and the ID of the
-  // allocation.
+  // A range of addresses that is in use. Its key in UsedMap is the pair of its first address and
+  // its allocation ID.
   struct Used {
     Number last = 0;
     std::string mac = {};  // Empty unless the range is a single host.
@@ -96,7 +94,7 @@ class ExportWriter {
   void write_network_problems(std::string& out);
   std::string boot_members(std::string& out, const Settings& settings, Number address) const;
   bool claims_label(std::string& out, const Holder& host, const std::string& hostname);
-  // Returns the first pool address that is not below `from`, or a number above all addresses.
+  // Returns the first pool address at or after `from`, or 2^32 if there is none.
   Number pool_address_from(Number from) const;
   void add_used(Number first, std::uint64_t id, Used used);
   void start_pass(Pass pass);

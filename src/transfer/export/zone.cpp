@@ -17,8 +17,8 @@ constexpr std::string_view reverse_ipv4 = "in-addr.arpa";
 constexpr std::string_view reverse_ipv6 = "ip6.arpa";
 constexpr std::size_t name_bytes_max = 253;
 constexpr std::size_t label_bytes_max = 63;
-// The name server that is used if none is known. This name exists everywhere, so the zone can be
-// loaded.
+// The name server for the NS record if no other is known. "localhost" always resolves, so a DNS
+// server can still load the zone.
 constexpr std::string_view no_name_server = "localhost";
 
 // Returns the name in lower case without a final dot.
@@ -73,8 +73,8 @@ std::optional<ipam::Prefix> prefix_of_labels(std::string_view name, ipam::Family
   return prefix;
 }
 
-// Returns the part of the /24 that the first label of a classless reverse zone names, as in
-// "64/26", "64-26" or "64-127".
+// Returns the prefix of a classless reverse zone (RFC 2317). `whole` is the enclosing /24, and
+// `label` is the zone's first label, such as "64/26", "64-26" or "64-127".
 std::optional<ipam::Prefix> part_of(const ipam::Prefix& whole, std::string_view label) {
   const std::size_t mark = label.find_first_of("/-");
   if (whole.length != 24 || mark == std::string_view::npos) return std::nullopt;
@@ -173,8 +173,8 @@ ZoneWriter::ZoneWriter(ZoneOptions options)
 
 void ZoneWriter::begin(std::string& out) const {
   const std::string& server = options_.name_server;
-  // The contact address of the SOA record needs an ordinary domain, so it cannot be in a reverse
-  // zone.
+  // Choose the domain for the contact email address in the SOA record. The zone's own name is not
+  // used, because it may be a reverse zone.
   std::string mail_domain = server.substr(server.find('.') + 1);
   if (!options_.domain.empty()) mail_domain = options_.domain;
   if (!is_host_name(mail_domain)) mail_domain = no_name_server;

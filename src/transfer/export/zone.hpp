@@ -18,8 +18,8 @@ struct ZoneOptions {
   // The name of the zone, such as example.com, 2.0.192.in-addr.arpa, 64/26.2.0.192.in-addr.arpa or
   // 8.b.d.0.1.0.0.2.ip6.arpa.
   std::string name;
-  // The name server for the NS and SOA records. The default is ns.NAME if a host has that name, and
-  // otherwise localhost.
+  // The name server for the NS and SOA records. If this is empty, "ns." followed by the zone name
+  // is used if a host has that name. Otherwise "localhost" is used.
   std::string name_server;
   std::uint32_t serial = 1;
   // The domain for hostnames without a dot. The default is the forward zone itself.
@@ -58,8 +58,8 @@ class ZoneWriter {
   // Maps each alias to its host. Aliases are written last, because a later host can have the same
   // name as an alias.
   std::map<std::string, std::string> aliases_;
-  // The hashes of all hostnames, which take less memory than the names. They are used to detect an
-  // alias that equals a hostname, so a hash collision wrongly omits an alias.
+  // The hashes of all hostnames, which are used to omit an alias that equals a hostname. Hashes
+  // take less memory than the names, but a hash collision wrongly omits an alias.
   std::vector<std::size_t> host_hashes_;
 };
 

@@ -90,7 +90,9 @@ std::optional<ZoneRecord> alias_record(std::string_view zone, std::string_view a
   return record;
 }
 
-// A name in a classless zone (RFC 2317) has an extra label, as in 70.64/26.2.0.192.in-addr.arpa.
+// Returns the IP address that the name of a PTR record stands for. In a classless zone (RFC 2317),
+// the name has an extra label, such as "64/26" in 70.64/26.2.0.192.in-addr.arpa. That label is
+// removed first.
 std::optional<ipam::Address> pointer_address(std::string_view owner) {
   std::string name = base::lower_case(owner);
   constexpr std::ptrdiff_t classless_dots = 6;

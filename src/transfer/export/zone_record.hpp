@@ -24,14 +24,15 @@ std::string qualified_name(std::string_view hostname, std::string_view domain);
 // the allocation's metadata key "pod".
 bool is_pod_name(std::string_view hostname, std::string_view owner, std::string_view pod);
 
-// Returns POD.NAMESPACE.DOMAIN, or nothing if a part is missing. Anyone who can start a pod chooses
-// its name, so the domain is appended even if the name has a dot.
+// Returns POD.NAMESPACE.DOMAIN, or nullopt if a part is missing. The namespace and domain are
+// appended even if the pod's name contains a dot. Otherwise anyone who can start a pod could claim
+// any DNS name.
 std::optional<std::string> qualified_pod_name(std::string_view pod, std::string_view pod_namespace,
                                               std::string_view domain);
 
-// Returns the distinct names in the metadata dns.aliases. A name without a dot gets the domain of
-// `host`, which is `host` without its first label. If `host` equals `domain`, all of it is
-// appended.
+// Returns the distinct, fully qualified names in `aliases`, which is the value of the metadata key
+// dns.aliases. An alias without a dot gets the host's domain, so "www" for "web.example.com"
+// becomes "www.example.com". If `host` equals `domain`, the whole of `host` is appended.
 std::vector<std::string> qualified_aliases(std::string_view aliases, std::string_view host,
                                            std::string_view domain);
 
@@ -48,7 +49,7 @@ std::optional<ZoneRecord> zone_record(std::string_view zone,
 std::optional<ZoneRecord> alias_record(std::string_view zone, std::string_view alias,
                                        std::string_view host);
 
-// Returns the address that an owner name in a reverse zone stands for.
+// Returns the IP address that the name of a PTR record stands for, or nullopt for any other name.
 std::optional<ipam::Address> pointer_address(std::string_view owner);
 
 }  // namespace transfer

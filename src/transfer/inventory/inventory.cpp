@@ -14,7 +14,7 @@
 namespace transfer {
 namespace {
 
-// These estimate the memory of an item and of a metadata entry, without their strings.
+// The estimated memory use of one item and of one metadata entry, not counting their strings.
 constexpr std::size_t item_overhead_bytes = 288;
 constexpr std::size_t metadata_overhead_bytes = 96;
 
@@ -25,7 +25,8 @@ std::size_t estimated_bytes(const ipam::Metadata& metadata) {
   return bytes;
 }
 
-// Loopback, link-local, multicast and unspecified addresses belong to no address plan.
+// Returns true for loopback, IPv6 link-local, multicast, broadcast and unspecified addresses, which
+// do not belong in an address plan.
 bool is_outside_plans(const ipam::Address& address) {
   static const auto blocks =
       std::to_array({*ipam::parse_prefix("0.0.0.0/8"), *ipam::parse_prefix("127.0.0.0/8"),

@@ -1,7 +1,8 @@
-// Collects the networks, routers, pools and hosts of a DHCP server or a router in any order, and
-// turns them into rows at the end of the file. It merges what several places say about one network
-// or address, chooses the gateways and keeps the pools from overlapping. inventory.cpp collects,
-// and inventory_rows.cpp writes the rows. A reader owns it. This code does no I/O.
+// Collects the networks, routers, pools and hosts from the configuration of a DHCP server or a
+// router, in any order. At the end of the file, it converts them to import rows. It merges
+// duplicate networks and addresses, chooses the gateways, and keeps pools from overlapping.
+// inventory.cpp collects the items, and inventory_rows.cpp creates the rows. A format reader owns
+// the Inventory. This code does no I/O.
 //
 // Its messages never quote the file, which may contain secrets.
 #pragma once
@@ -28,8 +29,8 @@ class Inventory {
   Inventory(Findings& findings, const InventoryRules& rules) : findings_(findings), rules_(rules) {}
   Findings& findings() { return findings_; }
 
-  // These functions parse a value. If it is invalid, they report an error that names `field`, which
-  // must not come from the file.
+  // These functions parse a value. If the value is invalid, they report an error that names
+  // `field`. `field` must be a fixed string and not text from the file, which may contain secrets.
   std::optional<ipam::Address> address(std::uint64_t line, std::string_view field,
                                        std::string_view text);
   // Parses an interface address. Without a mask, its network is a /32 or a /128.
@@ -41,7 +42,7 @@ class Inventory {
 
   // In all add_ functions, `line` is a line number in the file that Findings::source() names.
   void add_network(std::uint64_t line, const Subnet& subnet);
-  // Adds an address of the device itself, with its network.
+  // Adds the address of one of the device's own interfaces, and the network of that interface.
   void add_interface(std::uint64_t line, const Interface& own, std::string_view description,
                      const ipam::Metadata& metadata = {}, Origin origin = Origin::configured);
   void add_router(std::uint64_t line, Router router);
@@ -53,12 +54,13 @@ class Inventory {
   void add_pool(std::uint64_t line, Pool pool);
   void exclude_from_pools(std::uint64_t line, const Range& excluded);
   void add_host(std::uint64_t line, const ipam::Address& at, const Host& host);
-  // Adds a DHCP lease. A configured host with the same address takes precedence, even if the host
-  // was added earlier.
+  // Adds a DHCP lease. If the configuration has a host with the same address, that host takes
+  // precedence over the lease, regardless of the order in which they were added.
   void add_lease(std::uint64_t line, const ipam::Address& at, const Lease& lease);
   void add_delegation(std::uint64_t line, Delegation delegation);
 
-  // Returns whether the import rules exclude the address, as they may for a link-local address.
+  // Returns whether the import rules exclude the address. For example, they can exclude link-local
+  // addresses.
   bool skips(const ipam::Address& address) const;
   // Returns whether the file has anything that can become a row.
   bool has_content() const;
@@ -99,8 +101,8 @@ class Inventory {
     std::optional<ipam::TimeMs> expires_at = {};
     Host::Kind kind = Host::Kind::dns_record;
     LeaseState lease = LeaseState::none;
-    // These flags are true if the description or the name comes from the configuration, and was not
-    // generated.
+    // is_described is true if the description comes from the file and was not generated. is_named
+    // means the same for the name.
     bool is_described = false, is_named = false;
     bool is_only_leased = true;
   };
@@ -138,8 +140,8 @@ class Inventory {
   std::vector<Placed<Router>> routers_;
   std::vector<Placed<Pool>> pools_;
   std::vector<Placed<Delegation>> delegations_;
-  // Interface addresses without a subnet. Each address becomes a separate network, unless another
-  // network contains it.
+  // The interface addresses that have no netmask. Each becomes a single-address network, unless
+  // another network contains it.
   std::vector<Placed<ipam::Address>> singles_;
   std::set<std::string> sources_;
   std::size_t item_count_ = 0;
@@ -147,8 +149,9 @@ class Inventory {
 
   RangeSet taken_;  // The addresses that are excluded from the pools or have a reservation.
   // finish() fills the following members.
-  RangeSet covered_;                       // The addresses of all networks.
-  std::set<ipam::Prefix> outside_blocks_;  // Each /24 with pools or hosts that have no network.
+  RangeSet covered_;  // The addresses of all networks.
+  // The /24 blocks that contain a pool or a host outside every network.
+  std::set<ipam::Prefix> outside_blocks_;
   bool is_finished_ = false;
 };
 
