@@ -14,7 +14,8 @@ after all unit tests and all end-to-end tests have run.
 import re
 import sys
 
-# The errors that no request can cause, each with the reason why it is in the table.
+# The errors that no request can cause. Each value explains why the server's error table lists the
+# error anyway.
 NEVER_SERVED = {
     '411 LENGTH_REQUIRED': 'It is documented, but a request without a length has an empty body.',
 }
@@ -48,7 +49,8 @@ def violations(lines, never_served):
 
 
 def check_canaries():
-    """Each line of a complete record is needed, and no similar line can replace it."""
+    """Tests the checker itself. Removing a line from a complete record must cause a violation, even
+    if a similar line is added."""
     tables = ['declared GET /a/{id}', 'declared GET /a/all', 'declared 409 FULL']
     served = ['served GET /a/1', 'served GET /a/all', 'served 409 FULL']
     similar = ['served GET /a', 'served GET /a/1/b', 'served POST /a/1', 'served 400 FULL']

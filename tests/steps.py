@@ -22,7 +22,8 @@ SANITIZER_OPTIONS = {
     'UBSAN_OPTIONS': 'halt_on_error=1:print_stacktrace=1',
     'TSAN_OPTIONS': 'halt_on_error=1:second_deadlock_stack=1',
 }
-# For clang and clang-tidy, which run in the background. It saves clang a seventh of its time.
+# Enables huge pages for the background runs of clang and clang-tidy. This makes clang about a
+# seventh faster.
 HUGE_PAGES = {'GLIBC_TUNABLES': 'glibc.malloc.hugetlb=1'}
 
 
@@ -43,12 +44,14 @@ class Ended(NamedTuple):
 class Step(NamedTuple):
     name: str
     command: list[str]
-    # Returns the failure that the command's output shows, or an empty string for a success.
+    # A function that returns the failure message for the finished command, or an empty string if it
+    # succeeded.
     complaint: Callable[[Ended], str] = lambda ended: '' if ended.ok else 'it failed'
 
 
 def execute(name: str, command: list[str], env: dict[str, str] | None = None) -> Ended:
-    """Runs the command; its output is in build-logs/ too."""
+    """Runs the command and returns its result. The output is also written to a file in
+    build-logs/."""
     os.makedirs(LOGS, exist_ok=True)
     path = os.path.join(LOGS, re.sub(r'[^\w.-]+', '_', name) + '.log')
     started = time.monotonic()
@@ -64,12 +67,13 @@ def execute(name: str, command: list[str], env: dict[str, str] | None = None) ->
         return Ended(code == 0, time.monotonic() - started, written.read())
 
 
-# These commands use the processor time that waiting tests leave idle.
+# The prefix for background commands. Their low priority lets them use only the CPU time that the
+# tests leave idle.
 IN_BACKGROUND = ['nice', '-n', '19']
 
 
 class Run:
-    """What has passed and failed, and how long each part took."""
+    """Records which steps have passed and failed, and how long each part took."""
 
     def __init__(self, only: str | None) -> None:
         self.only = re.compile(only) if only else None
@@ -89,8 +93,8 @@ class Run:
         self.parts.append((name, time.monotonic() - started))
 
     def explain(self, line: str) -> None:
-        """Prints a line about a failure. The first ones are repeated at the end, because only the
-        end of a long output is kept."""
+        """Prints a line about a failure. The first such lines are repeated in the summary, because
+        only the end of a long output may be kept."""
         say(line)
         self._explanations.append(line)
 
@@ -124,7 +128,8 @@ class Run:
                           [step for step in steps if self.wants(step.name)]))
 
     def build(self, name: str, command: list[str], in_background: bool = False) -> bool:
-        """The build takes minutes, so ninja shows its progress on a terminal."""
+        """Runs a build. On a terminal, ninja's progress is shown, because the build takes
+        minutes."""
         say(f'== {name} …')
         if in_background:
             ended = execute(name, [*IN_BACKGROUND, *command], HUGE_PAGES)

@@ -39,7 +39,8 @@ bool is_commented_header(std::string_view line) {
   return false;
 }
 
-// Returns the text from its first bracket on, or an empty string if it does not begin like JSON.
+// Skips leading comments, and returns the rest of the text if it begins like a JSON object or
+// array. Otherwise returns an empty string.
 std::string_view json_after_comments(std::string_view head) {
   while (true) {
     head.remove_prefix(std::min(head.find_first_not_of(" \t\n"), head.size()));

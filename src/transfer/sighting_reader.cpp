@@ -27,8 +27,8 @@ void parse_neighbors_with_mac(std::string_view text, Findings& findings, const T
   });
 }
 
-// The formats are tried in this order. Neighbor tables come last, because an expired lease of
-// dnsmasq is also a line with an IP address and a MAC address.
+// The formats are tried in this order. Neighbor tables come last, because their check accepts any
+// line with an IP address and a MAC address, including an expired dnsmasq lease.
 constexpr auto seen_format_table = std::to_array<SeenFormat>({
     {"nmap", "the XML output of nmap (-oX)", is_nmap_xml, parse_nmap},
     {"kea", "a CSV lease file of Kea", is_kea_lease_file, parse_kea_leases},

@@ -1,5 +1,5 @@
-// Reads a scan, a neighbor table or a lease file into the hosts that it shows to be on the network.
-// Encodings and line endings are handled as for any other imported file. This code does no I/O.
+// Extracts the observed hosts from a network scan, a neighbor table or a lease file. Encodings and
+// line endings are handled as for any other imported file. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@
 
 namespace transfer::sightings {
 
-// The size is limited because the file is held in memory.
+// The maximum size of the input file, which is held in memory.
 inline constexpr std::size_t input_bytes_max = 256 << 20;
 
 struct SeenFile {

@@ -1,4 +1,5 @@
-// The input of the CNI plugin and the cache entries of `ipam cni gc`. The first line is CNI_ARGS.
+// Fuzzes the input of the CNI plugin and the cache entries of `ipam cni gc`. The first line of the
+// input is CNI_ARGS, and the rest is JSON.
 #include <cstdint>
 #include <string>
 #include <string_view>

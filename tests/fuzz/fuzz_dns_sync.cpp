@@ -1,5 +1,6 @@
-// The parsers of `ipam dns sync`: a key or a bookmark that is accepted survives a round trip, and
-// any event that is accepted can be applied to a plan. No DNS response verifies without the key.
+// Fuzzes the parsers of `ipam dns sync`. An accepted key or bookmark record must survive a round
+// trip. Every accepted event must be applicable to an address plan. No DNS response may pass
+// verification without the key.
 #include <cstdint>
 #include <string>
 #include <string_view>

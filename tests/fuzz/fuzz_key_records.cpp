@@ -1,5 +1,5 @@
-// The records of idempotency keys in state.db, which a node may have from a peer's snapshot.
-// Whatever is accepted is written again as the same bytes.
+// Fuzzes the decoder for the idempotency key records in state.db, which a node can receive in a
+// peer's snapshot. Every accepted input must encode to the same bytes again.
 #include <cstdint>
 #include <string_view>
 

@@ -1,5 +1,6 @@
-// The parsers of `ipam notify`. An accepted state file survives a round trip, an accepted header
-// cannot break a request, and every event of an accepted page is one line in each format.
+// Fuzzes the parsers of `ipam notify`. An accepted state file must survive a round trip. An
+// accepted header must not break a request. Every event of an accepted page must print as one line
+// in each format.
 #include <cstdint>
 #include <string>
 #include <string_view>

@@ -1,4 +1,5 @@
-// Reads the input as each response of an OpenID Connect provider. No error may reveal the secret.
+// Fuzzes the parsers for all responses of an OpenID Connect provider. No error message may reveal
+// the secret.
 #include <cstdint>
 
 #include "base/assert.hpp"

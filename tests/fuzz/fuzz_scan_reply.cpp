@@ -1,5 +1,5 @@
-// The packet parsers of `ipam scan`. Any host on a scanned network can send these bytes, and so can
-// the name server of --resolve.
+// Fuzzes the packet parsers of `ipam scan`. Their input is untrusted, because it comes from any
+// host on a scanned network, or from the name server of --resolve.
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -33,7 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   using namespace scan;
   const std::string_view packet(reinterpret_cast<const char*>(data), size);
   if (const auto reply = parse_arp_reply(packet)) {
-    // The sender's two addresses have the same position in a request.
+    // The sender's MAC and IP addresses are at the same offset in an ARP request and in a reply.
     ASSERT(arp_request(reply->mac, reply->sender, 0).substr(8, 10) == packet.substr(8, 10));
     ASSERT((reply->mac[0] & 1) == 0);
   }

@@ -1,6 +1,7 @@
-// The status of services as another node sends it, or as the file `services` holds it. The input
-// has no checksum, because the fuzzer could not guess one. Whatever is accepted must be written
-// again as the same bytes, and the table must still be loadable after it has received them.
+// Fuzzes the decoder for the status of services, which comes from another node or from the file
+// `services`. The input has no checksum, because the fuzzer could not guess one. Every accepted
+// input must encode to the same bytes again. The table of services must still be loadable after it
+// has received the input.
 #include <cstdint>
 
 #include "api/services/service_table.hpp"

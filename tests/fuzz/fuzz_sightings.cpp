@@ -1,5 +1,6 @@
-// Scans, neighbor tables and lease files in every format: each host that is read can be sent as
-// JSON, a file with errors has no hosts, and detection agrees with naming the format.
+// Fuzzes the readers of scans, neighbor tables and lease files, in every format. Each host that is
+// read must be valid in JSON. A file with errors must have no hosts. Automatic detection must give
+// the same result as naming the format.
 #include <cstdint>
 #include <string_view>
 

@@ -1,5 +1,6 @@
-// Workbooks. The input is read as a file, and also as the parts of an archive, because checksums
-// would keep a mutation from reaching the XML. Lines of the form "#part NAME" begin the parts.
+// Fuzzes the workbook readers. The input is read as a file. It is also packed into a valid ZIP
+// archive, because ZIP checksums would otherwise keep mutations from reaching the XML parser. A
+// line of the form "#part NAME" begins an entry of that archive.
 #include <algorithm>
 #include <cstdint>
 #include <string>

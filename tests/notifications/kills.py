@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""A receiver that uses the npm package standardwebhooks gets 10,000 changes from `ipam notify`,
-while the leader, the receiver and the process are each killed three times.
+"""Tests that `ipam notify` delivers 10,000 changes while the leader, the receiver and the notifier
+are each killed three times. The receiver uses the npm package standardwebhooks.
 
 Usage: kills.py [BINARY]. If the npm registry is unreachable, the last line begins with "skipped: ".
 """
@@ -71,7 +71,8 @@ def run(env):
     share = CHANGES // len(VICTIMS)
     operations = [{'op': 'allocation.create', 'network_id': network}] * share
     for victim in VICTIMS:
-        # Each kill happens during single writes, and while a backlog is being delivered.
+        # Kill each process while the notifier is delivering a backlog and a client is sending
+        # further writes.
         goal = scene.received_count() + share // 2
         scene.cluster.leader().post('/transactions', {'operations': operations}, 200)
         wait_until(f'{goal} events', lambda: scene.received_count() >= goal, WAIT_SECONDS_MAX)
@@ -82,7 +83,9 @@ def run(env):
     expected = history(nodes[0].client(), '&objects=true')
     wait_until('all events', lambda: scene.received_count() >= len(expected), WAIT_SECONDS_MAX)
     check_equal(scene.process.stop(), 0, 'exit code on SIGTERM')
-    once(env, *scene.options)  # The count included repeats, so a few events may still be waiting.
+    # Deliver any remaining events. The count above included duplicates, so a few events may still
+    # be missing.
+    once(env, *scene.options)
 
     lines, events = read(env, 'events').splitlines(), {}
     for event_id, event in map(json.loads, lines):

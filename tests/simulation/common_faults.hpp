@@ -1,8 +1,7 @@
-// What the fault injectors of the core (faults.hpp) and of complete nodes (node/node_faults.hpp)
-// have in common. `Kind` is the injector's enum of faults, and `Nodes` is its cluster.
-//
-// The seeds in killing_seeds.txt and in the tests depend on the order in which these functions draw
-// random numbers, including the numbers that a fault does not use.
+// Code that is shared by the fault injectors for the Raft core (faults.hpp) and for complete nodes
+// (node/node_faults.hpp). `Kind` is the injector's enum of faults, and `Nodes` is its cluster.
+// Do not change the order in which these functions draw random numbers, even unused ones. The seeds
+// in killing_seeds.txt and in the tests depend on that order.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +19,8 @@ struct PlannedFault {
   Time at = 0;
   Kind kind{};
   Time duration = 0;
-  // Seeds the choices of this fault, so that they do not change if other faults are skipped.
+  // The seed for this fault's own random choices, which therefore stay the same if other faults are
+  // skipped.
   std::uint64_t salt = 0;
 };
 
@@ -28,12 +28,16 @@ template <class Kind>
 struct FaultMix {
   std::size_t kind_count = 0;
   std::vector<Kind> in_every_plan;
-  std::uint64_t gap_seconds_max = 0;  // Each plan draws its own longest gap, up to this value.
-  unsigned brief_percent = 0;         // This share of the faults lasts about a second at most.
+  // The upper bound for the time between two faults. Each plan draws its own maximum up to this
+  // value.
+  std::uint64_t gap_seconds_max = 0;
+  // The percentage of faults that last at most about a second.
+  unsigned brief_percent = 0;
   Time duration_max = 0;
 };
 
-// Each seed has its own weights, so that some kinds occur often and others never.
+// Generates a random schedule of faults. Each seed gives the kinds of faults different weights, so
+// that some kinds occur often and others never.
 template <class Kind>
 std::vector<PlannedFault<Kind>> draw_fault_plan(std::uint64_t seed, const FaultMix<Kind>& mix,
                                                 Time until) {
@@ -69,10 +73,13 @@ raft::NodeId choose_victim(Nodes& cluster, base::Random& random) {
 
 struct Partition {
   raft::NodeId center;
-  std::uint64_t sides = 0;  // Bit N is the side of node N.
-  raft::NodeId spoke = {};  // If it is set, an isolated center still reaches this node.
+  // Assigns the nodes to the two sides of the partition. Bit N is the side of node N.
+  std::uint64_t sides = 0;
+  // If set, `center` can still reach this one node when it is isolated.
+  raft::NodeId spoke = {};
 };
 
+// Cuts the network links for a partition of the given kind.
 // REQUIRES: `kind` is isolate, split, one_way or bridge.
 template <class Kind, class Nodes>
 void cut_links(Kind kind, const Partition& partition, Nodes& cluster, Network& network,

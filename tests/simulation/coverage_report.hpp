@@ -11,7 +11,8 @@ inline bool is_required(const base::coverage::Row& row, bool whole_nodes) {
   return whole_nodes || row.level == base::coverage::Level::both;
 }
 
-// Lists the situations that this simulator must reach and did not, separated by spaces.
+// Returns the names of the coverage situations that this simulator must reach but did not,
+// separated by spaces.
 inline std::string unreached(const base::coverage::Counts& counts, bool whole_nodes) {
   std::string names;
   for (std::size_t i = 0; i < counts.size(); ++i) {

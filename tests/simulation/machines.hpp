@@ -31,8 +31,9 @@ std::vector<raft::NodeId> running_among(const Machines<Machine>& machines) {
   return ids;
 }
 
-// has_applied(machine, position) returns true if that entry is the last one that the machine has
-// applied.
+// Returns whether the leader has committed its entire log and all members have applied it.
+// has_applied(machine, position) must return true if `position` is the machine's last applied
+// entry.
 template <class Machine>
 bool have_converged(const Machines<Machine>& machines, Machine* leader, auto has_applied) {
   if (leader == nullptr) return false;
@@ -53,8 +54,8 @@ bool have_removed_stopped(const Machines<Machine>& machines, Machine* leader) {
   const raft::Configuration& members = leader->core().configuration();
   return std::none_of(machines.begin(), machines.end(), [&](const auto& one) {
     if (!one->running() || members.contains(one->id())) return false;
-    // A node whose own membership is not committed may still be added, or its entry may be
-    // truncated.
+    // Skip a node whose latest configuration is not committed. The node may still be added to the
+    // cluster, or that log entry may be truncated.
     if (one->core().configuration_index() > one->core().commit()) return false;
     // If the node knows none of the current members, it cannot learn of its removal.
     const raft::Configuration& known = one->core().configuration();
@@ -64,7 +65,7 @@ bool have_removed_stopped(const Machines<Machine>& machines, Machine* leader) {
   });
 }
 
-// Describes the core for a person. It is defined in cluster.cpp.
+// Returns a readable description of the Raft core's state. The function is defined in cluster.cpp.
 std::string describe_core(const raft::RaftCore& core, raft::Index applied);
 
 }  // namespace simulation

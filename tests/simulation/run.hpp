@@ -19,9 +19,9 @@ inline LinkQuality draw_quality(std::uint64_t seed, Time jitter_max) {
   return quality;
 }
 
-// Calls begin(), and then dispatch(event) for each event until it returns false or an invariant
-// breaks. A paused machine gets its delayed events in order when it resumes. It gets delayed
-// messages only if its process has not restarted.
+// Runs the event loop. It calls begin(), and then dispatch(event) for each event until dispatch()
+// returns false or an invariant is violated. A paused machine gets its delayed events in order when
+// it resumes. Delayed messages are dropped if its process has restarted.
 Outcome run_events(auto& world, auto begin, auto machine_of, auto dispatch) {
   Outcome outcome;
   try {
@@ -49,7 +49,8 @@ Outcome run_events(auto& world, auto begin, auto machine_of, auto dispatch) {
   return outcome;
 }
 
-// Returns those of the seed's `count` faults that are needed to break the invariant.
+// Minimizes a failing run. Returns the indexes of the faults, out of the seed's `count`, that are
+// needed to violate the invariant.
 inline std::vector<std::size_t> faults_needed(Outcome (*simulate)(const SimulationOptions&),
                                               SimulationOptions attempt, std::size_t count,
                                               const std::string& invariant, std::size_t runs_max) {

@@ -18,7 +18,8 @@ OUTPUTS = re.compile(r'^\S*ccache | -(?:o|MF|MQ) \S+| -MD')
 
 
 def commands_in(build):
-    """Returns the compile command of each source, or the first one if there are two."""
+    """Returns the compile command of each source file. If a file is compiled more than once, the
+    first command is used."""
     subprocess.run(['meson', 'setup', build, '-Dtests=true'], cwd=ROOT, check=True,
                    stdout=subprocess.DEVNULL)
     with open(os.path.join(build, 'compile_commands.json'), encoding='utf-8') as file:

@@ -17,17 +17,19 @@ GROUP_MAX = 100
 SOURCE = 'UnifiedSource'
 FINDING = re.compile(r'(.+?):(\d+:\d+: (?:warning|error): .*)')
 INCLUDE = re.compile(r'^#include (.+)', re.MULTILINE)
-# This matches the compiler, the options for one object file, and the warnings, which the build
-# already checks.
+# Matches the parts of a compile command that clang-tidy does not need: the compiler, the options
+# for one object file, and the warning flags.
 NOT_FOR_TIDY = re.compile(r'^.*?(?= -)| -(?:o|c|MF|MQ) \S+| -MD| -W\S+| -I\S+\.p(?= )')
 
 
 def compile_flags(root, build):
-    """Returns the flags of each compiled file, from a build directory that is only configured."""
+    """Returns the compiler flags of each source file. The build directory is configured for this,
+    but nothing is compiled."""
     if not os.path.exists(os.path.join(build, 'build.ninja')):
         command = ['meson', 'setup', build, '-Dtests=true', '-Dportable=false',
                    '--buildtype=plain']
-    else:  # does nothing, unless a meson.build has changed
+    else:
+        # This does nothing unless a meson.build has changed.
         command = ['ninja', '-C', build, 'build.ninja']
     done = subprocess.run(command, cwd=root, capture_output=True, text=True,
                           env={**os.environ, 'CC': 'clang-19', 'CXX': 'clang++-19'})
@@ -40,15 +42,16 @@ def compile_flags(root, build):
 
 
 def groups_of(files, flags):
-    """Returns the files and the combined flags of everything that is compiled."""
+    """Splits the files into groups of at most GROUP_MAX. Returns each group with the union of the
+    compiler flags of all source files."""
     every = tuple(dict.fromkeys(flag for own in flags.values() for flag in own))
     size = math.ceil(len(files) / math.ceil(len(files) / GROUP_MAX))
     return [(files[first:first + size], every) for first in range(0, len(files), size)]
 
 
 def together(root, files):
-    """Yields the lines of a source that includes the files. Unit tests share names, so each one
-    gets a namespace that begins after its includes."""
+    """Yields the lines of a source file that combines the given files. Unit tests reuse the same
+    names, so each unit test is wrapped in its own namespace, which begins after its includes."""
     for number, path in enumerate(files):
         path = os.path.join(root, path)
         if '/tests/unit/' not in path or not path.endswith('_test.cpp'):
@@ -62,8 +65,8 @@ def together(root, files):
 
 
 def findings(root, folder, files, flags, reported):
-    """Checks `files` together and returns the findings in `reported`. The flags come from
-    `folder`."""
+    """Runs clang-tidy on `files` as one translation unit, and returns the findings in the files
+    listed in `reported`. Relative paths in `flags` are resolved against `folder`."""
     source = os.path.join(folder, f'{SOURCE}-{files[0].replace("/", "-")}-{len(files)}.cpp')
     with open(source, 'w', encoding='utf-8') as file:
         file.writelines(together(root, files))

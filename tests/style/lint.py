@@ -39,7 +39,8 @@ def language_of(root, path):
 
 
 def plain(root, command, files):
-    """A linter that takes file names and prints one line for each finding."""
+    """Runs a linter that takes file names and prints one line for each finding. Returns those
+    lines."""
     done = subprocess.run([*command, *files], cwd=root, capture_output=True, text=True)
     if done.returncode == 0:
         return []
@@ -84,7 +85,7 @@ def findings(root, files, flags_of_cpp):
     return {program: list(lines) for program, lines in found.items()}
 
 
-# ---- the canaries: each has a path, a text, and the expected finding, if any ----
+# ---- canaries (deliberate mistakes): a path, its content, and the expected finding, if any ----
 MOVED_TWICE = '(Text text) { keep(std::move(text)); keep(std::move(text)); }\n'
 # This file predates the linters, so its findings are ignored.
 OLD = 'src/old.hpp'
@@ -99,7 +100,7 @@ CANARIES = [
      'void keep(Text);\ninline void old' + MOVED_TWICE, None),
     ('src/new.hpp', '#pragma once\n#include "old.hpp"\ninline void header' + MOVED_TWICE,
      'use-after-move'),
-    # Two files that do not compile as one.
+    # These two files cannot be compiled as one translation unit, because both define `own`.
     ('src/good.cpp', '#include "new.hpp"\nnamespace { int own = 1; }\nint two() { return own; }\n',
      None),
     ('src/twice.cpp', '#include "new.hpp"\nnamespace { char own = 1; }\nvoid source' + MOVED_TWICE,
@@ -134,7 +135,8 @@ def as_upstream_has_them():
     try:
         return (names('ls-tree', '-rz', '--name-only', '@{upstream}')
                 - names('diff', '-z', '--name-only', '@{upstream}'))
-    except (OSError, subprocess.CalledProcessError):  # no git, no clone, no upstream
+    except (OSError, subprocess.CalledProcessError):
+        # git is missing, this is not a clone, or the branch has no upstream.
         return set()
 
 

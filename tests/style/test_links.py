@@ -14,11 +14,12 @@ from test_style import ROOT, files_of_tree
 
 LINK = re.compile(r'\]\(([^)\s]+)\)')
 PATH = re.compile(r'`((?:[\w.-]+/)+[\w.-]+\.(?:cpp|hpp|py|sh|js|md|txt|conf|yml|yaml|build))`')
-# A quoted path is skipped, because a program opens or creates it.
+# Matches a file path in a text. A quoted path is skipped, because it is usually a file that a
+# program opens or creates.
 NAMED = re.compile(r'(?<![\w/.\'"<{$-])((?:[\w.-]+/)*[\w-]+\.md|'
                    r'(?:[\w.-]+/)+[\w-]+\.(?:cpp|hpp|py|sh|js|txt|conf|yml|yaml))\b')
 CODE_BLOCK = re.compile(r'^```.*?^```$', re.M | re.S)
-# Commands or tests create these paths.
+# Matches paths that are not in the repository, because commands or tests create them.
 MADE = re.compile(r'^(?:build[\w-]*|certs|DIRECTORY|packages)/')
 
 
@@ -42,7 +43,8 @@ def anchors_of(path):
 
 
 def is_there(path, name):
-    """Looks in the folder of the referring file, in its parent folders, in src and in docs."""
+    """Returns whether the file `name` exists. It searches the folder of the referring file `path`,
+    its parent folders, src and docs."""
     folder = os.path.dirname(path)
     while folder:
         if os.path.exists(os.path.join(ROOT, folder, name)):

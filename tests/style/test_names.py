@@ -35,7 +35,8 @@ def names(text):
 
 
 def group_of(path):
-    """The subfolders of a folder in src are compiled together."""
+    """Returns the folder whose sources are compiled together with `path`. A folder in src is
+    compiled together with its subfolders."""
     parts = path.split('/')
     return '/'.join(parts[:2] if parts[0] == 'src' else parts[:-1])
 

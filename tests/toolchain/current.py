@@ -21,10 +21,12 @@ PACKAGES = ('gxx', 'fmt>=12', 'asio', 'libboost-headers', 'libsqlite', 'openssl'
 FLAGS = ['-std=c++20', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-subobject-linkage',
          '-DIPAM_VERSION="0"', '-DFMT_HEADER_ONLY', '-DASIO_STANDALONE', '-DASIO_NO_DEPRECATED',
          '-I.', '-Isrc', '-isystem', f'{PREFIX}/include',
-         '-idirafter', '/usr/include']  # for the C libraries that read files
+         # This path has the headers of the C libraries that parse imported files.
+         '-idirafter', '/usr/include']
 # This file is compiled only with fmt 9.
 LEFT_OUT = ('src/precompiled/fmt_library.cpp',)
-# fmt 12 has fmt::join only in <fmt/ranges.h>, so a current fmt must reject this.
+# This snippet must fail to compile, which proves that a current fmt is in use. fmt 12 declares
+# fmt::join only in <fmt/ranges.h>.
 CANARY = '#include <fmt/format.h>\nint list[] = {1};\nauto joined = fmt::join(list, ",");\n'
 
 
@@ -33,7 +35,8 @@ def run(*command):
 
 
 def install():
-    """Returns the reason for skipping the check, or an empty string."""
+    """Installs the toolchain if it is missing. Returns the reason for skipping the check, or an
+    empty string on success."""
     if os.path.exists(f'{PREFIX}/bin/actionlint'):
         return ''
     if shutil.which('micromamba') is None:

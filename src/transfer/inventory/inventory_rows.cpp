@@ -1,4 +1,4 @@
-// Turns a complete inventory into rows.
+// Converts a complete Inventory into import rows.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,8 +22,8 @@ ipam::Prefix block_around(const ipam::Address& address, int length) {
   return prefix;
 }
 
-// Returns pointers to the elements of a map whose keys are addresses or prefixes, in file order or
-// in address order.
+// Returns pointers to the elements of the map, in file order or in address order. The keys of the
+// map are addresses or prefixes.
 template <class Map>
 auto entries_in_order(Map& map, InventoryRules::Order order) {
   std::vector<typename Map::value_type*> entries;
@@ -54,7 +54,8 @@ void Inventory::finish() {
   if (rules_.overlapping_pools == InventoryRules::Overlaps::join) join_pools();
   is_finished_ = true;
 
-  // Each of these steps depends on the addresses that the earlier ones have recorded.
+  // The order of the following steps matters, because each step uses the addresses that the earlier
+  // steps have recorded.
   for (auto* const network : entries_in_order(networks_, rules_.order))
     write_network(go_to(network->second.place), network->second);
   for (const bool are_fillers : {false, true})
@@ -165,8 +166,9 @@ void Inventory::reserve_router(std::uint64_t line, const Router& router) {
     return findings_.note_skipped(line, "listen-address", to_string(at));
   const NetworkEntry* const network = network_of(router);
   if (network != nullptr && network->row.gateway == at) return;
-  // A router outside the file's networks is also reserved if its /24 has imported pools or hosts,
-  // because the import then needs an existing network there anyway.
+  // Reserves the router's address if it is in one of the file's networks. The address is also
+  // reserved if the file has pools or hosts in the same /24, because importing those already
+  // requires an existing network there.
   const bool has_network =
       network != nullptr || outside_blocks_.contains(block_around(at, usual_ipv4_length));
   if (has_network && !is_recorded(at))

@@ -1,5 +1,5 @@
-// What the readers of DHCP servers and routers pass to the inventory. The inventory copies the
-// strings, so a view needs to be valid only during the call. This code does no I/O.
+// The types that the readers of DHCP and router configurations pass to Inventory. Inventory copies
+// the strings, so a string_view needs to be valid only during the call. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +28,8 @@ struct Subnet {
   ipam::Metadata metadata = {};  // Empty values are left out.
   Origin origin = Origin::configured;
   bool is_served = false;  // True if a DHCP server serves the subnet, even without a pool.
-  // True if the file only mentions the network. It is created if it is missing, and otherwise left
-  // unchanged.
+  // True if the file mentions the network without defining it. The import creates such a network if
+  // it is missing, and does not change it if it exists.
   bool is_implied = false;
 };
 
@@ -80,9 +80,9 @@ struct Lease {
   }
 };
 
-// The reasons why an address may be the gateway of its network. If a network has several
-// candidates, the reason that is listed first wins, so a reader need not work out which subnets
-// inherit a DHCP option.
+// The reasons why an address may be the gateway of its network, from the strongest to the weakest.
+// If a network has several candidates, the one with the strongest reason becomes the gateway. A
+// reader therefore does not need to work out which subnets inherit a DHCP option.
 enum class RouterRank : std::uint8_t {
   of_subnet,
   of_pool,
@@ -91,8 +91,8 @@ enum class RouterRank : std::uint8_t {
   of_client,
   default_route,
   own_address,
-  // dnsmasq announces its listen address as the router by default. Unless that address becomes the
-  // gateway, it is not treated as a router.
+  // The listen address of dnsmasq, which dnsmasq announces as the router by default. This address
+  // is treated as a router only if it becomes the gateway.
   listen_address,
   never_gateway,
 };
@@ -109,8 +109,8 @@ struct Router {
 // Prefixes that a DHCP server delegates to routers. They usually lie outside all subnets.
 struct Delegation {
   Range range;
-  // The name of the setting. It appears in messages, so it must not be arbitrary text from the
-  // file.
+  // The name of the setting that declares the delegation. Messages quote this name, so it must not
+  // be arbitrary text from the file.
   std::string setting;
 };
 

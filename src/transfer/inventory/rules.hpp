@@ -1,6 +1,6 @@
-// The differences in how Inventory treats Unix DHCP servers and other devices. They are kept so
-// that importing a file again gives the same objects as before. docs/import-formats.md describes
-// them. This code does no I/O.
+// Defines the rules by which Inventory imports a file. Unix DHCP servers and other devices have
+// different rules. The differences are kept so that importing a file again gives the same objects
+// as before. docs/import-formats.md describes them. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,12 +15,14 @@ struct InventoryRules {
   // How to treat hosts and pools that lie outside the file's networks. This applies only if the
   // file has networks.
   enum class Outside : std::uint8_t { keep, skip_with_warning };
-  // A pool that overlaps an earlier one either gets the remaining addresses or extends that pool.
+  // How to import a pool that overlaps an earlier pool. With `split`, the later pool gets only the
+  // addresses that remain. With `join`, the earlier pool is extended to cover both.
   enum class Overlaps : std::uint8_t { split, join };
-  // Names and descriptions are either read like the cells of a table, where "n/a" counts as empty,
-  // or put on one line and shortened to the permitted size.
+  // How to clean names and descriptions. `like_cells` reads them like table cells, so "n/a" counts
+  // as empty. `one_line` puts them on one line and truncates them to the maximum size.
   enum class Texts : std::uint8_t { like_cells, one_line };
-  // The order of the rows of each type decides which ids the objects get.
+  // The order in which the rows of each type are written. This order determines the IDs of the
+  // imported objects.
   enum class Order : std::uint8_t { of_file, of_addresses };
 
   OtherRouters other_routers;
@@ -35,7 +37,8 @@ struct InventoryRules {
   std::size_t memory_bytes_max;
 };
 
-// These limit the estimated memory for the networks, routers, pools and hosts of one file.
+// These constants limit the estimated memory for the networks, routers, pools and hosts of one
+// file.
 inline constexpr std::size_t dhcp_server_bytes_max = 256 << 20;
 inline constexpr std::size_t device_bytes_max = 128 << 20;
 
@@ -47,7 +50,8 @@ inline constexpr InventoryRules dhcp_server_rules{
     .texts = InventoryRules::Texts::like_cells,
     .order = InventoryRules::Order::of_file,
     .skips_local_addresses = false,
-    // In these servers, the identifier is a hardware address, such as an InfiniBand address.
+    // These servers identify a host by a hardware address, such as an InfiniBand address, so the
+    // identifier is stored as `mac`.
     .identifier_key = "mac",
     .memory_bytes_max = dhcp_server_bytes_max};
 

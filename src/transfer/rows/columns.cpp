@@ -13,8 +13,9 @@ namespace transfer {
 
 namespace {
 
-// Each field with its column names, without letter case, spaces or punctuation. The names of
-// NetBox, phpIPAM and Infoblox are included. Their other columns are kept as metadata.
+// Lists each field with the column names that map to it. The names are in lower case, without
+// spaces or punctuation. They include the names that NetBox, phpIPAM and Infoblox use. The other
+// columns of these tools are kept as metadata.
 constexpr std::pair<std::string_view, std::string_view> column_names[] = {
     {"type", "type objecttype rowtype"},
     {"vrf", "vrf vrfname networkview"},
@@ -88,7 +89,8 @@ std::string squeezed(std::string_view column) {
 
 std::string_view field_of(std::string_view column) {
   static const auto fields = by_name();
-  auto it = fields.find(std::string(column));  // The exact name that `export` writes.
+  // Try the unchanged name first, because `ipam export` writes the exact field names.
+  auto it = fields.find(std::string(column));
   if (it == fields.end()) it = fields.find(squeezed(column));
   return it == fields.end() ? std::string_view() : it->second;
 }
@@ -97,7 +99,7 @@ std::vector<std::string> fields_of(const std::vector<std::string>& columns) {
   std::vector<std::string> fields;
   fields.reserve(columns.size());
   for (const std::string& column : columns) {
-    // Metadata keys belong to the user, so they keep their letter case.
+    // A "metadata." column keeps its letter case, because the user has chosen the key.
     const bool is_metadata = column.starts_with("metadata.");
     fields.emplace_back(is_metadata ? std::string_view(column) : field_of(column));
   }

@@ -10,25 +10,26 @@ namespace transfer {
 // Returns the name in lower case without spaces and punctuation: "VLAN Name" becomes "vlanname".
 std::string squeezed(std::string_view column);
 
-// Returns the field of object_of() (fields.hpp) that a column or key names, or "" if it names none.
-// Letter case and separators are ignored, so "IP Address" equals "ip_address". The result "shown"
-// means a column that is not imported because ipam computes its value.
+// Returns the field that a column name or a JSON key stands for, or "" if there is none. The fields
+// are those that object_of() in fields.hpp accepts. Letter case and separators are ignored, so "IP
+// Address" equals "ip_address". The result "shown" marks a column that is not imported, because
+// ipam computes its value.
 std::string_view field_of(std::string_view column);
 inline constexpr std::string_view shown_field = "shown";
 
-// Applies field_of() to all columns of a table. If several columns mean the same field, one of them
-// fills it and the others are kept under their own names. Columns that locate the object are an
-// exception: all of them are read, and their values must agree.
+// Applies field_of() to all columns of a table. If several columns map to the same field, one
+// column fills the field, and the others are kept under their own names. The exception is the
+// address and CIDR columns (see is_place()). All of those are read, and their values must agree.
 std::vector<std::string> fields_of(const std::vector<std::string>& columns);
 
-// Returns true if the field locates an object, as an address or a CIDR does. Every table needs a
-// column of this kind.
+// Returns whether the field identifies an object, for example by its address or its CIDR. Every
+// table needs at least one column with such a field.
 bool is_place(std::string_view field);
 
 // In a table that the web UI exports, this column holds the type of each row.
 inline constexpr std::string_view web_type_column = "ipam_type";
-// Returns whether ipam wrote this header. If so, the cells below it are taken literally, including
-// their spaces.
+// Returns whether the header comes from an ipam export. The cells of an export are read literally,
+// including their spaces.
 bool is_export_header(const std::vector<std::string>& header);
 
 // Returns the metadata key for a column that is not a known field.

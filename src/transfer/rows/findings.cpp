@@ -110,7 +110,8 @@ void Findings::note_dropped(std::uint64_t position, std::string_view place, std:
   skipped_.add_text({position, source_, place, vrf}, text, true);
 }
 
-// These warnings have their own limit, so that other warnings cannot displace them.
+// Adds the warnings about skipped addresses. They have a separate limit, so they are reported even
+// if other warnings have reached theirs.
 void Findings::warn_about_skipped() {
   for (SkippedAddresses::Warning& warning : std::exchange(skipped_, {}).warnings(errors_max))
     warnings_.push_back({warning.position, std::move(warning.text), std::move(warning.source)});

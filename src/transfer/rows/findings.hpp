@@ -21,14 +21,17 @@ namespace transfer {
 
 // An error that prevents the import, with its position in the file.
 struct ReadError {
-  std::uint64_t position = 0;  // Like Row::position. 0 means the entire file.
-  std::string text;            // a sentence without an initial capital or a full stop
-  std::string source = {};     // The sheet or included file, like Row::source.
+  // The position of the error, as in Row::position. The value 0 refers to the entire file.
+  std::uint64_t position = 0;
+  // The message, which is a sentence without an initial capital or a full stop.
+  std::string text;
+  std::string source = {};  // The sheet or included file, like Row::source.
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };
 
-// Counts the contents of a file that ipam cannot store, by kind, as in "8 records of ipam.rir".
+// Counts one kind of content that the file has but ipam cannot store, such as "8 records of
+// ipam.rir".
 struct Ignored {
   std::string kind;
   std::uint64_t count = 0;
@@ -36,18 +39,21 @@ struct Ignored {
   friend bool operator==(const Ignored&, const Ignored&) = default;
 };
 
-// How one column of a table was read.
+// Records which field a table column was mapped to.
 struct ColumnUse {
   std::string header;
-  std::string field;  // a name that --column accepts, such as "ip", "metadata.rack" or "ignore"
+  // The field name as --column accepts it, such as "ip", "metadata.rack" or "ignore".
+  std::string field;
 
   friend bool operator==(const ColumnUse&, const ColumnUse&) = default;
 };
 
-// Parses a correction such as "Notes=description". The error says what the text must look like.
+// Parses the value of a --column option, such as "Notes=description". The error message describes
+// the expected syntax.
 base::Result<ColumnUse, std::string> parse_column_use(std::string_view text);
 
-// Compares things that have a source and a position by their order in the file.
+// A comparator that sorts rows and errors into file order. It compares their `source` (sheet or
+// included file) first, and then their `position`.
 class SourceOrder {
  public:
   void note(const std::string& source) { numbers_.try_emplace(source, numbers_.size()); }
@@ -67,43 +73,49 @@ struct ReadOptions {
   std::optional<ipam::TimeMs> now = {};  // The current time, which decides which leases have ended.
   transfer::workbook::Options workbook = {};
   // Returns the decoded text of a file that the input includes, or the reason why it cannot be
-  // read. The server leaves this empty, because it never opens a file that an upload names.
+  // read. The server does not set this callback, because it must never open a file that an upload
+  // names.
   std::function<base::Result<std::string, std::string>(std::string_view path)> read_include = {};
-  // Returns the sorted paths of the files in an included directory. The server leaves it empty.
+  // Returns the sorted paths of the files in an included directory. The server does not set this
+  // callback.
   std::function<base::Result<std::vector<std::string>, std::string>(std::string_view path)>
       list_include = {};
-  // True on the server, which applies lower limits than the CLI because it reads the file on its
-  // I/O thread.
+  // True if the server is reading an upload. The server applies lower limits than the CLI, because
+  // it reads the file on its I/O thread.
   bool is_upload = false;
 };
 
 class Findings {
  public:
-  static constexpr std::size_t errors_max = 100;         // Reading stops at this many errors.
-  static constexpr std::size_t ignored_kinds_max = 200;  // Further kinds are counted together.
+  static constexpr std::size_t errors_max = 100;  // Reading stops at this many errors.
+  // The maximum number of kinds that ignore() counts separately. Further kinds share one count.
+  static constexpr std::size_t ignored_kinds_max = 200;
 
-  // At most `rows_max` rows are held at a time, because a short row takes many times its size in
-  // memory. With `clears_empty`, an empty value in a record clears the existing value.
+  // `rows_max` limits the number of rows that are held at a time, because a row takes many times
+  // more memory than its text in the file. If `clears_empty` is true, an empty value in the file
+  // clears the stored value.
   explicit Findings(std::size_t rows_max, bool clears_empty = false)
       : rows_max_(rows_max), clears_empty_(clears_empty) {}
 
   void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
   void add(std::uint64_t position, Object object, std::vector<std::string> resets = {},
            std::vector<std::string> derived = {});
-  // Counts the bytes of a column name that is copied into a field toward a limit, because the
-  // copying takes time even if no row keeps the name.
+  // Adds `bytes` to the total size of the column names that were copied into fields, and stops the
+  // import if the total is too large. The limit exists because copying takes time even if no row
+  // keeps the name.
   void count_column_name(std::uint64_t position, std::size_t bytes);
   void refuse(std::uint64_t position, std::string text);
   // Reports an error after which the rest of the file cannot be read.
   void stop(std::uint64_t position, std::string text);
   void ignore(std::string kind, std::uint64_t count = 1);
-  // Reports something that was imported, but possibly not as the user meant it. Equal texts are
-  // reported once. After errors_max warnings, a final warning says that there are more.
+  // Adds a warning about something that was imported, but possibly not as the user intended. A
+  // repeated warning is reported only once. After errors_max warnings, a final warning says that
+  // there are more.
   void warn(std::uint64_t position, std::string text);
-  // Records the addresses in a statement or cell that is not imported. warn_about_skipped() later
-  // reports those that lie in a network of the file but that no row allocates or reserves. The
-  // warning never quotes `text`. `place` is the subject of the warning, such as "a NAT rule". `vrf`
-  // is nullopt if it is not known.
+  // Records the addresses in `text`, which is a statement or a cell that is not imported.
+  // warn_about_skipped() later warns about each address that lies in a network of the file and is
+  // neither allocated nor reserved. The warning never quotes `text`. `place` is the subject of the
+  // warning, such as "a NAT rule". `vrf` is nullopt if the VRF is not known.
   void note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
                     std::optional<std::string_view> vrf = std::nullopt);
   // Like note_skipped(), but for ranges and networks that are known to be in use. They are also
@@ -113,7 +125,8 @@ class Findings {
   // Reports the addresses from note_skipped() and note_dropped() that remain free. Reader calls
   // this once, after the last row.
   void warn_about_skipped();
-  // Reports how a column was read. Equal uses in several tables are reported once.
+  // Records which field a column was mapped to. If several tables have the same mapping, it is
+  // recorded only once.
   void note_column(ColumnUse use);
   // Sets the sheet or included file to which later positions refer. An empty string means the main
   // file.
@@ -135,14 +148,14 @@ class Findings {
   bool clears_empty() const { return clears_empty_; }
   const std::vector<Row>& rows() const { return rows_; }
   std::vector<Row> take_rows();
-  // Also counts the rows that the caller has already taken.
+  // Returns the number of rows added so far, including those that the caller has already taken.
   std::uint64_t row_count() const { return row_count_; }
   const std::vector<ReadError>& errors() const { return errors_; }
   std::uint64_t error_count() const { return error_count_; }
   std::vector<Ignored> ignored() const;
 
  private:
-  // The total size of the copied column names may be this many times the size limit for the rows.
+  // The copied column names may take at most column_names_factor * bytes_max_ bytes in total.
   static constexpr std::size_t column_names_factor = 4;
 
   const std::size_t rows_max_;
@@ -154,7 +167,8 @@ class Findings {
   std::vector<ReadError> errors_, warnings_;
   SkippedAddresses skipped_;
   std::vector<ColumnUse> columns_;
-  std::set<std::size_t> used_corrections_;  // indexes of options_.columns
+  // The indexes of the entries in options_.columns that have matched a column header.
+  std::set<std::size_t> used_corrections_;
   std::string source_;
   SourceOrder source_order_;
   std::uint64_t row_count_ = 0;

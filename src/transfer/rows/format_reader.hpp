@@ -1,5 +1,5 @@
-// The interface of a format's reader, which turns decoded text into findings. This code does no
-// I/O.
+// The interface that the reader of each file format implements. A reader parses decoded text and
+// adds its rows and errors to Findings. This code does no I/O.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,8 @@
 
 namespace transfer {
 
-// How well the beginning of a file fits a format. The best match wins, and a tie is refused.
+// How well the beginning of a file fits a format. Format detection picks the best match, and
+// reports an error if there is a tie.
 enum class Match : std::uint8_t {
   none,
   possible,  // The text fits the format, but so would many other files.

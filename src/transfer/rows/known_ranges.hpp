@@ -1,6 +1,6 @@
-// The ranges that a sheet or a document has reserved so far. A summary table, a title and merged
-// cells can all repeat the same DHCP range, which must not conflict with itself. This code does no
-// I/O.
+// Remembers the ranges that a sheet or a document has reserved so far, so that each range is
+// imported only once. A summary table, a title and merged cells can all repeat the same DHCP range.
+// This code does no I/O.
 #pragma once
 
 #include <set>

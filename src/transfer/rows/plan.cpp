@@ -12,12 +12,15 @@ namespace transfer {
 
 namespace {
 
-using Key = std::pair<ipam::U128, int>;  // first address and length
+// The first address and the prefix length of a network.
+using Key = std::pair<ipam::U128, int>;
 using Networks = std::map<std::pair<std::string, ipam::Family>, std::set<Key>>;
 
-constexpr std::size_t parts_max = 1000;  // the most parts into which one range is split
+// The maximum number of parts into which one reservation is split.
+constexpr std::size_t parts_max = 1000;
 
-// Returns the last address of the range that lies in the same network as the range's first address.
+// Returns the last address of the first part of the reservation `row`. A part never crosses the
+// boundary of a network.
 ipam::U128 end_of_part(const std::set<Key>& networks, const ReservationRow& row) {
   const int bits = ipam::bits_of(row.first.family);
   ipam::U128 end = row.last.value;

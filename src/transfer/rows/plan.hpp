@@ -9,9 +9,10 @@
 
 namespace transfer {
 
-// Objects are imported in the order of their rank: VRFs and labels, then VLANs, then networks, then
-// the objects in networks. Objects of one rank do not depend on each other. Labels come before the
-// objects that use them, so that no automatically created label takes their slugs.
+// The rank determines the order in which objects are imported: VRFs and labels, then VLANs, then
+// networks, then the objects in networks. Objects of one rank do not depend on each other. Labels
+// come first because an object can create a label automatically, and that label could take the slug
+// of a label in the file.
 inline constexpr std::size_t rank_max = 3;
 std::size_t rank_of(const Object& object);
 

@@ -10,11 +10,11 @@ namespace transfer {
 
 class RangeSet {
  public:
-  // Adds the range, and returns those of its parts that are new.
+  // Adds the range, and returns the parts of it that were not in the set yet.
   std::vector<Range> add(const Range& range);
 
-  // These two functions return the parts of the range that are, or are not, in the set, in
-  // ascending order.
+  // parts_inside() returns the parts of the range that are in the set, and parts_outside() returns
+  // the other parts. Both results are in ascending order.
   std::vector<Range> parts_inside(const Range& range) const;
   std::vector<Range> parts_outside(const Range& range) const;
   bool contains(const ipam::Address& address) const;
@@ -22,10 +22,11 @@ class RangeSet {
  private:
   using Ranges = std::map<ipam::Address, ipam::Address>;
 
-  // Returns the first stored range that does not end before the address.
+  // Returns the first stored range that ends at or after the address.
   Ranges::const_iterator first_reaching(const ipam::Address& address) const;
 
-  Ranges ranges_;  // The first and last addresses of ranges that do not overlap.
+  // Maps the first address of each range to its last address. The ranges do not overlap.
+  Ranges ranges_;
 };
 
 }  // namespace transfer

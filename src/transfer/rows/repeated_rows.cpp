@@ -23,7 +23,8 @@ bool is_single_valued_key(std::string_view key) {
                          ipam::vlan_group_key, ipam::vlan_name_key, ipam::mac_key, "section"});
 }
 
-// Two rows for one address describe the same host only if they agree on a name or a MAC address.
+// Returns whether two rows for one address describe the same host. They do if they have the same
+// hostname, name or MAC address.
 bool is_same_host(const AllocationRow& a, const AllocationRow& b) {
   const std::string* const mac = ipam::find_value(a.metadata, ipam::mac_key);
   return (!a.hostname.empty() && a.hostname == b.hostname) ||
@@ -31,7 +32,7 @@ bool is_same_host(const AllocationRow& a, const AllocationRow& b) {
          (mac != nullptr && ipam::find_value(b.metadata, ipam::mac_key) != nullptr);
 }
 
-// Adds the values of a later row to a copy of the earlier one.
+// Merges the values of a later row into a copy of an earlier row for the same object.
 class RowCombiner {
  public:
   explicit RowCombiner(bool joins_values) : joins_values_(joins_values) {}
@@ -53,7 +54,8 @@ class RowCombiner {
   }
 
   std::string difference;  // the first field in which the rows contradict each other
-  std::string joined_key;  // the first metadata key that has received a further value
+  // The first metadata key for which the values of both rows were joined.
+  std::string joined_key;
 
  private:
   void differ(std::string_view name) {
@@ -176,8 +178,8 @@ std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
   const bool is_implied = is_implied_object(row.object);
   const auto [entry, is_new] = first_rows_.try_emplace(
       std::visit(KeyOf{row.object.index(), is_implied}, row.object), rows_.size());
-  // Repeated VLANs and labels that the file only mentions are all kept, because the server resolves
-  // them.
+  // Keep the first row for each object. Also keep every implied VLAN or label, which the file only
+  // mentions, because the server resolves duplicates of those.
   if (is_new || (is_implied && is_catalog_row(row.object))) {
     hold(row);
     return std::nullopt;
@@ -196,8 +198,8 @@ std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
         "{}, with a different {}: correct one of the two rows{}", repetition_text(first, row),
         combiner.difference,
         std::holds_alternative<NetworkRow>(combined) ? ", or put them into separate VRFs" : "");
-    // A conflict between implied objects, such as networks that table titles name, is only a
-    // warning.
+    // A conflict between implied objects is only a warning. An object is implied if the file only
+    // mentions it, such as a network in a table's title.
     if (refuses_conflicts_ && !is_implied) return text;
     warn_at_row(row, std::move(text), findings);
     hold(row);

@@ -1,6 +1,6 @@
-// Combines the rows of a file that describe the same object, and finds those that contradict each
-// other. It compares only the rows that it holds, so its caller bounds the memory. This code does
-// no I/O.
+// Merges the rows of a file that describe the same object, and detects rows that contradict each
+// other. Only the rows added since the last take() are compared, so the caller can limit the
+// memory. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -20,13 +20,14 @@ inline constexpr std::string_view earlier_row_mark = " is also in row ";
 
 class RepeatedRows {
  public:
-  // If `refuses_conflicts` is false, a contradicting row only gets a warning. Such a row is kept,
-  // and so is an exact duplicate, so that the import's conflict mode handles and counts it.
+  // If `refuses_conflicts` is false, a row that contradicts an earlier row causes a warning instead
+  // of an error. Contradicting rows and exact duplicates are then kept, so that the import handles
+  // and counts them according to its conflict mode.
   explicit RepeatedRows(bool refuses_conflicts) : refuses_conflicts_(refuses_conflicts) {}
 
-  // Adds a row. If the row is refused, returns an error that names the earlier row. A table can
-  // repeat an object to list several values of one column, so `is_from_table` allows joining such
-  // values.
+  // Adds a row. If the row is refused, returns an error that names the earlier row. If
+  // `is_from_table` is true, different values of a column may be joined, because a table can repeat
+  // an object to list several values.
   std::optional<std::string> add(const Row& row, bool is_from_table, Findings& findings);
 
   std::size_t count() const { return rows_.size(); }

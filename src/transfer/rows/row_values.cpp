@@ -14,7 +14,7 @@
 namespace transfer {
 namespace {
 
-// Returns the longest beginning that has at most this size and does not end inside a character.
+// Truncates the text to at most `bytes_max` bytes, without splitting a UTF-8 character.
 std::string_view beginning_within(std::string_view text, std::size_t bytes_max) {
   std::size_t size = std::min(text.size(), bytes_max);
   while (size > 0 && size < text.size() && (text[size] & 0xc0) == 0x80) --size;

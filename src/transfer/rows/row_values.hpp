@@ -10,7 +10,7 @@
 
 namespace transfer {
 
-// The metadata key for the MAC addresses of a host after the first one, separated by spaces.
+// The metadata key that holds a host's second and later MAC addresses, separated by spaces.
 inline constexpr std::string_view more_macs_key = "more_macs";
 
 // Adds a value to the metadata, shortened to the permitted size. It does nothing if the value is
@@ -18,20 +18,22 @@ inline constexpr std::string_view more_macs_key = "more_macs";
 void keep(ipam::Metadata& metadata, std::string_view key, std::string_view value,
           std::vector<std::string>& ignored);
 
-// Stores the first of a list of MAC addresses as `mac`, where filters and DHCP exports find it, and
-// the others as `more_macs`. Any other text is stored as `mac` unchanged.
+// Stores a list of MAC addresses in the metadata. The first address goes under the key `mac`, which
+// filters and DHCP exports use. The others go under `more_macs`. If the text is not a list of MAC
+// addresses, it is stored unchanged under `mac`.
 void keep_macs(ipam::Metadata& metadata, std::string_view text, std::vector<std::string>& ignored);
 
-// Stores the hostname and the name of a host. A hostname that DNS would not accept becomes the
-// name, or metadata if there is another name. A name that DNS accepts fills an empty hostname.
+// Sets the row's hostname and name. If `hostname` is not a valid DNS name, it is stored as the
+// name, or as metadata if a different `name` is given. If there is no valid hostname and `name` is
+// a valid DNS name, `name` becomes the hostname.
 void set_names(AllocationRow& row, const std::string& hostname, std::string name,
                std::vector<std::string>& ignored);
 
 // Returns the text on one line, shortened to the size that a description may have.
 std::string description_from(std::string_view text);
 
-// Appends an item that the list does not have yet. A list stops growing once it is too long to be
-// stored, so the time for one item is bounded.
+// Appends the item to the list, unless the list already contains it. Nothing is appended once the
+// list is too long to be stored, which limits the time for each call.
 void extend_list(std::string& list, std::string_view separator, std::string_view item);
 
 }  // namespace transfer

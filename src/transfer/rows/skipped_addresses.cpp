@@ -15,7 +15,8 @@
 namespace transfer {
 namespace {
 
-// The free addresses of one place are grouped so that about this many warnings name all of them.
+// The target number of warnings for one place, such as "a NAT rule". If the place has more free
+// addresses than this, each warning lists several of them.
 constexpr std::size_t warnings_per_place = 20;
 constexpr std::size_t addresses_per_warning_max = 100;
 
@@ -24,7 +25,7 @@ bool is_address_word_byte(char c) {
   return base::is_digit(c) || (lower >= 'a' && lower <= 'z') || c == '.' || c == ':';
 }
 
-// Removes the first word from the text, and returns it without the full stop of a sentence.
+// Removes the first word from the text and returns it, without a trailing full stop.
 std::string_view take_address_word(std::string_view& text) {
   std::size_t size = 0;
   while (size < text.size() && is_address_word_byte(text[size])) ++size;
@@ -58,7 +59,7 @@ Range take_range_after(const ipam::Address& address, std::string_view& text) {
   return {address, *last};
 }
 
-// Returns the range in CIDR notation if it is a prefix.
+// Formats the range in CIDR notation if it is exactly one prefix, and otherwise as "first-last".
 std::string block_or_range_text(const Range& range) {
   for (int length = 0; length < ipam::bits_of(range.first.family); ++length) {
     const ipam::Prefix prefix = prefix_around(range.first, length);
@@ -99,8 +100,8 @@ std::string range_text(const Range& range) {
   return fmt::format("{}-{}", to_string(range.first), to_string(range.last));
 }
 
-// Holds the imported networks and the used addresses of one VRF, against which the skipped
-// addresses are checked.
+// Holds the imported networks and the used addresses of one VRF. The skipped addresses are checked
+// against them.
 class SkippedAddresses::Plan {
  public:
   void add(const Rows& rows) {
@@ -111,8 +112,8 @@ class SkippedAddresses::Plan {
     for (const Range& range : rows.taken) taken_.add(range);
   }
 
-  // Returns the addresses to report. They count as taken afterward, which also keeps the total
-  // work linear if many notes overlap.
+  // Returns the addresses in `range` that need a warning, and marks them as taken. Each address is
+  // therefore reported once, and the total work stays linear even if many ranges overlap.
   std::vector<std::string> report(Kind kind, const Range& range) {
     const auto* const network = network_of(range.first);
     if (kind == Kind::dropped_range) {
@@ -194,7 +195,7 @@ void SkippedAddresses::add_text(const Place& place, std::string_view text, bool 
     if (const auto address = ipam::parse_address(word)) {
       const Range range = take_range_after(*address, text);
       const bool is_single = range.first == range.last;
-      // In 10.0.0.5/24, the address is a host, and the range is its network.
+      // A text such as 10.0.0.5/24 names the host 10.0.0.5, and `range` is then the host's network.
       const bool is_host = is_single || range.first != *address;
       if (is_host) add_note(place, Kind::address, {*address, *address});
       if (is_single || range.first.value == 0) continue;
@@ -228,7 +229,8 @@ void SkippedAddresses::add_note(const Place& place, Kind kind, const Range& rang
 SkippedAddresses::FindingsByPlace SkippedAddresses::free_addresses() const {
   FindingsByPlace found;
   for (const auto& [vrf, notes] : notes_) {
-    // If the VRF is not known, an address that is in use in any VRF is not reported.
+    // Collect the rows of this VRF. If the VRF is not known, collect the rows of all VRFs, so that
+    // an address is reported only if no VRF uses it.
     Plan plan;
     if (!vrf)
       for (const auto& entry : rows_) plan.add(entry.second);

@@ -1,8 +1,6 @@
-// Finds addresses that appear in the skipped parts of a file but that the import leaves free, so
-// that the user gets a warning. All readers share this check. Findings owns it. This code does no
-// I/O.
-//
-// It stores only parsed addresses and never the skipped text, which may contain secrets.
+// Finds addresses that occur only in the skipped parts of a file. The import leaves these addresses
+// free, so the user gets a warning. Findings owns this check, and all readers share it. Only parsed
+// addresses are stored, because the skipped text may contain secrets. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +29,8 @@ std::string range_text(const Range& range);
 
 class SkippedAddresses {
  public:
-  // The report handles the kinds in this order, and names each address only once.
+  // The kinds of skipped addresses. They are checked in this order, and each address is reported
+  // only once.
   enum class Kind : std::uint8_t {
     address,  // A single address, which is reported if it is free in an imported network.
     // A range that is known to be in use, so it is also reported outside the imported networks.
@@ -62,26 +61,30 @@ class SkippedAddresses {
   using Vrf = std::optional<std::string>;
   struct Note {
     std::uint64_t position = 0;
-    std::size_t place = 0;  // The number that places_ assigns to the place.
+    // The ID of the place, which is a value in places_.
+    std::size_t place = 0;
   };
   struct Finding {
     std::uint64_t position = 0;
     std::string addresses;
   };
   struct Rows {
-    std::vector<std::pair<ipam::Prefix, bool>> networks;  // The flag is NetworkRow::is_pool.
+    // Each imported network, with its NetworkRow::is_pool flag.
+    std::vector<std::pair<ipam::Prefix, bool>> networks;
     std::vector<Range> taken;
   };
   using Notes = std::map<std::tuple<Kind, ipam::Address, ipam::Address>, Note>;
-  // The key is the number of a place in places_, and a flag that is true for dropped ranges.
+  // Groups the findings by the ID of their place in places_, and by whether they are dropped
+  // ranges.
   using FindingsByPlace = std::map<std::pair<std::size_t, bool>, std::vector<Finding>>;
 
   void add_note(const Place& place, Kind kind, const Range& range);
   FindingsByPlace free_addresses() const;
 
-  std::map<std::string, Rows> rows_;  // The key is the name of the VRF.
+  // The imported networks and used addresses, by VRF name.
+  std::map<std::string, Rows> rows_;
   std::map<Vrf, Notes> notes_;
-  // Assigns a number to each pair of source file and place name.
+  // Maps each pair of source file and place name to a numeric ID.
   std::map<std::pair<std::string, std::string>, std::size_t> places_;
   std::size_t note_count_ = 0;
   bool has_unchecked_ = false;

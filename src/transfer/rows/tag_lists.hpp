@@ -8,7 +8,8 @@
 
 namespace transfer {
 
-// Joins the tags with semicolons. If split_tags() would misread that, it writes a JSON array.
+// Joins the tags with semicolons. Returns a JSON array instead if split_tags() could not restore
+// the tags from the joined string.
 std::string join_tags(const std::vector<std::string>& tags);
 
 // Parses a JSON array, or a list that is separated by semicolons or commas.

@@ -63,8 +63,8 @@ std::optional<unsigned> read_number(std::string_view text, unsigned max, int rad
   return value && *value <= max ? value : std::nullopt;
 }
 
-// Parses four numbers that may have leading zeros. The address is ambiguous if reading them as
-// octal gives another result.
+// Parses an IPv4 address whose octets may have leading zeros. Fails if reading the octets as octal
+// would give a different address.
 base::Result<Address, std::string> read_padded(std::string_view text) {
   const auto parts = base::split(text, ".");
   const auto no_address = base::fail(shown(text) + " is not an IP address");
@@ -98,8 +98,8 @@ Parts parts_of(std::string_view text) {
   return {base::trim(text.substr(0, end)), base::trim(text.substr(end + 1))};
 }
 
-// Returns the prefix lengths that a mask can mean. A netmask has its ones first, and a wildcard
-// mask has them last.
+// Returns the prefix lengths that a mask can mean. The mask can be a netmask, such as
+// 255.255.255.0, or a wildcard mask, such as 0.0.0.255.
 std::vector<int> lengths_of(std::string_view mask, Family family) {
   if (mask.starts_with('/')) mask = base::trim(mask.substr(1));
   if (mask.ends_with(".0") && mask.find('.') == mask.size() - 2) mask.remove_suffix(2);
@@ -122,8 +122,8 @@ Prefix block_of(const Address& address, int length) {
   return prefix;
 }
 
-// Returns one prefix length for the mask of a host address. The reading as a netmask takes
-// precedence.
+// Returns the prefix length for the mask of a host address. If the mask is valid both as a netmask
+// and as a wildcard mask, it is read as a netmask.
 base::Result<int, std::string> length_of(std::string_view mask, Family family) {
   const std::vector<int> lengths = lengths_of(mask, family);
   if (!lengths.empty()) return lengths.front();
@@ -177,8 +177,8 @@ bool is_one_of(std::string_view word, std::initializer_list<std::string_view> wo
 }
 
 bool says_nothing(std::string_view text) {
-  // Longer values cannot be placeholders. They are ruled out first, because this runs for millions
-  // of rows.
+  // No placeholder is longer than this. The length is checked first for speed, because this
+  // function runs for millions of rows.
   constexpr std::size_t longest_nothing = 16;
   if (text.size() > longest_nothing || text.empty()) return text.empty();
   constexpr auto words = std::to_array<std::string_view>(
@@ -266,7 +266,8 @@ base::Result<Range, std::string> read_range(std::string_view first_text,
   const auto first = read_interface(first_part);
   if (!first) return base::fail(first.error());
   if (last_plain.empty()) return Range{first->address, first->address};
-  // In "10.0.0.10-20", only the end of the last address is given.
+  // Handles a short form such as "10.0.0.10-20", which gives only the final octets of the last
+  // address.
   const auto given = base::split(last_plain, ".");
   if (first->address.family == Family::ipv4 && given.size() < 4 &&
       last_plain.find_first_not_of("0123456789.") == std::string::npos) {

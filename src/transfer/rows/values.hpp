@@ -1,6 +1,6 @@
 // Parses cell values in their common notations: addresses, networks with masks, ranges, MAC
-// addresses and case-insensitive keywords. An ambiguous value is rejected with an error that gives
-// both readings. This code does no I/O.
+// addresses and case-insensitive keywords. An ambiguous value is rejected with an error that shows
+// both interpretations. This code does no I/O.
 #pragma once
 
 #include <initializer_list>
@@ -19,7 +19,7 @@ std::string cleaned(std::string_view text);
 // stop.
 std::string word_of(std::string_view text);
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words);
-// Returns true for a placeholder such as "-" or "n/a" in place of an address, a number or a name.
+// Returns whether the text is empty or is a placeholder for a missing value, such as "-" or "n/a".
 bool says_nothing(std::string_view text);
 
 base::Result<ipam::Address, std::string> read_address(std::string_view text);
@@ -30,8 +30,8 @@ base::Result<ipam::Address, std::string> read_address(std::string_view text);
 base::Result<ipam::Prefix, std::string> read_network(std::string_view text,
                                                      std::string_view mask = {});
 
-// Holds an address and its network, parsed from "10.0.0.5", or from "10.0.0.5/24" in any of the
-// notations above.
+// An address with an optional network, parsed from "10.0.0.5" or "10.0.0.5/24". The mask can have
+// any notation that read_network() accepts.
 struct Interface {
   ipam::Address address;
   ipam::Prefix network{};
@@ -40,8 +40,8 @@ struct Interface {
 base::Result<Interface, std::string> read_interface(std::string_view text,
                                                     std::string_view mask = {});
 
-// Parses "10.0.0.5", "10.0.0.5-10.0.0.9" or "10.0.0.5 – 9". The last address can also be in a
-// separate string.
+// An address range, parsed from "10.0.0.5", "10.0.0.5-10.0.0.9" or "10.0.0.5 – 9". read_range()
+// also accepts the last address as a separate string.
 struct Range {
   ipam::Address first;
   ipam::Address last;

@@ -1,5 +1,5 @@
-// The limits on a workbook, and the services that only the CLI provides for reading one. This code
-// does no I/O.
+// Defines the size limits for workbooks, and the callbacks that only the CLI provides for reading
+// them. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -13,12 +13,13 @@
 
 namespace transfer::workbook {
 
-// The size limits for a workbook's unpacked XML. The same limit applies separately to the cells
-// that it expands to. The server's limit is small, because it reads an upload on the io thread.
+// The maximum size of a workbook's unpacked XML, for an upload and for a local file. The total size
+// of the resulting cells has the same limit. The limit for uploads is small, because the server
+// reads them on its I/O thread.
 inline constexpr std::size_t upload_unpacked_bytes_max = 16u << 20;
 inline constexpr std::size_t local_unpacked_bytes_max = 1024u << 20;
-// If a file unpacks to more than small_unpacked_bytes, its unpacked size may be at most this
-// multiple of its packed size.
+// The maximum ratio of unpacked size to packed size. It applies only to files that unpack to more
+// than small_unpacked_bytes.
 inline constexpr std::size_t unpacked_ratio_max = 200;
 inline constexpr std::size_t small_unpacked_bytes = 4u << 20;
 
@@ -43,11 +44,13 @@ struct XlsSheet {
 struct Options {
   std::size_t unpacked_bytes_max = upload_unpacked_bytes_max;
   // Returns the sheets of an Excel 97 workbook, or the reason why it cannot be read. The server
-  // leaves this empty, because FreeXL needs a file and can crash on damaged input.
+  // does not set this callback, because the FreeXL library needs a file and can crash on damaged
+  // input.
   std::function<base::Result<std::vector<XlsSheet>, std::string>(std::string_view bytes)> read_xls =
       {};
-  // A workbook is read in one call, because a ZIP archive has its directory at the end. This
-  // function lets the caller take the rows found so far. It returns false if it cannot store them.
+  // The reader calls this to let the caller store the rows found so far. It returns false if the
+  // rows cannot be stored. The callback is needed because a workbook is read in a single call,
+  // since a ZIP archive has its directory at the end.
   std::function<bool()> store_rows = {};
 };
 

@@ -15,7 +15,8 @@
 namespace transfer::sightings {
 namespace {
 
-// A lease file is a log, so the last record of an address replaces all earlier ones.
+// Collects the leases of a lease file. The file is an append-only log, so the last record of an
+// address replaces all earlier records.
 class LeaseLog {
  public:
   explicit LeaseLog(Findings& findings) : findings_(findings) {}
@@ -94,7 +95,8 @@ void parse_kea_leases(std::string_view text, Findings& findings, const TakeHost&
   std::vector<std::string> header;
   const auto read = [&](const CsvRecord& record) {
     if (record.is_empty()) return;
-    // The header repeats if the files that Kea's cleanup leaves behind were concatenated.
+    // The header can occur more than once, because Kea's lease cleanup leaves several files that
+    // users may concatenate.
     if (record.cells.front() == "address")
       header = record.cells;
     else

@@ -28,9 +28,9 @@ bool is_neighbor_heading(std::string_view line) {
          (line.starts_with("IPv6 Address ") && has_text(line, " Link-layer Addr "));
 }
 
-// Returns whether the line has the column names of a neighbor table. A hand-maintained list with
-// names or descriptions must not match, because this reader would lose them. Junos's name column is
-// accepted, because its names come from DNS.
+// Returns whether the line has the column names of a neighbor table. A manually maintained list
+// with a name or description column must not match, because this parser would drop those columns.
+// The name column of Junos is accepted, because it holds only DNS names.
 bool is_neighbor_column_row(std::string_view line) {
   if (line.find_first_of(",;=\t") != std::string_view::npos) return false;
   const std::string lower = base::lower_case(line);
@@ -67,9 +67,9 @@ struct NeighborLine {
 };
 
 // Returns the seconds since the host was last seen. `ip -s neigh` prints "used A/B/C", which are
-// the seconds since the entry was used, confirmed and updated. The host itself causes the last
-// update of a stale entry, but not that of an entry that is being probed. Some versions print no
-// space before the next word.
+// the seconds since the entry was used, confirmed and updated. The confirmation time is normally
+// used. For a STALE entry, the update time also counts, because the host itself caused that update.
+// Some versions of `ip` print no space after C.
 std::optional<std::uint32_t> neighbor_age(const std::vector<std::string_view>& words) {
   const auto label = std::ranges::find(words, "used");
   if (words.end() - label < 2) return std::nullopt;
@@ -160,7 +160,7 @@ class NeighborVrfs {
 }  // namespace
 
 bool has_neighbor_columns(std::string_view text) {
-  // A file with this separator is left to the CSV and Markdown readers.
+  // Reject text that contains "|", so that the CSV or Markdown reader handles it.
   if (has_text(text, "|")) return false;
   bool has_columns = false;
   for (Lines lines(text); lines.next();) {

@@ -14,7 +14,7 @@ namespace {
 
 class NmapHandler final : public XmlHandler {
  public:
-  // Both arguments outlive the handler.
+  // `findings` and `take` must outlive the handler.
   NmapHandler(Findings& findings, const TakeHost& take)
       : findings_(findings), take_(take), parser_(*this, true) {}
 

@@ -1,5 +1,6 @@
-// The parsers for files that show which hosts are on a network. `ipam observation import` uses them
-// through sighting_reader.hpp, and `ipam import` through devices/seen_hosts.cpp. This code does no I/O.
+// The parsers for files that show which hosts are on a network. `ipam observation import` calls
+// them through sighting_reader.hpp, and `ipam import` calls them through devices/seen_hosts.cpp.
+// This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +14,17 @@ namespace transfer::sightings {
 
 using TakeHost = std::function<void(std::uint64_t line, SeenHost host)>;
 
-// All functions take decoded text. The parsers report errors and skipped entries to the findings.
+// All functions take text that is already decoded to UTF-8. The parsers report errors and skipped
+// entries to `findings`.
 
-// Recognizes the headings and entries of the common tools, which no other format has.
+// Returns whether the text has headings or entries that only the common ARP and neighbor tools
+// print.
 bool has_neighbor_signature(std::string_view text);
-// Recognizes the tables of other vendors by their column names, which are aligned with spaces.
+// Returns whether the text has the space-aligned column names of a neighbor table. This detects the
+// tables of other vendors.
 bool has_neighbor_columns(std::string_view text);
-// Recognizes the tables above, and also any other text that has a line with an IP address and a MAC
-// address.
+// Returns whether the text can be read as a neighbor table. Besides the two cases above, this
+// accepts any text that has a line with an IP address and a MAC address.
 bool is_neighbor_table(std::string_view text);
 // Passes each entry to `take`. The computer's own address, which Windows prints above its table, is
 // passed without a MAC address.
@@ -29,8 +33,8 @@ void parse_neighbors(std::string_view text, Findings& findings, const TakeHost& 
 bool is_nmap_xml(std::string_view text);
 void parse_nmap(std::string_view text, Findings& findings, const TakeHost& take);
 
-// The lease parsers pass to `take` the IPv4 leases that are active at findings.options().now, in
-// address order.
+// The following functions detect and parse lease files. Each parser calls `take`, in address order,
+// for the IPv4 leases that are active at findings.options().now.
 bool is_kea_lease_file(std::string_view text);
 void parse_kea_leases(std::string_view text, Findings& findings, const TakeHost& take);
 bool is_dnsmasq_lease_file(std::string_view text);

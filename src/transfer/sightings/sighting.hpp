@@ -1,5 +1,5 @@
-// A host that a scan, a neighbor table or a lease file shows to be on the network. This code does
-// no I/O.
+// Defines SeenHost, which is a host that was observed in a scan, a neighbor table or a lease file.
+// This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,8 @@ namespace transfer {
 
 struct SeenHost {
   ipam::Address ip;
-  std::string mac = {};       // in lower case with colons, or empty
+  // The MAC address in lower case with colons, or an empty string.
+  std::string mac = {};
   std::string hostname = {};  // Not validated here, because the server drops invalid names.
   std::optional<ipam::TimeMs> seen_at = {};  // If unset, the host was seen now.
   // True if the entry was configured manually, so it does not prove that the host exists.

@@ -19,8 +19,8 @@ bool CsvRecords::next(std::string_view& text, CsvRecord& record) {
   while (!text.empty()) {
     const char c = text.front();
     if (++bytes_ > record_bytes_max) {
-      // The likely cause of such a long record is an unclosed quote, which makes the rest of the
-      // file one value.
+      // The record is too long. Inside a quoted value, the likely cause is a missing closing quote,
+      // which turns the rest of the file into one value.
       fail(state_ == State::quoted ? "a quoted value that begins here has no closing quote"
                                    : "the record is longer than 64 KiB");
       state_ = State::plain;
@@ -66,8 +66,9 @@ bool CsvRecords::finish(CsvRecord& record) {
   return true;
 }
 
-// Spaces around a value are kept only if the value is quoted or ipam exported the file. Exports
-// need this rule because a spreadsheet program drops their quotes when it saves them.
+// Finishes the current cell. Spaces around the value are kept only if it is quoted or if ipam
+// exported the file. An export keeps them even without quotes, because spreadsheet programs drop
+// the quotes when they save a file.
 void CsvRecords::end_cell() {
   const bool is_quoted = state_ == State::quote_in_quoted || state_ == State::quoted;
   const std::string_view value =

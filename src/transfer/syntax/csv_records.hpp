@@ -20,10 +20,11 @@ class CsvRecords {
  public:
   explicit CsvRecords(char separator) : separator_(separator) {}
 
-  // Removes the next complete record from `text` and returns it. Returns nothing if `text` ends
-  // inside the record.
+  // Consumes `text` up to the end of the next record, stores that record in `record`, and returns
+  // true. Returns false if `text` ends before the record is complete.
   bool next(std::string_view& text, CsvRecord& record);
-  // Call this at the end of the input. Any remaining text is the last record.
+  // Call this at the end of the input. If an unterminated last record remains, stores it in
+  // `record` and returns true.
   bool finish(CsvRecord& record);
 
  private:

@@ -18,8 +18,8 @@ class LineReader : public FormatReader {
 
  protected:
   virtual void end(Findings&) {}
-  // Takes one line. `comment` is the text after a "#", or a whole line after a ";" or "//". `text`
-  // is not empty.
+  // Processes one line. `text` is the part before any "#", and is never empty. `comment` is the
+  // part after the "#". This function is not called for lines that begin with ";" or "//".
   virtual void line(std::string_view text, std::string_view comment, std::uint64_t number,
                     Findings& findings) = 0;
 

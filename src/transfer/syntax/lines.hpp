@@ -18,8 +18,8 @@ class Lines {
 
   // Moves to the next line. Returns false at the end of the text.
   bool next();
-  // Like next(), but also returns false if the import has stopped. A line longer than
-  // statement_bytes_max is an error that stops the import.
+  // Like next(), but also returns false if `findings` has stopped the import. A line longer than
+  // statement_bytes_max is reported as an error, which stops the import.
   bool next(Findings& findings);
 
   std::string_view text() const { return text_; }
@@ -30,7 +30,8 @@ class Lines {
   std::uint64_t number_ = 0;
 };
 
-// Returns false, and stops reading, if a statement has more than statement_bytes_max.
+// Checks the size of a statement. If `bytes` exceeds statement_bytes_max, stops the import with an
+// error and returns false.
 bool check_statement_size(std::size_t bytes, std::uint64_t line, Findings& findings);
 
 inline bool has_text(std::string_view text, std::string_view part) {

@@ -25,7 +25,8 @@ bool is_ascii(std::string_view text) {
   return std::none_of(text.begin(), text.end(), [](char c) { return (c & 0x80) != 0; });
 }
 
-// Returns the characters around the first byte that is not UTF-8, so that a person can find it.
+// Returns the characters around the first invalid UTF-8 byte, so that the user can find the place
+// in the file.
 std::string_view around_wrong_byte(std::string_view line) {
   std::size_t at = 0;
   while (at < line.size()) {
@@ -166,8 +167,8 @@ void TextReader::take(std::string_view bytes, std::string& text, Findings& findi
       unfinished_ += bytes.substr(0, room);
       bytes.remove_prefix(std::min(room, bytes.size()));
       if (unfinished_.size() < piece_bytes_max) return;
-      // The text is split before its last character, because a part of that character may not have
-      // arrived yet.
+      // Decode everything except the last character, whose remaining bytes may not have arrived
+      // yet.
       std::size_t cut = unfinished_.size() - 1;
       while (cut > piece_bytes_max - 4 && (unfinished_[cut] & 0xc0) == 0x80) --cut;
       append(std::string_view(unfinished_).substr(0, cut), text, findings);
@@ -213,8 +214,8 @@ void TextReader::append(std::string_view piece, std::string& text, Findings& fin
     text += piece;
     return;
   }
-  // Even the output of iconv can be invalid UTF-8, because iconv accepts code points beyond
-  // Unicode.
+  // The piece is not valid UTF-8. This can happen even after conversion with iconv, because iconv
+  // accepts code points beyond the Unicode range.
   if (decoder_) return stop_at_invalid_byte(findings);
   const auto readings = readings_of(piece);
   if (utf8_line_ != 0 || readings.size() != 1 || (readings.front().pages & pages_) == 0 ||

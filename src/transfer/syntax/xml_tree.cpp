@@ -68,8 +68,8 @@ class TreeBuilder final : public XmlHandler {
     open_.pop_back();
     element.text.erase(element.text.find_last_not_of(xml_spaces) + 1);
     if (!element.children.empty()) element.text.clear();
-    // An unclosed CDATA section is an error, because it would include the following elements, which
-    // may hold secrets.
+    // Text that contains the element's own end tag indicates an unclosed CDATA section. This is an
+    // error, because the section has swallowed the following elements, which may hold secrets.
     if (has_text(element.text, "</" + element.name + ">"))
       return fail("the XML is malformed (a CDATA section before this line is not closed)");
     if (open_.empty())

@@ -1,6 +1,6 @@
-// Reads the wanted elements of an XML document into a tree. All other elements are skipped with
-// their content, so that this content cannot reach a row or a message by mistake. This code does no
-// I/O.
+// Reads the elements of an XML document that the caller selects into a tree. All other elements are
+// skipped with their content, so that it cannot end up in a row or a message by mistake. This code
+// does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@
 
 namespace transfer::devices {
 
-// Only the wanted elements count toward this limit.
+// The maximum number of elements in the tree. Skipped elements do not count.
 inline constexpr std::size_t xml_elements_max = 2'000'000;
 
 struct XmlElement {
@@ -38,13 +38,14 @@ struct XmlValue {
   std::uint64_t line = 0;
 
   std::string_view name() const { return path.back(); }
-  // Returns whether the path has this name, in any letter case.
+  // Returns whether `path` contains an element with this name, ignoring letter case.
   bool is_in(std::string_view element) const;
 };
 using SeeValue = std::function<void(const XmlValue& value)>;
 
-// Parses the document. Returns the root element, or nullopt after it has reported an error. `see`
-// gets every value that is not empty, whether it is wanted or not.
+// Parses the document and returns the root element. On failure, reports an error and returns
+// nullopt. `wants` selects the elements for the tree. `see` is called for every non-empty value,
+// including those of skipped elements.
 std::optional<XmlElement> read_xml_tree(std::string_view text, WantsElement wants,
                                         const SeeValue& see, Findings& findings);
 

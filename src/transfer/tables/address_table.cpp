@@ -15,7 +15,8 @@
 namespace transfer {
 namespace {
 
-// The sample is large enough for a sheet that lists an entire /24.
+// The maximum number of rows that are sampled to identify the columns. It is large enough for a
+// sheet that lists an entire /24.
 constexpr std::size_t sample_rows_max = 300;
 constexpr std::string_view placeless_row_kind = "row without a network or an address";
 
@@ -196,8 +197,9 @@ bool AddressTable::skips_heading(const CsvRecord& row, Findings& findings) {
 }
 
 bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const {
-  // Rows in other tools' exports never count as free addresses. These tools export only objects
-  // that exist, and an update may empty all fields of an allocation.
+  // Only general tables and phpIPAM tables can list free addresses. Other exports list only objects
+  // that exist. An otherwise empty row in those exports may be an update that clears all fields of
+  // an allocation.
   if (setting_.dialect != TableDialect::general && setting_.dialect != TableDialect::phpipam)
     return false;
   if (lists_phpipam_addresses(header_.cells)) return false;

@@ -17,18 +17,20 @@ struct TableSetting {
   // If this is `general`, the dialect is detected from the header.
   TableDialect dialect = TableDialect::general;
   std::string sheet_name = {};
-  // True if the table is part of a workbook or a document, which may also have tables on other
-  // subjects and notes next to a table.
+  // True if the table is part of a workbook or a document. Such a file may also contain unrelated
+  // tables, and notes next to a table.
   bool is_embedded = false;
   std::vector<TitleLine> title = {};
-  // Networks that were already added. They apply to the table if it has no title.
+  // Networks that the caller has already imported. If the table's title names no network, these
+  // networks are used instead.
   std::vector<ipam::Prefix> networks = {};
-  KnownRanges* ranges = nullptr;  // Must outlive the table.
+  // The ranges that have been reserved so far. The object must outlive the table.
+  KnownRanges* ranges = nullptr;
 };
 
 class AddressTable {
  public:
-  // The cells of the header are empty if the table has none.
+  // If the table has no header, `header` has no cells with text.
   AddressTable(CsvRecord header, TableSetting setting);
 
   void add(CsvRecord row, Findings& findings);
@@ -62,7 +64,8 @@ class AddressTable {
   DialectRows dialect_rows_;
   FreeRows free_rows_;
   RowInterpreter interpreter_;
-  // Kea appends a row for each change of a lease, so only the last row of an address counts.
+  // The latest row for each address in a Kea lease file. Kea appends a row for each change of a
+  // lease, so only the last row counts.
   std::map<std::string, CsvRecord> leases_;
   std::size_t lease_bytes_ = 0;
 };

@@ -23,8 +23,8 @@ bool is_alphanumeric_at(std::string_view text, std::size_t at) {
   return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-// Returns the longest start of the text that consists of characters in `bytes`, or an empty string
-// if that is only the beginning of a longer word.
+// Returns the longest prefix of the text that consists of characters in `bytes`. Returns an empty
+// string if a letter or a digit follows that prefix.
 std::string_view run_of_bytes(std::string_view text, std::string_view bytes) {
   std::string_view run = text.substr(0, mention_bytes_max);
   run = run.substr(0, run.find_first_not_of(bytes));
@@ -48,7 +48,7 @@ std::size_t after_spaces(std::string_view text, std::size_t at) {
   return std::min(text.find_first_not_of(' ', at), text.size());
 }
 
-// Adds the mask or the end of the range that follows the first address.
+// Extends `mention` by the mask or the range end that follows its first address in the text.
 void extend_mention(std::string_view text, Mention& mention) {
   const std::size_t at = after_spaces(text, mention.end);
   for (const std::string_view sign : {"/", "-", "–", "—", "−", "~", "…", "..", "to ", "bis "}) {
@@ -141,8 +141,8 @@ std::optional<ipam::Address> address_in(const ipam::Prefix& network, std::string
   const bool is_ipv4 = network.base.family == ipam::Family::ipv4;
   const auto octets = static_cast<int>(std::ranges::count(text, '.'));
   if (is_ipv4 && text.starts_with('.')) {
-    // If the given octets do not identify one address of the network, only ".1" is accepted, as the
-    // first host address.
+    // Fail if the given octets do not cover all host bits of the network, because several addresses
+    // would then match. The exception is ".1", which means the first host address.
     if (octets > 3 || (32 - network.length > 8 * octets && text != ".1")) return std::nullopt;
     whole = ipam::to_string(network.base);
     for (int i = 0; i < octets; ++i) whole.erase(whole.rfind('.'));

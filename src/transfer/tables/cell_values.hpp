@@ -17,9 +17,12 @@ namespace transfer {
 struct Mention {
   std::size_t begin = 0;
   std::size_t end = 0;
-  std::string first = {};  // "10.0.0.5", or only the end of an address, such as ".5"
-  std::string last = {};   // the end of a range
-  std::string mask = {};   // what follows a slash
+  // The first address, either complete ("10.0.0.5") or abbreviated (".5").
+  std::string first = {};
+  // The last address, if the text is a range.
+  std::string last = {};
+  // The prefix length or the netmask after a slash.
+  std::string mask = {};
 
   bool is_partial() const { return first.starts_with('.'); }
   bool is_mask() const;
@@ -50,8 +53,9 @@ inline constexpr std::size_t cell_kind_count = static_cast<std::size_t>(CellKind
 CellKind kind_of_cell(std::string_view text);
 inline bool is_address_kind(CellKind kind) { return kind >= CellKind::address; }
 
-// Completes ".5", ".1.5" or "::5" to an address in the network. Returns nothing if the network has
-// no such address or several. A complete address is only checked.
+// Expands an abbreviated address such as ".5", ".1.5" or "::5" to a full address in the network.
+// Returns nullopt if no address or several addresses match. A full address is returned if it is in
+// the network.
 std::optional<ipam::Address> address_in(const ipam::Prefix& network, std::string_view text);
 
 struct AddressSpan {
@@ -61,8 +65,8 @@ struct AddressSpan {
 // Returns the addresses of a mention, if all of them are in the network.
 std::optional<AddressSpan> span_in(const ipam::Prefix& network, const Mention& mention);
 
-// Returns the latest time that a date can mean if its time zone and the order of its day and month
-// are unknown.
+// Parses a date whose time zone and order of day and month are unknown. Returns the latest time
+// that the date can mean.
 std::optional<ipam::TimeMs> latest_time_of(std::string_view text);
 
 }  // namespace transfer

@@ -10,8 +10,8 @@
 namespace transfer {
 namespace {
 
-// A table counts as listing every address only if it has at least this many consecutive addresses.
-// Shorter runs also occur in lists of used addresses.
+// The minimum number of consecutive addresses in a table that lists every address, whether used or
+// free. Shorter runs also occur in tables that list only used addresses.
 constexpr std::size_t listed_addresses_min = 4;
 
 // Parses the address in a cell. A cell with only a last octet gives an address in 0.0.0.0/24.
@@ -32,8 +32,8 @@ bool has_consecutive_addresses(const std::vector<CsvRecord>& sample, std::size_t
     if (addresses++ > 0 && address->value == previous + 1) ++consecutive;
     previous = address->value;
   }
-  // Four of five addresses must follow their predecessor. The rest may begin another network or
-  // follow a pool.
+  // At least 80% of the addresses must be the previous address plus one. The others may begin
+  // another network or follow a pool.
   return consecutive >= listed_addresses_min && 5 * consecutive >= 4 * addresses;
 }
 
@@ -112,7 +112,8 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
                (role == Role::free_flag && says_yes(cell))) {
       evidence.has_free_flag = true;
     } else if (cell.find_first_of("0123456789") != std::string::npos) {
-      // None of the words below has a digit, so most cells need no further work.
+      // A cell with a digit cannot be one of the keywords that are checked below. This shortcut
+      // handles most cells.
       (role == Role::name ? evidence.has_name : evidence.has_detail) = true;
     } else if (says_nothing(cell)) {
       continue;
@@ -140,8 +141,8 @@ RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& n
   if (evidence.has_name)
     return evidence.has_free_flag && lists_hosts_ ? RowUse::disputed : RowUse::used;
   if (const auto address = listed_address(evidence.address)) {
-    // A row can be a network address only if the address is a multiple of four, and a broadcast
-    // address only if the remainder is three.
+    // Check whether the row lists a network or broadcast address. A network address is always a
+    // multiple of four, and a broadcast address always has the remainder three.
     const auto offset = static_cast<unsigned>(address->value % 4);
     const auto is_boundary = [&address](const ipam::Prefix& network) {
       if (network.length >= ipam::bits_of(network.base.family) - 1) return false;

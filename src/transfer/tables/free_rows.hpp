@@ -1,5 +1,4 @@
-// Recognizes the rows of a table that list an address without saying that it is in use. This code
-// does no I/O.
+// Detects table rows that list an address that is not in use. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -42,8 +41,8 @@ class FreeRows {
   };
   struct Judged {
     Role role;
-    // The value that all sampled rows have in this column, if any. It does not show that an address
-    // is in use.
+    // The value that all sampled rows share in this column, if any. Such a value is no evidence
+    // that an address is in use.
     std::string constant;
   };
   struct Evidence;

@@ -139,8 +139,8 @@ void InfobloxTable::take(const CsvRecord& record, Findings& findings) {
   if (!is_default) add_row(std::move(fields), record.line, findings);
 }
 
-// Counts a record that is not imported. That includes DNS records, which have no network view, so
-// the VRF of their address is unknown.
+// Counts a record that is not imported, and passes its addresses to the check for skipped
+// addresses. DNS records have no network view, so the VRF of their addresses is unknown.
 void InfobloxTable::skip(const CsvRecord& record, const std::string& kind, Findings& findings) {
   findings.ignore(kind);
   if (dns_record_line_ == 0 && is_one_of(kind, {"arecord", "aaaarecord", "ptrrecord"}))
@@ -163,8 +163,8 @@ void InfobloxTable::add_row(std::vector<Field> fields, std::uint64_t line, Findi
   if (view.empty() && viewless_line_ == 0) viewless_line_ = line;
   has_other_views_ = has_other_views_ || (!view.empty() && view != ipam::vrf_default_name);
   has_networks_ = has_networks_ || type == "network";
-  // Infoblox lists a network only once in each view, so a repeated network means that the file
-  // lacks the views.
+  // Warn if a network occurs twice without a network view. Infoblox lists a network only once in
+  // each view, so the export must have omitted the views.
   const auto network = view.empty() ? network_of_row(fields) : std::nullopt;
   if (network && !viewless_networks_.insert(ipam::to_string(*network)).second)
     findings.warn(line, fmt::format("{} occurs again without a network view, so both rows are in "
@@ -230,8 +230,8 @@ void InfobloxTable::finish(Findings& findings) {
   if (has_other_views_ && viewless_line_ != 0)
     findings.warn(viewless_line_, "the file has network views, but some rows name none and were "
                                   "put into the default VRF: fill in their column network_view");
-  // A file without networks needs this general warning, because skipped addresses are reported
-  // individually only inside the file's networks.
+  // Warn once about all DNS records if the file has no networks. The warnings about individual
+  // skipped addresses cover only addresses inside the file's networks.
   if (dns_record_line_ != 0 && !has_networks_)
     findings.warn(dns_record_line_, "A, AAAA and PTR records are not imported, so their addresses "
                                     "remain free: import the zone files to allocate them");

@@ -23,12 +23,13 @@ class InfobloxTable {
   void finish(Findings& findings);
 
  private:
-  // A host record supplies the comment and attributes for its addresses, which are separate
-  // records.
+  // An Infoblox host record. Its addresses are separate records, which take their comment and
+  // attributes from the host record.
   struct Host {
     std::uint64_t line = 0;
     std::vector<Field> fields = {};
-    std::string view = {};       // its network view, if the file names it
+    // The host's network view, if the file names it.
+    std::string view = {};
     std::string addresses = {};  // A list such as "10.0.0.5,10.0.0.6".
     // These flags are true if the host's IPv4 or IPv6 addresses have separate records in the file.
     bool has_ipv4_records = false;
@@ -49,8 +50,10 @@ class InfobloxTable {
   RowInterpreter rows_;
   bool has_networks_ = false;
   bool has_other_views_ = false;  // True if a row is in a network view other than the default view.
-  std::uint64_t viewless_line_ = 0;    // the first row that names no network view
-  std::uint64_t dns_record_line_ = 0;  // the first A, AAAA or PTR record
+  // The line number of the first row that names no network view.
+  std::uint64_t viewless_line_ = 0;
+  // The line number of the first A, AAAA or PTR record.
+  std::uint64_t dns_record_line_ = 0;
   std::set<std::string> viewless_networks_;
 };
 

@@ -181,8 +181,9 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
   };
   if (std::ranges::any_of(row.cells, is_struck)) return findings.ignore("row that is struck out");
   if (!table_ && row.error.empty() && !match_header(header_->cells, findings.options()).is_clear) {
-    // A table of labels and values is read as part of the title. A table with unknown column names
-    // and several address columns is skipped, because it probably lists routes or firewall rules.
+    // The header has unknown column names. A row with a label and a value is read as part of the
+    // title. Any other row is skipped unless exactly one cell has an address, because a row with
+    // several addresses is probably a route or a firewall rule.
     const bool is_property = has_labelled_values(row) || (row.cells.size() == 2 && has_properties_);
     if (is_property && title_.size() < title_rows_max) {
       has_properties_ = true;

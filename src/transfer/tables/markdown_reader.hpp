@@ -40,7 +40,8 @@ class MarkdownReader final : public FormatReader {
   // The previous line, which is held back until the next line shows whether it is a table header.
   std::optional<TitleLine> previous_;
   std::string hidden_until_;  // The marker that ends the open code block or comment, or empty.
-  std::vector<Section> sections_ = {Section()};  // from the document to the innermost section
+  // The open sections, from the document itself to the innermost section.
+  std::vector<Section> sections_ = {Section()};
   std::vector<TitleLine> title_;
   std::optional<CsvRecord> header_;  // the header of the open table
   std::optional<AddressTable> table_;

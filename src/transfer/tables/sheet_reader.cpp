@@ -16,8 +16,8 @@
 namespace transfer {
 namespace {
 
-// This many rows are held back, because a later header may show that they belong to several tables
-// side by side.
+// The number of rows that are buffered before they are split into columns. A later header may show
+// that these rows belong to several tables side by side.
 constexpr std::size_t undivided_rows_max = 8;
 
 std::vector<std::string> cells_between(const CsvRecord& record, std::size_t begin,
@@ -28,8 +28,8 @@ std::vector<std::string> cells_between(const CsvRecord& record, std::size_t begi
   return {at(begin), at(end)};
 }
 
-// Returns the first column of each table whose header is in the row. Tables are separated by an
-// empty column, or their headers begin with the same column name.
+// Returns the first column of each table that has its header in this row. A new table begins after
+// an empty column, or at a repetition of the first column name.
 std::vector<std::size_t> table_starts_in(const CsvRecord& record, const ReadOptions& options) {
   std::vector<std::size_t> starts;
   const std::vector<std::string>& cells = record.cells;
@@ -112,7 +112,7 @@ class SheetReader::Grid {
 
   void add_address_row(CsvRecord record, Findings& findings) {
     if (infoblox_ || InfobloxTable::is_header(record)) return add_infoblox(record, findings);
-    // A gap in the row numbers becomes an empty row, because a workbook need not store empty rows.
+    // Insert an empty row if row numbers were skipped, because a workbook may omit its empty rows.
     if (setting_.is_embedded && record.line > line_ + 1) waiting_.push_back({line_ + 1, {}, {}});
     line_ = record.line;
     has_content_ = has_content_ || !record.is_empty();
@@ -128,8 +128,8 @@ class SheetReader::Grid {
     if (!record.is_empty()) infoblox_->take(record, findings);
   }
 
-  // Splits the columns into new TableStacks if the row is a header that does not fit the current
-  // split.
+  // Checks whether the row is a header whose tables begin at other columns than the current ones.
+  // If so, replaces the TableStacks with one new stack for each table.
   void divide(const CsvRecord& header, Findings& findings) {
     std::vector<std::size_t> starts = table_starts_in(header, findings.options());
     if (starts.empty()) return;
@@ -144,8 +144,8 @@ class SheetReader::Grid {
     const auto is_title = [&starts](const CsvRecord& row) {
       return may_be_title_row(row, starts.size());
     };
-    // Waiting rows that cannot be titles belong to the previous table. Before the first table, all
-    // waiting rows count as titles.
+    // Pass buffered rows to the previous table until only possible titles remain. If there is no
+    // previous table, all buffered rows count as titles.
     while (follows_table && !std::ranges::all_of(waiting_, is_title)) pass_on(findings);
     finish_stacks(findings);
     starts_ = std::move(starts);
@@ -177,7 +177,7 @@ class SheetReader::Grid {
   std::deque<TableStack> stacks_;
   std::optional<InfobloxTable> infoblox_;
   std::optional<SiteTable> sites_;
-  // The sampled rows of a possible list of sites, beginning with its header.
+  // Buffers the header and the first rows of a table that may be a list of sites.
   std::vector<CsvRecord> site_sample_;
   std::uint64_t line_ = 0;
   bool is_checked_ = false;

@@ -19,8 +19,9 @@ class SheetReader {
   explicit SheetReader(TableDialect dialect);
   ~SheetReader();
 
-  // Rows arrive from top to bottom. A merged title is a row with one filled cell, and vertically
-  // merged cells are repeated in each row. A bounded number of rows is held back as a sample.
+  // Adds the next row, from top to bottom. The caller passes a merged title as a row with one
+  // filled cell, and repeats a vertically merged cell in each row. The reader buffers a limited
+  // number of rows as a sample.
   void add(CsvRecord record, Findings& findings);
   // Finishes the sheet. If it has no table, this is a warning for a sheet of a workbook, and an
   // error for a CSV file.

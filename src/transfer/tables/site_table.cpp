@@ -14,7 +14,8 @@
 namespace transfer {
 namespace {
 
-// Returns the field of a label that the column fills, or nothing if a site cannot have the column.
+// Returns the field of a site label that the column maps to, or nullopt if a list of sites cannot
+// have such a column.
 std::optional<std::string> site_field_of(const std::string& header, const ReadOptions& options) {
   const std::string as_metadata = "metadata." + metadata_key(header);
   for (const ColumnUse& use : options.columns) {

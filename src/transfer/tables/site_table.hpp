@@ -14,14 +14,15 @@ namespace transfer {
 
 class SiteTable {
  public:
-  // Returns a table if the row has a column for sites and none for networks, hosts or VLANs.
+  // Returns a SiteTable if the header has a site column and no columns for networks, hosts or
+  // VLANs.
   static std::optional<SiteTable> with_header(const CsvRecord& header, const ReadOptions& options);
 
   // Returns true if the rows name different sites and contain no IP address.
   bool fits(const std::vector<CsvRecord>& sample) const;
   void report_columns(Findings& findings) const;
-  // Imports one row as a site. With `is_implied`, an existing site is not a conflict, because the
-  // sheet only accompanies other sheets.
+  // Imports one row as a site. If `is_implied` is true, it is not a conflict if the site already
+  // exists. This is for a list of sites that accompanies other sheets.
   void take(const CsvRecord& row, bool is_implied, Findings& findings) const;
 
  private:

@@ -31,8 +31,8 @@ std::optional<std::string_view> vrf_of_object(const Object& object) {
   return std::visit(vrf_of_row, object);
 }
 
-// Returns whether the addresses are just the bounds of the network, as subnet calculators print
-// them. Such a cell does not show that an address is in use.
+// Returns whether the addresses are just the first or last addresses of the network, such as a
+// subnet calculator prints. Such a cell does not show that an address is in use.
 bool describes_bounds(const AddressSpan& span, const ipam::Prefix& network,
                       std::string_view label) {
   const bool is_start = span.first.value - network.base.value <= 1;

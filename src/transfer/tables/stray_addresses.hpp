@@ -1,5 +1,5 @@
-// Reports the addresses in the cells of a table that do not become an object. This code does no
-// I/O.
+// Warns about addresses that appear in table cells but are not imported as objects. This code does
+// no I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,17 +16,18 @@ namespace transfer {
 // Passes all cells of a row that is not imported to the check for skipped addresses.
 void note_skipped_row(const CsvRecord& row, Findings& findings);
 
-// Warns about addresses in columns that are not imported as addresses, once for each column.
-// SkippedAddresses does not cover this, because it checks only the file's networks, and a list of
-// hosts usually has none.
+// Warns about addresses in columns that are not imported as addresses. Each column gets at most one
+// warning. SkippedAddresses would miss these addresses, because it checks only inside the file's
+// networks, and a list of hosts usually has no networks.
 class StrayAddresses {
  public:
-  // These two functions record the networks and hosts that the table imports, which need no
-  // warning.
+  // These two functions record the networks and hosts that the table imports. check() does not warn
+  // about their addresses.
   void add_network(const ipam::Prefix& network);
   void add_host(const ipam::Address& address) { hosts_.insert(address); }
 
-  // Checks a cell of the row of `object` that is ignored or stored only as text.
+  // Warns if the cell contains an address that is not imported. The cell is one that is ignored or
+  // stored only as text, and `object` is the object from the same row.
   void check(const Field& cell, const Object& object, std::uint64_t line, Findings& findings);
 
  private:

@@ -63,8 +63,8 @@ class ColumnContent {
   std::size_t addresses() const {
     return count({CellKind::address, CellKind::interface, CellKind::prefix, CellKind::range});
   }
-  // Returns whether the column has values, none of which looks like an address, even a partial or
-  // malformed one.
+  // Returns whether the column has values and none of them looks like an address. Partial and
+  // malformed addresses count as addresses here.
   bool is_something_else() const {
     return filled > 0 && addresses() + count({CellKind::partial, CellKind::malformed}) == 0;
   }
@@ -110,8 +110,8 @@ class ColumnJudge {
   bool has(std::initializer_list<std::string_view> fields) const {
     return has_column_for(columns_, fields);
   }
-  // Returns whether the column's field may still be changed. A column with exactly the name of its
-  // field keeps that field, so that wrong values are reported as errors.
+  // Returns whether the column may still be mapped to another field. A column that is named exactly
+  // like its field is never remapped, so that wrong values in it are reported as errors.
   bool is_open(std::size_t i) const {
     return !columns_[i].is_fixed && columns_[i].header != columns_[i].field;
   }
@@ -184,8 +184,8 @@ class ColumnJudge {
     if (field == "gateway") return !has({"ip"}) && content.is_only({text});
     if (!is_one_of(field, {"ip", "cidr", "range", "start", "end"})) return false;
     if (field == "cidr" && content.has_network_ids) return false;
-    // A network column that has only plain addresses, and no mask column next to it, cannot define
-    // the hosts' networks.
+    // A network column cannot define the hosts' networks if it has only plain addresses and the
+    // table has no mask column.
     if (field == "cidr" && content.is_only({address}) && !has({"mask"}) && has_addresses_in("ip"))
       return true;
     const bool has_last_octets =
@@ -211,8 +211,8 @@ class ColumnJudge {
     }
   }
 
-  // Chooses the address column by its content. This is used if no column with an address-like name
-  // contains addresses.
+  // Chooses the address column by its values. This is the fallback if no column has both an
+  // address-like name and addresses in it.
   void guess_addresses() {
     using enum CellKind;
     if (has({"rd"}) || (has({"ip"}) && sample_.has_network)) return;
@@ -256,7 +256,8 @@ class ColumnJudge {
     guessed_.push_back(i);
   }
 
-  // Returns whether each address is the first or the last usable one of the network in its row.
+  // Returns whether the column `addresses` looks like gateways. That is the case if each value is
+  // the first or last usable address of the network in the same row.
   bool has_gateways(std::size_t networks, std::size_t addresses) const {
     return std::ranges::all_of(sample_.rows, [=](const CsvRecord& row) {
       const auto network = read_network(sampled_cell(row, networks));
@@ -266,7 +267,8 @@ class ColumnJudge {
     });
   }
 
-  // A column of addresses lists networks if each value is the first address of its network.
+  // Treats an address column as a network column if each value is the network address for the mask
+  // in its row.
   void find_networks_with_masks() {
     if (has({"cidr"}) || sample_.dialect != TableDialect::general) return;
     const auto masks = static_cast<std::size_t>(
@@ -296,8 +298,8 @@ class ColumnJudge {
       for (std::size_t other = 0; other < columns_.size(); ++other) {
         if (other == i || columns_[other].field != field) continue;
         if (is_per_family && contents_[other].is_ipv6 != contents_[i].is_ipv6) continue;
-        // Several address columns can be kept, because each address of a row is allocated, and
-        // several network columns must agree.
+        // Several columns may keep the same address field. The import allocates the address from
+        // each IP column, and checks that all network columns agree.
         const bool is_overruled = field != "ip" && columns_[other].is_fixed && ranks[i] < 3;
         if (is_address_field(field) && !is_overruled && (ranks[i] > 0 || contents_[i].filled == 0))
           continue;
@@ -375,8 +377,8 @@ HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOption
     has_name_detail = has_name_detail || field == "rd" || name == "domain";
     if (!field.empty() || cells[i].starts_with(metadata_column_prefix)) ++match.known;
   }
-  // A single word that is a column name in some language, such as "red" (Spanish for network), is
-  // not enough to make the row a header.
+  // A single known column name does not make the row a header if the name is only a weak hint. An
+  // example is "red", which is Spanish for network.
   const bool has_key = match.key != SIZE_MAX &&
                        (match.known > 1 || !field_of(cells[match.key]).empty() ||
                         correction_for(cells[match.key], options) != nullptr ||

@@ -25,9 +25,11 @@ enum class TableDialect : std::uint8_t {
 };
 
 struct TableColumn {
-  std::string header;     // as in the file, or "column 3"
-  std::string label;      // The value for Field::label.
-  std::string field;      // Field::name, or dhcp_range, dhcp_start or dhcp_end
+  // The column name as the file spells it, or a generated name such as "column 3".
+  std::string header;
+  std::string label;  // The value for Field::label.
+  // The field that the column fills. It is a Field::name, or dhcp_range, dhcp_start or dhcp_end.
+  std::string field;
   bool is_fixed = false;  // True if the user or the dialect has chosen the field.
 };
 using TableColumns = std::vector<TableColumn>;
@@ -47,13 +49,14 @@ bool has_column_for(const TableColumns& columns, std::initializer_list<std::stri
 // Returns whether the field holds a network, an address or a range.
 bool is_address_field(std::string_view field);
 
-// How well the cells of a row fit the header of a table.
+// Describes how much a row looks like the header of a table.
 struct HeaderMatch {
   std::size_t known = 0;  // the number of known column names
   bool is_clear = false;  // True if the column names describe addresses, VLANs or VRFs.
   // True if there is a column of names. Without other evidence, such a table lists VRFs.
   bool has_name = false;
-  std::size_t key = SIZE_MAX;  // the first column for addresses, or else for VIDs
+  // The index of the first address column. If there is none, the index of the first VID column.
+  std::size_t key = SIZE_MAX;
 };
 HeaderMatch match_header(const std::vector<std::string>& cells, const ReadOptions& options);
 

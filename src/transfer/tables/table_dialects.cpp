@@ -35,9 +35,11 @@ VrfLabel vrf_label_of(const std::string& text) {
   return {text.substr(0, open), text.substr(open + 2, text.size() - open - 3)};
 }
 
-// Converts NetBox's notations. "10.0.0.5/24" has the mask of an interface and names no network.
-// "office (120)" is a VLAN. A dot on a line of its own stands for each enclosing prefix. An
-// aggregate is a container of prefixes.
+// Converts the notations of a NetBox export.
+// - The mask in "10.0.0.5/24" belongs to an interface, so it is dropped.
+// - "office (120)" is a VLAN name with its VID.
+// - NetBox prints one dot, on a line of its own, for each enclosing prefix.
+// - An aggregate is a container of prefixes.
 void take_netbox_notation(std::vector<Field>& fields) {
   std::vector<Field> more;
   for (Field& field : fields) {
@@ -138,8 +140,8 @@ void name_kea_column(TableColumn& column) {
     fix_field(column, shown_field);
 }
 
-// Translates a row of Kea's leases. The lease file has numbers for states and types, and a dump of
-// the database has their names.
+// Translates a row of a Kea lease table. States and types are numbers in a lease file, and names in
+// a database dump.
 bool translate_kea(std::vector<Field>& fields, Findings& findings) {
   const std::string state = labelled_value(fields, "state");
   const std::string lifetime = labelled_value(fields, "valid_lifetime");
@@ -165,8 +167,9 @@ bool translate_kea(std::vector<Field>& fields, Findings& findings) {
   return true;
 }
 
-// The web UI prefixes a metadata key with "metadata." if it is one of the names in this function
-// (web/table-tools.js). Any other column is therefore a metadata key, in its exact spelling.
+// Maps a column of a web UI export to its field. The web UI adds the prefix "metadata." only to
+// metadata keys that collide with the column names in this function (see web/table-tools.js). Any
+// other column name is therefore the exact spelling of a metadata key.
 void name_web_column(TableColumn& column) {
   const std::string& name = column.header;
   if (name == web_type_column) column.label = "type";
@@ -186,7 +189,7 @@ void name_web_column(TableColumn& column) {
 bool translate_web_row(std::vector<Field>& fields, std::uint64_t line, Findings& findings) {
   std::erase_if(fields, [](const Field& field) { return field.name == shown_field; });
   const std::string type = labelled_value(fields, "type");
-  // An implicit VLAN is skipped, because it has no data of its own and importing its networks
+  // Skip an implicit VLAN, which exists only because networks refer to it. Importing those networks
   // creates it again.
   if (type == "implicit vlan") return false;
   if (type == "observation") {
@@ -258,7 +261,8 @@ void name_dialect_columns(TableDialect dialect, TableColumns& columns) {
       case TableDialect::phpipam:
         if (name == "tag") column.field = "status";
         if (name == "number" && !has_addresses) column.field = "vid";
-        // phpIPAM's notes accompany a description, and they are stored as metadata.
+        // The "note" column of phpIPAM is stored as metadata, because phpIPAM has a separate
+        // description column.
         if (name == "note") fix_field(column, "");
         break;
       case TableDialect::netbox:
@@ -288,7 +292,8 @@ bool DialectRows::translate(std::vector<Field>& fields, std::uint64_t line, Find
 
 bool DialectRows::translate_phpipam(std::vector<Field>& fields, std::uint64_t line,
                                     Findings& findings) {
-  constexpr std::string_view folder_mark = " [folder]";  // marks the parent of a subnet
+  // phpIPAM appends this to the parent of a subnet if the parent is a folder.
+  constexpr std::string_view folder_mark = " [folder]";
   add_l2_domain(fields);
   for (Field& field : fields) {
     if (field.name == "cidr" && field.value.ends_with("(folder)")) {

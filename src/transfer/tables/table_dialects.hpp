@@ -14,21 +14,23 @@ namespace transfer {
 TableDialect dialect_of_header(const std::vector<std::string>& header);
 // Returns whether this is the header that phpIPAM's XLS dump has below the title of each subnet.
 bool is_phpipam_dump(const std::vector<std::string>& header);
-// Returns whether phpIPAM wrote this header above its addresses, all of which are in use.
+// Returns whether this is the header of a phpIPAM address list. All addresses in such a list are in
+// use.
 bool lists_phpipam_addresses(const std::vector<std::string>& header);
 // Returns whether this sheet is the list of sections or L2 domains in an export of phpIPAM.
 bool lists_phpipam_names(std::string_view sheet, const std::vector<std::string>& header);
-// Returns a cell without the apostrophe that keeps a spreadsheet program from calculating it.
+// Returns the cell without the leading apostrophe that an export adds to prevent formula evaluation
+// in spreadsheet programs.
 std::string_view unmarked_cell(TableDialect dialect, std::string_view cell);
 // Sets the fields of the columns that have a special meaning in the dialect.
 void name_dialect_columns(TableDialect dialect, TableColumns& columns);
 
-// Translates the rows of one table into the notation of object_of().
+// Converts the rows of another tool's table into the fields and values that object_of() accepts.
 class DialectRows {
  public:
   explicit DialectRows(TableDialect dialect) : dialect_(dialect) {}
 
-  // Returns false if the row describes no object.
+  // Converts the fields of one row in place. Returns false if the row describes no object.
   bool translate(std::vector<Field>& fields, std::uint64_t line, Findings& findings);
 
  private:
@@ -36,8 +38,9 @@ class DialectRows {
   void translate_netbox(std::vector<Field>& fields, std::uint64_t line, Findings& findings);
 
   TableDialect dialect_;
-  std::map<std::string, std::string> distinguishers_;  // NetBox's RD for each VRF name
-  // phpIPAM's section for each VRF name and network.
+  // Maps each VRF name in a NetBox export to its route distinguisher.
+  std::map<std::string, std::string> distinguishers_;
+  // Maps each pair of VRF name and network to its phpIPAM section.
   std::map<std::pair<std::string, ipam::Prefix>, std::string> sections_;
 };
 

@@ -15,12 +15,14 @@ namespace {
 
 constexpr std::string_view separator_mark = "sep=";  // Excel reads the separator from this line.
 
-// The evidence that a file is a table with one particular separator.
+// Statistics from parsing the file with one candidate separator. They are used to choose the
+// separator.
 struct CsvLayout {
   char separator = ',';
   std::size_t known = 0;         // The number of known column names in the best header.
   bool has_text_header = false;  // True if a row of text precedes the first row with an address.
-  std::size_t data_rows = 0;     // rows with several cells, of which one is just an address
+  // The number of rows that have several cells, including a cell with only an address.
+  std::size_t data_rows = 0;
   std::size_t rows = 0;
   bool is_infoblox = false;
 

@@ -21,13 +21,14 @@ class TableReader final : public FormatReader {
   void finish(Findings& findings) override;
 
   static Match match(std::string_view head);
-  // Returns whether a text with this beginning has a header line.
+  // Returns whether `head`, which is the beginning of a file, has a table header.
   static bool is_table(std::string_view head);
 
  private:
   void take(CsvRecord record, Findings& findings);
 
-  std::optional<CsvRecords> records_;  // It is created when the first text arrives.
+  // The CSV parser, which is created when the first text arrives.
+  std::optional<CsvRecords> records_;
   SheetReader sheet_;
 };
 

@@ -23,7 +23,8 @@ bool is_whole_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-// Writes "5" and "100-200" as ".5" and ".100-200".
+// Adds a leading dot to a last octet or a range of them, so "5" becomes ".5" and "100-200" becomes
+// ".100-200".
 std::string with_leading_dot(const std::string& text) {
   const std::string_view first = std::string_view(text).substr(0, text.find_first_of(" -\xe2"));
   return is_whole_number(first) ? "." + text : text;
@@ -118,7 +119,7 @@ bool has_both_families(const std::vector<Field>& fields) {
   return has_ipv4 && has_ipv6;
 }
 
-// Removes the addresses that differ from the first one, and returns them.
+// Removes the address fields that differ from the row's first address, and returns them.
 std::vector<Field> take_further_addresses(std::vector<Field>& fields) {
   std::vector<Field> further;
   std::set<std::string> seen;
@@ -150,7 +151,8 @@ void check_stated_type(std::vector<Field>& fields) {
   }
 }
 
-// In a list of hosts, a range that is described as DHCP is a pool and not one host.
+// Marks a row in a list of hosts as a DHCP pool if it has an address range and is described as
+// DHCP.
 void mark_dhcp_block(std::vector<Field>& fields) {
   const Field* const ip = filled_field(fields, "ip");
   if (ip == nullptr || kind_of_cell(ip->value) != CellKind::range) return;
@@ -165,8 +167,8 @@ void mark_dhcp_block(std::vector<Field>& fields) {
   fields.push_back({"type", "reservation", {}});
 }
 
-// Returns the network whose addresses, or usable addresses, are exactly the range. A range of one
-// address fits if it begins the network.
+// Returns the network with this mask if the range equals all of its addresses, or all of its usable
+// addresses. A range of one address matches if that address begins the network.
 std::optional<ipam::Prefix> network_fitting(const Range& range, std::string_view mask) {
   const auto interface = read_interface(ipam::to_string(range.first), mask);
   if (!interface || !interface->has_network) return std::nullopt;
@@ -196,8 +198,8 @@ void take_range_as_subnet(std::vector<Field>& fields) {
   const auto network = range ? network_fitting(*range, mask->value) : std::nullopt;
   if (!network) return;
   const bool is_single = range->first == range->last;
-  // A single address stays as it is if the row gives it as both ends of a range, or if it is in a
-  // column of hosts and is not the network address.
+  // A single address does not become a subnet in two cases. Either the row gives it as both ends of
+  // a range, or it is in a host column and is not the network address.
   if (is_single && (last != nullptr || (is_host_column && range->first != network->base))) return;
   *first = {"cidr", ipam::to_string(*network), first->label};
   if (last != nullptr) last->name = shown_field;
@@ -245,8 +247,8 @@ bool has_lease_ended(std::vector<Field>& fields, std::uint64_t line, Findings& f
   if (end == nullptr) return false;
   auto time = ipam::parse_rfc3339(base::trim(end->value));
   const bool is_local = !time;
-  // A date that is not in RFC 3339 format counts only if the column name refers to a lease, because
-  // other expiry dates may concern a warranty or a certificate.
+  // A date that is not in RFC 3339 format is used as the expiry time only if the column name refers
+  // to a lease. Other expiry dates may concern a warranty or a certificate.
   if (is_local && !squeezed(end->label).starts_with("lease") && end->label != "expire") {
     if (is_one_of(word_of(end->value), {"never", "infinite"})) end->name.clear();
     return false;
@@ -413,7 +415,7 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
       const bool is_dhcp = squeezed(field.label).find("reserved") == std::string::npos &&
                            !squeezed(field.label).starts_with("exclu");
       pools.push_back({vrf_name, span->first, span->last, is_dhcp ? "DHCP range" : field.label});
-      // A cell that says more than the range is also kept as metadata.
+      // If the cell has other text besides the range, the entire cell is also kept as metadata.
       const bool is_all = mention.end - mention.begin == text.size();
       field.name = is_all ? std::string(shown_field) : "metadata." + metadata_key(field.label);
     }

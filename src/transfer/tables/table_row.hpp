@@ -1,6 +1,6 @@
-// Turns the fields of one table row into objects. People write more into a row than object_of()
-// accepts: remarks after addresses, last octets, both address families and DHCP ranges. This code
-// does no I/O.
+// Converts the fields of one table row into objects. This handles notations that object_of() does
+// not accept: remarks after addresses, last octets without the rest of the address, both address
+// families in one row, and DHCP ranges. This code does no I/O.
 #pragma once
 
 #include <optional>
@@ -37,7 +37,8 @@ class RowInterpreter {
   void expect_hosts(const std::vector<ipam::Address>& hosts);
 
   void add(std::vector<Field> fields, std::uint64_t line, Findings& findings);
-  // Works like add_object(), and reports the addresses that are ignored or become metadata.
+  // Adds the row with add_object(), and warns about addresses in cells that are ignored or stored
+  // as metadata.
   void add_plain(std::vector<Field> fields, std::uint64_t line, Findings& findings);
 
  private:

@@ -18,7 +18,7 @@ std::string_view grid_cell(const CsvRecord& record, std::size_t column) {
 bool begins_like_number(std::string_view cell) { return cell.find_first_of("0123456789.") == 0; }
 
 // Joins a header that spans two rows. A name in the upper row also applies to the empty cells on
-// its right, as "DHCP" does to "Start" and "End".
+// its right. For example, "DHCP" can stand above both "Start" and "End".
 CsvRecord joined_header(const CsvRecord& upper, CsvRecord lower) {
   lower.cells.resize(std::max(lower.cells.size(), upper.cells.size()));
   std::string group;
@@ -118,8 +118,8 @@ bool TableStack::is_new_header(std::size_t index) const {
   if (index >= waiting_.size() || waiting_[index].shape != Shape::header) return false;
   const GridRow& row = waiting_[index];
   if (!table_) return true;
-  // A data row can also contain words such as "Router" and "Network", so the row is a header only
-  // if its cell in the address column does not look like data.
+  // The row is not a header if its cell in the address column looks like data. This check is needed
+  // because a data row can also contain words such as "Router" and "Network".
   const std::string_view key = grid_cell(row.record, key_);
   if (begins_like_number(key) || (!key.empty() && says_no_address(key))) return false;
   const bool is_apart = index == 0 ? follows_gap_ || !has_rows_
@@ -179,8 +179,8 @@ std::size_t TableStack::data_rows_from(std::size_t index) const {
   return end - index;
 }
 
-// Returns whether the first waiting row is a header with unknown column names, which is assumed if
-// it has text above a column of addresses.
+// Returns whether the first buffered row is a header with unknown column names. A row counts as
+// such a header if it has text above a column of addresses.
 bool TableStack::is_unknown_header() const {
   constexpr std::size_t convincing_rows = 3;
   const GridRow& row = waiting_.front();
@@ -202,8 +202,8 @@ bool TableStack::starts_headerless_table() const {
   if (table_ || row.address == SIZE_MAX || is_header_ahead()) return false;
   if (row.shape == Shape::data) return !setting_.is_embedded || data_rows_from(0) > 1;
   if (row.filled > 1) return false;
-  // A row with only a network starts a table if another such row follows. If hosts follow, it is
-  // their title.
+  // A row with only a network starts a list of networks if the next row also has only a network. If
+  // hosts follow instead, the row is the title of those hosts.
   return waiting_.size() > 1 ? waiting_[1].is_prefix && waiting_[1].filled == 1
                              : !setting_.is_embedded;
 }

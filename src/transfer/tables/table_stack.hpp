@@ -11,7 +11,7 @@
 
 namespace transfer {
 
-// A header is found only if it follows its title within this many rows.
+// The maximum number of rows between a title and its table header.
 inline constexpr std::size_t title_rows_max = 50;
 
 class TableStack {
@@ -27,8 +27,9 @@ class TableStack {
     blank,
     comment,
     header,
-    title,  // one text, or labels with their values
-    data,   // a row with an address
+    // The row has a single text, or labels with their values.
+    title,
+    data,  // a row with an address
     text,
   };
   struct GridRow {
@@ -42,7 +43,8 @@ class TableStack {
 
   static GridRow classify(CsvRecord record, const ReadOptions& options);
   void take_first(Findings& findings);
-  // These functions examine the first of the waiting rows, unless they take an index.
+  // These functions examine the buffered row waiting_[index], or the first buffered row if they
+  // take no index.
   bool is_new_header(std::size_t index) const;
   bool has_keys_below(std::size_t index) const;
   bool has_second_header_row() const;
@@ -61,7 +63,8 @@ class TableStack {
   std::vector<TitleLine> title_;
   std::optional<AddressTable> table_;
   std::vector<std::string> header_;
-  std::size_t key_ = SIZE_MAX;  // the column of the table that has its addresses or VIDs
+  // The index of the current table's column for addresses or VIDs.
+  std::size_t key_ = SIZE_MAX;
   // True if ipam wrote the table, so none of its rows is a title or a header.
   bool is_export_ = false;
   bool lists_networks_ = false;

@@ -13,7 +13,7 @@
 namespace transfer {
 namespace {
 
-// A longer line is ordinary prose and is not read as a title.
+// The maximum length of a title line. A longer line is treated as ordinary prose.
 constexpr std::size_t title_bytes_max = 1024;
 
 std::optional<ipam::Prefix> subnet_of_title(std::string_view address, std::string_view mask) {
@@ -57,7 +57,7 @@ std::optional<std::uint32_t> vid_of_title(std::string_view text) {
   return read_vid(std::string_view(lower).substr(begin, end - begin));
 }
 
-// Removes the punctuation that separated a text from the values around it.
+// Trims spaces and separator characters, such as "-" and ":", from both ends of the text.
 std::string_view without_separators(std::string_view text) {
   for (std::size_t size = 0; size != text.size();) {
     size = text.size();
@@ -188,7 +188,7 @@ class TitleParser {
            (context_.hosts.empty() || std::ranges::any_of(context_.hosts, is_inside));
   }
 
-  // Gives a gateway or a DHCP range to the last network that contains it.
+  // Assigns a gateway or a DHCP range to the most recently named network that contains it.
   bool place(const Detail& detail, std::vector<Row>& pools) {
     if (!is_one_of(detail.field, {"gateway", "dhcp_range"})) return false;
     for (auto named = networks_.rbegin(); named != networks_.rend(); ++named) {
@@ -211,7 +211,8 @@ class TitleParser {
   const TitleContext& context_;
   Findings& findings_;
   std::vector<Named> networks_;
-  // The index in networks_ of the first network of the latest line that named any.
+  // The index in networks_ at which the most recent networks begin. These networks all come from
+  // one title line.
   std::size_t innermost_ = 0;
   std::vector<Detail> details_;
   std::optional<std::uint32_t> vid_;

@@ -1,4 +1,4 @@
-// Reads the network that a title names for the hosts below it, with its VLAN, its gateway and its
+// Parses the title above a table of hosts. A title can name the hosts' network, VLAN, gateway and
 // DHCP range. This code does no I/O.
 #pragma once
 
@@ -28,8 +28,9 @@ bool has_labelled_values(const CsvRecord& record);
 bool names_network(std::string_view text);
 
 struct TitleContext {
-  // Addresses from the table. A network that is only mentioned within a sentence is created only if
-  // it contains one of these addresses, or if this list is empty.
+  // Host addresses from the table. They decide whether to create a network that the title mentions
+  // only within a sentence. That network is created if it contains one of these addresses, or if
+  // this list is empty.
   std::vector<ipam::Address> hosts = {};
   std::optional<ipam::Address> gateway = {};  // The gateway from a column of the table.
   std::string sheet_name = {};
@@ -41,8 +42,9 @@ struct TitleContext {
   bool is_phpipam_dump = false;
 };
 
-// Adds the networks that the title names as implied rows, and returns them. Lines that contribute
-// nothing are counted as ignored, and unused addresses get a warning.
+// Adds the networks that the title names to `findings`, and returns them. They are added as implied
+// rows, so an existing network is not a conflict. Lines without usable content are counted as
+// ignored. Addresses in the title that are not imported cause a warning.
 std::vector<ipam::Prefix> add_title(const std::vector<TitleLine>& lines,
                                     const TitleContext& context, Findings& findings);
 

@@ -1,5 +1,5 @@
-// The words with a fixed meaning that people write into tables, in the common languages. This code
-// does no I/O.
+// Recognizes the keywords that people write into tables, such as "free" or "TBD", in several
+// languages. This code does no I/O.
 #pragma once
 
 #include <string>
@@ -7,12 +7,12 @@
 
 namespace transfer {
 
-// Like word_of(), but accented Latin letters and Cyrillic letters are in lower case too.
+// Like word_of(), but also converts accented Latin letters and Cyrillic letters to lower case.
 std::string folded_word(std::string_view text);
 
 // Returns whether the text is a placeholder for a missing value, such as "-" or "TBD".
 bool is_placeholder(std::string_view text);
-// Returns whether the text says that a host has no fixed address, as "DHCP" does.
+// Returns whether the text means that a host has no fixed address. An example is "DHCP".
 bool says_no_address(std::string_view text);
 bool says_free(std::string_view text);
 bool says_yes(std::string_view text);
@@ -23,14 +23,15 @@ bool says_total(std::string_view text);
 bool says_network_address(std::string_view text);
 bool says_broadcast(std::string_view text);
 
-// Returns active, container, reserved or deprecated, or "" if the text means none of them.
+// Returns the network status that the text means: "active", "container", "reserved" or
+// "deprecated". Returns "" for any other text.
 std::string_view network_status_named(std::string_view text);
 
-// Returns start or end for a column name such as "First usable" or "HostMax", and otherwise "".
+// Returns "start" or "end" for a column name such as "First usable" or "HostMax", and otherwise "".
 std::string_view bound_field_of(std::string_view column);
 
-// Returns the field for a column name that only tables use, or "". Unlike the names of field_of(),
-// these names are only hints, and the content of the column must confirm them.
+// Returns the field that a column name suggests, or "". Unlike the result of field_of(), this
+// result is only a hint, which the values in the column must confirm.
 std::string_view loose_field_of(std::string_view column);
 // Returns the field for a column name. It tries field_of() before loose_field_of(), except for DHCP
 // range columns.

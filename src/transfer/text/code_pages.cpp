@@ -14,7 +14,8 @@ constexpr char16_t unknown = 0xfffd;
 
 struct CodePage {
   std::string_view name;
-  std::u16string_view upper_half;  // the characters of the bytes from 0x80 on
+  // The characters for the bytes 0x80 to 0xff.
+  std::u16string_view upper_half;
 };
 
 constexpr std::array<CodePage, 3> pages = {{
@@ -51,8 +52,8 @@ bool is_ascii_letter(char16_t c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 bool is_latin(char16_t c) {
-  // The florin sign does not count as a letter, because every other byte of Japanese text decodes
-  // to it.
+  // The florin sign does not count as a letter, because Japanese text that is decoded with a Latin
+  // code page has it in every second position.
   constexpr char16_t florin = 0x192;
   return is_ascii_letter(c) ||
          (c >= 0xc0 && c < 0x250 && c != 0xd7 && c != 0xf7 && c != florin);

@@ -10,18 +10,21 @@
 namespace transfer {
 
 struct PageReading {
-  std::string_view page;   // the first code page that gives this text
-  std::string text;        // as UTF-8
+  // The name of the first code page that decodes the bytes to this text.
+  std::string_view page;
+  // The decoded text, in UTF-8.
+  std::string text;
   std::uint8_t pages = 0;  // A bit for each code page that gives this text.
 };
-// Returns the distinct plausible texts that the bytes give in the known code pages. There may be
-// none.
+// Decodes the bytes with each known code page, and returns the distinct results that are plausible.
+// The list may be empty.
 std::vector<PageReading> readings_of(std::string_view bytes);
 
-// Returns whether the bytes beyond ASCII look like accented letters among Latin ones. Cyrillic,
-// Greek, Hebrew, Arabic and Chinese words are runs of the same bytes, so they cannot be told apart.
+// Returns whether the non-ASCII bytes look like accented letters within Latin words. Long runs of
+// such bytes give false, because they could equally be Cyrillic, Greek, Hebrew, Arabic or Chinese.
 bool has_only_accents(std::string_view bytes);
 
-std::string decode_windows_1252(std::string_view bytes);  // as UTF-8
+// Converts text from Windows-1252 to UTF-8.
+std::string decode_windows_1252(std::string_view bytes);
 
 }  // namespace transfer

@@ -64,8 +64,8 @@ bool Decoder::feed(std::string_view bytes, std::string& text) {
 
 bool Decoder::finish(std::string& text) {
   if (!is_open()) return false;
-  // The converter is flushed, because those for Hebrew and Vietnamese hold back a letter in case an
-  // accent follows.
+  // Flush the converter, because the converters for Hebrew and Vietnamese buffer a letter in case
+  // an accent follows.
   std::array<char, converted_bytes> buffer{};
   char* out = buffer.data();
   std::size_t out_left = buffer.size();

@@ -13,8 +13,8 @@ struct Encoding {
   std::string name;  // The name for iconv, in lower case.
 };
 
-// Looks up an encoding by name. As in a browser, some names select the larger encoding that Windows
-// writes under that name.
+// Looks up an encoding by name. As in a web browser, some names select the Windows superset of the
+// encoding. For example, "latin1" selects windows-1252.
 std::optional<Encoding> find_encoding(std::string_view name);
 inline constexpr std::string_view encoding_advice =
     "a name that `iconv --list` prints, such as windows-1252, gbk or shift_jis";

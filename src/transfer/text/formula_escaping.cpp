@@ -14,8 +14,9 @@ bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
 }
 
-// Removes the sign with which a formula begins and returns it in ASCII, or returns 0 if there is
-// none. Spreadsheet programs also accept the full-width signs of Japanese keyboards.
+// Removes a leading formula sign (=, +, - or @) from the text and returns it, or returns 0 if there
+// is none. Full-width signs from Japanese keyboards are returned as ASCII, because spreadsheet
+// programs accept them too.
 char take_sign(std::string_view& text) {
   constexpr std::string_view signs = "=+-@";
   constexpr std::string_view wide_signs[] = {"\uff1d", "\uff0b", "\uff0d", "\uff20"};
@@ -28,7 +29,7 @@ char take_sign(std::string_view& text) {
   return 0;
 }
 
-// Checks the text after the sign in a number such as "-5", "-1,5" or "+1.5E-3".
+// Returns whether the text is the unsigned part of a number such as "-5", "-1,5" or "+1.5E-3".
 bool is_number(std::string_view text) {
   if (const std::size_t mark = text.find_first_of("eE"); mark != std::string_view::npos) {
     std::string_view exponent = text.substr(mark + 1);
@@ -52,8 +53,8 @@ bool is_word_byte(char c) {
          static_cast<unsigned char>(c) >= 0x80;
 }
 
-// Returns whether the text after "@" is a plain name, as in @netops. It has no operator or function
-// call to calculate.
+// Returns whether the text after "@" is a plain name, as in @netops. Such a name is harmless,
+// because it contains no formula to evaluate.
 bool is_spoken_name(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) {
     return is_word_byte(c) || std::string_view(" ._-@").find(c) != std::string_view::npos;
@@ -72,8 +73,8 @@ bool is_calculated(std::string_view text) {
 
 }  // namespace
 
-// A formula that already begins with an apostrophe gets another one, because the existing
-// apostrophe is part of the value.
+// Leading apostrophes are skipped for the check. A value such as '=1 therefore gets a second
+// apostrophe, so that an import does not remove the original one.
 bool needs_text_mark(std::string_view value) {
   value.remove_prefix(std::min(value.find_first_not_of(text_mark), value.size()));
   return is_calculated(value);

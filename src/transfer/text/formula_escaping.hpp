@@ -1,5 +1,5 @@
-// A spreadsheet program evaluates any CSV value that looks like a formula. A leading ' keeps such a
-// value as text. This code does no I/O.
+// Escapes CSV values that look like formulas, which a spreadsheet program would evaluate. A leading
+// apostrophe keeps such a value as text. This code does no I/O.
 #pragma once
 
 #include <string_view>

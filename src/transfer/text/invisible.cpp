@@ -15,7 +15,8 @@ bool is_space_beyond_ascii(char32_t c) {
          c == 0x202f || c == 0x205f || c == 0x3000;
 }
 
-// Moves one character from `text` to `result`, and returns whether it is unchanged.
+// Consumes one character of `text` and appends its cleaned form, if any, to `result`. Returns
+// whether the character was copied unchanged.
 bool move_visible(std::string_view& text, std::string& result) {
   const std::string_view before = text;
   const char32_t c = base::take_code_point(text);

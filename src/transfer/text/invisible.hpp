@@ -1,5 +1,5 @@
-// Removes zero-width characters and replaces non-ASCII spaces. Word processors, web pages and chat
-// programs add them to text that people copy. This code does no I/O.
+// Removes zero-width characters and replaces non-ASCII spaces. Such characters often occur in text
+// that was copied from a word processor, a web page or a chat program. This code does no I/O.
 #pragma once
 
 #include <string>

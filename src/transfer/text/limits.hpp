@@ -10,8 +10,8 @@ inline constexpr std::size_t record_bytes_max = 64 * 1024;
 inline constexpr std::size_t columns_max = 256;  // The limit for one table.
 // The limit for a document that is parsed all at once.
 inline constexpr std::size_t document_bytes_max = 256 << 20;
-// The number of JSON values is limited too, because a value can take only two bytes in the file but
-// takes at least 24 bytes of memory.
+// The maximum number of JSON values in a document. The size limit is not enough, because a value of
+// two bytes in the file takes at least 24 bytes of memory.
 inline constexpr std::size_t document_values_max = 16'000'000;
 
 }  // namespace transfer

@@ -14,12 +14,13 @@ namespace transfer {
 
 inline constexpr std::size_t xml_depth_max = 100;
 
-// The attributes of an element. Names are passed without their namespace prefix, so
+// The attributes of an element. The parser removes namespace prefixes from names, so
 // "table:table-row" becomes "table-row".
 class XmlAttributes {
  public:
   explicit XmlAttributes(const char** pairs) : pairs_(pairs) {}
-  // Returns an empty string if the attribute is absent. A name with a prefix must match exactly.
+  // Returns the value of the attribute, or an empty string if it is absent. If `name` has a
+  // namespace prefix, the prefix must match too.
   std::string_view operator[](std::string_view name) const;
 
  private:
@@ -37,7 +38,8 @@ class XmlHandler {
 
 class XmlParser {
  public:
-  // The handler outlives the parser. With `is_decoded`, the input is UTF-8 whatever it declares.
+  // The handler must outlive the parser. If `is_decoded` is true, the input is read as UTF-8, and
+  // its declared encoding is ignored.
   XmlParser(XmlHandler& handler, bool is_decoded);
 
   // Returns false once the parser has stopped. error() is empty if the handler stopped it.

@@ -16,7 +16,8 @@ namespace {
 
 using Kind = NumberFormat::Kind;
 
-// The placeholders in NumberFormat::pattern. XML cannot contain these characters.
+// These two characters mark the digit positions in NumberFormat::pattern. They cannot be confused
+// with literal text, because XML cannot contain them.
 constexpr char required_digit = '\1', optional_digit = '\2';
 constexpr std::string_view placeholders = "\1\2";
 constexpr std::size_t format_code_bytes_max = 255;  // Excel has the same limit.
@@ -83,8 +84,9 @@ void append_code_point(std::string& out, std::uint32_t code) {
   for (int i = more; i-- > 0;) out += static_cast<char>(0x80 | (code >> (6 * i) & 0x3f));
 }
 
-// Removes the escape of the UTF-16 code unit `unit` from the text and returns its code point. After
-// a high surrogate, it also removes the low surrogate.
+// Removes an _xHHHH_ escape from the start of the text and returns its code point. `unit` is the
+// UTF-16 code unit in that escape. If it is a high surrogate, the escape of the low surrogate is
+// removed too.
 std::uint32_t take_escape(std::string_view& text, std::uint32_t unit) {
   constexpr std::uint32_t high = 0xd800, low = 0xdc00, end = 0xe000, replacement = 0xfffd;
   text.remove_prefix(escape_bytes);
@@ -102,7 +104,8 @@ NumberFormat parse_number_format(std::string_view code) {
   NumberFormat format;
   bool is_integer = true;
   code = code.substr(0, format_code_bytes_max);
-  // Only the first section is read, which applies to positive numbers.
+  // A format code has sections that are separated by ";". Only the first section is read, which
+  // applies to positive numbers.
   while (!code.empty() && code.front() != ';') {
     if (base::equal_ignoring_case(code.substr(0, general.size()), general)) {
       code.remove_prefix(general.size());
@@ -196,7 +199,7 @@ std::string iso_date_text(std::string_view date) {
   const std::string_view day = date.substr(0, separator);
   const std::string_view time = date.substr(separator + 1);
   if (time.find_first_not_of("0:.") == time.npos) return std::string(day);
-  // A time with a zone is valid RFC 3339 as it is.
+  // A time with a time zone is already valid RFC 3339, so it is returned unchanged.
   if (time.find_first_of("Z+-") != time.npos) return std::string(date);
   return fmt::format("{} {}", day, time.substr(0, time.find('.')));
 }
@@ -207,8 +210,8 @@ std::string escaped(std::string_view text) {
     const char c = text[i];
     const std::string_view rest = text.substr(i);
     const bool is_control = static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t';
-    // Text that looks like the start of an escape is escaped even without the closing "_", because
-    // the next character may itself become an escape, which begins with "_".
+    // Text such as "_x0041" is escaped even if no "_" follows. The next character may itself be
+    // written as an escape, whose leading "_" would complete the sequence.
     const bool is_like_escape =
         rest.starts_with("_x") && rest.size() >= escape_bytes &&
         base::parse_integer<std::uint32_t>(rest.substr(2, 4), 16).has_value();
@@ -217,7 +220,8 @@ std::string escaped(std::string_view text) {
       // which is read as a line break.
       out += fmt::format("_x{:04x}_", static_cast<int>(c));
     } else if (rest.starts_with("\xef\xbf\xbe") || rest.starts_with("\xef\xbf\xbf")) {
-      out += rest[2] == '\xbe' ? "_xfffe_" : "_xffff_";  // XML does not allow these two.
+      // XML does not allow the characters U+FFFE and U+FFFF.
+      out += rest[2] == '\xbe' ? "_xfffe_" : "_xffff_";
       i += 2;
     } else if (c == '&' || c == '<' || c == '>') {
       out += c == '&' ? "&amp;" : c == '<' ? "&lt;" : "&gt;";

@@ -16,8 +16,8 @@ struct NumberFormat {
   enum class Kind : std::uint8_t { number, percent, date, duration };
   Kind kind = Kind::number;
   bool has_separators = false;  // True if the format has thousands separators.
-  // The literal text and digit placeholders of an integer format such as "10.0.0."0. If empty, only
-  // the digits are shown.
+  // The pattern of an integer format such as `"10.0.0."0`, which consists of literal text and digit
+  // placeholders. If the pattern is empty, only the digits are shown.
   std::string pattern = {};
 };
 NumberFormat parse_number_format(std::string_view code);
@@ -30,8 +30,9 @@ std::optional<std::uint32_t> parse_index(std::string_view text);
 // Formats a cell's number. With `is_1904`, day 0 is 1904-01-01, as in workbooks from old versions
 // of Excel for Mac.
 std::string number_text(double number, const NumberFormat& format = {}, bool is_1904 = false);
-// If dots separate thousands in the user's locale, a spreadsheet program stores 192.168.100.200 as
-// the number 192168100200. Returns the address that was typed, if the number can be one.
+// Returns the IP address that a spreadsheet program has turned into this number, or nullopt if the
+// number cannot be an address. In a locale that separates thousands with dots, 192.168.100.200 is
+// stored as the number 192168100200.
 std::optional<std::string> address_in_number(double number);
 // Converts a date of ISO 8601 to the form that number_text() returns.
 std::string iso_date_text(std::string_view date);
@@ -41,9 +42,11 @@ inline std::string_view stripped(std::string_view text) {
   return base::trim(text, base::white_space);
 }
 
-// Strings in .xlsx write characters as _xHHHH_ (ECMA-376 Part 1 §22.9.2.19). escaped() also
-// escapes XML. It never escapes a printable character, because LibreOffice would show the code.
-// As in CSV, it doubles an apostrophe that an import would remove. unescaped() takes parsed text.
+// escaped() encodes text for a string in an .xlsx file. It escapes XML, and writes control
+// characters as _xHHHH_ (ECMA-376 Part 1 §22.9.2.19). It avoids that notation for printable
+// characters, because LibreOffice would display the code. As in CSV, it doubles a leading
+// apostrophe that an import would remove.
+// unescaped() reverses this for text that the XML parser has already decoded.
 std::string escaped(std::string_view text);
 std::string unescaped(std::string_view text);
 

@@ -15,11 +15,11 @@ namespace transfer::workbook {
 
 namespace {
 
-// Each row and each cell counts this many bytes toward the size limit in addition to its text,
-// which also limits their number.
+// The overhead that each row and each cell counts toward the size limit, in addition to its text.
+// The size limit therefore also limits the number of rows and cells.
 constexpr std::size_t row_cost_bytes = 64;
 constexpr std::size_t cell_cost_bytes = 16;
-// Counted for each column of each row, even if the cell is empty.
+// The overhead that each column of a row counts toward the size limit, even if its cell is empty.
 constexpr std::size_t column_cost_bytes = 4;
 
 // Truncates a name or an error value that is repeated in messages.
@@ -141,11 +141,11 @@ void Grid::charge(std::size_t bytes) {
   if (bytes_ > bytes_max_ && !is_over()) stop(too_large("its cells take", bytes_max_));
 }
 
-// A row that only continues merged cells from above counts as empty, so that a title that spans
-// several rows is not repeated.
+// Finishes the current row. A row that only continues merged cells from above counts as empty. A
+// title that is merged across several rows is therefore passed on only once.
 void Grid::end_row() {
   if (sheet_.cells.empty() || is_over()) return;
-  // As in the CSV file of a sheet, a row includes the empty cells at its end.
+  // Pad the row with empty cells to the width of the sheet, as a CSV export of the sheet would.
   sheet_.width = std::max(sheet_.width, sheet_.cells.size());
   sheet_.cells.resize(sheet_.width);
   charge(row_cost_bytes + sheet_.width * column_cost_bytes);
@@ -156,7 +156,8 @@ void Grid::end_row() {
   sink_.add({sheet_.row, std::exchange(sheet_.cells, {}), {}});
 }
 
-// The value of a merged range appears in its first column. Its other cells are invisible.
+// Applies the merged ranges to the current row. The first column of a range gets the range's value,
+// and its other cells are cleared.
 void Grid::apply_merges() {
   std::vector<std::string>& cells = sheet_.cells;
   sheet_.covers.resize(cells.size());

@@ -31,7 +31,7 @@ struct Merge {
 
 class Grid {
  public:
-  // The sink and the findings outlive the grid.
+  // `sink` and `findings` must outlive the grid.
   Grid(RowSink& sink, Findings& findings, std::size_t bytes_max)
       : sink_(sink), findings_(findings), bytes_max_(bytes_max) {}
 
@@ -52,7 +52,8 @@ class Grid {
   void set_uncalculated(CellPlace place);
   void refuse_long_cell(CellPlace place);
 
-  // Refuses the workbook, and returns false for the convenience of an XmlHandler.
+  // Stops the import with an error. It always returns false, so that an XmlHandler callback can
+  // return the result to stop the parser.
   bool stop(std::string error);
   bool is_over() const { return findings_.is_over(); }
   Findings& findings() { return findings_; }
@@ -67,7 +68,7 @@ class Grid {
     void add(CellPlace place, std::string_view value);
     std::string cells() const;
   };
-  // The merge that covers one column, down to last_row.
+  // The merged range that covers one column, from the current row down to last_row.
   struct Cover {
     std::uint32_t last_row = 0;
     std::string text;

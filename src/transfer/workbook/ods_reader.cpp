@@ -29,9 +29,9 @@ struct OdsCell {
   NumberFormat format;
 };
 
-// A numeric cell stores both its value and the text that was displayed. That text depends on the
-// locale and may be rounded, so it is used only if its format adds something, as in "VLAN 7", "007"
-// or "10.0.0.7".
+// Sets the value of a numeric cell. The file stores both the number and the displayed text. The
+// text depends on the locale and may be rounded. It is therefore used only if the cell's format
+// adds information, as in "VLAN 7", "007" or "10.0.0.7".
 void set_ods_number(OdsCell& cell, double number, bool is_percentage) {
   const std::string& shown = cell.text;
   std::string digits = shown;
@@ -111,7 +111,8 @@ class OdsContent final : public XmlHandler {
     cells_.clear();
   }
 
-  // Repeated empty rows and cells are only counted. The grid limits those that have a value.
+  // Sends the row to the grid once for each of its repetitions. Empty rows and cells only advance
+  // the position, so they cost nothing. The grid limits the number of cells with values.
   void end_row() {
     for (std::uint32_t i = 0; i < row_count_ && !cells_.empty() && !grid_.is_over(); ++i)
       for (const OdsCell& cell : cells_) send(cell, saturated_sum(next_.row, i));
@@ -205,7 +206,8 @@ class OdsContent final : public XmlHandler {
   std::string style_;
   std::set<std::string, std::less<>> hidden_styles_;
   std::size_t depth_ = 0;
-  // The depths of the open skipped element and the open cell, or 0 if there is none.
+  // The nesting depths of the element that is being skipped and of the open cell. Each is 0 if
+  // there is no such element.
   std::size_t skipped_depth_ = 0, cell_depth_ = 0;
   CellPlace next_;
   std::uint32_t row_count_ = 1;

@@ -50,8 +50,8 @@ class TableSink final : public RowSink {
 
 }  // namespace
 
-// ZIP archives that are not workbooks also match, because this reader tells the user what to do
-// with them.
+// Matches every ZIP archive except an ODS file. An archive that is not a workbook matches too, so
+// that this reader can give the user a helpful error.
 Match match_xlsx(std::string_view head) {
   const bool is_match = head.starts_with(zip_entry_signature) && match_ods(head) == Match::none;
   return is_match ? Match::certain : Match::none;

@@ -1,5 +1,5 @@
-// The reader of the formats xlsx, ods and xls. It passes each sheet to a SheetReader. This code
-// does no I/O.
+// Reads workbooks in the formats xlsx, ods and xls, and passes each sheet to a SheetReader. This
+// code does no I/O.
 #pragma once
 
 #include <string>

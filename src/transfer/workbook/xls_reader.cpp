@@ -14,8 +14,8 @@ namespace transfer::workbook {
 
 namespace {
 
-// The equally sized sectors of a compound file, with the table that gives the next sector of each
-// chain.
+// The sectors of a compound file ([MS-CFB]), which all have the same size. `table` is the
+// allocation table, which gives the next sector in each chain.
 struct Sectors {
   std::string_view bytes;
   std::size_t sector_bytes = 0;
@@ -87,7 +87,7 @@ base::Result<std::string, std::string> workbook_stream(std::string_view file) {
 struct SheetOutline {
   bool is_hidden = false;
   bool is_complete = false;
-  // The first cell with a formula, an error or formatted text.
+  // The first cell that FreeXL cannot read, because it has a formula, an error or formatted text.
   std::optional<CellPlace> unreadable;
   std::vector<Merge> merges;
 };

@@ -13,7 +13,8 @@ namespace transfer::workbook {
 
 namespace {
 
-// Calls a function with the start of each element and the name of its parent.
+// An XML handler that calls a function for each start tag. The function gets the parent's name, the
+// element's name and the attributes.
 template <class Function>
 class Elements final : public XmlHandler {
  public:
@@ -39,7 +40,9 @@ class Elements final : public XmlHandler {
 bool is_xml_true(std::string_view text) { return text == "1" || text == "true"; }
 
 struct Relation {
-  std::string type;  // the last segment of the URI, which strict and transitional files share
+  // The last segment of the relationship's type URI. This segment is the same in the strict and
+  // transitional variants of OOXML.
+  std::string type;
   std::string part;
 };
 using Relations = std::map<std::string, Relation, std::less<>>;
@@ -143,8 +146,8 @@ struct Book {
   };
   std::vector<Sheet> sheets;
   bool is_1904 = false;
-  // True if the workbook requests a recalculation. Libraries that cannot calculate formulas do
-  // that, and store 0 as each formula's result.
+  // True if the workbook asks to be recalculated when it is opened. Libraries that cannot evaluate
+  // formulas set this flag, and store 0 as the result of each formula.
   bool needs_calculation = false;
   std::map<std::uint32_t, NumberFormat> formats;  // by id
   std::vector<const NumberFormat*> styles;
@@ -178,7 +181,8 @@ class SheetCells final : public XmlHandler {
   }
 
  private:
-  // A cell or a row without a reference follows the previous one.
+  // Begins a cell. If a cell or a row has no `r` attribute with its position, it follows the
+  // previous cell or row.
   bool start_cell(const XmlAttributes& attributes) {
     const std::string_view name = attributes["r"];
     const auto place = name.empty() ? next_ : parse_cell_name(name);
@@ -262,7 +266,8 @@ bool read_styles(ZipReader& zip, const std::string& part, Book& book, Grid& grid
   return zip.parse(part, handler);
 }
 
-// A sheet lists its merged ranges after its cells, so they are read in a pass of their own.
+// Reads the merged ranges of a sheet. This needs a separate pass, because the sheet lists them
+// after its cells.
 bool read_merges(ZipReader& zip, const std::string& part, Grid& grid) {
   std::vector<Merge> merges;
   Elements handler([&](std::string_view, std::string_view name, const XmlAttributes& values) {

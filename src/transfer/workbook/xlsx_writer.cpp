@@ -88,7 +88,8 @@ void XlsxWriter::flush(std::string& out) {
   unflushed_bytes_ = 0;
 }
 
-// The parts that list the sheets come last, because only then is the number of sheets known.
+// Finishes the workbook. The ZIP entries that list the sheets are written last, because the number
+// of sheets is not known earlier.
 void XlsxWriter::end(std::string& out) {
   end_sheet(out);
   std::string sheets;
@@ -115,7 +116,8 @@ void XlsxWriter::end(std::string& out) {
   zip_.end(out);
 }
 
-// The columns have the text style too, so that values typed into them later are not converted.
+// Starts a new sheet. Entire columns get the text style, so that the spreadsheet program does not
+// convert values that the user types in later.
 void XlsxWriter::begin_sheet(std::string& out) {
   const std::vector<std::string> header =
       header_.empty() ? table_header(has_catalog_columns_) : header_;

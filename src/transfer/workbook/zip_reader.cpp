@@ -22,7 +22,8 @@ constexpr std::size_t tag_bytes_max = 1u << 20;
 
 struct MemoryFile {
   std::string_view bytes;
-  std::string copy;  // `bytes` refers to this once the file has been changed
+  // A modifiable copy of the file. After the first modification, `bytes` points into this copy.
+  std::string copy;
   std::uint64_t offset = 0;
 };
 
@@ -52,8 +53,8 @@ zlib_filefunc64_def functions_for(MemoryFile& memory) {
   return functions;
 }
 
-// Some libraries write every size and offset as ZIP64, which minizip 1.1 misreads on 64-bit
-// systems. This copies the values to the 32-bit fields of one record in the directory.
+// Copies the ZIP64 sizes and offset of one directory record into its 32-bit fields. Some libraries
+// always write these values as ZIP64, and minizip 1.1 misreads them on 64-bit systems.
 void narrow_zip64_fields(MemoryFile& file, std::size_t record_at) {
   constexpr std::size_t unpacked_size_at = 24, packed_size_at = 20, header_offset_at = 42;
   constexpr std::size_t name_size_at = 28, extra_size_at = 30, name_at = 46, zip64_id = 1;
@@ -111,7 +112,8 @@ class EntryParser final : private XmlHandler {
 
 constexpr std::size_t tag_name_bytes_max = 64;
 
-// Returns the offset of "<element" or "<prefix:element". Text cannot match, because it escapes "<".
+// Returns the offset of "<element" or "<prefix:element". Text content cannot match by accident,
+// because XML escapes "<" there.
 std::size_t find_start_tag(std::string_view xml, std::string_view element) {
   for (std::size_t at = xml.find(element); at != xml.npos; at = xml.find(element, at + 1)) {
     const std::size_t from = at - std::min(at, tag_name_bytes_max - element.size());
@@ -202,7 +204,8 @@ bool ZipReader::scan(std::string_view name, const std::function<bool(std::string
   const unz64_file_pos position{entry.directory_offset, entry.index};
   bool is_intact = unzGoToFilePos64(zip, &position) == UNZ_OK && unzOpenCurrentFile(zip) == UNZ_OK;
   std::string piece(std::min<std::uint64_t>(unzip_piece_bytes, entry.bytes), '\0');
-  // No more than the declared size is unpacked. If it is wrong, the checksum does not match.
+  // Unpack at most the size that the ZIP directory states for the entry. If that size is wrong, the
+  // checksum check fails.
   for (std::uint64_t left = entry.bytes; is_intact && left > 0;) {
     const auto wanted = static_cast<unsigned>(std::min<std::uint64_t>(piece.size(), left));
     const int count = unzReadCurrentFile(zip, piece.data(), wanted);
@@ -239,8 +242,8 @@ bool ZipReader::parse_element(std::string_view name, std::string_view element,
     is_found = at != window.npos;
     return !is_found || parser.feed(std::string_view(window).substr(at), false);
   });
-  // Parser errors are ignored here, because the parser always fails after the element. A later
-  // parse() reports XML that is really malformed.
+  // Parser errors are ignored here, because the parser starts in the middle of the document and
+  // always fails after the element. A later call of parse() reports XML that is really malformed.
   return error_.empty();
 }
 

@@ -1,5 +1,5 @@
-// Reads the entries of a ZIP archive in memory with minizip, and limits their unpacked size. Entry
-// names ignore letter case, as the parts of an Office document do. This code does no I/O.
+// Reads the entries of an in-memory ZIP archive with minizip, and limits their unpacked size. Entry
+// names are case-insensitive, like the part names in an Office document. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -21,18 +21,20 @@ std::string too_large(std::string_view what, std::size_t bytes_max);
 inline constexpr std::string_view password_protected =
     "the workbook is protected by a password: save a copy without the password";
 
-// A member function that returns false has either set error(), or was stopped by its callback.
+// Reads one archive. If a member function returns false, either error() describes the failure or
+// the XmlHandler has stopped the parser.
 class ZipReader {
  public:
-  // The bytes outlive the reader. All calls of parse() together unpack at most the given size.
+  // `bytes` must outlive the reader. All calls of parse() together unpack at most
+  // `unpacked_bytes_max` bytes.
   ZipReader(std::string_view bytes, std::size_t unpacked_bytes_max);
   ~ZipReader();
 
   bool has(std::string_view name) const;
   bool parse(std::string_view name, XmlHandler& handler);
-  // Parses only the first element with this name, if there is one, which is much faster than
-  // parse(). The size of the entry is checked but not counted toward the total, so a call of
-  // parse() must follow.
+  // Parses only the first `element` in the entry `name`, if there is one. This is much faster than
+  // parse(). The entry's size is checked but not counted toward the total limit, so the caller must
+  // also call parse() for this entry.
   bool parse_element(std::string_view name, std::string_view element, XmlHandler& handler);
 
   const std::string& error() const { return error_; }

@@ -1,4 +1,4 @@
-// The records are those of PKWARE's APPNOTE.TXT, section 4.3.
+// The ZIP record layouts in this file are defined in PKWARE's APPNOTE.TXT, section 4.3.
 #include "transfer/workbook/zip_writer.hpp"
 
 #include <zlib.h>
@@ -24,7 +24,8 @@ constexpr auto le16 = little_endian<2>;
 constexpr auto le32 = little_endian<4>;
 constexpr auto le64 = little_endian<8>;
 
-// The fields that an entry's header and its record in the directory have in common.
+// Returns the encoded fields that occur both in an entry's local header and in its central
+// directory record.
 std::string entry_fields(std::uint64_t version) {
   constexpr std::uint64_t sizes_follow = 8;
   // The fixed date 1980-01-01 makes equal exports byte-identical.

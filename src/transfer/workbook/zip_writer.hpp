@@ -1,5 +1,5 @@
-// Writes a ZIP archive as a stream. Each entry's size and checksum follow its data, whereas minizip
-// would seek back to the entry's header. This code does no I/O.
+// Writes a ZIP archive as a stream, with each entry's size and checksum after its data. minizip
+// cannot do this, because it seeks back to the entry's header. This code does no I/O.
 #pragma once
 
 #include <cstdint>

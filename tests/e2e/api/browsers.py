@@ -1,4 +1,4 @@
-"""Signs people in at the mock provider with the requests that the web UI sends."""
+"""Helpers that sign users in at the mock OpenID provider, using the same requests as the web UI."""
 import glob
 import json
 from http.cookies import SimpleCookie
@@ -45,7 +45,8 @@ def personal_token(session, name='laptop', **fields):
 
 
 class Site:
-    """A provider, and servers in which the group netops edits and the group staff reads."""
+    """A mock OpenID provider and the ipam servers that use it. The group netops has write access,
+    and the group staff has read access."""
 
     def __init__(self, env, public_url=ORIGIN + '/'):
         self.env, self.origin = env, public_url.rstrip('/')
@@ -89,7 +90,7 @@ class Site:
         return self.cluster.node(self.admin.get('/cluster/status').json()['leader_id'])
 
     def send(self, path, body=None, port=None):
-        """Sends a POST request from the web UI of somebody who has not signed in."""
+        """Sends a POST request without credentials, as the web UI does before sign-in."""
         client = Caller(port or self.port, {'Origin': self.origin})
         response = client.request('POST', path, body)
         client.close()
@@ -120,7 +121,8 @@ class Site:
         return self.admin.get(f'/people/tokens?user={name}').json()
 
     def check_no_secret_is_kept(self):
-        """Searches the responses, the audit log, the logs and the databases of a stopped server."""
+        """Stops the server, and checks that no secret appears in the responses, the audit log, the
+        metrics, the server log or the databases."""
         places = {'a response': ''.join(self.bodies).encode(),
                   'the audit log': self.admin.get('/audit?limit=1000').body,
                   'the metrics': self.admin.get('/metrics').body,

@@ -14,7 +14,7 @@ from network_services.cni_runtime import Runtime
 from operations.documents import commands_in, with_ipam_in_the_path
 
 LONDON, SERVERS, PARIS = '10.1.0.0/16', '10.1.17.0/24', '10.2.0.0/16'
-# The tests send the proxy's headers themselves. sign_in.py has a real proxy.
+# These tests imitate an authenticating proxy by sending its headers. sign_in.py tests a real proxy.
 AUTHENTICATION = {'IPAM_AUTH': 'required', 'IPAM_PROXY_SIGN_IN': 'true',
                   'IPAM_PROXY_ADDRESSES': '127.0.0.1'}
 WATCH_CLOSE_SECONDS_MAX = 15 + 5  # The manual promises 15 seconds, and the machine may be busy.

@@ -1,4 +1,5 @@
-"""A client that follows GET /history?order=oldest through a restore and both retentions."""
+"""Tests a client that polls GET /history?order=oldest across a restore, and while history retention
+and audit retention delete old entries."""
 import contextlib
 import glob
 import os
@@ -102,7 +103,8 @@ def history_search_pages_through_many_messages(env: Any) -> None:
     client.post('/networks', {'cidr': '10.0.0.0/16'})
     many = {'network_id': 'net-1', 'contiguous': False, 'count': 300}
     write(client, 'POST', '/allocations', many, 'wanted')
-    for number in range(2010):  # One query of state.db compares 2,000 messages.
+    # Write more than the 2,000 messages that one query of state.db compares.
+    for number in range(2010):
         write(client, 'POST', '/allocations', {'network_id': 'net-1'}, f'other {number}')
     found: List[str] = []
     path = '/history?q=wanted&limit=70'

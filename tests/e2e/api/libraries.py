@@ -177,7 +177,8 @@ def libraries_that_cache_networks_have_nothing_old(env):
     server, client = start_server(env)
     client.post('/vrfs', {'name': 'blue'})
     choice, statuses = random.Random(env.seed), collections.Counter()
-    seen = collections.defaultdict(set)  # (network, tag) -> the bodies that came with it
+    # Maps each (network, ETag) pair to the response bodies that were received with it.
+    seen = collections.defaultdict(set)
     networks = []
     for step in range(300):
         change_the_tree(client, choice, networks)
@@ -239,7 +240,8 @@ def libraries_watch_on_after_a_restart(env):
     document = client.get('/openapi.json').json()
     for shape, source in [('Event', stream)] * 4 + [('TouchedEvent', touched)]:
         check_equal(schema.complaint(document, {'$ref': shape}, next(source)), '', shape)
-    client.post('/networks', NETWORK, 409)  # a revision without an event
+    # This failed write creates a revision that has no event.
+    client.post('/networks', NETWORK, 409)
     server.stop()
     server, client = start_server(env)
     made = client.post('/vrfs', {'name': 'red'}).json()

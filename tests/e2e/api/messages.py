@@ -1,4 +1,5 @@
-"""The message of a write in the CLI, in a cluster, in backups, and for tokens limited to VRFs."""
+"""Tests the message that can be attached to a write: in the CLI, in a cluster, in backups, and with
+tokens that are limited to VRFs."""
 import contextlib
 import csv
 import hashlib
@@ -36,7 +37,8 @@ def messages(client: Any, query: str = '') -> List[Optional[str]]:
 
 
 def admin_and_red_team(env: Any) -> Tuple[Any, Any]:
-    """The networks net-1 and net-2 are in the VRFs red and blue."""
+    """Returns clients for an admin and for the team of the VRF red. The networks net-1 and net-2
+    are in the VRFs red and blue."""
     root = env.ipam('token', 'create', 'root', '--role', 'admin', '--output', 'json').stdout
     port = start_server(env, '--auth', 'required')[1].port
     admin = Team(port, json.loads(root)['secret'])
@@ -125,7 +127,8 @@ def message_survives_a_retry_a_failover_and_a_restore(env: Any) -> None:
         for number, milliseconds in copy.execute('SELECT id, timestamp FROM audit').fetchall():
             entry = entries[-number]
             check_equal(entry['hash'], documented_hash(entry, milliseconds), entry['id'])
-        # No checksum can notice a missing row, so only the hash chain does.
+        # Delete the message's row. Row checksums cannot detect a missing row, so the hash chain
+        # must detect it.
         check_equal(copy.execute('DELETE FROM audit_messages').rowcount, 1, 'stored messages')
         copy.commit()
     complains(env.ipam('backup', 'verify', 'copy.db', expect=None), 1, 'does not match')

@@ -1,4 +1,5 @@
-"""Tests sign-in with providers that differ, misbehave, hang or are behind a proxy."""
+"""Tests sign-in with OpenID providers that behave differently, send invalid responses, hang or are
+behind a proxy."""
 import collections
 import concurrent.futures
 import http.client
@@ -23,7 +24,8 @@ def log_length(site):
 
 
 def check_log_did_not_grow(site, before):
-    """The server records the use of the admin's token a little later, in up to two entries."""
+    """Checks that the Raft log has grown by at most two entries. The server may add those with a
+    delay, to record the use of the admin's token."""
     growth = log_length(site) - before
     check(before > 0 and growth <= 2, f'the log has grown by {growth} entries from {before}')
 
@@ -37,7 +39,8 @@ def send_endless_body(request):
 
 
 def malformed_responses(provider):
-    """Returns functions that replace an endpoint, each with a text that the error must contain."""
+    """Returns pairs of a faulty endpoint handler and a text that the resulting error must
+    contain."""
     moved = {'Location': f'{provider.issuer}/moved'}
     html = {'Content-Type': 'text/html'}
     return [(lambda request: request.respond(302, b'', moved), 'redirect'),
@@ -241,7 +244,7 @@ def provider_is_reached_through_a_connect_proxy(env):
 
 
 def send_to_hanging_provider(site, pool, count):
-    """Returns the futures of sign-ins that wait for a token endpoint that never responds."""
+    """Makes the token endpoint hang, starts `count` sign-ins, and returns their futures."""
     body = site.begin()
     site.provider.replaced['/token'] = site.provider.hang
     return [pool.submit(site.send, '/sign-in', body) for _ in range(count)]

@@ -257,7 +257,8 @@ def session_commands_of_the_manual_work(env):
     env.run(['bash', '-c', grant])
     options = serve.replace('\\\n', '').replace('https://login.example.com', site.provider.issuer)
     options = options.replace('client.secret', site.provider.secret_file).split()[2:]
-    env.variables['SSL_CERT_FILE'] = site.provider.ca_file  # It replaces the system's certificates.
+    # This variable replaces the system's CA certificates with that of the mock provider.
+    env.variables['SSL_CERT_FILE'] = site.provider.ca_file
     site.port = start_server(env, *options)[1].port
     alice = site.sign_in()
     alice.get('/tokens')

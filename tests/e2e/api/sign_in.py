@@ -17,7 +17,7 @@ GROUPS = {'alice': 'staff, netops', 'carol': 'netops', 'bob': 'staff,sales'}
 
 
 class Authenticator(http.server.BaseHTTPRequestHandler):
-    """Stands in for oauth2-proxy. The cookie of a signed-in browser is simply the user's name."""
+    """A stub for oauth2-proxy. The cookie of a signed-in browser is simply the user's name."""
 
     def do_GET(self):
         cookie = SimpleCookie(self.headers.get('Cookie', '')).get('signed_in')
@@ -47,7 +47,8 @@ def start_nginx(env, port_behind, below='/'):
         ('127.0.0.1:8080;', f'127.0.0.1:{port_behind}{"" if below == "/" else "/"};'),
         ('127.0.0.1:4180', f'127.0.0.1:{server.server_port}'),
         (' SECRET;', f' {SECRET};')])
-    # nginx runs as one process, because a worker would outlive its master.
+    # nginx runs as a single process, because a worker process would keep running after the test
+    # kills the master.
     nginx = env.start(f'nginx-{port}', [program, '-c', path, '-p', env.directory, '-e', 'stderr',
                                         '-g', 'daemon off; master_process off; '
                                         f'pid {env.path(f"{port}.pid")};'])
@@ -60,8 +61,8 @@ def start_nginx(env, port_behind, below='/'):
 
 
 def start_guarded_cluster(env, groups):
-    """Starts three nodes that require authentication. Returns them and one follower, whose writes
-    must reach the leader with the user's name."""
+    """Starts three nodes that require authentication, and returns them and one follower. Tests
+    write through the follower to check that it forwards the user's name to the leader."""
     secret_file = env.path('proxy.secret')
     with open(secret_file, 'w', encoding='ascii') as file:
         file.write(SECRET + '\n')
@@ -99,14 +100,15 @@ def people_sign_in_at_a_proxy(env):
     users = [entry['user'] for entry in ask('alice', 'GET', '/audit?action=ip_allocated').json()]
     check_equal(users, ['alice'], 'whom the audit log names')
 
-    # The idempotency key belongs to this user.
+    # Idempotency keys are separate for each user, so only alice's request is replayed.
     again = {'cidr': '10.0.0.0/24', 'hostname': 'web'}
     check_equal(ask('alice', 'POST', '/allocations', again, Idempotency_Key='k').json()['ip'],
                 '10.0.0.1', 'the same request again')
     check_equal(ask('carol', 'POST', '/allocations', again, Idempotency_Key='k').json()['ip'],
                 '10.0.0.2', 'the same of somebody else, which is a request of her own')
 
-    # A user without a mapped group, an editor and a page of another site each get no extra access.
+    # These requests must be refused: a user without a mapped group, the same user with forged proxy
+    # headers, an editor on an admin route, and a cross-origin request.
     for refused, told in (
             (ask('bob', 'GET', '/networks'), ('bob', 'staff,sales', '--proxy-groups')),
             (ask('bob', 'GET', '/networks', X_Forwarded_User='alice',

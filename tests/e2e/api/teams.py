@@ -22,7 +22,8 @@ CLIENTS = 200
 BODY_BYTES_MAX = 8 << 20
 SLOWER_MAX = 3
 HEAD_START_SECONDS = 2  # Red has the node to itself for this long.
-PAUSE_SECONDS = 0.01  # Blue pauses between requests, so that they overlap with all of red's work.
+# Blue pauses this long between requests, so that they are spread over all of red's work.
+PAUSE_SECONDS = 0.01
 
 
 class Team(Client):
@@ -35,7 +36,8 @@ class Team(Client):
                                {'Authorization': f'Bearer {self.secret}', **(headers or {})})
 
     def send(self, method, path, body=b'', length=None):
-        """Sends the request on a new connection and returns it. `length` is the declared size."""
+        """Sends the request on a new connection and returns the socket. `length` overrides the
+        Content-Length header."""
         connection = socket.create_connection((self.host, self.port), self.seconds_max)
         connection.sendall(
             f'{method} /api/v1{path} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {self.secret}\r\n'
@@ -70,7 +72,8 @@ def transaction(network, count, **fields):
 
 
 def habits(red):
-    """Returns the requests that red's clients repeat, by name. Each returns its status."""
+    """Returns the largest transaction, and the workloads of red's clients by name. Each workload is
+    a function that sends a request and returns its status."""
     largest = transaction('net-1', 10_000, description='d' * 750)
     rows = ('ip,vrf\n' + ''.join(f'10.200.{i // 250}.{i % 250},red\n'
                                  for i in range(10_000))).encode()
@@ -120,8 +123,10 @@ def habits(red):
 
 
 def crowd(red, kinds, pipe):
-    """Runs red's clients in a separate process until their results are requested."""
-    os.nice(19)  # Real clients would run on another machine.
+    """Runs red's clients until a message arrives on `pipe`, and then sends back the count of each
+    response status. This function runs in a separate process."""
+    # Lower the priority, because real clients would not compete with the server for the CPU.
+    os.nice(19)
     told = collections.Counter()
     ready = threading.Barrier(CLIENTS + 1)
 
@@ -204,7 +209,8 @@ def one_team_leaves_the_other_its_share(env):
     server, red, team = two_teams(env)
     largest, kinds = habits(red)
     entry = max(seconds_of(lambda: red.post('/transactions', largest, 200)) for _ in range(3))
-    # The limit grows on a machine that is slower than the one in the documentation.
+    # The time limit is twice the time of the largest log entry. It uses the documented time, or the
+    # measured time if this machine is slower.
     longest_max = 2 * max(entry, stated(r'largest entry .*? takes (\d+) ms') / 1000)
     blue = Blue(team)
     quiet, _ = blue.work(2)
@@ -251,8 +257,9 @@ def what_one_team_holds_is_not_missed_by_the_other(env):
     wait_until('watches that were closed count no longer',
                lambda: red.stream('/watch').status == 200, 10)
 
-    # Each client may hold 16 MiB, and red may also hold its first body. Bodies are read in
-    # parallel, so the refused ones are not always the last.
+    # Send unfinished request bodies to exceed the memory quota. Each client may hold 16 MiB, and
+    # red may hold its first body in addition. The server reads the bodies in parallel, so it does
+    # not always refuse the last ones.
     held = {red: [], Team(red.port, 'wrong'): []}
     for team in [*held] * 12:
         held[team].append(team.send('POST', '/transactions', b' ' * (4 << 20), BODY_BYTES_MAX))

@@ -66,7 +66,8 @@ def page_can_be_left_out(env):
 
 @test()
 def page_may_change_things_behind_a_proxy(env):
-    """A proxy may change the Host header, but the browser itself reports a same-origin request."""
+    """A same-origin write is accepted even if a proxy has changed the Host header, because the
+    browser's Sec-Fetch-Site header decides."""
     _, client = start_server(env)
 
     def made(site):

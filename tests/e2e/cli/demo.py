@@ -1,4 +1,4 @@
-"""`ipam demo`."""
+"""Tests `ipam demo`."""
 import os
 import re
 import signal

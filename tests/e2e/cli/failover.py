@@ -1,4 +1,4 @@
-"""The command line retries its requests if a response is lost or the node in use is killed."""
+"""Tests that the CLI retries a request if the response is lost or the node is killed."""
 import concurrent.futures
 import json
 import os
@@ -36,9 +36,9 @@ def kill_before_the_response(listener, node):
 
 
 def start_lossy_proxy(env, port):
-    """Forwards all requests, but drops the first response to each write.
+    """Starts a proxy that drops the first response to each write.
 
-    Returns the proxy's URL and a dictionary from each write to the response that was dropped.
+    Returns the proxy's URL, and a dictionary that maps each write to its dropped response.
     """
     dropped = {}
 

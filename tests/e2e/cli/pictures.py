@@ -30,7 +30,7 @@ def make_plan(env):
 
 
 def in_terminal(env, columns, *arguments, **variables):
-    """Returns the output on a terminal of this width."""
+    """Runs ipam on a terminal that is `columns` wide, and returns its output."""
     ours, theirs = pty.openpty()
     fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack('HHHH', 24, columns, 0, 0))
     environment = {**env.variables, 'TERM': 'xterm', **variables}

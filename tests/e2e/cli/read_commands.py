@@ -1,4 +1,4 @@
-"""Tests that the commands that only read work without a quorum and upgrade no data directory."""
+"""Tests that read-only commands work without a quorum and do not upgrade a data directory."""
 import concurrent.futures
 import json
 import os
@@ -10,7 +10,7 @@ from compat.promises import for_each_release
 from compat.rolling_update import install, released_program
 from harness import Cluster, check, check_equal, test
 
-# Each read command has its arguments and a text that it must print.
+# Maps each read-only command to its arguments and to a text that it must print.
 READS = {
     'vrf list': ('', 'default'),
     'network list': ('', '10.77.0.0/16'),
@@ -48,7 +48,8 @@ READS = {
     'dns status': ('', 'No services found'),
     'dhcp status': ('', 'No services found'),
 }
-# These change something, or they contact no server. So does a command with one of WRITING_WORDS.
+# The commands that are not reads, because they change something or contact no server. A command
+# that contains one of WRITING_WORDS is not a read either.
 OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore', 'allocate',
           'undo', 'adopt', 'scan', 'cni gc', 'backup verify', 'cluster add-node',
           'cluster set-address', 'cluster remove-node', 'cluster transfer-leader',
@@ -127,12 +128,14 @@ def format_of(path):
 def read_everything(env):
     """Runs every read and a dry run on the stopped database in ipam-data."""
     for command in READS.keys() - NEED_NO_LEADER:
-        # The data of a release may lack the object. The command has opened the database even so.
+        # The command may fail if an old release's data lacks the object. That is acceptable,
+        # because the command has still opened the database.
         done = env.ipam(*line_of(command), expect=None)
         check(done.returncode == 0 or READS[command][0] and command != 'backup', done.stderr)
     with open(env.path('vlans.csv'), 'w', encoding='ascii') as file:
         file.write('type,vid,name\nvlan,3999,spare\n')
-    env.ipam('import', 'vlans.csv', '--dry-run')  # Command version 2 cannot create a VLAN.
+    # A real import would upgrade the data, because command version 2 cannot create a VLAN.
+    env.ipam('import', 'vlans.csv', '--dry-run')
     env.ipam('token', 'list', '--stale')
 
 
@@ -146,7 +149,8 @@ def reads_keep_the_format_of_a_directory(env, release):
     read_everything(env)
     check_equal(format_of(state), before, 'format of the directory')
     check_equal(format_of(env.path('saved.db')), before, 'format of the backup')
-    env.ipam('token', 'create', 'nightly', '--role', 'backup')  # This needs the latest version.
+    # This write needs the latest command version, so it upgrades the data directory.
+    env.ipam('token', 'create', 'nightly', '--role', 'backup')
     check(format_of(state) >= 11, 'a write did not upgrade the directory')
 
 

@@ -1,4 +1,4 @@
-"""What the command line prints on a terminal and in a pipe, and how it takes networks and times."""
+"""Tests what the CLI prints on a terminal and in a pipe, and how it parses networks and times."""
 import datetime
 import fcntl
 import json

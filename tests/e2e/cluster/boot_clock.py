@@ -1,4 +1,5 @@
-"""A standalone server follows its machine's clock, and a wrong clock at boot expires nothing."""
+"""Tests that a standalone server follows its machine's clock, and that no lease expires because of
+a wrong clock at boot."""
 import datetime
 import os
 import subprocess
@@ -49,7 +50,7 @@ class Machine:
         wait_until(f'{lease["id"]} expires', lambda: self.current(lease)['status'] == 'expired')
 
     def check_left(self, lease, seconds):
-        """The lease is active and has about this many seconds left by the real time."""
+        """Checks that the lease is active and expires in about `seconds` of real time."""
         now = self.current(lease)
         check_equal(now['status'], 'allocated', f'status of {lease["id"]}')
         left = seconds_off({'allocated_at': now['expires_at']})
@@ -70,7 +71,9 @@ def lease_granted_soon_after_a_boot_has_the_current_date_and_lasts(env):
     machine.boot(uptime=GUARD_SECONDS - 3, clock=0)
     lease = machine.lease(HOUR)
     check(abs(seconds_off(lease)) < 5, f'it is dated {seconds_off(lease):.0f} s from now')
-    machine.wait_for_end(overdue)  # The boot guard has ended, and the downtime has been counted.
+    # The overdue lease expires once the boot guard ends, because the downtime then counts. The boot
+    # guard is the period after a boot in which the server distrusts the clock.
+    machine.wait_for_end(overdue)
     machine.check_left(lease, HOUR)
 
 

@@ -1,4 +1,4 @@
-"""A wrong clock affects no data and is reported as docs/troubleshooting.md describes."""
+"""Tests that a wrong clock affects no data and is reported as docs/troubleshooting.md describes."""
 import datetime
 import os
 
@@ -110,7 +110,7 @@ def clocks_of_a_minority_that_are_wrong_after_a_power_cut_end_no_lease(env):
 
 @test()
 def time_that_is_behind_is_moved_on_with_the_ends_of_leases(env):
-    """All clocks were an hour behind, and are set right while the cluster runs."""
+    """All clocks start an hour behind, and are corrected while the cluster runs."""
     cluster, network = form_with_clocks(env, seconds=-HOUR)
     lease = allocate(cluster.nodes[0], network, ttl=1800)
     check(abs(seconds_off(lease) + HOUR) < 5, 'it is not dated by the clocks')

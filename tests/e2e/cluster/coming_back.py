@@ -10,14 +10,15 @@ from harness import Cluster, Node, check, check_equal, test, wait_until
 
 
 def health(node):
-    """-> status, body"""
+    """Returns the status and the JSON body of GET /health."""
     with node.connected() as client:
         answer = client.request('GET', '/health')
         return answer.status, answer.json()
 
 
 def clone(env, cluster, original):
-    """A machine with a copy of the disk of a stopped node. It listens on its own port."""
+    """Creates a node from a copy of a stopped node's data directory. The clone listens on its own
+    port."""
     twin = Node(env, original.id, cluster)
     twin.directory = env.path('clone')
     twin.config = os.path.join(twin.directory, 'cluster.json')
@@ -59,7 +60,8 @@ def node_that_is_there_twice_is_named_and_does_no_harm(env):
     with twin.connected() as client:
         answer = client.request('POST', '/allocations', {'network_id': network})
         check(answer.status in (503, 504), f'the clone takes a write: {answer!r}')
-    original.process.kill()  # It restarts at once, while its clone is still running.
+    # The original node restarts at once, while its clone is still running.
+    original.process.kill()
     original.start().wait_healthy()
     twin.process.kill()
     wait_until('nothing is said any more',

@@ -1,4 +1,5 @@
-"""/health, the log and the metrics agree on what is wrong with a node, and name the real cause."""
+"""Tests that /health, the log and the metrics report the same problem of a node, and that they name
+its real cause."""
 import contextlib
 import json
 import os
@@ -56,7 +57,8 @@ def every_condition_has_an_alert_and_a_guide_entry(env):
     for alert in re.findall(r'- alert: (\w+)', text):
         check(f'| `{alert}` |' in document('monitoring.md'), f'docs/monitoring.md lacks {alert}')
 
-    # Each condition is active on an instance of its own, and must fire the alert in the guide.
+    # Build one time series for each condition, with a separate `instance` label. Each series must
+    # fire the alert that the guide names for the condition.
     series = [{'series': f'ipam_condition{{instance="{name}",condition="{name}"}}',
                'values': '1x40'} for name in names]
     firing = [{'labels': f'{{alertname="{alert}",instance="{name}"}}', 'value': 1}

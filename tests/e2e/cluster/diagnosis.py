@@ -1,4 +1,5 @@
-"""A node that cannot serve reports the cause and the next step in /health, status and its log."""
+"""Tests that a node that cannot serve requests reports the cause and the next step in /health, in
+its status and in its log."""
 import re
 import shutil
 

@@ -56,7 +56,9 @@ def restore_old_backup(env, *options):
 def restore_keeps_leases_and_quarantines_until_the_grace_period_ends(env):
     machine, made, report = restore_old_backup(env)
     short = made[0]
-    for uptime in 1, 10 * HOUR:  # with and without the boot guard
+    # Boot once with a low uptime, at which the server still distrusts the clock, and once with a
+    # high uptime.
+    for uptime in 1, 10 * HOUR:
         machine.boot(uptime=uptime, clock=0)
         machine.wait_for_end(machine.lease(1))
         check_extended(machine.client, made, report, DAY)
@@ -131,7 +133,8 @@ def forced_recovery_keeps_leases_and_quarantines_on_every_node(env):
     wait_until('both nodes have one digest',
                lambda: survivor.status()['digest'] == joined.status()['digest'])
     joined.kill()
-    # Without a gap, the log continues after the grace period, or directly if nothing was extended.
+    # Recover with --gap 0, and check that the node still accepts writes. The first run extends one
+    # lease, and the second run extends none.
     for grace, extended in ('2d', 1), ('1h', 0):
         survivor.kill()
         report = ipam_json(env, *recover, '--yes', '--gap', '0', '--grace', grace)

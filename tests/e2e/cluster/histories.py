@@ -35,7 +35,8 @@ def set_back(node):
 
 
 def alone(env, number):
-    """Starts a used one-node cluster that has the same cluster id as the others."""
+    """Starts a separate one-node cluster that already has data. It has the same cluster ID as the
+    cluster under test."""
     other = Cluster(env, 1)
     node = other.nodes[0] = Node(env, number, other)
     env.ipam('cluster', 'init', '--node-id', str(number), '--cluster-id', '100', '--raft-addr',
@@ -80,7 +81,8 @@ def node_set_back_to_when_it_was_alone_is_caught_up(env):
 
 @test()
 def node_set_back_with_a_slow_clock_is_caught_up_after_the_others_restarted(env):
-    """Neither side has seen the other's records, so only the client writes tell them apart."""
+    """After the restart, neither the rolled-back node nor the others have seen the other side's log
+    records. Only the client writes show which side is current."""
     roll_back_first_node(env, restarts_others=True)
 
 
@@ -145,7 +147,8 @@ def majority_that_was_set_back_waits_for_its_operator(env):
         set_back(node)
         node.start()
     first.wait_healthy()
-    allocate(first, network, ['other'])  # gets the address of new-1
+    # This allocation gets the same address as new-1.
+    allocate(first, network, ['other'])
     third.start()
     for node in cluster.nodes:
         wait_until(f'node {node.id} says why', lambda node=node: all(
@@ -155,7 +158,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
         check_equal((refused.status, refused.reason()), (503, 'NOT_READY'), 'a write')
         metrics = node.get('/metrics').body.decode()
         check('\nipam_other_histories 0' not in metrics, 'the metrics do not say it')
-    # The rolled-back nodes do not resume on their own after a restart either.
+    # The rolled-back nodes must still refuse to serve after a restart.
     third.process.stop()
     for node in first, second:
         node.process.stop()
@@ -164,7 +167,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
         wait_until(f'node {node.id} remembers it',
                    lambda node=node: 'diverged' in str(health(node).json()))
     third.start()
-    # The operator keeps what node 3 has.
+    # The operator decides to keep the data of node 3.
     backup, *comparing = commands_of('Choose a history', RECOVERY)
     env.run(['bash', '-c', backup])
     stop_all(cluster.nodes)

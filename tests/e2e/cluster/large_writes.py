@@ -4,7 +4,8 @@ from harness import Cluster, check_equal, test
 
 @test(120)
 def oversized_import_is_refused_and_writes_continue(env):
-    """Long column headings are stored with every row, so the entry is far larger than the file."""
+    """The long column names are stored with every row, so the log entry is far larger than the
+    file."""
     headings = [f'Checklist {n}: signed off by the owner of the service' for n in range(30)]
     lines = [','.join(['ip', *headings])]
     lines += [f'10.0.{row // 256}.{row % 256}' + ',pending' * 30 for row in range(1, 10001)]

@@ -3,7 +3,8 @@ import json
 
 from harness import Cluster, check_equal, metric, same_on_all, test
 
-LARGE_REPORT_HOSTS = 10_050  # One command takes 10,000.
+# This exceeds the 10,000 hosts that fit in one command.
+LARGE_REPORT_HOSTS = 10_050
 
 
 @test()
@@ -12,7 +13,7 @@ def observations_are_replicated_and_survive_a_restart(env):
     follower = cluster.follower()
     network = follower.post('/networks', {'cidr': '10.0.0.0/24'}).json()['id']
     follower.post('/networks', {'cidr': '10.1.0.0/16'})
-    # An even address between two observed ones remains for each node.
+    # Report only odd addresses, so that each node can later allocate an even address between them.
     hosts = [{'ip': f'10.0.0.{n}', 'mac': f'02:00:00:00:00:{n:02}'} for n in (1, 3, 5, 7)]
     many = [{'ip': f'10.1.{n // 256}.{n % 256}'} for n in range(1, LARGE_REPORT_HOSTS + 1)]
     report = follower.post('/observations', {'hosts': hosts + many}, 200).json()

@@ -13,7 +13,8 @@ NETBOX_SUFFIXES = ('', '{id}/', '{id}/available-ips/', '{id}/available-prefixes/
 
 
 def netbox_routes(client):
-    """Finds the routes of NetBox's endpoints in the Allow header of a refused request."""
+    """Returns the routes of the NetBox-compatible API. It reads the methods of each endpoint from
+    the Allow header in the response to a TRACE request."""
     routes = []
     for endpoint, suffix in itertools.product(client.get('/api/').json(), NETBOX_SUFFIXES):
         pattern = f'/api/{endpoint}/{suffix}'
@@ -27,15 +28,15 @@ def write_routes(client):
     """Returns the method and the full path of each write route of both APIs."""
     routes = [route.split() for route in client.get('').json()['routes']]
     routes += netbox_routes(Client(client.port, root=''))
-    # The requests under /cluster, /services and /export do not write to the plan, and neither do
-    # those for the sessions and personal tokens of people.
+    # Leave out the routes that do not change the address plan: /cluster, /services, /export, and
+    # the routes for sessions and personal tokens.
     return [(method, path) for method, path in routes
             if method not in ('GET', 'HEAD', 'OPTIONS')
             and not re.match('/api/v1/(cluster/|services/|sign-|whoami/|people/|export/)', path)]
 
 
 class Walk:
-    """Sends writes, each directly after a write of a colleague."""
+    """Sends writes, and lets another client ("the colleague") write directly before each one."""
 
     def __init__(self, port):
         self.client = Client(port, root='')
@@ -55,7 +56,7 @@ class Walk:
         return response.json().get('reason') not in ('WRITE_NOT_FOUND', 'NOT_UNDOABLE')
 
     def write(self, method, path, body, headers=None):
-        """Returns the revision that the response offers to undo, or None."""
+        """Sends one write. Returns the revision that the response offers to undo, or None."""
         theirs = self.colleague()
         response = self.client.request(method, path, body, headers)
         what = f'{method} {path} {body!r} {headers}: {response!r}'
@@ -89,7 +90,8 @@ class Walk:
             **{kind: {'name': name, 'slug': name} for kind in LABEL_KINDS}}[collection]
 
     def requests(self, method, pattern):
-        """Returns paths and bodies for a route. They include one without an effect, if possible."""
+        """Returns sample paths and bodies for a route. If possible, one of the requests changes
+        nothing."""
         collection, _, rest = pattern.rstrip('/').partition('/{id}')
         kind = collection.rpartition('/')[2]
         if '{id}' not in pattern:

@@ -1,4 +1,5 @@
-"""Disks that hang or are slow: leadership moves only if that helps, and elections still end."""
+"""Tests slow and hanging disks. Leadership must move only if that helps, and elections must still
+finish."""
 import os
 
 from cluster.disks import build_preload
@@ -83,7 +84,8 @@ def requests_that_wait_for_a_hung_state_database_get_an_error(env):
     wait_until('the node reports its disk', is_reported, 40)
     with stalled.connected() as client:
         client.seconds_max = 30
-        # The node cannot read the first response, so it does not know the outcome.
+        # The node cannot read the stored response to the first attempt, so it reports an unknown
+        # outcome.
         check_equal(client.request(*keyed).status, 504, 'the retry')
         error = client.get('/audit', expect=503).json()
         check('state.db' in error['detail'], f'the error is {error}')

@@ -88,9 +88,10 @@ class Documents:
         return set(found if isinstance(found, list) else [found])
 
     def narrowed(self, old: Schema, new: Schema, place: str) -> Iterator[Difference]:
-        """Finds requests that a client could send earlier but can no longer send."""
+        """Yields a Difference for each request that the old schema accepts and the new one
+        rejects."""
         old, new = self.resolved(self.old, old), self.resolved(self.new, new)
-        # The first alternative is the one that was accepted earlier.
+        # If the schema has become a oneOf, compare the old schema with its first alternative.
         if 'oneOf' in new and 'oneOf' not in old:
             new = self.resolved(self.new, new['oneOf'][0])
         if self.types(new) and not self.types(old) <= self.types(new):
@@ -116,7 +117,8 @@ class Documents:
             yield from self.narrowed(old['items'], new['items'], f'{place}[]')
 
     def lessened(self, old: Schema, new: Schema, place: str) -> Iterator[Difference]:
-        """Finds guarantees about a response that no longer hold."""
+        """Yields a Difference for each guarantee of the old response schema that the new one
+        lacks."""
         old, new = self.resolved(self.old, old), self.resolved(self.new, new)
         if self.types(old) and not self.types(new) <= self.types(old):
             yield Difference(place, f'may be {sorted(self.types(new) - self.types(old))} now')

@@ -5,11 +5,14 @@ import json
 import re
 from typing import Any, Dict, Iterable, Iterator, List, NamedTuple
 
-TEXT_MAX = 160  # the longest value that a message shows
+# The maximum length of a value that is quoted in a message.
+TEXT_MAX = 160
 
 
 class Difference(NamedTuple):
-    place: str  # Corrections refer to this, as in "GET /networks (7): [0].cidr".
+    # The location of the difference, such as "GET /networks (7): [0].cidr". corrected.json uses it
+    # as a key.
+    place: str
     what: str
 
     def __str__(self) -> str:
@@ -22,7 +25,8 @@ def short(value: Any) -> str:
 
 
 def differences(old: Any, new: Any, place: str = '') -> Iterator[Difference]:
-    """An object may gain fields. A list must keep its elements, and a value must not change."""
+    """Yields the incompatible differences between two JSON values. An object may gain fields, but a
+    list must keep its elements and a value must not change."""
     if isinstance(old, dict) and isinstance(new, dict):
         for name, value in old.items():
             if name in new:
@@ -56,8 +60,8 @@ def has_words_of(line: str, words: List[str]) -> bool:
 
 
 def text_differences(old: str, new: str, place: str) -> Iterator[Difference]:
-    """Each old line must remain, in order and with all its words. New lines may come between
-    them."""
+    """Yields the incompatible differences between two texts. Each old line must remain, in order
+    and with all its words. New lines may come between the old ones."""
     lines = iter(new.splitlines())
     for line in old.splitlines():
         words = line.split()
@@ -66,7 +70,7 @@ def text_differences(old: str, new: str, place: str) -> Iterator[Difference]:
             return
 
 
-# ---- what differs from one run to the next ----
+# ---- values that differ from one run to the next ----
 VARYING = (
     (re.compile(r'\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z'), 'TIME'),
     (re.compile(r'\b\d{4}-\d\d-\d\d \d\d:\d\d(?::\d\d)?'), 'TIME'),
@@ -88,12 +92,12 @@ def without_varying(text: str) -> str:
     return text
 
 
-# ---- what was corrected on purpose ----
+# ---- intentional differences ----
 def judge(found: Iterable[Difference], corrected: Dict[str, str]) -> List[str]:
-    """Returns the broken promises and the corrections that are no longer needed.
+    """Returns a message for each unexpected difference and for each unused entry of `corrected`.
 
-    `corrected` has the reason for each place that differs on purpose. One that no longer differs
-    would hide the next break there, so it has to go.
+    `corrected` maps the location of each intentional difference to its reason. An unused entry must
+    be removed, because it would hide a future incompatibility at that location.
     """
     unused = dict(corrected)
     broken = []

@@ -72,8 +72,8 @@ def request_breaks(server: Any, release: str) -> Iterator[Difference]:
             trial = conversation.request((line, {**body, 'dry_run': True}, headers))
             if trial.status != 200:
                 yield Difference(place, f'is in "allowed", and refused: {trial!r}')
-            # Send a failing request in its place, so that the rest of the conversation is
-            # unchanged.
+            # The release rejected this request. Send another failing request instead, so that later
+            # responses still match the recording.
             conversation.request(('DELETE /networks/net-999999', None, {}))
             continue
         yield from replay.answer_differences(row['answer'], conversation.answer(row['asked']),
@@ -184,7 +184,7 @@ def released_data_of_a_cluster_opens_whole(env: Any, release: str) -> None:
 
 @for_each_release()
 def released_log_leads_to_the_same_state(env: Any, release: str) -> None:
-    """Every command of an old log must get the same decision as before. A node must therefore reach
-    its recorded digest even if only the log is left."""
+    """Replaying an old log must give every command the same result as in the release. A node must
+    therefore reach its recorded digest even if only its log is left."""
     facts = unpacked(env, release)
     check_promises(release, 'log', differences(facts['states'], stored.states_of(env), ''))

@@ -74,13 +74,15 @@ class Conversation:
 
 
 def run_command(env: Any, line: str) -> Answer:
-    """Returns what a script relies on, which includes the exit code but not the error messages."""
+    """Runs a command line, and returns its exit code and its standard output. Error messages are
+    left out, because scripts must not rely on them."""
     done = env.run(['bash', '-c', line], expect=None)
     words = line.split()
     kind = next((word for word in ('json', 'csv') if word in words), 'text')
     answer: Answer = {'exit_code': done.returncode}
     if done.stdout:
-        account = re.compile(rf'\b{re.escape(getpass.getuser())}\b')  # the audit log names it
+        # The audit log contains the name of the local user, which differs between machines.
+        account = re.compile(rf'\b{re.escape(getpass.getuser())}\b')
         answer.update(read(account.sub('ACCOUNT', done.stdout), kind))
     return answer
 

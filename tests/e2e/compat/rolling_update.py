@@ -32,7 +32,8 @@ def released_program(env: Any, release: str) -> str:
 
 
 def install(env: Any, program: str) -> None:
-    """Uses this binary for all later starts, as a new package would. Running nodes continue."""
+    """Makes all later starts use this binary, as a package upgrade would. Running nodes keep their
+    binary."""
     link = env.path('ipam')
     os.symlink(program, link + '.new')
     os.replace(link + '.new', link)
@@ -49,7 +50,7 @@ class MixedCluster(Cluster):
         return self.nodes
 
     def prove_secret(self) -> None:
-        """Turns on peer authentication, whose handshake must work between the two versions."""
+        """Turns on peer authentication, to test its handshake between the two versions."""
         first, *others = (os.path.join(node.directory, 'cluster.secret') for node in self.nodes)
         for path in others:
             shutil.copy(first, path)
@@ -72,7 +73,8 @@ class MixedCluster(Cluster):
 
 
 class Clients:
-    """Some clients retry with a key. For the others, the complete history is checked."""
+    """The clients that write during the test. One group retries with idempotency keys. The other
+    group records all its operations for the history checker."""
 
     def __init__(self, cluster: MixedCluster, seed: int) -> None:
         prefixes = [f'172.16.{number * 16}.0/20' for number in range(16)]
@@ -81,7 +83,8 @@ class Clients:
         self.others = Workload(cluster, OTHER_CLIENTS, seed).start()
 
     def write_under_each_kind(self, cluster: MixedCluster) -> None:
-        """Lets the current version lead nodes of the release, and the other way around."""
+        """Makes a node of each running version the leader in turn, and waits for writes under
+        each."""
         for node in cluster.kinds():
             if cluster.leader() is not node:
                 node.post('/cluster/transfer-leader', {'node_id': node.id}, expect=204)
@@ -93,7 +96,8 @@ class Clients:
         check(not self.others.failures(), self.others.failures())
 
     def check_nothing_lost(self, nodes: List[Any]) -> str:
-        """Stops the processes, and also checks their files."""
+        """Checks that no acknowledged write was lost. It also stops the nodes and checks their
+        files."""
         report = checker.check_history(self.others.operations())
         check(not report.violations, checker.text_of(report.violations))
         listing = final_checks.check_equal_nodes(nodes)
@@ -102,7 +106,8 @@ class Clients:
         by_name = collections.Counter(one['hostname'] for one in listing)
         there = {one['hostname']: one for one in listing}
         for name, allocation in self.keyed.acknowledged.items():
-            # The current version shows more fields than the release acknowledged.
+            # Compare only the fields of the original response, because the current version returns
+            # more fields.
             now = {field: there.get(name, {}).get(field) for field in allocation}
             check_equal((by_name[name], now), (1, allocation), f'allocation of {name}')
         for node in nodes:
@@ -114,8 +119,8 @@ class Clients:
 
 
 def one_state(nodes: List[Any]) -> None:
-    """The digest covers all current data, and the audit log's hash chain covers the whole
-    history."""
+    """Waits until all nodes have the same state. The digest covers all current data, and the audit
+    log's hash chain covers the history."""
     def agreed() -> bool:
         seen = [node.status() for node in nodes]
         return len({(status['applied_index'], status['digest']) for status in seen}) == 1
@@ -175,7 +180,8 @@ def node_of_today_joins_a_released_cluster(env: Any, release: str) -> None:
 
 @for_each_release()
 def released_node_is_refused_by_a_cluster_of_today(env: Any, release: str) -> None:
-    """The release lacks the active command version. After an upgrade, the node joins."""
+    """The node is refused because its release does not support the cluster's command version. It
+    joins after it has been upgraded."""
     cluster, node = add_node(env, env.binary, released_program(env, release))
     refusal = f', and this cluster uses version {cluster.nodes[0].status()["command_version"]}'
     for one in cluster.nodes:

@@ -6,7 +6,8 @@ from harness import check_equal, test
 from compat.api_document import document_breaks
 from compat.differences import differences, judge, text_differences
 
-# Each case has the release's value, today's value and the places that must be reported.
+# Each case has the release's value, the current value, and the locations of the expected
+# differences.
 VALUES: List[Tuple[Any, Any, List[str]]] = [
     ({'a': 1}, {'a': 1, 'b': 2}, []),
     ({'a': 1, 'b': None}, {'a': 1}, ['.b']),

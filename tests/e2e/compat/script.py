@@ -342,9 +342,9 @@ COMMANDS: List[str] = [
     './ipam server --cluster --config nowhere/cluster.json',
 ]
 
-# Each local command leaves its database's clock a few milliseconds behind. Once the lag reaches a
-# second, a log entry corrects it and shifts all later revisions. To avoid that, these commands use
-# a second database.
+# These commands use a second database, to keep the revisions reproducible. Each local command
+# leaves its database's clock a few milliseconds behind. Once the lag reaches a second, an extra log
+# entry corrects it and shifts all later revisions.
 COMMANDS += [f'./ipam {words} --db second' for words in (
     'label add site London -d "Main office"', 'label edit site London --slug lon',
     'vlan add 120 --site London --name servers',

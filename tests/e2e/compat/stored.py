@@ -1,4 +1,5 @@
-"""Handles the data directories that a release wrote and the responses that it served from them.
+"""Records and checks the data directories that a release wrote, and the responses that it served
+from them.
 
 Processes that read this data run with the date of the recording. Otherwise, leases, idempotency
 keys and history would have expired.
@@ -18,9 +19,10 @@ from compat.differences import Difference, differences, text_differences, value_
 from compat.replay import PROBLEM_TEXTS, Conversation
 from compat.script import ask
 
-Answers = Dict[str, List[Any]]  # path -> status and body
+# Maps each path to the status and the body of its response.
+Answers = Dict[str, List[Any]]
 
-# The nodes' addresses are in their logs.
+# The ports are fixed, because the recorded Raft logs contain the nodes' addresses.
 RAFT_PORTS = (19511, 19512, 19513)
 KEYED = ask('POST /allocations', {'cidr': '10.8.0.0/20', 'hostname': 'once'},
             Idempotency_Key='order-4711')
@@ -28,7 +30,7 @@ BULK_ALLOCATIONS, BULK_SIZE = 300, 50
 
 
 def belong_to_the_day(env: Any, time: str) -> None:
-    """Starts the clock of every later process of the test at that time, in UTC."""
+    """Makes the clock of every process that the test starts later begin at `time`, in UTC."""
     library = next(iter(glob.glob(FAKETIME)), None)
     if library is None:
         raise Skip(f'{FAKETIME} is not there (Debian: faketime)')
@@ -88,7 +90,8 @@ def answers_of(server: Any, paths: List[str]) -> Answers:
 
 
 def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference]:
-    """New fields are allowed, but every recorded field must be unchanged."""
+    """Yields the differences between recorded and current responses. New fields are allowed, but
+    every recorded field must be unchanged."""
     for path, (status, text) in old.items():
         place, (status_now, text_now) = f'{where}: GET {path}', new[path]
         if status != status_now:
@@ -110,7 +113,8 @@ def answer_breaks(old: Answers, new: Answers, where: str) -> Iterator[Difference
 
 
 def state_of(node: Any) -> Dict[str, Any]:
-    """Returns the state that one of three nodes reaches when it cannot commit anything new."""
+    """Starts the node without its two peers, and returns its state once it has applied its log. The
+    node has no quorum, so it cannot commit anything new."""
     def applied() -> Any:
         status = node.status()
         return status['applied_index'] == status['commit_index'] > 0 and status
@@ -121,7 +125,8 @@ def state_of(node: Any) -> Dict[str, Any]:
 
 
 def states_of(env: Any) -> Dict[str, Any]:
-    """Returns the state of each killed node, also when rebuilt from only its complete log."""
+    """Returns the state of each killed node. If a node's log is not compacted, the result also has
+    the state that the node rebuilds from its log after state.db is deleted."""
     states = {}
     for node in cluster_of(env).nodes:
         states[f'node {node.id}'] = state = state_of(node)
@@ -152,7 +157,8 @@ def fill(server: Any, requests: List[Any]) -> List[str]:
     check(day, 'no date')
     document = client.get('/openapi.json').json()
     client.close()
-    # The newest audit entries are left out, because each start elects a leader.
+    # Leave out the unfiltered audit log and history, because the election at each start adds
+    # entries to them.
     paths = [path for path in paths_of_data(document, made)
              if not path.startswith(('/audit', '/history'))]
     return paths + ['/tokens', '/history?within=10.50.0.0/16',
@@ -163,7 +169,8 @@ def fill(server: Any, requests: List[Any]) -> List[str]:
 
 
 def record(env: Any, requests: List[Any], time: str) -> Dict[str, Any]:
-    """Leaves directories and a backup in the folder of `env`."""
+    """Runs the release's binary to create data directories and a backup in the folder of `env`.
+    Returns the recorded facts."""
     belong_to_the_day(env, time)
     facts: Dict[str, Any] = {'time': time}
     alone = Alone(env, 'alone').start().wait_healthy()
@@ -177,7 +184,8 @@ def record(env: Any, requests: List[Any], time: str) -> Dict[str, Any]:
     check_equal(alone.process.stop(), 0, 'exit code')
 
     cluster = cluster_of(env)
-    for node in cluster.nodes:  # cluster.json must name no folder of this machine
+    # Use relative paths, so that cluster.json contains no path of this machine.
+    for node in cluster.nodes:
         env.ipam('cluster', 'init' if node.id == 1 else 'join', '--node-id', str(node.id),
                  '--cluster-id', str(cluster.id), '--raft-addr', node.address,
                  '--data-dir', os.path.basename(node.directory),
@@ -200,7 +208,7 @@ def record(env: Any, requests: List[Any], time: str) -> Dict[str, Any]:
     return facts
 
 
-# ---- a start that dies ----
+# ---- killing a server during startup ----
 def signature(directory: str) -> List[Any]:
     """Returns a value that changes whenever a process changes a file in the directory."""
     found = []

@@ -15,7 +15,8 @@ from typing import IO, Callable
 
 from harness import Test, private_network
 
-OUTCOMES = ('ok', 'FAILED', 'skipped')  # by exit code
+# The exit code of a test's process is an index into this tuple.
+OUTCOMES = ('ok', 'FAILED', 'skipped')
 CLONE_NEWNS, CLONE_NEWNET = 0x00020000, 0x40000000
 TIMES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'times.txt')
 TIMES_HEAD = '# The seconds and the name of each test. run.py --times writes this file.\n'
@@ -60,7 +61,8 @@ class Job:
 
 
 def enter_namespaces() -> None:
-    """Gives the test an empty /run, so that it finds no server of the machine or of other tests."""
+    """Moves the test into new network and mount namespaces with an empty /run. The test therefore
+    cannot find a server of the machine or of another test."""
     libc = ctypes.CDLL(None, use_errno=True)  # Python has os.unshare() from 3.12 on
     if libc.unshare(CLONE_NEWNS | CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), 'unshare')
@@ -73,8 +75,10 @@ class Jobs:
 
     def __init__(self, run: Run, count: int) -> None:
         self.run, self.count = run, count
-        self.running: dict[int, Job] = {}  # by pid
-        self.outcomes: dict[str, str] = {}  # by name
+        # Maps each process ID to its running job.
+        self.running: dict[int, Job] = {}
+        # Maps each test name to its outcome.
+        self.outcomes: dict[str, str] = {}
         self.times: dict[str, float] = {}  # the durations of the tests that passed, by name
 
     def run_all(self, tests: list[Test]) -> None:

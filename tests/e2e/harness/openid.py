@@ -35,7 +35,8 @@ def openssl(*arguments, given=b''):
 
 
 def person(name, *groups, **claims):
-    """Returns the claims of a person. `claims` adds to them, and None removes one."""
+    """Returns the OpenID claims of a user. `claims` adds further claims, and a value of None
+    removes a claim."""
     return present({'sub': f'subject-of-{name}', 'preferred_username': name,
                     'groups': list(groups), **claims})
 
@@ -76,7 +77,8 @@ class Key:
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
-    """One request. A function in `Provider.replaced` receives it, and responds through it."""
+    """Handles one request. A function in `Provider.replaced` receives this handler and calls
+    respond() on it."""
 
     def do_GET(self):
         provider, target = self.server.provider, urlsplit(self.path)
@@ -116,7 +118,8 @@ class Server(http.server.ThreadingHTTPServer):
 
 
 class Provider:
-    """Serves from its creation until close(), and keeps its files in `directory`."""
+    """A mock provider that serves from its creation until close(). It keeps its files in
+    `directory`."""
 
     def __init__(self, directory, algorithm='ES256'):
         self.directory = os.path.abspath(directory)
@@ -126,8 +129,10 @@ class Provider:
         with open(self.secret_file, 'w', encoding='ascii') as file:
             file.write(CLIENT_SECRET + '\n')
         self.key = Key(self.directory, algorithm)  # Assign a new key to rotate it.
-        self.requests = collections.Counter()      # It counts the requests for each path.
-        self.secrets = [CLIENT_SECRET]  # These are all codes, verifiers and tokens so far.
+        # The number of requests for each path.
+        self.requests = collections.Counter()
+        # All secrets so far, including authorization codes, PKCE verifiers and tokens.
+        self.secrets = [CLIENT_SECRET]
         self.closed = threading.Event()
         self.endpoints = {DISCOVERY: self._discovery, '/authorize': self._authorize,
                           '/token': self._token, '/userinfo': self._userinfo,
@@ -145,13 +150,16 @@ class Provider:
         threading.Thread(target=self._server.serve_forever, args=(0.05,), daemon=True).start()
 
     def reset(self):
-        """Ends all misbehavior. In the four dictionaries of changes, None removes a field."""
+        """Restores the provider's normal behavior. Tests can override fields through the four
+        `*_changes` dictionaries, in which None removes a field."""
         self.person = person('alice', 'netops')  # With None, the provider returns access_denied.
         self.only_in_userinfo = False  # If true, the ID token has only the person's `sub`.
         self.discovery_changes, self.header_changes = {}, {}
         self.claim_changes, self.userinfo_changes = {}, {}
-        self.signing_key = None  # If set, this key signs, while tokens still name `key`.
-        self.replaced = {}       # It maps a path to a function that takes the Handler.
+        # If set, tokens are signed with this key, but their header still names `self.key`.
+        self.signing_key = None
+        # Maps a path to a function that replaces its endpoint. The function gets the Handler.
+        self.replaced = {}
 
     def close(self):
         if not self.closed.is_set():
@@ -166,7 +174,8 @@ class Provider:
                 '--oidc-ca-file', self.ca_file]
 
     def code_for(self, url, claims):
-        """Replaces the browser's visit to the authorization URL, and returns the code."""
+        """Simulates the browser's visit to the authorization URL, and returns the authorization
+        code."""
         query = dict(parse_qsl(urlsplit(url).query))
         check_equal([url.partition('?')[0], query['response_type'], query['client_id'],
                      query['code_challenge_method'], 'openid' in query['scope'].split()],

@@ -13,7 +13,8 @@ _written = set()
 
 
 def _append(what):
-    """Each line is written in one piece, because other processes append as well."""
+    """Appends one line to the record, unless this process has already written it. A single write is
+    used, because other processes append to the same file."""
     if what not in _written:
         _written.add(what)
         with open(FILE, 'a', encoding='utf-8') as file:
@@ -24,7 +25,7 @@ def record_response(method, target, status, body):
     if status >= 400:
         record_error(status, body)
     elif FILE and status < 300:
-        # With all numbers made equal, requests for thousands of ids share one line.
+        # Replace every number with 1, so that requests for thousands of IDs produce a single line.
         _append(f'{method} {NUMBER.sub("1", target.partition("?")[0].rstrip("/"))}')
 
 
@@ -34,4 +35,5 @@ def record_error(status, body):
     try:
         _append(f'{status} {json.loads(body)["reason"]}')
     except (ValueError, KeyError, TypeError):
-        pass  # The errors of proxies and of the NetBox-compatible API have no reason.
+        # Errors from proxies and from the NetBox-compatible API have no `reason` field.
+        pass

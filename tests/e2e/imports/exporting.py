@@ -7,7 +7,8 @@ from operations.documents import commands_in, with_ipam_in_the_path
 
 
 def load(env, zone, path):
-    """Checks a zone as named does by default, where one invalid name rejects the whole zone."""
+    """Checks a zone file with the default strictness of named, which rejects the entire zone for
+    one invalid name."""
     done = env.run(['named-checkzone', '-k', 'fail', zone, path], expect=None)
     with open(env.path(path), encoding='utf-8') as file:
         text = file.read()

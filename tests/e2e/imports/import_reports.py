@@ -1,4 +1,4 @@
-"""What an import reports about a file, and the options that change how the file is read."""
+"""Tests what an import reports about a file, and the options that change how the file is read."""
 import json
 import os
 import urllib.parse

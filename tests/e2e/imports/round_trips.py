@@ -6,7 +6,8 @@ from harness import Skip, check_equal, test
 from imports.workbooks import import_bytes
 
 TEXTS = ["'=x", '=2*3', '- a', ' a ', 'none', '-', 'free', 'a\u00a0b', '_x0041_', 'db', '"a";b']
-# LibreOffice converts these in a CSV file, unless its columns are opened as text.
+# LibreOffice converts these strings to numbers or dates when it opens a CSV file, unless the
+# columns are opened as text.
 NUMBERS = ['0042', '3/4', '2E5']
 CSV_OPTIONS = '44,34,76'  # commas, double quotes and UTF-8
 

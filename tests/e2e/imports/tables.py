@@ -8,7 +8,8 @@ from imports.workbooks import import_bytes
 
 
 def imported_table(env, data):
-    """Imports into a new database. Returns the warnings and the objects by their places."""
+    """Imports into a new database. Returns the warnings, and the objects keyed by address or
+    CIDR."""
     done, export = import_bytes(env, data.encode() if isinstance(data, str) else data)
     objects = {}
     for row in map(json.loads, export.splitlines()):

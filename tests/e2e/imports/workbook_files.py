@@ -50,7 +50,7 @@ def xlsx(sheets, namespaces=TRANSITIONAL):
             f'<Relationship Id="rId{i}" Type="{relation}/{kind}" Target="{target}"/>'
             for i, (kind, target) in enumerate(targets, 1)) + '</Relationships>'
 
-    # The parts are numbered in reverse, as after the user has reordered the sheets.
+    # Number the sheet files in reverse order, as happens after a user has reordered the sheets.
     targets = [('worksheet', f'worksheets/sheet{i}.xml') for i in range(len(sheets), 0, -1)]
     strings = {}
     parts = {f'xl/{target}': f'<worksheet xmlns="{main}">{xlsx_sheet(rows, strings)}</worksheet>'
@@ -133,7 +133,8 @@ def xls_stream(sheets, more_records):
 
 
 def compound_file(name, stream):
-    """Has the layout that PHP's OLE package writes, with short sectors for a small stream."""
+    """Returns an OLE compound file with one stream, in the layout that PHP's OLE package writes. A
+    small stream is stored in short sectors."""
     end, free = 0xfffffffe, 0xffffffff
 
     def padded(data, size, filler=b'\0'):

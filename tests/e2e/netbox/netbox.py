@@ -49,7 +49,8 @@ class Netbox:
 
 
 def start(env, *options):
-    """Returns clients for the native and the NetBox API of a server whose VRF blue has the id 2."""
+    """Starts a server and creates the VRF blue, which gets the ID 2. Returns clients for the native
+    API and for the NetBox API."""
     _, own = start_server(env, *options)
     own.post('/vrfs', {'name': 'blue'})
     return own, Netbox(own.port)
@@ -132,7 +133,8 @@ def addresses_keep_their_rules(own, box):
     box(204, 'DELETE', one)
     for method in ('GET', 'PATCH', 'DELETE'):
         box(404, method, one)
-        box(404, method, ADDRESSES + '2/')  # the block
+        # ID 2 is an allocation of a block of addresses.
+        box(404, method, ADDRESSES + '2/')
     has(own.get('/allocations/alloc-1').json(), status='released')
     check_equal(box.all(ADDRESSES), [], 'addresses')
     box.refuses('address', 'POST', ADDRESSES, {'address': '10.0.0.5/24'}, 'in quarantine')
@@ -317,7 +319,8 @@ def netbox_hands_out_no_address_twice_while_the_leader_dies(env):
     cluster = Cluster(env).form().start()
     leader = cluster.leader()
     box = Netbox(cluster.follower().http_port)
-    box.post(PREFIXES, {'prefix': '10.0.0.0/22'})  # too small for all
+    # The prefix is too small for all requests, so some of them must fail.
+    box.post(PREFIXES, {'prefix': '10.0.0.0/22'})
     together, answers = threading.Barrier(clients), {}
 
     def ask(number):
@@ -381,7 +384,7 @@ def netbox_demo_data_is_read_as_it_was(env):
                                      ('site', 'dcim.site')) if fields[key]}
         if vlan := of['ipam.vlan'].get(fields['vlan']):
             custom.update(vlan=str(vlan['vid']), vlan_name=vlan['name'])
-        # Aggregates are prefixes here.
+        # ipam imports aggregates as prefixes, so each enclosing aggregate adds one to the depth.
         around = sum(not fields['vrf'] and ipaddress.ip_network(fields['prefix']).subnet_of(one)
                      for one in aggregates)
         found = read(PREFIXES, 'prefix', fields, 'is_pool', 'mark_utilized')

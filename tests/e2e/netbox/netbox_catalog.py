@@ -84,7 +84,8 @@ def netbox_tags_keep_their_slugs(env):
         {'id': 1, 'prefix': '10.0.0.0/24', 'tags': [{'name': 'Production', 'slug': 'prod'}]}]},
         expect=200)
     has(box.all(TAGS)[0], name='Production', slug='prod', tagged_items=1)
-    # Ansible's netbox_tag finds a tag that is not stored yet, and updates it.
+    # A lookup by slug returns a tag even if it is not stored yet. Ansible's netbox_tag module then
+    # updates that tag, which creates it.
     unstored, = box.all(TAGS + '?slug=web-tier')
     made = box(200, 'PATCH', f'{TAGS}{unstored["id"]}/', {'name': 'Web Tier'})
     check_equal(box.all(TAGS + '?slug=web-tier'), [made], 'the created tag')

@@ -29,7 +29,7 @@ def need_ansible(env):
 
 
 def run_playbook(env, name, port):
-    """Returns the number of tasks that changed something."""
+    """Runs a playbook, and returns the number of tasks that changed something."""
     done = env.run(['ansible-playbook', '-i', 'localhost,', '-e',
                     f'url=http://127.0.0.1:{port} ansible_python_interpreter={SYSTEM_PYTHON}',
                     os.path.join(CLIENTS, name)], seconds_max=140)
@@ -147,7 +147,8 @@ def netbox_demo_vlans_keep_their_references(env):
     models = {'site': 'dcim.site', 'tenant': 'tenancy.tenant', 'role': 'ipam.role'}
 
     def in_file(vlan):
-        """The file has no sites, so the import names a site after its ID."""
+        """Returns the expected fields of a VLAN from the file. The file has no site records, so the
+        import names each site after its ID."""
         return (vlan['vid'], vlan['name'], vlan['status'], *(
             vlan[key] and of[model].get(vlan[key], {'name': f'#{vlan[key]}'})['name']
             for key, model in models.items()))

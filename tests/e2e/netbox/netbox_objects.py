@@ -38,7 +38,8 @@ def netbox_prefixes_refer_to_labels_and_vlans(env):
     has(box(200, 'PATCH', one, {'tenant': acme, 'vlan': vlan,
                                 'custom_fields': {'tenant': None, 'vlan': None}}),
         tenant=made['tenant'], vlan=made['vlan'])
-    # The copies set the real fields only if the request lacks those.
+    # The custom fields `tenant` and `vlan` set the real fields only if the request does not contain
+    # the real fields.
     copies = {'custom_fields': {'tenant': 'Acme', 'vlan': '120'}}
     has(box(200, 'PATCH', one, {'tenant': None, 'vlan': None, **copies}), tenant=None, vlan=None)
     has(box(200, 'PATCH', one, copies), tenant=made['tenant'], vlan=made['vlan'])

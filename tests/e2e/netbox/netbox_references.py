@@ -1,4 +1,5 @@
-"""Tests the site, tenant, role and VLAN of objects: their copies and their counts."""
+"""Tests the site, tenant, role and VLAN of objects, including their copies in custom fields and
+their usage counts."""
 from harness import check_equal, test
 from netbox.netbox import ADDRESSES, PREFIXES, column, has, start
 from netbox.netbox_catalog import GROUPS, ROLES, SITES, TENANTS, VLANS

@@ -40,7 +40,8 @@ def check_returned(found, sent):
 
 
 class Proxmox:
-    """Sends the requests of the NetBox plugin of Proxmox VE, which trusts the first result."""
+    """Sends the same requests as the NetBox plugin of Proxmox VE, which always uses the first
+    search result."""
 
     def __init__(self, port):
         self.box = Netbox(port)
@@ -125,7 +126,8 @@ def netbox_range_gives_concurrent_guests_different_addresses(env):
 
 
 def reconcile(box, path, key, fields, digest):
-    """Creates an object as netbox-operator does, then restores and updates it. Returns its path."""
+    """Creates an object as netbox-operator does, finds it again by its restoration hash, and
+    updates it. Returns its path."""
     by_hash = {f'cf_{HASH_FIELD}': digest}
     check_equal((find(box, path, **by_hash), find(box, path, **key)), ([], []), f'{key} at first')
     body = {**key, **fields, 'status': 'active', 'custom_fields': {HASH_FIELD: digest},

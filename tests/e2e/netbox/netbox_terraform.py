@@ -11,8 +11,8 @@ from netbox.netbox import ADDRESSES, PREFIXES, TAGS, VRFS, column, has, start
 from netbox.netbox_catalog import GROUPS, ROLES, SITES, TENANTS, VLANS
 from netbox.netbox_replays import RANGES, as_written
 
-# The provider also reads these fields if the configuration does not set them. A plan then proposes
-# to remove any value that it finds.
+# The fields that the provider reads even if the configuration does not set them. If one of them has
+# a value, `terraform plan` proposes to remove it.
 OPTIONAL_FIELDS = {
     TAGS: ('description',),
     TENANTS: ('description', 'group', 'tags'),
@@ -30,7 +30,8 @@ OPTIONAL_FIELDS = {
 
 
 def as_attribute(field, value):
-    """Converts a field of a request or a response to an attribute, which is None if it is unset."""
+    """Converts a field of a request or a response to a Terraform attribute. Returns None if the
+    field is unset."""
     if not value or value == ' ':  # The provider clears a string by sending a space.
         return None
     if field == 'tags':
@@ -158,7 +159,7 @@ def netbox_replays_the_terraform_data_sources_that_return_lists(env):
     own.post('/networks', {'cidr': '10.0.0.0/24', 'metadata': {'tenant': 'Implied'}})
     tenants = box.all(TENANTS)
     check_equal(column(tenants, 'prefix_count'), [0, 1], 'the prefixes of the tenants')
-    # netbox_tenants formats both times without checking for null.
+    # The data source netbox_tenants formats both timestamps without checking for null.
     for time in column(tenants, 'created') + column(tenants, 'last_updated'):
         age = datetime.datetime.now(datetime.timezone.utc) - datetime.datetime.fromisoformat(time)
         check_equal(abs(age).days, 0, f'the age of {time} in days')
@@ -178,7 +179,7 @@ def netbox_replays_the_terraform_data_sources_that_return_lists(env):
 
 @test()
 def netbox_takes_the_requests_of_terraform(env):
-    """Without strict mode, a tag needs no resource of its own."""
+    """Without --netbox-strict, a tag can be used without a Terraform resource that creates it."""
     _, box = start(env)
     check_equal(box.get('/status/')['netbox-version'], '4.6.5', 'the version')
     box.post(PREFIXES, {'prefix': '10.0.0.0/16', 'status': 'container', 'vrf': 2, 'tags': []})
@@ -190,7 +191,8 @@ def netbox_takes_the_requests_of_terraform(env):
     prefix = f'{PREFIXES}{made["id"]}/'
     box(200, 'PUT', prefix, {**common, 'prefix': made['prefix'], 'description': ' ',
                              'status': 'active', 'is_pool': False, 'mark_utilized': False})
-    tag, = box.all(TAGS + '?name=Terraform&limit=2&brief=1')  # Its first use gave it an ID.
+    # The tag got an ID when it was first used.
+    tag, = box.all(TAGS + '?name=Terraform&limit=2&brief=1')
     tag.pop('description')
     has(box.get(prefix), prefix='10.0.0.0/26', description='', tags=[tag])
 

@@ -31,7 +31,8 @@ def containers(client):
 
 
 def lossy_proxy(env, port):
-    """Passes requests on, but closes the connection instead of responding to a write."""
+    """Starts a proxy that forwards all requests, but closes the connection instead of returning the
+    response to a write."""
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             response = Client(port, root='').request('GET', self.path)

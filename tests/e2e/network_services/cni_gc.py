@@ -31,7 +31,8 @@ class Host:
         self.file = self.runtime.save()
 
     def start(self, name):
-        """Returns the container's first address."""
+        """Runs ADD for a new container and writes its cache entry. Returns the container's first
+        address."""
         netns = self.env.path('netns', name)
         open(netns, 'w').close()
         result = self.runtime.call('ADD', name, variables={'CNI_ARGS': f'K8S_POD_NAME={name}'})
@@ -40,11 +41,12 @@ class Host:
         return addresses_of(result)[0].partition('/')[0]
 
     def kill(self, name):
-        """The container ends without a DEL, so its cache entry remains."""
+        """Simulates a container that ends without a DEL, so its cache entry remains."""
         os.remove(self.env.path('netns', name))
 
     def gc(self, *options, min_age=0, expect=0):
-        """Returns the action for each address. `self.done` is the finished process."""
+        """Runs `ipam cni gc`, and returns the action for each address. The finished process is
+        stored in `self.done`."""
         self.done = self.env.ipam('cni', 'gc', self.file, '--cache-dir', self.cache, '--min-age',
                                   str(min_age), '--output', 'json', *options, expect=expect)
         rows = json.loads(self.done.stdout)
@@ -67,7 +69,8 @@ def with_network(env, **fields):
 
 
 def later_proxy(env, port, rewrite=lambda path: path):
-    """Passes requests on, with a clock that is an hour ahead. It calls `before_release` first."""
+    """Starts a proxy whose Date header is an hour ahead. The proxy calls its `before_release`
+    attribute before it forwards a release request."""
     class Handler(http.server.BaseHTTPRequestHandler):
         def forward(self):
             body = self.rfile.read(int(self.headers.get('Content-Length', 0)))
@@ -127,7 +130,7 @@ def cni_finds_addresses_after_their_network_was_resized(env):
     host.runtime.call('ADD', 'new', code=7)
     host.runtime.call('DEL', 'deleted')
     check_equal(list(held(client)), [running], 'after a DEL without prevResult')
-    # The runtime has not yet removed the entry, so the address counts as lost.
+    # The runtime has not yet removed the cache entry, so gc reports the address as lost.
     check_equal(host.gc(expect=1), {deleted: 'lost'}, 'without a network for the address')
     host.configure(client.port, ['10.88.0.0/23'], ttl=600)
     check_equal(host.gc(), {deleted: 'reclaimed'}, 'with the corrected file')
@@ -235,8 +238,10 @@ def cni_gc_releases_a_cached_address_only_if_its_namespace_is_gone(env):
     running, dead, lost = (host.start(name) for name in ('running', 'dead', 'lost'))
     host.kill('dead')
     for name in os.listdir(host.cache):
-        os.utime(os.path.join(host.cache, name), (0, 0))  # They are all older than the boot.
-    # A container without the mount sees no directory, an empty one, or one with other namespaces.
+        # Make all cache entries older than the last boot.
+        os.utime(os.path.join(host.cache, name), (0, 0))
+    # Simulate gc in a container that lacks the mount of the namespace directory. The directory is
+    # then missing, empty, or has unrelated namespaces.
     os.rename(env.path('netns'), env.path('hidden'))
     for change in (lambda: None, lambda: os.mkdir(env.path('netns')),
                    lambda: open(env.path('netns', 'unrelated'), 'w').close()):

@@ -89,14 +89,16 @@ class PodmanNode:
         return re.search(r'inet ([\d.]+)/', shown)[1]
 
     def gc(self, min_age=0, expect=0, prefix=()):
-        """Returns the action for each address, and the warnings and errors."""
+        """Runs `ipam cni gc`. Returns the action for each address, and the standard error
+        output."""
         done = self.run(*prefix, self.env.binary, 'cni', 'gc', '--min-age', str(min_age),
                         '--output', 'json', expect=expect)
         return {row['ip']: row['action'] for row in json.loads(done.stdout)}, done.stderr
 
 
 def in_container(commands):
-    """Returns a prefix that gives a command its own /run. The node's /run is then /dev/shm."""
+    """Returns a command prefix that runs a command with a private /run, as in a container. The
+    node's real /run is then mounted at /dev/shm."""
     return ('unshare', '--mount', 'sh', '-ec',
             f'mount --rbind /run /dev/shm; mount -t tmpfs none /run; {commands}; exec "$@"', '-')
 
@@ -140,7 +142,8 @@ def live_through_an_outage_and_a_reboot(env, **section):
     check_equal(node.gc(), ({}, ''), 'gc while all containers run')
     check_equal(held()['db']['revision'] > before['revision'], 'ttl' in section, 'a renewal')
 
-    # ipam loses the address of web. With a ttl, its lease is made to end during the outage.
+    # Make ipam lose the allocation of the container `web`. If a TTL is configured, the lease
+    # expires during the outage.
     path = f'/allocations/{held()["web"]["id"]}'
     if 'ttl' in section:
         client.post(f'{path}/renew', {'ttl': 1}, expect=200)
@@ -157,8 +160,8 @@ def live_through_an_outage_and_a_reboot(env, **section):
     check_held({'web': web, 'db': db}, 'after the outage')
 
     def check_blind(what, prefix=()):
-        """Checks that gc releases nothing if it cannot tell the cache entry that the container
-        `job` left behind from that of a running container."""
+        """Checks that gc warns and releases nothing. In this situation, gc cannot tell whether the
+        cache entry of the dead container `job` belongs to a running container."""
         actions, messages = node.gc(expect=1, prefix=prefix)
         check(actions == {job: 'lost'} and 'Warning' in messages, f'{what}: {actions} {messages}')
         check_held({'web': web, 'db': db}, what)
@@ -174,8 +177,8 @@ def live_through_an_outage_and_a_reboot(env, **section):
     node.podman('exec', 'next', 'busybox', 'ping', '-c1', '-w20', web)
     check_held({'web': web, 'next': node.address_of('next')}, 'after the reboot')
 
-    # After this reboot, no network namespace is left by which gc could verify that it sees the
-    # host's directory.
+    # No network namespace exists after this reboot, so gc cannot verify that it sees the host's
+    # namespace directory.
     node.reboot()
     node.podman('start', 'web')
     node.podman('rm', '--force', '--time', '0', 'web')

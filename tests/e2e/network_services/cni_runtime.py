@@ -1,4 +1,4 @@
-"""Plays the container runtime for the tests and the benchmark of the CNI plugin."""
+"""Imitates a container runtime for the tests and the benchmark of the CNI plugin."""
 import base64
 import json
 import os
@@ -21,7 +21,8 @@ def addresses_of(result):
 
 
 class Runtime:
-    """One node with one CNI network. `section` has the fields of `ipam`."""
+    """One node with one CNI network. `section` holds the fields of the `ipam` section in the CNI
+    configuration."""
 
     def __init__(self, env, ports, networks, version='1.0.0', node='worker-1', **section):
         self.env = env
@@ -41,7 +42,8 @@ class Runtime:
                 'CNI_PATH': f'{REFERENCE_PLUGINS}:{self.plugins}'}
 
     def call(self, command, container='', code=0, variables=None, **fields):
-        """Returns the output. `code` is the expected CNI error code, or 0."""
+        """Runs the plugin and returns its parsed output. `code` is the expected CNI error code, or
+        0 for success."""
         done = subprocess.run(
             [self.program], input=json.dumps({**self.config, **fields}), capture_output=True,
             text=True, timeout=60, env={**self.variables(command, container), **(variables or {})})

@@ -193,8 +193,8 @@ def dhcp_pools_leave_out_an_address_until_its_quarantine_ends(env):
     check('10.77.0.100: it is in quarantine' in env.ipam('export', '--format', 'dhcpd').stdout,
           'the file for dhcpd does not name the address')
 
-    # Removing this many addresses would trigger the guard if the synchronizer counted them as
-    # hosts.
+    # The synchronizer refuses to remove many hosts at once. Removing this block would trigger that
+    # guard if its addresses counted as hosts.
     env.ipam('network', 'edit', NETWORK, '--quarantine', '1')
     env.ipam('reservation', 'add', NETWORK, '10.77.0.110', '10.77.0.139', '-t', 'dhcp')
     block = client.post('/allocations', {'cidr': NETWORK, 'ip': '10.77.0.110', 'count': 30,

@@ -49,7 +49,8 @@ def dhcp_guard_passes_ended_leases_but_not_those_made_permanent(env):
     _, client = start_plan(env)
     add_host(client, 2)
 
-    # These hosts become leases after they were written, and then expire.
+    # These hosts are permanent when the synchronizer writes them. They then become leases and
+    # expire, which must not trigger the guard against mass removal.
     hosts = [add_host(client, number) for number in range(10, 70)]
     env.ipam(*HOSTS_SYNC)
     for host in hosts:
@@ -57,7 +58,8 @@ def dhcp_guard_passes_ended_leases_but_not_those_made_permanent(env):
     wait_until('the leases have ended', lambda: len(client.get('/allocations').json()) == 2)
     says(env.ipam(*HOSTS_SYNC), '(1 host)')
 
-    # The same hosts return as leases, which become permanent after they were written.
+    # These hosts are leases when the synchronizer writes them. They then become permanent, so
+    # releasing them must trigger the guard.
     hosts = [add_host(client, number, ttl=3600) for number in range(10, 26)]
     env.ipam(*HOSTS_SYNC)
     env.ipam('network', 'add', '10.78.0.0/24', '-t', 'annex')
@@ -82,7 +84,8 @@ def check_stop_after_restore(env, *options):
     _, client = start_server(env, '--db', 'restored')
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'
     complains(env.ipam(*HOSTS_SYNC, expect=None), 1, 'after a restore')
-    # Without a gap, these writes reuse the revision of the file.
+    # The restore skipped no revisions, so these writes reuse the revision that the hosts file
+    # records.
     for number in range(20, 25):
         add_host(client, number)
     complains(env.ipam(*HOSTS_SYNC, expect=None), 1, 'after a restore')

@@ -1,4 +1,5 @@
-"""Tests how `ipam dhcp sync` changes a running Kea: with commands, or with reloads in turn."""
+"""Tests how `ipam dhcp sync` updates running Kea servers, either with commands or by reloading one
+server at a time."""
 import datetime
 import json
 import os
@@ -37,7 +38,7 @@ def dhcp_kea3_pair_answers_every_request_during_changes(env):
             edit(client, hosts[number], hostname=f'host{number}')
         env.ipam('reservation', 'edit', NETWORK, 'res-1', '--end', '10.77.0.150')
         wait_for_plan(env, pair)
-        # Neighbors exchange their addresses.
+        # Each pair of neighboring hosts swaps its MAC addresses.
         for number in range(30, 50):
             edit(client, hosts[number], mac=mac(number ^ 1))
         add_subnet(env, '10.78.0')
@@ -63,7 +64,8 @@ def dhcp_kea3_pair_answers_every_request_during_changes(env):
 
 
 def kill_after(env, kea, count):
-    """Relays `count` commands of a round to Kea and then kills the process. Returns their names."""
+    """Relays `count` commands from the synchronizer to Kea, and then kills the synchronizer.
+    Returns the names of the commands."""
     names = []
     with socket.socket(socket.AF_UNIX) as relay:
         relay.bind(env.path(f'relay{count}'))
@@ -104,7 +106,8 @@ def dhcp_kea3_recovers_from_a_crash_after_any_command(env):
         lab.write(kea.file, before)
         kea.command('config-reload')
 
-    # Someone has changed Kea, so a command fails or the comparison finds a difference.
+    # Delete a reservation directly in Kea. Either a command of the synchronizer then fails, or its
+    # comparison finds the difference.
     for address, warning in (('10.77.0.12', 'reservation-del'), ('10.77.0.11', 'differs')):
         exchange(kea.socket, json.dumps({'command': 'reservation-del', 'arguments': {
             'subnet-id': json.loads(after)[0]['id'], 'ip-address': address,
@@ -159,7 +162,7 @@ def dhcp_kea2_pair_reloads_rarely_and_in_turn(env):
         check_equal(follower.log().count('libdhcp_host_cmds'), 1, 'recommendations of Kea 3')
         follower.stop()
 
-    # The interval also holds for a new process.
+    # The minimum interval between reloads also applies to a newly started synchronizer.
     add_host(client, 12)
     result = json.loads(primary.sync_once('--output', 'json', '--metrics-file', 'once',
                                           '--expect-every', '60').stdout)
@@ -184,7 +187,8 @@ def dhcp_kea_is_found_through_its_configuration(env):
     _, client = start_plan(env)
     env.ipam('network', 'add', '10.78.0.0/24', '-t', 'annex')
     kea = Kea(lab, 3)
-    # One file is included through another one, and a second file is in a shared network.
+    # The first file is included indirectly, through outer.json. The second file is included inside
+    # a shared network.
     annex = env.path('annex.json')
     lab.write(annex, '[]')
     lab.write('outer.json', f'<?include "{kea.file}"?>, "shared-networks": '

@@ -35,7 +35,8 @@ class Lab:
     def __init__(self, env, program):
         need_programs(env, program)
         self.env, self.file = env, env.path('generated')
-        os.chmod(env.directory, 0o755)  # dnsmasq gives up its privileges.
+        # dnsmasq drops its root privileges, so other users need access to the directory.
+        os.chmod(env.directory, 0o755)
         os.makedirs('/run/kea', 0o750)
         for name in ('PIDFILE', 'LOCKFILE', 'CONTROL_SOCKET'):
             env.variables[f'KEA_{name}_DIR'] = '/run/kea'
@@ -69,7 +70,8 @@ class Lab:
         return self.lease(mac, attempts).partition(' ')[0]
 
     def configure_kea(self, interface='lan'):
-        """Returns the arguments of the matching sync command, as start_dnsmasq() does."""
+        """Writes Kea's configuration. Like start_dnsmasq(), it returns the arguments for the
+        matching sync command."""
         settings = json.dumps({'Dhcp4': {
             'interfaces-config': {'interfaces': [interface]},
             'control-socket': {'socket-type': 'unix', 'socket-name': KEA_SOCKET},

@@ -16,7 +16,8 @@ PRINT_SETTINGS = ('#!/bin/sh\n[ "$1" != bound ] || '
 
 
 def start_migration(env, entry):
-    """Imports one subnet, keeps it as the base file, and returns the lab and the sync command."""
+    """Imports a Kea configuration with one subnet, and also uses that configuration as the
+    synchronizer's base file. Returns the lab and the sync command."""
     lab = Lab(env, 'kea-dhcp4')
     _, client = start_server(env)
     env.variables['IPAM_SERVER'] = f'http://127.0.0.1:{client.port}'

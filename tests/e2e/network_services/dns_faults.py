@@ -42,7 +42,9 @@ class Writer:
             try:
                 self._write(self.random.choice(self.clients))
             except OSError:
-                pass  # The final comparison reads the plan, so an unknown outcome does no harm.
+                # The outcome of this write does not matter, because the final check reads the
+                # address plan from the cluster.
+                pass
 
     def _write(self, client):
         body = {'hostname': f'host{self.random.randrange(NAMES)}'}
@@ -72,7 +74,8 @@ def dns_equals_the_plan_after_random_kills(env):
     cluster = Cluster(env).form().start()
     [network] = make_networks(cluster.leader(), ['10.8.0.0/17'])
     sync = Sync(dns, *(node.http_port for node in cluster.nodes))
-    # After an outage, more than half of these few records can be outdated.
+    # Raise the deletion limit, because an outage can make more than half of these few records
+    # outdated.
     options = ('--max-deletions', '100')
     process = sync.start(*options)
     writer = Writer(cluster, network, env.seed)

@@ -17,7 +17,8 @@ def alias(name, host):
 
 
 def exercise_names(env, server, **options):
-    """Covers the updates and prerequisites that aliases, DHCID records and PTR values need."""
+    """Tests the DNS updates and prerequisites that are needed for aliases, DHCID records and PTR
+    values."""
     dns = server(env, {
         FORWARD: f'mail TXT "relay"\nlaptop A 10.8.0.4\nlaptop DHCID {DHCID}\n',
         REVERSE: f'1.0.8 PTR WEB.{FORWARD}.\n1.0.8 PTR second.{FORWARD}.\n'
@@ -78,8 +79,10 @@ def for_each_server(function):
 
 @for_each_server
 def dns_protects_names(env, server):
-    """Neither an older host of another network nor a pod can join the name of a server."""
-    # ldns cannot parse an NSAP-PTR record, which is given in the generic form of RFC 3597.
+    """Neither an older host in another network nor a pod can add its address to a server's DNS
+    name."""
+    # The zone has an NSAP-PTR record, which the ldns library cannot parse. It is written in the
+    # generic form of RFC 3597.
     dns = server(env, {FORWARD: 'legacy TYPE23 \\# 6 04686f737400\n', REVERSE: ''}).start()
     foreign = dns.records()
     plan = Plan(env, '10.8.0.0/24', '10.9.0.0/24', '10.88.0.0/24')
@@ -106,7 +109,8 @@ def dns_protects_names(env, server):
 
 @for_each_server
 def dns_upgrades_zones(env, server):
-    """Zones that version 1.1.0 wrote continue without --reset, although the rules have changed."""
+    """Zones that version 1.1.0 wrote stay usable without --reset, although the naming rules have
+    changed."""
     current = os.path.realpath(env.path('ipam'))
     install(env, released_program(env, 'e8b47cd'))
     dns = server(env).start()

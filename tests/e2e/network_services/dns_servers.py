@@ -63,7 +63,7 @@ def check_records(found, expected, what):
 
 
 class DnsServer:
-    """A primary for `zones`, which maps each zone to its initial records in zone file syntax."""
+    """A primary DNS server. `zones` maps each zone to its initial records in zone file syntax."""
     programs = ()
 
     def __init__(self, env, zones=None):
@@ -101,7 +101,8 @@ class DnsServer:
                              *style, *words], expect=None).stdout
 
     def transfer(self):
-        """Returns {record: TTL} for all zones, including the bookmarks."""
+        """Returns {record: TTL} for all zones. This includes the bookmarks, which are the TXT
+        records in which `ipam dns sync` stores its revision."""
         questions = [word for zone in self.zones for word in (zone, 'AXFR')]
         text = self.dig('-k', self.key_file, *questions, style=('+noall', '+answer'))
         rows = [line.split(None, 4) for line in text.splitlines() if line and line[0] != ';']
@@ -125,7 +126,8 @@ class DnsServer:
         return {zone: int(self.dig(zone, 'SOA').split()[2]) for zone in self.zones}
 
     def update(self, *lines, zone=FORWARD):
-        """Changes the zone as an administrator would, without touching the bookmark."""
+        """Changes the zone with nsupdate, as an administrator would. The synchronizer's bookmark
+        record stays unchanged."""
         script = [f'server 127.0.0.1 {self.port}', f'zone {zone}',
                   *(f'update {line}' for line in lines), 'send\n']
         subprocess.run(['nsupdate', '-v', '-k', self.key_file], input='\n'.join(script), text=True,
@@ -204,7 +206,8 @@ class Sync:
         return self.env.start(name, ['./ipam', *self.arguments(*options)])
 
     def run(self, *options, expect=0):
-        """Makes one pass, and returns {action: records} and the text on standard error."""
+        """Runs one synchronization pass. Returns {action: records} and the standard error
+        output."""
         done = self.env.ipam(*self.arguments('--output', 'json', *options), expect=expect)
         report = {action: set() for action in ACTIONS}
         for row in json.loads(done.stdout):

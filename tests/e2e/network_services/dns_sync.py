@@ -13,7 +13,8 @@ FOLLOW_SECONDS_MAX = 15
 
 
 class Plan:
-    """A standalone server. `hosts` maps the addresses that the test has named to their names."""
+    """A standalone ipam server. `hosts` maps each address that the test has named to its
+    hostname."""
 
     def __init__(self, env, *networks, directory='data'):
         self.env, self.directory, self.port, self.hosts = env, directory, free_port(), {}
@@ -180,7 +181,8 @@ def dns_leaves_foreign_records_alone_and_adopts_identical_ones(env):
     sync.start()
     plan.name({'10.8.0.6': 'shared'})
     dns.wait_for(foreign | plan.records() - conflicts, 'the process is following')
-    # The process has not seen these records, so only its prerequisites can protect them.
+    # The synchronizer has not seen these records, so only the prerequisites of its DNS updates can
+    # protect them.
     dns.update(f'add shared.{FORWARD} 300 A 203.0.113.2', f'add taken.{FORWARD} 60 A 203.0.113.3')
     foreign |= forward(records_of({'203.0.113.2': 'shared', '203.0.113.3': 'taken'}))
     plan.name({'10.8.0.7': 'taken', '10.8.0.8': 'fresh'})
@@ -257,7 +259,8 @@ def dns_needs_only_the_bookmark_after_restarts_and_a_zone_restore(env):
     plan.start()
     dns.wait_for(plan.records(), 'the changes that happened while no process was running')
 
-    process.popen.send_signal(signal.SIGSTOP)  # It must not write metrics into the directory now.
+    # Pause the synchronizer, so that it writes no metrics into the directory now.
+    process.popen.send_signal(signal.SIGSTOP)
     dns.process.stop()
     shutil.rmtree(dns.directory)
     os.rename(env.path('zone-backup'), dns.directory)
@@ -305,7 +308,9 @@ def dns_refuses_another_database_or_domain_until_a_reset(env):
 
     other = Plan(env, '10.8.0.0/16', directory='other')
     Sync(dns, other.port).check_refusal('--reset')
-    for generation in range(6):  # The revision of the bookmark now exists, with other hosts.
+    # Write until the other database also has the revision that the zone's bookmark names, but with
+    # different hosts.
+    for generation in range(6):
         other.name(numbered(f'other{generation}-', 3))
     Sync(dns, other.port).check_refusal('--reset')
 
@@ -327,7 +332,8 @@ def dns_holds_back_mass_deletions_except_those_of_leases(env):
     dns = Bind(env).start()
     plan = Plan(env, '10.8.0.0/16', '10.9.0.0/24')
     sync = Sync(dns, plan.port)
-    doomed = numbered('host', 450)  # They need several update messages.
+    # This many hosts need several DNS update messages.
+    doomed = numbered('host', 450)
     plan.name(doomed)
     sync.once()
     check_records(dns.records(), plan.records(), 'zones after the first pass')
@@ -379,7 +385,8 @@ def exercise(env, server, wrong_secret_error):
     sync.start()
     plan.name({'10.8.0.2': 'host2', '10.8.9.3': 'new'})
     dns.wait_for(foreign | plan.records() - conflicts, 'a rename and an addition')
-    plan.release('10.8.0.1')  # Its adopted PTR record has another letter case.
+    # The synchronizer has adopted this host's PTR record, which has a different letter case.
+    plan.release('10.8.0.1')
     plan.release('10.8.0.3')
     dns.wait_for(foreign | plan.records() - conflicts, 'two releases')
 

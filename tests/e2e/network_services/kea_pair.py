@@ -50,7 +50,8 @@ def served_by(subnets):
 
 
 class Kea:
-    """A server in its own namespace. With a heartbeat, it is member 1 or 2 of a pair."""
+    """A Kea server in its own network namespace. If `heartbeat_ms` is set, it is member 1 or 2 of a
+    high-availability pair."""
 
     def __init__(self, lab, version, number=1, heartbeat_ms=None, global_settings=None):
         self.lab, self.env, self.name = lab, lab.env, f'kea{number}'
@@ -65,7 +66,8 @@ class Kea:
             **{f'KEA_{name}_DIR': folder for name in ('PIDFILE', 'CONTROL_SOCKET', 'DHCP_DATA')}}
         control = {'socket-type': 'unix', 'socket-name': self.socket}
         settings = {
-            # The interface has the name of the bridge, because the checker runs next to the bridge.
+            # The interface has the same name as the bridge, because the configuration check runs in
+            # the bridge's namespace and must find the interface there.
             'interfaces-config': {'interfaces': ['lan']},
             'lease-database': {'type': 'memfile', 'name': self.leases, 'lfc-interval': 0},
             'multi-threading': {'enable-multi-threading': True, 'thread-pool-size': 2},
@@ -144,7 +146,7 @@ class Kea:
                 and self.served() == served_by(json.loads(text)))
 
     def states(self):
-        """Returns its own state and the last known state of its partner."""
+        """Returns this server's high-availability state and the last known state of its partner."""
         servers = self.command('status-get')['arguments']['high-availability'][0]['ha-servers']
         return servers['local']['state'], servers['remote']['last-state']
 
@@ -173,8 +175,8 @@ def wait_for_plan(env, servers, seconds_max=30):
 
 @contextlib.contextmanager
 def requesting_leases(lab, pause_seconds=0.05):
-    """Lets a real client request a lease again and again. The list that this yields gets the
-    duration of each request, and whether it was answered without a retry."""
+    """Runs a real DHCP client that requests leases repeatedly. Yields a list that receives one pair
+    for each request: its duration, and whether it succeeded without a retry."""
     requests = []
     ended = threading.Event()
 

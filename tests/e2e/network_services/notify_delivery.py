@@ -1,4 +1,5 @@
-"""Tests what `ipam notify` delivers. tests/notifications/ adds kills and a real verifier."""
+"""Tests what `ipam notify` delivers. tests/notifications/ also kills processes, and verifies
+signatures with a real library."""
 import json
 import re
 import socket

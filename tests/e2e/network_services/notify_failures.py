@@ -21,7 +21,7 @@ SPEED = 15
 
 
 def with_fast_clock(env):
-    """Returns the variables with which a process's timeouts pass `SPEED` times as fast."""
+    """Returns the environment variables that make a process's clock run `SPEED` times as fast."""
     return {**env.variables, 'LD_PRELOAD': preload_of_faketime(), 'FAKETIME': f'+0 x{SPEED}'}
 
 
@@ -178,8 +178,8 @@ def notify_pauses_while_its_state_cannot_be_saved(env):
     ids = allocate(client)
     wait_until('the failure is logged', lambda: 'Delivery is paused' in process.log())
     ids += allocate(client)
-    # Use a second process as a witness: once it has delivered a change, the first process has had
-    # enough time to deliver it too.
+    # Start a second process as a reference. Once it has delivered a change, the first process has
+    # had enough time to deliver that change too.
     witness = Receiver(env)
     follow(env, '--url', witness.url, state='witness')
     allocate(client)
@@ -241,7 +241,8 @@ def notify_reports_events_that_a_retention_has_deleted(env):
         once(env, *options, state=f'{retention}.state')
         for words in ('allocate net-1', 'release 10.1.0.1') * 2:
             env.ipam(*words.split(), '--db', retention)
-        # These runs fail at their first delivery, so their state files hold only the start.
+        # These runs fail at their first delivery, so their state files hold only the starting
+        # position.
         starts = ('start', '2000-01-01') if retention == 'audit' else ()
         for start in starts:
             once(env, *options, '--since', start, '--', 'false', state=start, expect=1)

@@ -24,7 +24,8 @@ def without_origin(line):
 
 
 def run_examples(env, commands):
-    """Leaves each command that follows changes running."""
+    """Runs the guide's commands. Commands with --state follow changes indefinitely, so they are
+    left running in the background."""
     for command in commands:
         state = re.search(r'--state (\S+)', command)
         if not state:

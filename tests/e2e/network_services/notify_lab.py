@@ -45,7 +45,8 @@ def signature(secret, post):
 
 
 class Receiver:
-    """Records each POST. `respond` returns (status, headers, body), or writes its own response."""
+    """A webhook receiver that records each POST. The `respond` attribute is a function that returns
+    (status, headers, body) or writes its own response."""
 
     def __init__(self, env, certificates=None):
         self.posts = []
@@ -102,7 +103,8 @@ class Receiver:
 
 
 def history(client, query=''):
-    """Returns all items, oldest first. It reads them newest first, unlike the process."""
+    """Returns all history items, oldest first. It fetches them newest first, so that it does not
+    use the same query as `ipam notify`."""
     items, path = [], f'/history?limit=1000{query}'
     while path:
         response = client.get(path)
@@ -126,7 +128,8 @@ def printed(done):
 
 
 def follow(env, *options, state='state', **keywords):
-    """Starts the process, and waits until it has a position."""
+    """Starts `ipam notify`, and waits until it has saved its starting position in the state
+    file."""
     process = env.start(f'notify-{os.path.basename(state)}',
                         ['./ipam', 'notify', '--state', state, *options], **keywords)
     wait_until('the state file exists', lambda: os.path.exists(env.path(state))
@@ -135,7 +138,8 @@ def follow(env, *options, state='state', **keywords):
 
 
 def start_with_network(env, *options):
-    """Starts a server with 10.1.0.0/24, and a state file whose position is after its creation."""
+    """Starts a server with the network 10.1.0.0/24. It also creates a state file, so that `ipam
+    notify` delivers only later changes."""
     server, client = start_server(env, *options)
     client.post('/networks', {'cidr': '10.1.0.0/24'})
     once(env)

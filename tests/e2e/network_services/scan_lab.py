@@ -12,7 +12,7 @@ PROXY_MAC = '02:00:00:00:ff:fe'
 
 
 class Lab:
-    """This machine has the address `own` on the bridge `lan`."""
+    """A bridge named `lan`, on which the scanning machine has the address `own`."""
 
     def __init__(self, env, own='10.77.0.1/24'):
         if not private_network() or os.geteuid() != 0:
@@ -42,7 +42,8 @@ class Lab:
             self.sysctl(f'conf/{scope}/rp_filter', 0, name)
 
     def add_host(self, mac, *addresses, namespace='hosts'):
-        """Each address includes its prefix length. Returns the name of the host's interface."""
+        """Adds a host to the bridge, and returns the name of its interface. Each address must
+        include its prefix length."""
         self.ports += 1
         port, name = f'port{self.ports}', f'eth{self.ports}'
         self.ip(f'link add {port} type veth peer name {name} address {mac} netns {namespace}',

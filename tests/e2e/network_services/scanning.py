@@ -1,4 +1,4 @@
-"""`ipam scan` against hosts in network namespaces that the tests create."""
+"""Tests `ipam scan` against hosts in network namespaces that the tests create."""
 import contextlib
 import datetime
 import json
@@ -212,7 +212,8 @@ def scan_records_reachable_networks_and_names_the_others(env):
 
 @test()
 def scan_resolves_names_and_survives_a_dead_name_server(env):
-    lab, network = Lab(env), '10.77.0.0/28'  # The lab ensures that loopback is private.
+    # Lab() ensures that the loopback interface belongs to a private network namespace.
+    lab, network = Lab(env), '10.77.0.0/28'
     lab.add_host(mac(2), *(f'10.77.0.{last}/24' for last in (2, 3, 4, 5)))
     bind = Bind(env, {REVERSE: '2.0.77 PTR Printer.example.com.\n2.0.77 PTR zebra.example.com.\n'
                                '3.0.77 CNAME 3.0-15.0.77\n3.0-15.0.77 PTR nas.example.com.\n'

@@ -62,7 +62,8 @@ def service_failure_and_silence_appear_on_every_node(env: Any) -> None:
     token = create_viewer(env, follower)
     prepare_plan(env, *admin)
     viewer = ('--server', ','.join(url_of(node.http_port) for node in nodes), '--token', token)
-    # The first process keeps the default interval, so only a change can cause its next report.
+    # The first process keeps the long default report interval, so during this test it reports again
+    # only if its state changes.
     slow = env.start('slow', ['./ipam', *SYNC, '--name', 'slow', *viewer])
     wait_for_states(nodes, token, {'slow': 'ok'})
     env.ipam('service', 'list', '--check', *viewer)
@@ -99,7 +100,8 @@ def service_failure_and_silence_appear_on_every_node(env: Any) -> None:
     wait_for_states(others, token, {'fast': 'silent'})
     for node in others:
         node.kill()
-    # Each node starts without the others, so its entry can come only from its own file.
+    # Start each node without the others, so that it can know the service only from its own saved
+    # file.
     for node in nodes:
         wait_for_states([node.start()], token, {'fast': 'silent'})
         node.kill()
@@ -116,7 +118,8 @@ def service_reports_need_no_log_entry_and_no_leader(env: Any) -> None:
                                        'json').stdout)
         return read('audit'), read('token', 'list'), read('cluster', 'status')['last_log_index']
     before = records()
-    # Listing the services would record the token's use, so this waits for the nodes' files.
+    # Wait for the nodes' `services` files instead of listing the services, because a list request
+    # would record the token's use.
     for state in ('ok', 'pending', 'failing'):
         send(follower, token, 'PUT', '/services/a', {**REPORT, 'state': state})
     wait_until('every node has saved the report', lambda: all(
@@ -203,7 +206,8 @@ def service_reports_leave_older_nodes_working(env: Any, release: str) -> None:
     check_equal(Client(old.http_port).request('PUT', '/services/a', REPORT).reason(), 'NOT_FOUND',
                 'the refusal of the older node')
 
-    # The oldest releases have no DHCP export, so the round may fail. It is reported in either case.
+    # The oldest releases have no DHCP export, so the synchronization may fail. Its status is
+    # reported in either case.
     pathlib.Path(env.path('reload-works')).touch()
     once = (*SYNC, '--once', '--server', url_of(old.http_port))
     expected = env.ipam(*once, expect=None).returncode

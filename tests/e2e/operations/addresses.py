@@ -22,7 +22,7 @@ class Host:
 
     def write(self, file, *lines):
         self.files[file] = self.env.path(f'{self.name}.{os.path.basename(file)}')
-        # The file is rewritten in place, because it is mounted.
+        # The file is rewritten in place, because a bind mount would not see a replaced file.
         with open(self.files[file], 'w', encoding='utf-8') as out:
             out.write(''.join(line + '\n' for line in lines))
 
@@ -92,14 +92,16 @@ def gets_writes(host, others):
 
 @test()
 def a_name_may_be_of_loopback_on_its_own_machine(env):
-    """Debian's installer writes 127.0.1.1 HOSTNAME."""
+    """A hostname may resolve to loopback on its own machine. Debian's installer writes "127.0.1.1
+    HOSTNAME" to /etc/hosts."""
     hosts, members = make_hosts(env)
     for host in hosts:
         host.knows([other for other in hosts if other is not host], f'127.0.1.1 {host.name}')
         host.form(members).start()
     are_healthy(hosts)
     first, second, third = hosts
-    # A loopback address for another node is a mistake that shows once that node is down briefly.
+    # Make another node's name resolve to loopback. This mistake is reported as soon as that node is
+    # down briefly.
     second.knows([first], '127.0.0.1 m2 m3')
     third.process.stop()
     second.says(r'node 3 is unreachable: .*m3 resolves to a loopback address, so check /etc/hosts')
@@ -195,7 +197,7 @@ def a_missing_founder_is_named_and_can_be_left_out(env):
 
 @test()
 def a_cluster_on_localhost_grows_to_three_machines(env):
-    """Follows the guide's commands, and checks the message for someone who skips them."""
+    """Runs the guide's commands, and checks the error that an operator gets after skipping them."""
     machines = make_machines(env)
     env.variables['PATH'] = env.directory + ':' + env.variables['PATH']
 

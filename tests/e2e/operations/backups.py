@@ -1,5 +1,5 @@
-"""Tests backups through pipes, the id gap after a restore or recovery, data rescue, and the
-handling of node data directories."""
+"""Tests backups through pipes, the IDs that are skipped after a restore or a recovery, data rescue,
+and the handling of node data directories."""
 import json
 import os
 import shutil
@@ -33,7 +33,7 @@ def contents(directory):
 
 
 def create_one_of_each(client, number):
-    """Returns the numbers of the new ids."""
+    """Creates one object of each kind, and returns the numeric parts of their IDs."""
     network = client.post('/networks', {'cidr': f'10.{number}.0.0/24'}).json()
     made = [network, client.post('/vrfs', {'name': f'blue{number}'}).json(),
             client.post('/tokens', {'name': f'robot{number}', 'role': 'viewer'}).json(),
@@ -173,7 +173,8 @@ def forced_recovery_skips_the_ids_and_revisions_of_lost_writes(env):
     cluster = Cluster(env).form().start()
     survivor, leader = cluster.follower(), cluster.leader()
     create_one_of_each(survivor, 1)
-    survivor.kill()  # Its last entries are in its log, but usually not yet in state.db.
+    # The survivor's last entries are in its Raft log, but usually not yet in state.db.
+    survivor.kill()
     lost = create_one_of_each(leader, 2)
     lost_revision = revision_of(leader)
     for node in cluster.nodes:
@@ -220,7 +221,8 @@ def restore_rescues_state_db_when_the_log_is_damaged(env):
 def cluster_directory_never_becomes_a_standalone_database(env):
     make_database(env)
     env.ipam('backup', 'night.db')
-    cluster = Cluster(env, cluster_id=1).form()  # the ids that a standalone server has
+    # Use the same cluster ID and node ID as a standalone server.
+    cluster = Cluster(env, cluster_id=1).form()
     first = cluster.nodes[0]
 
     def check_refused():
@@ -233,7 +235,8 @@ def cluster_directory_never_becomes_a_standalone_database(env):
         check_equal(set(os.listdir(first.directory)), before, 'the files of the node')
 
     check_refused()
-    # The node's configuration is kept elsewhere, and it has started without the other members.
+    # The directory is still refused if the node's configuration is moved elsewhere, and after the
+    # node has started without the other members.
     with open(first.config, encoding='utf-8') as file:
         config = json.load(file)
     os.remove(first.config)

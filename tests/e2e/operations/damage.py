@@ -1,4 +1,5 @@
-"""A node reports damaged, missing and copied files, and the damage does not spread."""
+"""Tests that a node reports damaged, missing and copied files, and that the damage does not
+spread."""
 import glob
 import os
 import re
@@ -52,10 +53,12 @@ def health(node):
 
 
 def make_history(client):
-    """Returns a released allocation named `retired`, which no start reads."""
+    """Creates and returns a released allocation named `retired`. The server does not read it at
+    startup."""
     old = client.post('/allocations', {'cidr': CIDR, 'hostname': 'retired'}).json()
     client.post(f'/allocations/{old["id"]}/release', None, expect=204)
-    client.post('/networks', {'cidr': '10.51.0.0/24'})  # A start reads the last audit entry.
+    # Add a later audit entry, because the server reads the last audit entry at startup.
+    client.post('/networks', {'cidr': '10.51.0.0/24'})
     return old
 
 
@@ -75,7 +78,8 @@ def remove_databases(node):
 
 
 def compact_logs(nodes):
-    """Compacts everything. A leader keeps entries for a while for a node that has just stopped."""
+    """Compacts the complete log of each node. It retries, because the leader keeps entries for a
+    while if a node has just stopped."""
     def is_compacted(node):
         env = node.env
         env.ipam('cluster', 'snapshot', '--server', f'http://{node.host}:{node.http_port}')

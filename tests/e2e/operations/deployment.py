@@ -14,7 +14,7 @@ UNIT = os.path.join(ROOT, 'examples/systemd/ipam-cluster@.service')
 
 
 def on(machine):
-    """The prefix of a command that runs on this machine, with N set to the id of its node."""
+    """Returns the prefix that runs a command on this machine, with $N set to the ID of its node."""
     return [*machine.inside(), 'env', f'N={machine.node}']
 
 

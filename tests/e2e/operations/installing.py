@@ -44,9 +44,9 @@ def meson_installs_what_the_package_has(env):
 
 @test(900)
 def counter_is_a_project_of_its_own(env):
-    """Builds examples/counter outside the tree against the committed ipam, and runs three nodes.
-    Each source of the library is compiled separately, so none may rely on the includes of its unity
-    group."""
+    """Builds examples/counter outside the source tree, against the committed version of ipam, and
+    runs three nodes. Each source file of the library is compiled separately, so a missing include
+    that the unity build hides fails here."""
     if not os.path.exists(os.path.join(ROOT, '.git')):
         raise Skip('this is no clone: there is nothing to wrap')
     project = env.path('counter')
@@ -58,7 +58,8 @@ def counter_is_a_project_of_its_own(env):
     check('\nurl = ../../..\n' in text, text)
     with open(wrap, 'w', encoding='ascii') as file:
         file.write(text.replace('../../..', ROOT))
-    # This user treats warnings as errors, which must not apply to our code.
+    # The outer project treats warnings as errors. That setting must not apply to the ipam
+    # subproject.
     configured = env.run(['meson', 'setup', 'build', '--werror', '--warnlevel=3',
                           '-Doptimization=0', '-Ddebug=false'], cwd=project, seconds_max=300).stdout
     check('oost' not in configured, f'asks for Boost:\n{configured}')
@@ -87,7 +88,8 @@ def counter_is_a_project_of_its_own(env):
 
 
 def service(env, *options):
-    """Starts the server as ipam.service does, and imitates systemd's preparations."""
+    """Starts the server as ipam.service does, including the runtime directory and the umask that
+    systemd sets up."""
     shutil.rmtree('/run/ipam', ignore_errors=True)
     os.makedirs('/run/ipam/server')
     port = free_port()
@@ -108,7 +110,7 @@ def machine_server(env):
     os.chmod(env.directory, 0o755)
     os.mkdir(env.path('elsewhere'))
     os.chmod(env.path('elsewhere'), 0o777)
-    # Another user may be unable to read the original.
+    # Copy the binary, because another user may be unable to read the original.
     shutil.copyfile(env.binary, env.path('program'))
     os.chmod(env.path('program'), 0o755)
 
@@ -139,8 +141,8 @@ def machine_server(env):
     check('10.0.0.0/16' in command('network', 'list', '--token', token, user=NOBODY).stdout,
           'another user with a token')
 
-    # The files of a killed server are ignored. A read creates no database, and a change reports
-    # that it creates one.
+    # The CLI ignores the files that a killed server leaves behind. A read command then creates no
+    # database, and a write command reports that it creates one.
     server.popen.send_signal(signal.SIGKILL)
     server.wait()
     check(os.path.exists('/run/ipam/server/server.json'), 'it has taken its address along')

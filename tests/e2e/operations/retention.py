@@ -31,7 +31,7 @@ def all_nodes_cut_the_audit_log_at_the_same_entry(env):
     first, second, away = cluster.nodes
     network = first.post('/networks', {'cidr': '10.9.0.0/24'}).json()['id']
     same_on_all(cluster.nodes, '/audit')
-    # This node's last entry will have been deleted everywhere else when it returns.
+    # Stop one node. By the time it returns, the other nodes will have deleted its last audit entry.
     away.process.stop()
     old = allocate(first, network, hostname='old')
     for node in first, second:
@@ -101,7 +101,7 @@ def a_snapshot_needs_little_more_memory_than_a_start(env):
 
 
 def churn(client, network, thousands):
-    """Allocates and releases addresses, which adds twice that many audit entries."""
+    """Allocates and releases `thousands` * 1000 addresses. Each address adds two audit entries."""
     operation = {'op': 'allocation.create', 'network_id': network, 'contiguous': False,
                  'count': 1000}
     client.post('/transactions', {'operations': [operation] * thousands}, expect=200)
@@ -110,7 +110,8 @@ def churn(client, network, thousands):
 
 @test(seconds_max=900)
 def state_stops_growing_with_all_retentions_set(env):
-    """The clock gains a third of the retention in each round. --full runs for ten minutes."""
+    """Each round advances the clock by a third of the retention period. --full runs for ten
+    minutes."""
     env.variables.update(IPAM_AUDIT_RETENTION='1', IPAM_HISTORY_RETENTION='1',
                          IPAM_IDEMPOTENCY_KEYS='1000')
     node = Cluster(env, 1).form().nodes[0]

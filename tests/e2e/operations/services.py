@@ -16,7 +16,7 @@ from operations.tutorial import STEP, matches
 
 SYSTEM_COMMAND = re.compile(r'^((?:apt-get|systemctl) .*)\n', re.M)
 OVERLAYS = ('/etc', '/usr', '/var')
-# Unlike the default options, these never make BIND contact the root servers.
+# These options keep BIND from contacting the root servers, which it does by default.
 BIND_OPTIONS = ('options { directory "/var/cache/bind"; recursion no; dnssec-validation no; '
                 'notify no; };\n')
 
@@ -50,7 +50,8 @@ class Unit:
         return dict(assignment.split('=', 1) for assignment in assignments)
 
     def command(self):
-        """Like systemd, this splits $NAME into words and keeps ${NAME} as one word."""
+        """Returns the unit's command line. Like systemd, it splits $NAME into words and keeps
+        ${NAME} as one word."""
         variables, command = self.variables(), []
         for word in self.words('ExecStart'):
             if word.startswith('${'):
@@ -60,7 +61,8 @@ class Unit:
         return command
 
     def confined(self, env):
-        """Creates the unit's directories, and returns the command that runs it confined."""
+        """Creates the unit's directories, and returns the command that runs the unit with its
+        restrictions."""
         writable = [f'/run/{name}' for name in self.words('RuntimeDirectory')]
         writable += [f'/var/lib/{name}' for name in self.words('StateDirectory')]
         for path in writable:

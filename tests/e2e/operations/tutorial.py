@@ -24,7 +24,8 @@ def matches(expected, output):
 
 
 def follow(env, page):
-    """Returns the number of outputs that were compared."""
+    """Runs the commands of a page and checks their output. Returns the number of outputs that were
+    compared."""
     with_ipam_in_the_path(env)
     steps = STEP.findall(read_document(page))
     script = ''.join(f'{{\n{commands}}} > "$HOME/step{number}.txt"\n'
@@ -33,7 +34,7 @@ def follow(env, page):
     try:
         check_equal(shell.wait(100), 0, f'exit code of the commands of {page}')
     finally:
-        # After a failure, the servers that the page started are still running.
+        # Kill the servers that the page started, because a failure leaves them running.
         with contextlib.suppress(ProcessLookupError):
             os.killpg(shell.popen.pid, signal.SIGKILL)
     compared = 0

@@ -39,7 +39,8 @@ ipam::Command token_command(std::uint8_t secret) {
 void Drills::begin_closing(std::function<void()> done) {
   done_ = std::move(done);
   abandon_at_.reset();
-  script_.then([] {});  // The limit counts from here.
+  // This empty step restarts the timer for the time limit of the next step.
+  script_.then([] {});
   expect(120 * second, "liveness", "the last upgrade or replacement of a node",
          [this] { return cluster_.is_operator_done(); });
   await_convergence();
@@ -49,7 +50,8 @@ void Drills::begin_closing(std::function<void()> done) {
   if (cluster_.settings().is_standalone)
     for (const std::int64_t by_ms : {7'200'000, -7'200'000}) restart_before_step_is_saved(by_ms);
   slow_down_all_disks();
-  // A new drill goes last, so that the recorded seeds of the mutants keep their random numbers.
+  // Add new drills at the end. Otherwise, the seeds that are recorded for mutation testing would
+  // draw different random numbers.
   change_grants_during_writes();
   world_.events.push(world_.now, EventKind::drill);
 }
@@ -73,7 +75,8 @@ void Drills::expect(Time limit, const char* invariant, const char* wanted,
 }
 
 void Drills::await_convergence() {
-  script_.then([] {});  // The limit counts from here.
+  // This empty step restarts the timer for the time limit of the next step.
+  script_.then([] {});
   expect(60 * second, "liveness", "all nodes to converge in a drill",
          [this] { return cluster_.converged(); });
   script_.then([this] {
@@ -129,7 +132,8 @@ bool Drills::is_due(Time interval) {
 
 // ---- the closing drills ----
 
-// The oracle checks that each retry gets the outcome of its first attempt.
+// Retries writes with different credentials. The oracle checks that each retry gets the outcome of
+// its first attempt.
 void Drills::retry_with_another_token() {
   const auto token = [this] { return world_.oracle.machine().token(std::string("client"))->id; };
   const auto count_replay = [this] {
@@ -161,8 +165,8 @@ void Drills::stall_leaders_state() {
   await_convergence();
 }
 
-// A node with a wrong clock leads for a while. What it reported about the time arrives again some
-// seconds after its term has ended.
+// Makes a node with a wrong clock the leader for a while. Its messages with the wrong time are
+// delivered again some seconds after its term has ended.
 void Drills::deliver_late_time() {
   script_.then([this] {
     other_ = faults_.ensure_wrong_clock(subject());
@@ -200,7 +204,8 @@ void Drills::deliver_late_time() {
     SimulatedNode* const leader = cluster_.leader();
     for (const NodeId id : leader != nullptr ? voters() : std::vector<NodeId>()) {
       SimulatedNode& node = cluster_.node(id);
-      // An entry may move the time, so only nodes with the same state are compared.
+      // Compare only nodes that have applied the same entries, because an entry can change the
+      // replicated time.
       if (!node.running() || node.replica().applied() != leader->replica().applied()) continue;
       const std::int64_t off_ms =
           node.replica().expiry_clock().now - leader->replica().expiry_clock().now;
@@ -213,7 +218,7 @@ void Drills::deliver_late_time() {
   await_convergence();
 }
 
-// The correction is in raft.db but not yet in state.db when the power fails.
+// Cuts the power when a correction of the replicated time is in raft.db but not yet in state.db.
 void Drills::restart_before_step_is_saved(std::int64_t by_ms) {
   script_.then([this, by_ms] {
     clock_steps_ = world_.oracle.clock_steps();
@@ -242,7 +247,8 @@ void Drills::restart_before_step_is_saved(std::int64_t by_ms) {
 
 void Drills::slow_down_all_disks() {
   script_.then([this] {
-    // At this speed a transfer would succeed, because it times out only after two seconds.
+    // With this delay, a leadership transfer could succeed, because it times out only after two
+    // seconds. The leader must not attempt one.
     faults_.set_all_write_delays(1500 * millisecond);
     index_ = subject().core().log().last_index();
     repeated_at_ = 0;

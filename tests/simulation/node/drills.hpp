@@ -22,16 +22,18 @@
 
 namespace simulation {
 
-// An opening drill is abandoned at this time. The rolling upgrade of its run begins later.
+// The simulated time at which an unfinished opening drill is abandoned. The run's rolling upgrade
+// begins after this time.
 inline constexpr Time opening_drill_time_max = 20 * second;
 
 class Drills {
  public:
-  // All three outlive this object.
+  // All three arguments must outlive this object.
   Drills(NodeWorld& world, NodeCluster& cluster, NodeFaultInjector& faults)
       : world_(world), cluster_(cluster), faults_(faults), script_(world) {}
 
-  // Each of these calls `done` when its drills have ended.
+  // These two functions start the opening and the closing drills. They call `done` when those
+  // drills have ended.
   void begin_opening(std::function<void()> done);
   void begin_closing(std::function<void()> done);  // REQUIRES: the cluster has converged.
 
@@ -52,7 +54,8 @@ class Drills {
   void slow_down_all_disks();
   void restart_before_step_is_saved(std::int64_t by_ms);
 
-  // The drill of grants is in grant_drill.cpp. The first three functions append steps.
+  // These functions implement the drill for grants, in grant_drill.cpp. The first three append
+  // steps to the script.
   void change_grants_during_writes();
   void change_grant(const std::function<ipam::Command()>& make_command, bool has_failover);
   void write_as_grantees();
@@ -67,7 +70,7 @@ class Drills {
   void await_convergence();
   void write_and_wait(std::function<ipam::Command()> make_command);
 
-  // Steps call these functions.
+  // These helper functions are called from within steps.
   SimulatedNode& subject() { return cluster_.node(subject_); }
   std::vector<raft::NodeId> voters() const;
   // Returns true if a leader has committed its complete log in a term after `term_`.
@@ -94,7 +97,8 @@ class Drills {
   std::optional<server::Decided> decided_;
   std::vector<InFlight> captured_;
   ipam::GrantId grant_;
-  std::uint64_t grant_changes_ = 0;  // A late response to an earlier change is ignored.
+  // Numbers the grant changes, so that a late response to an earlier change can be ignored.
+  std::uint64_t grant_changes_ = 0;
   std::map<ipam::Revision, ipam::Outcome> grantee_writes_;
 };
 

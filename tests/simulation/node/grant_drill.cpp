@@ -1,5 +1,6 @@
-// A drill that creates and deletes grants while their grantees write and the leader fails. The log
-// alone must decide: a write succeeds exactly if its entry lies between those two of the grant.
+// A drill that creates and deletes grants while their grantees write and the leader fails. Only the
+// order in the Raft log may decide the outcome. A write must succeed exactly if its entry lies
+// between the creation and the deletion of the grant.
 #include <fmt/format.h>
 
 #include "base/coverage.hpp"
@@ -12,7 +13,7 @@ namespace {
 constexpr const char* grantee_group = "branch";
 constexpr const char* grantee_token = "branch-ci";
 
-// The workload creates no network in this range.
+// Returns the prefix that the grant covers. The random workload creates no network in this range.
 ipam::Prefix delegated_prefix() { return *ipam::parse_prefix("172.16.0.0/20"); }
 
 ipam::Command grant_command() {
@@ -21,7 +22,8 @@ ipam::Command grant_command() {
               .group = grantee_group, .role = ipam::Role::allocator, .within = delegated_prefix()}};
 }
 
-// A person has only the grant. The token is still admitted as a viewer without it.
+// Returns an allocation command from the token, or from a signed-in user if `token` is unset. The
+// user has no access except through the grant. The token keeps the viewer role without the grant.
 ipam::Command grantee_command(ipam::TokenId token) {
   ipam::Allocate allocate;
   allocate.network = delegated_prefix();
@@ -58,7 +60,8 @@ void Drills::change_grants_during_writes() {
   }
 }
 
-// Leaves the outcome in `decided_`, and those of the grantees in `grantee_writes_`.
+// Appends the steps that create or delete the grant while grantees write. The outcome of the change
+// is stored in `decided_`, and those of the grantees' writes in `grantee_writes_`.
 void Drills::change_grant(const std::function<ipam::Command()>& make_command, bool has_failover) {
   script_.then([this] {
     decided_.reset();
@@ -66,7 +69,7 @@ void Drills::change_grant(const std::function<ipam::Command()>& make_command, bo
     repeated_at_ = 0;
     ++grant_changes_;
   });
-  // This write is decided before the change, and the following ones race with it.
+  // This write completes before the grant changes. The following writes race with the change.
   write_as_grantees();
   script_.until([this] {
     send_grantee_write();
@@ -123,7 +126,8 @@ void Drills::send_grantee_write() {
                     });
 }
 
-// All attempts have one key, so each of them learns the entry at which the change took effect.
+// Sends the command that changes the grant. All attempts use the same idempotency key, so each
+// response names the log entry at which the change took effect.
 void Drills::send_grant_change(ipam::Command command) {
   command.idempotency = {fmt::format("{}grant-{}", key_prefix, grant_changes_), 1,
                          ipam::idempotency_seconds_max};

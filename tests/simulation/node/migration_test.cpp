@@ -17,9 +17,9 @@
 
 namespace {
 
-// The first migration has the real tables of formats 9 and 10, with more tables and an index. The
-// second one replaces the additional tables with one that has more columns, and rewrites a table
-// that the store has prepared statements for.
+// The first test migration creates the real tables of formats 9 and 10, plus extra tables and an
+// index. The second migration replaces the extra tables with one that has more columns. It also
+// rewrites a table for which the store has prepared statements.
 const std::string first_test_migration = std::string(state::known_migrations()[0].sql) +
                                          std::string(state::known_migrations()[1].sql) + R"(
   CREATE TABLE notes(id INTEGER PRIMARY KEY, text TEXT NOT NULL, crc INTEGER NOT NULL);
@@ -81,7 +81,7 @@ class MigratingNode {
     posted_.clear();
     failure_.clear();
   }
-  // Runs SQL on state.db behind the back of the node, and starts the node again.
+  // Stops the node, runs SQL directly on its state.db, and starts the node again.
   void tamper(const std::string& sql) {
     stop();
     auto database = state::Database::open(files_, "state.db", sqlite::Check::now, test_migrations);
@@ -102,7 +102,8 @@ class MigratingNode {
       ipam::Allocate allocate{};
       allocate.network = ipam::NetworkId(1);
       allocate.hostname = "web";
-      // The test schema lacks the table for the keys of version 3.
+      // Use no idempotency key from command version 3 on, because the test schema lacks the table
+      // for those keys.
       const ipam::IdempotencyKey key{version < 3 ? fmt::format("key-{}", index()) : "", 1, 60};
       apply(raft::EntryKind::command, ipam::encode({"tester", allocate, key}, version).value());
     }
@@ -117,7 +118,7 @@ class MigratingNode {
     REQUIRE(flush());
   }
 
-  // Lets the store work once, one second later than the last time.
+  // Advances the time by one second, and runs the store's pending work.
   void step() {
     now_ += std::chrono::seconds(1);
     (void)replica_->store().perform_due(now_);
@@ -130,7 +131,8 @@ class MigratingNode {
     return is_durable;
   }
 
-  // The store verifies each snapshot completely, against the schema of its format.
+  // Makes a snapshot and returns it. The store verifies each snapshot completely against the schema
+  // of its format.
   SentSnapshot snapshot() {
     SentSnapshot made;
     std::uint64_t size = 0;
@@ -187,9 +189,9 @@ class MigratingNode {
 
 constexpr state::Migrations old_binary;
 
-// Interrupts `work` at each of its disk calls in turn, by a power cut, by the end of the process
-// and by an I/O error. `work` returns true if it reported success. After each restart, the node
-// must have the state before it in format 8, or the state after it in format 10.
+// Interrupts `work` at each of its disk calls in turn, with a power cut, a process crash and an I/O
+// error. `work` returns true if it reported success. After each restart, the node must have either
+// the old state in format 8 or the new state in format 10.
 void interrupt_every_step(const std::function<bool(MigratingNode&)>& work) {
   MigratingNode unharmed;
   unharmed.fill();
@@ -278,7 +280,8 @@ TEST_CASE("a migration that only adds tables and indexes rewrites no row") {
   int changed_pages = 0;
   for (std::size_t at = 0; at < before.size(); at += page_bytes)
     if (before.compare(at, page_bytes, after, at, page_bytes) != 0) ++changed_pages;
-  CHECK(changed_pages <= 4);  // The file header, two pages of the schema, and `meta`.
+  // Only the file header, two pages of the schema and the `meta` table may change.
+  CHECK(changed_pages <= 4);
 }
 
 TEST_CASE("snapshots work in both directions until a migration is activated") {
@@ -341,7 +344,8 @@ TEST_CASE("a migration that fails leaves the file in its old format") {
   CHECK(node.has_failed_with(cause));
   node.stop();
   node.disk().set_full(false);
-  node.start(state::Migrations(test_migrations).first(1));  // This refuses format 10.
+  // A node that knows only the first migration would refuse a database in format 10.
+  node.start(state::Migrations(test_migrations).first(1));
   CHECK(node.index() == index);
 }
 
@@ -408,7 +412,7 @@ TEST_CASE("a backup in any format is verified and restored without being migrate
     REQUIRE(checked.ok());
     CHECK(checked->loaded.state_machine.digest() == source.digest());
     CHECK((files.open(draft, sqlite::FileMode::read)->read_at(0, backup.size() + 1) == backup));
-    // This also starts a node on the result and compares its digest.
+    // restore_directory() also starts a node on the restored data and compares its digest.
     REQUIRE(server::restore_directory(files, std::move(*checked), spec, 1, 1, {.size = 100}).ok());
     const auto restored = state::Database::open(files, spec.data_dir / "state.db",
                                                 sqlite::Check::now, test_migrations);

@@ -21,7 +21,8 @@ SimulatedNode::SimulatedNode(NodeWorld& world, const SimulatedNode& original, co
   installed = original.installed;
 }
 
-// Decides whether to accept a message from this process, by the same rule as Listener::twin_of().
+// Decides whether to accept a message if two processes may be running with the sender's node ID.
+// The rule is the same as in Listener::twin_of().
 bool SimulatedNode::lets_in(const raft::Message& message, std::uint64_t reached) {
   constexpr Time silence = 3 * second;
   auto& [first, heard] = process_->let_in[message.from];
@@ -65,7 +66,8 @@ void SimulatedNode::set_back(const DiskCopy& copy, OtherHistory& other) {
   clock_was_set_ = clock_was_set_ || !has_clock_of(copy);
 }
 
-// The other nodes have continued, so this node moves its data aside, starts empty and catches up.
+// Moves this node's diverged data aside, because the other nodes have continued without it. The
+// node then starts empty and catches up.
 void SimulatedNode::begin_anew() {
   base::coverage::count(base::coverage::Situation::data_set_aside);
   if (is_of_cluster() || !world_.others_are_quorum)

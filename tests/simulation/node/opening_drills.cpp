@@ -25,8 +25,10 @@ void Drills::begin_opening(std::function<void()> done) {
   world_.events.push(world_.now, EventKind::drill);
 }
 
-// Only one learner still has the old binary. The leader appends its removal, which would activate
-// the new version, and that entry is lost. The oracle checks that no command uses the new version.
+// Tests that an uncommitted membership change does not activate a new command version. Only one
+// learner still has the old binary, so removing it would activate the new version. The leader
+// appends the removal, but that log entry is lost. The oracle checks that no command uses the new
+// version.
 void Drills::lose_membership_change() {
   script_.then([this] { other_ = cluster_.add_node()->id(); });
   script_.until([this] {
@@ -59,7 +61,8 @@ void Drills::lose_membership_change() {
   });
   script_.until([this] { return !subject().core().configuration().contains(other_); });
   script_.until([this] { return has_new_leader() && !subject().core().is_leader(); });
-  // These commands are encoded while the removal is in the log, and reach the new leader.
+  // The old leader encodes these commands while the removal is still in its log. They then reach
+  // the new leader.
   script_.then([this] { world_.network.heal(); });
   script_.until([this] {
     if (subject().core().configuration().contains(other_)) return true;
@@ -71,8 +74,9 @@ void Drills::lose_membership_change() {
   script_.wait(500 * millisecond);
 }
 
-// The old binary cannot follow a change of the clock, so the new one starts with the correction
-// pending. The oracle checks that the lease does not end early.
+// Changes the wall clocks, and then upgrades the node. The old binary cannot correct the replicated
+// time, so the new binary starts with the correction pending. The oracle checks that the lease does
+// not end early.
 void Drills::upgrade_with_clock_difference() {
   const ipam::Prefix prefix = *ipam::parse_prefix("192.0.2.0/24");
   write_and_wait([=] { return ipam::Command{"client", ipam::CreateNetwork{prefix, "", {}}}; });
@@ -87,7 +91,8 @@ void Drills::upgrade_with_clock_difference() {
   script_.wait(2 * second);
   script_.then([this] {
     cluster_.upgrade(subject_, ipam::command_version_with_boot_guard);
-    subject().set_uptime(3'600'000);  // The boot guard would protect the lease in any case.
+    // Set a long uptime. Shortly after a boot, the boot guard would protect the lease anyway.
+    subject().set_uptime(3'600'000);
   });
   script_.wait(2 * second);
 }

@@ -1,5 +1,5 @@
-// A state machine that can be copied, unlike the product's own. The copy replays all commands. It
-// is part of Oracle.
+// A copyable wrapper for the state machine, which Oracle uses. The real state machine cannot be
+// copied, so a copy is made by replaying all commands.
 #pragma once
 
 #include <utility>

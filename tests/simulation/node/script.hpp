@@ -12,7 +12,7 @@ namespace simulation {
 
 class Script {
  public:
-  // The world outlives the script.
+  // `world` must outlive the script.
   explicit Script(const World& world) : world_(world) {}
 
   // These three functions append a step.

@@ -24,13 +24,14 @@ void SetBack::operate() {
   std::map<NodeId, DiskCopy> copies;
   for (const auto& [id, member] : world_.oracle.configuration().members) {
     auto copy = cluster_.node(id).copy_disk();
-    if (!copy) return;  // It is tried again a second later.
+    // If the disk cannot be copied now, operate() tries again a second later.
+    if (!copy) return;
     copies.emplace(id, *std::move(copy));
   }
   copy_at_ = 0;
   copies_ = std::move(copies);
   other_ = &world_.others.emplace_back(OtherHistory{world_.invariants, world_.oracle});
-  // For the rolled-back nodes, all other nodes are down from now on.
+  // In the history of the rolled-back nodes, all other nodes count as stopped from now on.
   for (std::size_t i = 0; i < cluster_.size(); ++i) other_->invariants.stopped(cluster_.id_at(i));
   for (const auto& [id, copy] : copies_) other_->invariants.watch(id, &copy.model);
 }
@@ -41,7 +42,8 @@ void SetBack::grow() {
   SimulatedNode* const leader = cluster_.leader();
   if (leader == nullptr || cluster_.damaged() || cluster_.recovering()) return;
   const raft::Configuration& members = leader->core().configuration();
-  // The request is repeated once. The node may also have been added and removed again.
+  // If the previous new node is not a member, repeat the request to add it, but only once. That
+  // node may also have been added and then removed again.
   const NodeId waiting = std::exchange(newcomer_, NodeId());
   if (waiting && !members.contains(waiting)) return cluster_.change_members(true, waiting);
   if (members.members.size() >= 2 * (copies_.size() / 2 + 1) + 1) return;
@@ -52,9 +54,9 @@ void SetBack::grow() {
   cluster_.change_members(true, newcomer_);
 }
 
-// Chooses the nodes to roll back. The leader is usually included, because the others would
-// otherwise follow it without an election. A node that knew no members when the copies were made
-// cannot vote, like a node that lost its disk.
+// Chooses the nodes to roll back. The leader is usually included, because the rolled-back nodes
+// would otherwise follow it without an election. A node whose disk copy has an empty log is never
+// chosen, because it could not vote, like a node that lost its disk.
 std::vector<NodeId> SetBack::draw_nodes() {
   const SimulatedNode* const leader = cluster_.leader();
   std::vector<NodeId> nodes;
@@ -68,8 +70,8 @@ std::vector<NodeId> SetBack::draw_nodes() {
   return nodes;
 }
 
-// Returns true if these nodes were a quorum when the copies were made. Nodes without any record are
-// not a cluster yet.
+// Returns whether these nodes were a quorum when the disk copies were made. Returns false if the
+// log had no records then, because the nodes were not a cluster yet.
 bool SetBack::may_go_on(const std::vector<NodeId>& nodes) {
   if (other_->oracle.records() == 0) return false;
   return raft::has_quorum(other_->oracle.configuration(),
@@ -109,7 +111,8 @@ bool SetBack::begin() {
   if (nodes_.empty()) return false;
   const bool has_lost_writes = world_.oracle.has_own_client_write(other_->oracle);
   const bool apart = has_lost_writes && may_go_on(nodes_) && (grows_ || random_.chance(75));
-  // A single voter continues before it can hear from any other node.
+  // Skip the rollback if the sides are to stay connected but the copy has a single voter. Such a
+  // voter would continue before it could hear from any other node.
   if (!apart && other_->oracle.configuration().voter_count() == 1) return false;
   others_go_on_ = !apart || raft::has_quorum(members, is_left);
   for (const NodeId id : nodes_) {
@@ -153,7 +156,8 @@ void SetBack::check_answers() {
                       fmt::format("node {} answers although a fork is undecided", id.value()));
 }
 
-// With clients, the sides meet only after one has written, so that the outcome is known.
+// Returns whether the rolled-back nodes have diverged from the others. If clients are writing, this
+// requires a client write on the rolled-back side, so that the expected outcome is known.
 bool SetBack::has_gone_on() const {
   return has_clients_ ? other_->oracle.has_own_client_write(world_.oracle)
                       : other_->oracle.has_own_record(world_.oracle);
@@ -174,9 +178,11 @@ SetBack::Outcome SetBack::advance() {
   switch (stage_) {
     case Stage::apart:
       if (!has_gone_on()) {
-        // Random commands can all be refused, or go to nodes that are not members.
+        // After 15 seconds, force a write to the rolled-back nodes. The random commands may all
+        // have been refused, or sent to nodes that are not members.
         if (world_.now >= stage_began_ + 15 * second) workload_.insist_on(nodes_);
-        if (world_.now < stage_began_ + 35 * second) return Outcome::under_way;  // also a power cut
+        // The limit of 35 seconds also leaves time for a power cut.
+        if (world_.now < stage_began_ + 35 * second) return Outcome::under_way;
         throw Violation("liveness", "nodes that were set back are a quorum, and do nothing");
       }
       meet();

@@ -1,7 +1,8 @@
-// After many runs have recovered, some machines are rolled back to disk copies from one moment. If
-// they reach an up-to-date node at once, nothing is lost and every invariant holds. If they first
-// continue on their own, there are two histories, each with its own invariants. These invariants
-// apply once the two sides have met:
+// Simulates a rollback to old disk snapshots. In many runs, after the cluster has recovered, some
+// machines are rolled back to disk copies that were all made at the same moment. If these machines
+// reach an up-to-date node at once, nothing is lost and every invariant holds. If they first
+// continue on their own, the logs diverge (a fork), and each side is checked separately. This
+// invariant applies once the two sides are connected again:
 //
 //   one_history_answers   no node that was rolled back gives clients a current response, even after
 //                         these nodes restart among themselves. If the fork is undecided, no other
@@ -22,13 +23,13 @@ class SetBack {
  public:
   SetBack(NodeWorld& world, NodeCluster& cluster, NodeWorkload& workload, std::uint64_t seed);
 
-  // Call this once a second while faults are injected. It makes the disk copies at the planned
-  // time.
+  // Makes the disk copies at the planned time. Call this once a second while faults are injected.
   void operate();
   // Rolls machines back. Returns false if this run has no rollback.
   bool begin();
   enum class Outcome : std::uint8_t { under_way, all_come_back, nobody_answers };
-  // Call this often after begin(). With all_come_back, the cluster must converge.
+  // Advances the scenario. Call this often after begin(). If it returns all_come_back, the cluster
+  // must converge.
   Outcome advance();
 
  private:
@@ -48,16 +49,20 @@ class SetBack {
   NodeCluster& cluster_;
   NodeWorkload& workload_;
   base::Random random_;
-  Time copy_at_ = 0;  // when to make the copies; 0 if they are already made or not planned
+  // The time at which to make the disk copies, or 0 if they are already made or not planned.
+  Time copy_at_ = 0;
   std::map<raft::NodeId, DiskCopy> copies_;
-  OtherHistory* other_ = nullptr;    // the history at the time of the copies
+  // The invariants and the oracle for the rolled-back nodes, as of the time of the disk copies.
+  OtherHistory* other_ = nullptr;
   std::vector<raft::NodeId> nodes_;  // the nodes that were rolled back
-  bool grows_ = false;               // members are added after the copies were made
+  // True if members are added after the disk copies were made.
+  bool grows_ = false;
   raft::NodeId newcomer_;
   bool others_go_on_ = false;
-  // The other nodes restart, and so forget which records they have seen.
+  // True if the other nodes restart, which makes them forget which records they have seen.
   bool others_forget_ = false;
-  bool has_clients_ = false;    // clients write while the two sides are apart
+  // True if clients write while the two sides are separated.
+  bool has_clients_ = false;
   bool is_undecided_ = false;
   Stage stage_ = Stage::apart;
   Time stage_began_ = 0, stage_ends_ = 0;

@@ -14,7 +14,8 @@ namespace {
 constexpr Time script_poll_interval = 10 * millisecond;
 constexpr Time script_compaction_interval = 250 * millisecond;
 constexpr Time script_time_max = 15 * second;
-// Two scripts wait until the leader gives up a transfer, which takes up to a minute in some seeds.
+// Two scripts wait until the leader abandons a snapshot transfer, which takes up to a minute with
+// some seeds. This is the longest such timeout that the scripts wait for.
 constexpr Time script_give_up_max = 30 * second;
 
 bool waits_for_give_up(SnapshotScript script) {
@@ -80,7 +81,7 @@ void SnapshotFaults::begin(SnapshotScript script) {
     case SnapshotScript::second_snapshot: script_second_snapshot(); break;
     case SnapshotScript::lost_acknowledgement: script_lost_acknowledgement(); break;
   }
-  // The next script starts with a receiver that has caught up.
+  // Let the receiver catch up before the next script starts.
   steps_.then([this] {
     drops_ = nullptr;
     scene_.receiver_last = world_.invariants.committed_last();
@@ -89,7 +90,8 @@ void SnapshotFaults::begin(SnapshotScript script) {
   steps_.wait(500 * millisecond);
 }
 
-// The other members must be a quorum without the receiver.
+// Chooses the leader and the snapshot receiver for a script. The other members must form a quorum
+// without the receiver.
 bool SnapshotFaults::choose_nodes(SnapshotScript script) {
   SimulatedNode* const lead = cluster_.leader();
   if (lead == nullptr) return false;
@@ -132,7 +134,8 @@ void SnapshotFaults::isolate_receiver() {
   };
 }
 
-// These commands take an entry each and change nothing. The oracle checks how each of them fails.
+// Proposes `count` commands that each add a log entry but change nothing. The oracle checks the
+// error that each command returns.
 void SnapshotFaults::write(unsigned count) {
   if (leader().paused_until > world_.now) return;
   const ipam::Command command{"client", ipam::DeleteNetwork{ipam::NetworkId(1'000'000)}};
@@ -169,7 +172,8 @@ bool SnapshotFaults::acknowledges_install(const InFlight& in_flight) const {
 
 // ---- scripts ----
 
-// The receiver is still isolated after these steps, and needs a snapshot.
+// Appends steps that make the receiver fall so far behind that it needs a snapshot. The receiver is
+// still isolated afterward.
 void SnapshotFaults::leave_receiver_behind() {
   steps_.then([this] {
     isolate_receiver();
@@ -212,7 +216,8 @@ void SnapshotFaults::script_entries_during_install() {
   steps_.until([this] { return receiver().is_installing(); });
   steps_.then([this] {
     scene_.needs_same_leader = false;
-    leader().transfer_leader(NodeId());  // to the voter that has most of the log
+    // Without a target, leadership goes to the voter with the most complete log.
+    leader().transfer_leader(NodeId());
   });
 }
 
@@ -237,7 +242,8 @@ void SnapshotFaults::script_late_messages() {
   });
   steps_.wait(200 * millisecond);
   leave_receiver_behind();
-  // The next transfer makes no progress until the old acknowledgement has arrived.
+  // Drop the chunks of the next snapshot transfer until the acknowledgement of the previous
+  // transfer has arrived.
   steps_.then([this] {
     drops_ = [this](const InFlight& in_flight) {
       if (scene_.chunk && acknowledges_install(in_flight) && can_continue())

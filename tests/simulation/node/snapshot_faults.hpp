@@ -14,12 +14,14 @@
 namespace simulation {
 
 enum class SnapshotScript : std::uint8_t {
-  // A leader is cut off with pending proposals and a long uncommitted tail, and gets a snapshot.
+  // A leader is isolated while it has pending proposals and many uncommitted entries. It later
+  // receives a snapshot.
   deposed_leader,
-  // Leadership moves during a slow installation, so the new leader's first entry arrives in it.
+  // Leadership moves during a slow snapshot installation, so the new leader's first entry arrives
+  // before the installation ends.
   entries_during_install,
-  // Messages of a finished transfer arrive again: the snapshot after later entries were applied,
-  // and its acknowledgement during the next transfer.
+  // Messages of a finished transfer are delivered again. The snapshot arrives after later entries
+  // were applied, and its acknowledgement arrives during the next transfer.
   late_messages,
   // An installation starts so late that the leader is already sending a newer snapshot.
   second_snapshot,
@@ -29,10 +31,11 @@ enum class SnapshotScript : std::uint8_t {
 
 class SnapshotFaults {
  public:
-  // The world and the cluster outlive this object.
+  // `world` and `cluster` must outlive this object.
   SnapshotFaults(NodeWorld& world, NodeCluster& cluster) : world_(world), cluster_(cluster) {}
 
-  // Starts a random script among the other faults, unless one is running.
+  // Starts a random script while other faults are active. It does nothing if a script is already
+  // running.
   void begin_one(base::Random& random);
   // Runs the scripts one after the other in a healthy cluster, where they nearly always succeed.
   void begin_series();
@@ -45,7 +48,8 @@ class SnapshotFaults {
   bool drops(const InFlight& in_flight) { return drops_ && drops_(in_flight); }
 
  private:
-  // What a script knows. It ends early if one of its two nodes stops or restarts.
+  // The state of the running script. A script ends early if its leader or its receiver stops or
+  // restarts.
   struct Scene {
     raft::NodeId leader;
     raft::NodeId receiver;  // the receiver of the snapshot
@@ -55,7 +59,8 @@ class SnapshotFaults {
     bool needs_same_leader = true;
     Time deadline = 0;
     Time next_compaction = 0;
-    raft::Index receiver_last;  // the receiver has no entry beyond this one
+    // The receiver's log has no entry after this index.
+    raft::Index receiver_last;
     std::optional<InFlight> chunk;
     std::optional<InFlight> install;
     std::optional<InFlight> acknowledgement;
@@ -76,7 +81,7 @@ class SnapshotFaults {
   void script_second_snapshot();
   void script_lost_acknowledgement();
 
-  // Steps call these functions.
+  // These helper functions are called from within steps.
   SimulatedNode& leader() { return cluster_.node(scene_.leader); }
   SimulatedNode& receiver() { return cluster_.node(scene_.receiver); }
   void isolate_receiver();

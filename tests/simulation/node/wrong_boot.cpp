@@ -33,8 +33,8 @@ void WrongBoot::check_date() {
 
 bool WrongBoot::advance() {
   if (world_.now < stage_ends_) return false;
-  // The uptime is set to nearly ten minutes, so a smaller error would put the last write after the
-  // boot.
+  // The clock errors are all larger than ten minutes, because the uptime is set to nearly ten
+  // minutes. With a smaller error, the last write would appear to have happened after the boot.
   constexpr std::int64_t wrong_ms[] = {1'200'000, 7'200'000, 864'000'000};
   constexpr std::int64_t guard_left_ms = 8000;
   switch (stage_) {

@@ -1,6 +1,7 @@
-"""Allocates, edits and releases an address with pynetbox and the token of an allocator.
+"""Allocates, edits and releases an address with pynetbox, using a token with the allocator role.
 
-The arguments are the URL, the token, a prefix that its grant covers, and one that it does not.
+The arguments are the URL, the token, a prefix that the token's grant covers, and a prefix that the
+grant does not cover.
 """
 import sys
 

@@ -40,7 +40,8 @@ expect.assertIsNone(addresses.get(address.id))
 expect.assertTrue(addresses.filter(parent='10.0.1.0/24').delete())
 expect.assertEqual(addresses.count(parent='10.0.0.0/16'), 1200 - 256)
 
-# save() sends all custom fields if one has changed, including any copies of the tenant and VLAN.
+# If one custom field has changed, pynetbox's save() sends all of them. That includes the custom
+# fields in which ipam repeats the tenant and the VLAN.
 prefix.update({'tenant': netbox.tenancy.tenants.create(name='Acme', slug='acme').id,
                'vlan': netbox.ipam.vlans.create(name='web', vid=10).id})
 prefix = prefixes.get(prefix.id)
