@@ -26,7 +26,7 @@ IMPORT_SECONDS_MAX = 600
 
 
 def in_parallel(nodes: list[Node], count: int, send: Callable[[Client, int], None]) -> None:
-    """Calls `send` with the numbers below `count`, over connections to the nodes in turn."""
+    """Calls `send` for each number below `count`, on connections spread over the nodes."""
     def run(connection: int) -> None:
         with nodes[connection % len(nodes)].connected() as client:
             for number in range(connection, count, CONNECTIONS):
@@ -87,7 +87,7 @@ def import_files(env: Environment, node: Node) -> None:
 
 
 def stop(cluster: Cluster) -> None:
-    """A process writes its profile only if it ends normally."""
+    """Stops all nodes cleanly, because a process writes its profile only on a normal exit."""
     for node in cluster.nodes:
         check_equal(node.process.stop(), 0, f'the exit code of node {node.id}')
 

@@ -1,4 +1,5 @@
-// Draws random commands about VLANs and labels. The few names and VIDs collide often.
+// Generates random commands for VLANs and labels. They use only a few names and VIDs, so that
+// collisions are frequent.
 #pragma once
 
 #include <array>
@@ -25,8 +26,8 @@ inline ipam::Metadata random_label_metadata(base::Random& random) {
   return metadata;
 }
 
-// Returns a random command that exists in the first command version too and that changes which
-// label names are in use.
+// Returns a random command that changes which label names are in use. It uses only kinds of
+// commands that already exist in CommandVersion 1.
 inline ipam::CommandBody random_use_of_names(base::Random& random, const ipam::Counters& counters) {
   const ipam::Metadata metadata = random_label_metadata(random);
   const ipam::MetadataPatch patch{random.chance(70), {metadata.begin(), metadata.end()}};
@@ -44,7 +45,7 @@ inline ipam::CommandBody random_use_of_names(base::Random& random, const ipam::C
 
 inline ipam::CommandBody random_catalog_command(base::Random& random,
                                                 const ipam::Counters& counters) {
-  // Recent ids are more likely to exist.
+  // Choose among the most recent ids, because their objects are more likely to still exist.
   const auto recent = [&](std::uint64_t next) { return next - random.below(std::min(next, 12UL)); };
   const ipam::VlanId vlan(recent(counters.next_vlan));
   const ipam::LabelId label(recent(counters.next_label));

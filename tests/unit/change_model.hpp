@@ -1,5 +1,6 @@
-// Answers the queries about what a revision changed from a plain list of all versions. state.db is
-// compared with this model, and the tests of the API use it in place of state.db.
+// A simple model that reports what each revision changed, using a plain list of all object
+// versions. The tests of state.db compare their results with this model, and the API tests use it
+// in place of state.db.
 #pragma once
 
 #include <map>

@@ -1,4 +1,5 @@
-// Random commands for observations, for the model test, the tests of state.db and the simulation.
+// Generates random commands for observations. The model test, the state.db tests and the simulation
+// use them.
 #pragma once
 
 #include "base/random.hpp"
@@ -6,8 +7,9 @@
 
 namespace unit {
 
-// The sightings are mostly at the start of the network, where allocation looks first. Their days
-// are around today and around the limit of 30 days.
+// Returns a random command for observations in this network. Most sightings are at the start of the
+// network, where allocation looks first. Their dates are close to today or close to the 30-day
+// limit.
 inline ipam::CommandBody random_observation_command(base::Random& random,
                                                     const ipam::Network& network,
                                                     ipam::TimeMs now) {

@@ -28,7 +28,8 @@ Number rounds(Number all) {
   return is_short ? all / 10 : all;
 }
 
-// Simulated clusters are the purpose of a short run, so only a sanitizer reduces their number.
+// Returns how many clusters to simulate. Only a sanitizer reduces the number, because the simulated
+// clusters are the main purpose of a short run.
 template <class Number>
 constexpr Number of_clusters(Number all) {
   return is_sanitized ? all / 10 : all;

@@ -12,8 +12,8 @@ namespace unit {
 
 class StoredOutcomes {
  public:
-  // Records the outcomes in the changes, and fills in the stored outcome if the command is a retry.
-  // It throws if that outcome has been removed.
+  // Stores the outcomes that the applied changes contain. If the command is a retry, it fills in
+  // the stored outcome, and throws if that outcome has been removed.
   ipam::Applied complete(ipam::Applied applied) {
     for (const ipam::Change& change : applied.changes) {
       if (const auto* stored = std::get_if<ipam::KeyStored>(&change))

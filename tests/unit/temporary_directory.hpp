@@ -1,4 +1,4 @@
-// A new, empty directory for one test. It is removed with its contents when the object ends.
+// A new, empty directory for one test. The destructor removes the directory and its contents.
 #pragma once
 
 #include <cerrno>

@@ -16,7 +16,7 @@ PRIMITIVES = {'string': 'string', 'integer': 'number', 'number': 'number', 'bool
 
 
 def object_type(schema: dict) -> str:
-    """Returns the type of an object with fixed properties, or else that of a map."""
+    """Returns the TypeScript type of an object schema, which has fixed properties or is a map."""
     required = schema.get('required', [])
     members = [f'{json.dumps(name)}{"" if name in required else "?"}: {type_of(member)}'
                for name, member in schema.get('properties', {}).items()]
@@ -44,7 +44,7 @@ def type_of(schema: dict) -> str:
 
 
 def declarations(url: str) -> str:
-    """Returns the text of a file that belongs into the same folder as the modules."""
+    """Returns the text of the declaration file, which must be saved next to the modules."""
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     with opener.open(f'{url}/api/v1/openapi.json', timeout=30) as response:
         schemas = json.load(response)['components']['schemas']

@@ -48,7 +48,7 @@ GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSe
 
 
 def install(env, packages=PACKAGES):
-    """Returns an empty string, or the reason why a tool is missing."""
+    """Installs the npm tools. Returns an empty string, or the reason why a tool is missing."""
     for program in ('npm', 'chromium'):
         if not shutil.which(program):
             return f'{program} is not installed; run scripts/setup.sh test'
@@ -62,7 +62,10 @@ def install(env, packages=PACKAGES):
 
 
 def way(node, nodes, pages, **signed_in):
-    """Describes one way to sign in to a cluster. `pages` has the web UI's address at each node."""
+    """Returns the URLs, credentials and nodes that the browser needs to use a cluster.
+
+    `pages` maps each node's ID to the URL of its web UI.
+    """
     return {'url': pages[node.id], 'api': f'http://127.0.0.1:{node.http_port}', **signed_in,
             'nodes': {one.id: {'url': pages[one.id], 'pid': one.process.popen.pid,
                                'command': one.process.popen.args, 'variables': one.variables}
@@ -76,14 +79,17 @@ def start_open(env, name='none'):
 
 
 def start_disposable(env):
-    """A cluster whose nodes are killed, and a server that stays empty."""
+    """Starts a cluster whose nodes the tests kill, and a standalone server that stays empty."""
     _, client = standalone.start_server(env, '--db', env.path('empty'))
     url = f'http://127.0.0.1:{client.port}'
     return {**start_open(env, 'outage'), 'empty': {'url': url, 'api': url}}
 
 
 def grow_network(env, directory):
-    """Allocates ten addresses on each of the last days. Returns false without libfaketime."""
+    """Allocates ten addresses on each of the past five days.
+
+    Returns False if libfaketime is not installed.
+    """
     try:
         preload = leases.preload_of_faketime()
     except harness.Skip as reason:
@@ -98,9 +104,9 @@ def grow_network(env, directory):
 
 
 def start_standalone(env):
-    """Two standalone servers for the everyday tasks. The second has a week of history.
+    """Starts two standalone servers for the everyday tasks, and one with the demo data.
 
-    A third server is the demo, which the picture in the README shows.
+    The second server has a week of history. The picture in the README shows the demo server.
     """
     ways = {}
     has_growth = grow_network(env, env.path('migration'))
@@ -120,7 +126,7 @@ def write_workbook(env):
 
 
 def start_guarded(env):
-    """Three nodes that require a token or a proxy's user, with the web UI below /ipam/."""
+    """Starts three nodes that require a token or proxy sign-in, with the web UI at /ipam/."""
     cluster, follower = sign_in.start_guarded_cluster(env, 'netops=admin')
     tokens = {role: json.loads(env.ipam('token', 'create', role, '--role', role, '--db',
                                         follower.directory, '--output', 'json').stdout)['secret']
@@ -144,7 +150,7 @@ def choose_parts(arguments):
     names = [name for name in arguments.parts.split(',') if name != 'lint'] \
         if arguments.parts else list(ways)
     chosen = {name: ways.get(name, 'demo' if name == 'picture' else 'none') for name in names}
-    # The other parts need a server of their own, so --sign-in does not move them.
+    # --sign-in overrides only these three servers. The other parts need their own special server.
     return {name: arguments.sign_in if arguments.sign_in and way in ('none', 'token', 'proxy')
             else way for name, way in chosen.items()}
 

@@ -35,7 +35,10 @@ def wait_for_port(process: Process, port: int) -> None:
 
 
 def start_oidc_provider(env: Environment, port: int, public_url: str) -> None:
-    """Serves HTTPS with web.pem and web.key. The npm package must already be installed."""
+    """Starts oidc-provider, which serves HTTPS with web.pem and web.key.
+
+    The npm package must already be installed.
+    """
     people = [('alice', 'alice', ['staff', 'netops']), ('bob', 'bob', []),
               ('mallory', MARKUP, ['netops']), ('eve', 'eve', [MARKUP])]
     write(env, 'settings.json', json.dumps({
@@ -49,7 +52,10 @@ def start_oidc_provider(env: Environment, port: int, public_url: str) -> None:
 
 
 def start_openldap(env: Environment) -> str:
-    """Returns the URL. alice is in netops only through the nested group routers."""
+    """Starts OpenLDAP and returns its URL.
+
+    alice is in the group netops only through the nested group routers.
+    """
     os.mkdir(env.path('ldap'))
     schemas = [f'include /etc/ldap/schema/{name}.schema'
                for name in ('core', 'cosine', 'inetorgperson')]
@@ -63,7 +69,8 @@ def start_openldap(env: Environment) -> str:
     entries += [f'dn: cn={group},{BASE}\nobjectClass: groupOfNames\ncn: {group}\n'
                 f'member: {member},{BASE}\n'
                 for group, member in (('routers', 'uid=alice'), ('netops', 'cn=routers'))]
-    # Ubuntu's AppArmor profile confines /usr/sbin/slapd to the system's folders, but not a copy.
+    # Run a copy of slapd, because Ubuntu's AppArmor profile confines /usr/sbin/slapd to system
+    # folders.
     slapd = shutil.copy(need('slapd'), env.directory)
     env.run([slapd, '-T', 'add', '-f', config, '-l', write(env, 'people.ldif', '\n'.join(entries))])
     port = free_port()
@@ -102,7 +109,10 @@ def need_lemonldap() -> None:
 
 
 def start_lemonldap(env: Environment, port: int, issuer: str, public_url: str) -> None:
-    """Serves plain HTTP on `port`, one request at a time. A proxy at `issuer` must add TLS."""
+    """Starts LemonLDAP::NG, which serves plain HTTP on `port`, one request at a time.
+
+    A proxy at the URL `issuer` must add TLS.
+    """
     for name in ('settings', 'sessions', 'locks'):
         os.makedirs(env.path('lemonldap', name))
     storage = {'Directory': env.path('lemonldap/sessions'),

@@ -26,7 +26,7 @@ BROWSER_SECONDS_MAX = 300
 
 
 class Site:
-    """A cluster with its balancer and the address of its provider."""
+    """A cluster, its load balancer and the address of its OpenID provider."""
 
     def __init__(self, env: Environment, name: str) -> None:
         self.env, self.name = env, name
@@ -50,12 +50,17 @@ class Site:
                 'token': token['secret'], 'issuer': self.issuer}
 
     def balancer(self) -> list[str]:
-        """The sign-in routes take their own turns, so two successive steps reach two nodes."""
+        """Returns the HAProxy configuration for this cluster.
+
+        The sign-in routes have their own round-robin backend, so that two successive steps of a
+        sign-in reach different nodes.
+        """
         servers = [f'server node{node.id} 127.0.0.1:{node.http_port}'
                    for node in self.cluster.nodes]
         return [f'listen {self.name}', f'bind 127.0.0.1:{self.port} ssl crt both.pem',
                 'http-response set-header X-Node %s',
-                # A page of another origin sees only the status, so this reports a missing cookie.
+                # Report a missing cookie with status 418, because a page of another origin can see
+                # only the status.
                 'http-request return status 418 if METH_POST { hdr(sec-fetch-site) same-site } '
                 '!{ req.cook(__Host-ipam-session) -m found }',
                 f'use_backend {self.name}-sign-in if {{ path_beg /api/v1/sign-in }}', *servers,
@@ -63,7 +68,10 @@ class Site:
 
 
 def start_haproxy(env: Environment, sites: list[Site], other_port: int, portal_port: int) -> None:
-    """Also serves a page of another origin, and adds TLS to LemonLDAP::NG at the last site."""
+    """Starts HAProxy as the load balancer of all sites.
+
+    It also serves a page of another origin, and adds TLS to LemonLDAP::NG for the last site.
+    """
     config = providers.write(env, 'haproxy.cfg', '\n'.join([
         'global', 'maxconn 200', 'nbthread 1',
         'defaults', 'mode http', 'balance roundrobin', 'option http-server-close',
@@ -88,7 +96,7 @@ def write_secrets(env: Environment) -> None:
 
 
 def start_servers(env: Environment, sites: list[Site]) -> None:
-    """Starts everything at once, and describes it in servers.json."""
+    """Starts all servers in parallel, and describes them in servers.json."""
     need('haproxy')
     providers.need_lemonldap()
     write_secrets(env)

@@ -58,7 +58,10 @@ def start(env, name, command, port):
 
 
 def start_provider(env, host):
-    """Returns the issuer URL. Its host name differs from ipam's, so the sign-in is cross-site."""
+    """Starts the OpenID provider and returns its issuer URL.
+
+    The provider's host name differs from ipam's, so the sign-in is cross-site.
+    """
     port = free_port()
     issuer = f'https://localhost:{port}'
     with open(env.path('settings.json'), 'w', encoding='utf-8') as file:

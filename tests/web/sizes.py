@@ -16,11 +16,13 @@ from performance import scale
 
 RECORDS = 10_000_000
 NETWORKS = 1_000_000
-WIDE, WIDE_NETWORKS = '12.0.0.0/8', 100_000  # the /26 of one network, and the /28 of another
+# WIDE is a network with WIDE_NETWORKS direct /26 subnets. The remaining networks are /28 subnets of
+# 13.0.0.0/8.
+WIDE, WIDE_NETWORKS = '12.0.0.0/8', 100_000
 
 
 def blocks(first_octet, count, length):
-    """Returns this many blocks of one prefix length, from the start of a /8."""
+    """Yields `count` consecutive CIDRs of one prefix length, from the start of a /8."""
     for i in range(count):
         value = (first_octet << 24) + (i << (32 - length))
         yield f'{value >> 24}.{value >> 16 & 255}.{value >> 8 & 255}.{value & 255}/{length}\n'

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Compares the time of an ADD of ipam-cni with that of host-local. Use a release build.
+"""Compares the time of a CNI ADD call in ipam-cni and in host-local. Use a release build.
 
-ipam is a cluster of three nodes on loopback, and the plugin's first server is the leader or a
-follower. The calls alternate, and each time includes the start of the process. The network of
-host-local is always empty, because host-local reads every address file for each ADD. The run fails
-if the median of ipam-cni is more than twice that of host-local.
+ipam runs as a cluster of three nodes on loopback. The plugin's first server is either the leader or
+a follower. Calls to the two plugins alternate, and each measurement includes the start of the
+process. The network of host-local is always empty, because host-local reads every address file for
+each ADD. The run fails if the median of ipam-cni is more than twice that of host-local.
 """
 import argparse
 import json
@@ -25,7 +25,7 @@ BATCH = 1000
 
 
 def add_milliseconds(runtime: Runtime, container: str) -> float:
-    """Measures an ADD, and then undoes it."""
+    """Returns the duration of one ADD call, and releases the address afterwards."""
     text, variables = json.dumps(runtime.config).encode(), runtime.variables('ADD', container)
     start = time.monotonic()
     subprocess.run([runtime.program], input=text, env=variables, check=True, stdout=subprocess.PIPE)

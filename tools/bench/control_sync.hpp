@@ -1,5 +1,5 @@
-// Times small disk syncs on a thread of its own while a benchmark runs. They do not involve ipam,
-// so a latency spike that coincides with a slow control sync points to the disk.
+// Measures small disk syncs on a separate thread while a benchmark runs. These syncs do not involve
+// ipam. If they are slow during a latency spike, the disk probably caused the spike.
 #pragma once
 
 #include <future>

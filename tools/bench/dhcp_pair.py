@@ -23,7 +23,7 @@ PAUSE_SECONDS = 0.3  # The client waits this long between two requests.
 
 
 def leases_in_another_subnet(env: Any, count: int) -> str:
-    """Adds a subnet that no client uses, and returns a lease file with that many of its leases."""
+    """Adds a subnet that no client uses, and returns a lease file that fills it with leases."""
     network = ipaddress.ip_network('10.80.0.0/14')
     env.ipam('network', 'add', str(network), '-t', 'dhcp')
     expiry = int(time.time()) + 7200

@@ -44,7 +44,7 @@ def start_ipam(env: Environment, hosts: dict[str, str]) -> Client:
 
 
 def first_pass_seconds(env: Environment, tool: str, port: int, hosts: dict[str, str]) -> float:
-    """Fills an empty zone of a new BIND process, and checks the result."""
+    """Returns the seconds that `tool` needs to fill an empty BIND zone, and checks the result."""
     dns = Bind(env, {FORWARD: ''}).start()
     if tool == 'ipam':
         command = ['./ipam', *Sync(dns, port).arguments('--once')]
@@ -79,7 +79,10 @@ def compare_first_pass(env: Environment, count: int, rounds: int) -> bool:
 
 
 def resolves(port: int, host: str) -> bool:
-    """Sends the query directly, because starting dig takes longer than most updates."""
+    """Queries the DNS server for the host directly over UDP.
+
+    dig is not used, because starting it takes longer than most updates.
+    """
     name = b''.join(bytes([len(label)]) + label.encode()
                     for label in f'{host}.{FORWARD}.'.split('.'))
     with socket.socket(type=socket.SOCK_DGRAM) as udp:
@@ -91,7 +94,10 @@ def resolves(port: int, host: str) -> bool:
 
 
 def change_seconds(client: Client, dns_port: int, count: int) -> list[float]:
-    """Allocates, renames and releases in turn. Each time includes the request to ipam."""
+    """Measures how soon DNS shows an allocation, a rename and a release, in rotation.
+
+    Each measurement includes the request to ipam.
+    """
     times, path = [], ''
     for number in range(count):
         kind, name = number % 3, f'change{number}'
@@ -118,7 +124,7 @@ def peak_bytes(process: Process) -> int:
 
 
 def measure_following(env: Environment, count: int, changes: int, interval: int) -> bool:
-    """Measures a process that fills both zones, and then one that finds them filled."""
+    """Measures a sync process that fills both zones, and then a second one with nothing to do."""
     client = start_ipam(env, hosts_of(count))
     dns = Bind(env).start()
     sync = Sync(dns, client.port)

@@ -1,5 +1,6 @@
-// `bench filters`: how long the first page of a filtered list takes in a large address plan, and
-// how much memory tags add to an allocation. It runs the API on a state machine, without a server.
+// `bench filters` measures how long the first page of a filtered list takes in a large address
+// plan. It also measures how much memory tags add to an allocation. It runs the API directly on a
+// state machine, without a server.
 #include <fmt/format.h>
 #include <malloc.h>
 
@@ -112,8 +113,9 @@ void measure_tag_memory(std::uint64_t records) {
   }
 }
 
-// The networks of a site have consecutive ids, and so do their allocations. The last network has
-// a site and a VLAN of its own. Every tenth allocation has a MAC address.
+// Creates the networks and allocations. The networks of a site have consecutive ids, and so do
+// their allocations. The last network has its own site and VLAN. Every tenth allocation has a MAC
+// address.
 void fill_filter_plan(FilterPlan& plan, std::uint64_t networks, std::uint64_t records) {
   for (std::uint64_t i = 0; i < networks; ++i) {
     const bool is_last = i + 1 == networks;

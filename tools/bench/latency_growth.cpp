@@ -1,5 +1,4 @@
-// `bench growth`: the latency of one allocation as a cluster gains allocations or networks.
-//
+// `bench growth` measures the latency of one allocation as a cluster gains allocations or networks.
 // Filling a cluster takes minutes, and the speed of a machine can drift by half in that time. Each
 // size is therefore compared with a small reference cluster in alternating rounds.
 #include <fmt/format.h>
@@ -72,7 +71,8 @@ std::vector<double> compare(const Settings& settings, Report& report, const std:
   return increases;
 }
 
-// Returns the result of compare() at the largest size, or nothing if --records is too small.
+// Fills a cluster with allocations in stages. Returns the result of compare() at the largest size,
+// or an empty vector if --records is too small.
 std::vector<double> grow_allocations(const Settings& settings, Report& report) {
   ProbedCluster grown(settings), reference(settings);
   fill(reference.bed, reference_allocations);
@@ -86,7 +86,8 @@ std::vector<double> grow_allocations(const Settings& settings, Report& report) {
   return increases;
 }
 
-// Returns the result of compare() at the largest size. The reference has one network.
+// Fills a cluster with networks in stages, and returns the result of compare() at the largest size.
+// The reference cluster has one network.
 std::vector<double> grow_networks(const Settings& settings, Report& report) {
   ProbedCluster grown(settings), reference(settings);
   std::vector<double> increases = compare(settings, report, "networks", 1, grown, reference);

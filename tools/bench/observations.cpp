@@ -19,7 +19,7 @@ class ObservedNetwork {
  public:
   ObservedNetwork() { apply({.body = ipam::CreateNetwork{prefix_, {}, {}}}); }
 
-  // Reports a host with a MAC address on every `step`th address.
+  // Records `count` observed hosts with MAC addresses, `step` addresses apart.
   void observe(std::uint64_t count, std::uint64_t step) {
     for (std::uint64_t done = 0; done < count;) {
       ipam::Observe report;

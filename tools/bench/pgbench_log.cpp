@@ -18,7 +18,8 @@ LoadResult read_pgbench_log(std::istream& log, std::chrono::milliseconds warm_up
   for (std::string line; std::getline(log, line);) {
     fields.clear();
     fields.str(line);
-    std::int64_t unused = 0;  // The numbers of the client, the transaction and the script.
+    // Receives the client, transaction and script numbers, which are not needed.
+    std::int64_t unused = 0;
     std::int64_t latency_us = 0;
     std::int64_t end_seconds = 0;
     std::int64_t end_us = 0;

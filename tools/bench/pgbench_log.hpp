@@ -1,4 +1,4 @@
-// Turns the per-transaction log of `pgbench --log` into the result that our load generator gives.
+// Converts the per-transaction log of `pgbench --log` into a LoadResult.
 #pragma once
 
 #include <chrono>

@@ -16,11 +16,11 @@ namespace bench {
 namespace {
 
 constexpr unsigned postgres_wait_seconds_max = 120;
-// Extra connections beyond the number of clients. They are needed because the backends of the
+// The number of connections that PostgreSQL allows in addition to the clients. The backends of the
 // previous round may still be exiting, and psql needs a connection too.
 constexpr std::size_t spare_connections = 20;
-// The time limit of pgbench includes the time to connect, so a run gets one extra second for every
-// this many connections.
+// The assumed rate at which pgbench opens connections. Its time limit includes the time to connect,
+// so each run is extended by clients / connections_per_second seconds.
 constexpr std::size_t connections_per_second = 100;
 
 constexpr const char* postgres_schema =
@@ -32,8 +32,8 @@ constexpr const char* postgres_insert =
     "INSERT INTO allocations VALUES ('10.0.0.0'::inet + nextval('host_numbers'),"
     " gen_random_uuid(), 'net-1', 'bench', now()) RETURNING address;\n";
 
-// Checkpoints and autovacuum would run during the rounds of other systems, so they are postponed.
-// This favors PostgreSQL.
+// The PostgreSQL settings. They postpone checkpoints and autovacuum, which would otherwise run
+// while other systems are measured. This favors PostgreSQL.
 constexpr const char* postgres_settings = R"(
 listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
@@ -59,7 +59,8 @@ std::string random_password() {
   return fmt::format("{:08x}{:08x}{:08x}{:08x}", device(), device(), device(), device());
 }
 
-// Creates the file if it does not exist, and makes it private to the PostgreSQL user.
+// Appends `text` to the file, and creates the file if necessary. Only the PostgreSQL user can read
+// the file.
 void append_private(const std::string& file, const std::string& text,
                     const std::optional<Account>& owner) {
   std::ofstream out(file, std::ios::app);

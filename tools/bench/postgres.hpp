@@ -15,8 +15,9 @@ namespace bench {
 
 class Postgres {
  public:
+  // Starts the servers and returns when all standbys are streaming. Throws on any failure.
   // `binaries` is the directory of initdb, postgres and pgbench. The data goes into a temporary
-  // directory under `parent`. Returns when all standbys are streaming, and throws on any failure.
+  // directory under `parent`.
   Postgres(std::string binaries, const std::string& parent, std::size_t nodes,
            std::size_t clients_max);
 
@@ -33,7 +34,8 @@ class Postgres {
   std::string query(const std::string& sql) const;
 
   const std::string binaries_;
-  const std::optional<Account> account_;  // PostgreSQL refuses to run as root.
+  // The user account that runs the servers, because PostgreSQL refuses to run as root.
+  const std::optional<Account> account_;
   const std::vector<std::uint16_t> ports_;
   const std::string password_;
   const Folder folder_;

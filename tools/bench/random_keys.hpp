@@ -1,5 +1,5 @@
-// Adds an Idempotency-Key header to the requests of another workload, as a client that may retry
-// does. The load generator sends a failed request again with the same key.
+// Wraps a workload and adds a random Idempotency-Key header to each request, to imitate a client
+// that retries. The load generator retries a failed request with the same key.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,7 @@ class WithRandomKeys : public Workload {
  private:
   Workload& inner_;
   std::mt19937_64 random_;
-  std::vector<std::string> requests_;  // The request in flight of each client.
+  std::vector<std::string> requests_;  // Each client's current request.
   std::uint64_t keys_count_ = 0;
 };
 

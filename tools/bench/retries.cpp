@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t retry_load_clients = 64;
 constexpr unsigned retry_response_seconds_max = 30;
-// A restart or a snapshot with millions of allocations takes a while.
+// The timeout for a restart or a snapshot transfer. Both are slow with millions of allocations.
 constexpr unsigned retry_recovery_seconds_max = 600;
 
 // One allocation with an idempotency key, and its original response.
@@ -26,7 +26,8 @@ class RetriedRequest {
     if (first_.status != 201) throw std::runtime_error("the first request failed: " + first_.body);
   }
 
-  // Retries the request on one node, and prints the response if it is not the original one.
+  // Retries the request on one node, and returns true if the node replays the original response.
+  // Any other response is printed.
   bool is_replayed_by(std::size_t node) const {
     const Answer retry = send(node);
     if (retry.is_replayed && retry.status == first_.status && retry.body == first_.body)
@@ -44,7 +45,8 @@ class RetriedRequest {
   }
 
  private:
-  // The request is repeated only while the node is unavailable, for example during an election.
+  // Sends the request to one node. It repeats the request only while the node is unavailable, for
+  // example during an election.
   Answer send(std::size_t node) const {
     Answer out;
     wait_until(fmt::format("a response from node {}", node + 1), retry_response_seconds_max, [&] {
@@ -60,7 +62,8 @@ class RetriedRequest {
   const Answer first_;
 };
 
-// Returns the seconds from the start of the processes until all nodes are ready.
+// Restarts all nodes, and returns the seconds from starting the processes until all nodes are
+// ready.
 double restart_all_nodes(IpamCluster& cluster) {
   for (std::size_t i = 0; i < cluster.size(); ++i) cluster.node(i).signal(SIGTERM);
   for (std::size_t i = 0; i < cluster.size(); ++i) cluster.node(i).wait();
@@ -71,8 +74,9 @@ double restart_all_nodes(IpamCluster& cluster) {
   return seconds_since(began);
 }
 
-// Adds a node and returns its index. Throws unless it installed a snapshot that includes the log
-// entry `index`, because the node would otherwise have learned the key from the log.
+// Adds a node and returns its position in the cluster. Throws unless the node installed a snapshot
+// that includes the log entry `index`. This ensures that the node got the idempotency key from the
+// snapshot and not from the log.
 std::size_t add_node_by_snapshot(IpamCluster& cluster, std::uint64_t index) {
   const std::uint64_t wanted = cluster.status(cluster.leader(), "commit_index");
   const std::size_t node = cluster.start_new();
@@ -132,7 +136,7 @@ void measure_retries(const Settings& settings, Report& report) {
   record("after a restart", request.is_replayed_by_all());
   const std::size_t node = add_node_by_snapshot(bed.ipam, index);
   const bool passed_as_follower = request.is_replayed_by(node);
-  // As the leader, the new node cannot rely on the data of any other node.
+  // Make the new node the leader, so that it must answer the retry from its own data.
   make_leader(bed.ipam, node);
   record("after a snapshot", passed_as_follower && request.is_replayed_by(node));
   if (!all_passed) throw std::runtime_error("a retry did not get the original response");

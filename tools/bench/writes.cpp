@@ -1,4 +1,4 @@
-// `bench writes`: durable writes of ipam, PostgreSQL and etcd in alternating rounds.
+// `bench writes` compares the durable writes of ipam, PostgreSQL and etcd in alternating rounds.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -53,8 +53,8 @@ class WriteComparison {
                 workload, {cluster, cluster.leader()});
       finish_background_work(cluster);
     };
-    // The run that goes first finds the cluster cold, so the runs with and without idempotency keys
-    // alternate in going first.
+    // Alternate between starting with and without idempotency keys, because the first run meets a
+    // cold cluster and is at a disadvantage.
     const auto rounds_of = [&](const Bed& bed, Workload& allocate, Rounds& keyed, Rounds& unkeyed) {
       WithRandomKeys with_keys(allocate, clients);
       const bool is_keyed_first = keyed.rates().size() % 2 == 0;

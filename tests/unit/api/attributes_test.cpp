@@ -1,4 +1,4 @@
-// Every row of the table of attributes works in every part of the API.
+// Tests that every attribute in the attribute table works in every part of the API.
 #include "ipam/model/attributes.hpp"
 
 #include <doctest/doctest.h>

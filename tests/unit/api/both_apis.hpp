@@ -1,4 +1,4 @@
-// Helpers for the tests that send requests to both our own API and NetBox's.
+// Helpers for the tests that send requests to both the native API and the NetBox-compatible API.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -13,7 +13,8 @@
 
 namespace api_test {
 
-// Routes the request by its path, as the server does, and collects a body that comes in pieces.
+// Sends the request to the API that its path belongs to, and returns the response. A streamed body
+// is collected into one string.
 inline http::Response send(World& world, const http::Request& request) {
   if (netbox::has_path(request.path))
     return netbox::translated(world.perform(netbox::route(request, api::Caller())));
@@ -38,8 +39,9 @@ T one_of(base::Random& random, std::initializer_list<T> choices) {
   return choices.begin()[random.below(choices.size())];
 }
 
-// Calls `run` with the seeds 1 to `count`. IPAM_TEST_SEED sets another first seed, and
-// IPAM_TEST_SEEDS another count. `program` is the command that runs the test.
+// Calls `run` with each seed from 1 to `count`. The environment variable IPAM_TEST_SEED overrides
+// the first seed, and IPAM_TEST_SEEDS overrides the count. `program` is the command that runs the
+// test.
 inline void for_each_seed(std::uint64_t count, const std::function<void(std::uint64_t)>& run,
                           const std::string& program = "build/tests/unit/api/test_api_model") {
   const auto setting = [](const char* name, std::uint64_t otherwise) -> std::uint64_t {

@@ -26,7 +26,7 @@ std::vector<TimedObject> timed_objects() {
           {"extras/tags", R"({"name":"prod"})"}};
 }
 
-// Returns the path of the new object.
+// Creates the object and returns its URL path.
 std::string create_timed(World& world, const TimedObject& object) {
   const http::Response response = send(world, post("/api/" + object.list + "/", object.body));
   REQUIRE_MESSAGE(response.status == 201, response.body);
@@ -56,7 +56,7 @@ TEST_CASE("last_updated advances with each edit and undo, and created stays") {
     world.now += 1000;
     describe_timed(world, path, "first");
     CHECK(shown_time(world, path, "last_updated") == world.now);
-    // The test's clock does not advance, but a client must still see that the object has changed.
+    // Each edit must increase `last_updated`, even though the test's clock does not advance.
     describe_timed(world, path, "second");
     const ipam::Revision second_edit = world.revision();
     CHECK(shown_time(world, path, "last_updated") == world.now + 1);

@@ -1,5 +1,5 @@
-// Tests that an import with on_conflict=update keeps the values that a person entered, if the file
-// has only a DHCP lease or a value that the file reader generated.
+// Tests that an import with on_conflict=update keeps the values that a person entered. Neither a
+// DHCP lease in the file nor a value that the file reader generated may overwrite them.
 #include "both_apis.hpp"
 #include "transfer/export/writer.hpp"
 #include "transfer/reader.hpp"

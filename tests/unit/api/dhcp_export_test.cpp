@@ -27,7 +27,8 @@ std::string dhcp_file(World& world, const std::string& query) {
   return streamed(response);
 }
 
-// Returns the lines that are not comments, and only the address of each omission.
+// Returns the file without its comment lines. The "# left out: " comments are kept, but are
+// truncated after the address.
 std::string dhcp_lines(const std::string& file) {
   std::string lines;
   for (std::size_t at = 0; at < file.size(); at = file.find('\n', at) + 1) {

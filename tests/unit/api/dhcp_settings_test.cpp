@@ -8,7 +8,7 @@ using namespace api_test;
 
 namespace {
 
-// The networks get the ids net-1, net-2 and so on.
+// An address plan for these tests. Its networks get the ids net-1, net-2 and so on.
 struct SettingsPlan {
   World world;
   int host_count = 0;
@@ -146,7 +146,8 @@ TEST_CASE("dhcp.sync=off withholds the address but reserves it for nobody, in ev
   plan.create("networks/net-2/reservations",
               R"({"start":"10.0.0.10","end":"10.0.0.11","tags":["dhcp"]})");
   plan.host(2, "10.0.0.10");
-  // The older allocation has the same MAC address, but it does not compete.
+  // The next host reuses the MAC address of the older allocation 10.0.0.10. This is no conflict,
+  // because the export does not reserve 10.0.0.10 for that MAC address.
   plan.host_count = 0;
   plan.host(2, "10.0.0.20", R"("dhcp.sync":"on")");
   plan.host(2, "10.0.0.21");

@@ -1,4 +1,4 @@
-// Causes every error of the state machine whose stored text is reworded for users.
+// Tests the state machine's error messages that the API rewords for users, by causing each error.
 #include "api/core/error_wording.hpp"
 
 #include "both_apis.hpp"
@@ -10,7 +10,7 @@ namespace {
 // Collects the responses to requests that must be refused.
 class Refusals {
  public:
-  // Starts again with a plan that has only this network, which is net-1.
+  // Replaces the address plan with a new one that has only this network. Its id is net-1.
   void begin(std::string_view network_fields) {
     world_ = std::make_unique<World>();
     accept("networks", network_fields);
@@ -29,7 +29,8 @@ class Refusals {
   void refuse_patch(std::string path, std::string_view fields) {
     refuse(request(http::Method::patch, std::move(path), fmt::format("{{{}}}", fields)));
   }
-  // The API refuses these commands before they reach the log, so the test applies them directly.
+  // Passes a command directly to the state machine, which must refuse it. This is for commands that
+  // the API would refuse before they reach the Raft log.
   void refuse_command(const ipam::Command& command) {
     const ipam::Revision next(world_->revision().value() + 1);
     const ipam::Outcome outcome = world_->state.preview(next, world_->now, command, world_->rules);
@@ -135,7 +136,7 @@ void cause_limit_errors(Refusals& refusals) {
   refusals.accept("networks/net-2/reservations", R"("start":"10.1.0.1","end":"10.1.0.1")");
   refusals.refuse("networks/merge", R"("ids":["net-1","net-2"])");
 
-  // Each of these subnets is about 8 KiB of changes.
+  // Each subnet below causes about 8 KiB of changes.
   refusals.begin(R"("cidr":"10.0.0.0/8")");
   const std::string large = metadata_of(ipam::metadata_entries_max, std::string(256, 'v'));
   refusals.refuse("transactions", operations_of(6, [&large](int) {
@@ -143,7 +144,8 @@ void cause_limit_errors(Refusals& refusals) {
                            large;
                   }));
 
-  // Each new parent visits the 1,000 subnets, and so does its deletion.
+  // The transaction repeatedly creates and deletes a parent of 1,000 subnets. Each of these
+  // operations has to visit all 1,000 subnets.
   refusals.accept("networks/net-1/subnets", R"("prefix_length":24,"count":1000)");
   refusals.refuse("transactions", operations_of(2000, [](int i) {
                     return i % 2 == 0

@@ -23,7 +23,8 @@ ObjectIds id_set(std::string_view words) {
   return {ids.begin(), ids.end()};
 }
 
-// The first object of each kind has every value, and the last one has none.
+// Returns a World with objects of every kind. The first object of each kind has all fields set, and
+// the last object has no optional field set.
 World filter_fixture() {
   World world;
   const auto add = [&world](const char* target, const char* body) {
@@ -255,7 +256,8 @@ constexpr FilterCase netbox_cases[] = {
 
 struct TestedList {
   std::string_view pattern;
-  std::vector<std::string_view> objects;  // These are the results without a filter.
+  // The objects that the list returns without a filter.
+  std::vector<std::string_view> objects;
 };
 
 const std::vector<TestedList>& native_lists() {
@@ -287,8 +289,9 @@ const std::vector<TestedList>& netbox_lists() {
   return lists;
 }
 
-// These routes list something other than the objects of the address plan, or the objects at one
-// place. Their parameters are tested with their features.
+// The list routes that this file does not test. They list either other things than the objects of
+// the address plan, or only the objects at one location. The tests of each feature cover their
+// parameters.
 constexpr std::string_view other_lists =
     "/networks/{id}/children /networks/{id}/free /networks/{id}/observations /stats /stats/fullest "
     "/vlan-groups /addresses/{id} /fields /audit /history /tokens /grants /services "
@@ -305,7 +308,8 @@ const api::Route& list_route_of(std::span<const api::Route> routes, std::string_
   return *route;
 }
 
-// Some filters can be given only once, and are therefore not among Route::filters.
+// Returns true if the route accepts the filter `name`. Route::filters is not enough to decide this,
+// because it omits the filters that can be given only once.
 bool takes_native_filter(const api::Route& route, std::string_view name) {
   if (api::is_among(name, route.filters)) return true;
   const bool is_single =
@@ -323,7 +327,8 @@ std::string text_in(const boost::json::value& object, std::string_view name) {
   return std::string(object.at(name).as_string());
 }
 
-// An export has no ids, so its rows are recognized by their addresses.
+// Returns the ids of the objects in an export. An export contains no ids, so each row is identified
+// by its address.
 ObjectIds exported_ids(const std::string& body) {
   const std::map<std::string, std::string> by_address = {
       {"10.0.1.0/24", "net-1"}, {"10.0.2.0/24", "net-2"}, {"2001:db8::/64", "net-3"},
@@ -368,7 +373,8 @@ ObjectIds netbox_ids(World& world, const TestedList& list, const std::string& qu
   const std::string_view first = list.objects.front();
   const auto body = parsed(response);
   ObjectIds ids;
-  // A tag that is not stored is found by any name, and it has the highest id.
+  // Skip the id INT32_MAX. It belongs to a placeholder tag, which the API returns for any tag name
+  // that is not stored.
   for (const auto& one : body.at("results").as_array())
     if (one.at("id") != INT32_MAX)
       ids.insert(fmt::format("{}-{}", first.substr(0, first.find('-')), one.at("id").as_int64()));
@@ -387,7 +393,8 @@ void check_matches(const TestedList& list, const FilterCase& one, const ObjectId
                 fmt::format("{}?{}={}", list.pattern, one.name, one.value));
 }
 
-// `more` is added to every query.
+// Checks the filter cases against one list of the native API. `more` is appended to every query
+// string.
 void check_native_list(World& world, const TestedList& list, const std::string& more) {
   const api::Route& route = list_route_of(api::route_table(), list.pattern);
   if (list.pattern != "/search") {
@@ -444,8 +451,8 @@ TEST_CASE("each filter means the same as a term of a search") {
   World world = filter_fixture();
   const TestedList search = {"/search", native_lists().back().objects};
   for (const FilterCase& one : native_cases) {
-    // In a search, these filters apply to every kind of object. They are skipped, because the table
-    // names only the objects that they match in lists.
+    // Skip the filters that match more kinds of objects in a search than in a list. The test table
+    // names only their matches in lists.
     const bool is_wider = id_set("q cidr contains ip").contains(std::string(one.name));
     if (one.value.empty() || is_wider || !api::is_filter_name(one.name)) continue;
     const std::string term = fmt::format("{}=\"{}\"", one.name, one.value);

@@ -1,4 +1,5 @@
-// Filters on lists, exports and searches, the values in use, `where`, and bulk changes.
+// Tests filters on lists, exports and searches. Also tests the list of field values in use, the
+// `where` selector, and bulk changes.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
@@ -32,7 +33,7 @@ World two_sites() {
   return world;
 }
 
-// The ids in a list or a search, or the reason of the error.
+// Returns the ids in a list or search response, or the `reason` field of an error response.
 std::string ids_in(const http::Response& response) {
   if (response.status != 200) return text_at(response, "reason");
   const auto body = parsed(response);
@@ -68,7 +69,8 @@ void apply_directly(World& world, ipam::CommandBody body) {
   world.perform(api::Action{0, api::Write{{.body = std::move(body)}, render}});
 }
 
-// Sixty networks at three sites with 200 allocations each, and net-61 at a site of its own.
+// Returns a World with 60 networks, which are spread over three sites and have 200 allocations
+// each. One more network, net-61, is the only network of a fourth site.
 World large_plan() {
   World world;
   for (int i = 0; i <= 60; ++i) {
@@ -151,7 +153,8 @@ TEST_CASE("a filtered list skips what cannot match and keeps its revision during
   for (const std::string list : {"allocations?site=s1", "allocations?site=s2&sort=-id"}) {
     CAPTURE(list);
     world.between_steps = nullptr;
-    const std::string expected = ids_of(world, list + "&site=");  // The index cannot serve this.
+    // The empty `site` filter prevents the use of the index, so this result comes from a full scan.
+    const std::string expected = ids_of(world, list + "&site=");
     world.between_steps = write;
     CHECK(ids_of_pages(world, list + "&limit=1500", write) == expected);
   }
@@ -333,7 +336,8 @@ TEST_CASE("a retry of a bulk change gets its first outcome") {
 
 namespace {
 
-// net-1 has 12,000 allocations, whose visits take several steps. net-2 and net-3 have few.
+// Returns a World in which net-1 has 12,000 allocations, so that scanning them takes several steps.
+// net-2 and net-3 have few allocations.
 World pool_and_office() {
   World world;
   must_post(world, "networks", R"({"cidr":"10.0.0.0/16"})");
@@ -377,7 +381,8 @@ TEST_CASE("filters by hostname and by address, and counts, do not visit other al
   // The block alloc-12002 begins before this prefix.
   CHECK(quick_ids("search?q=10.1.0.16/28") == "alloc-12002");
 
-  // The first reads build the index of hostnames, and a write in between is not lost.
+  // The first reads build the hostname index in several steps. The index must include a write that
+  // happens between these steps.
   world.between_steps = [&] {
     if (steps++ == 0) world.perform(patch("allocations/alloc-7", R"({"hostname":"renamed"})"));
   };

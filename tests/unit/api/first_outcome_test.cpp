@@ -6,7 +6,8 @@ using namespace api_test;
 
 namespace {
 
-// Sends the request, changes the plan, and sends it again. Returns the status of both responses.
+// Sends the request with an idempotency key, performs `changes`, and then retries the request.
+// Returns the status, which must be the same both times.
 int retried(World& world, const http::Request& request, const std::vector<http::Request>& changes) {
   const http::Request keyed = with_key(request, fmt::format("key-{}", world.revision().value()));
   const http::Response first = send(world, keyed);

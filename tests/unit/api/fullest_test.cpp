@@ -1,4 +1,4 @@
-// The list of the fullest networks, and the estimate of when they run out of addresses.
+// Tests the list of the fullest networks, and the estimate of when they run out of addresses.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
@@ -52,7 +52,8 @@ TEST_CASE("the fullest networks include reservations, and only growth gives a da
   CHECK(list[0].at("cidr") == "10.0.3.0/28");
   CHECK(list[0].at("used_percent") == 100);
   CHECK(list[1].at("growth_per_day") == 10.0);
-  CHECK(list[1].at("exhaustion_date") == "2024-02-08");  // 154 addresses last 15.4 days.
+  // The 154 free addresses will last for 15.4 days.
+  CHECK(list[1].at("exhaustion_date") == "2024-02-08");
   CHECK(list[2].at("network_id") == "net-1");
   CHECK(list[2].at("exhaustion_date").is_null());
   CHECK(text_at(world.perform(get("networks/net-3/stats")), "used_percent") == "100");
@@ -74,7 +75,8 @@ TEST_CASE("a forecast counts the days on which nobody wrote") {
     return list.at(0).at("exhaustion_date");
   };
   CHECK(date_after(0) == "2024-02-08");
-  CHECK(date_after(2) == "2024-02-13");  // 100 addresses in 12 days leave 18.5 days for 154.
+  // At a rate of 100 addresses in 12 days, the 154 free addresses will last for 18.5 days.
+  CHECK(date_after(2) == "2024-02-13");
   CHECK(date_after(90).is_null());
 }
 

@@ -70,7 +70,7 @@ class WriteGenerator {
     if (kind < 85) return netbox_write();
     return other_write();
   }
-  // The addresses are the last 64 of the family.
+  // Returns a random address among the last 64 addresses of the address family.
   ipam::Address address() {
     return {family_, ipam::Prefix{{family_, 0}, 0}.last().value - random_.below(64)};
   }
@@ -240,7 +240,7 @@ class WriteGenerator {
   const ipam::Family family_;
 };
 
-// Builds its copy of the objects from the events of /watch.
+// A client that builds its own copy of all objects from the events of /watch.
 class WatchClient {
  public:
   explicit WatchClient(World& world) : stream_(world.perform(get("watch")).stream) {}
@@ -339,7 +339,8 @@ void check_holders_and_stats(World& world, const Lists& lists) {
   }
 }
 
-// Every network with a VID is in exactly one VLAN, and every implicit record is in use.
+// Checks that every network with a VID is in exactly one VLAN, and that every implicit
+// (automatically created) VLAN or label is in use.
 void check_catalog(const Lists& lists) {
   std::set<std::string> places, linked;
   for (const auto& [id, vlan] : lists.vlans) {
@@ -356,7 +357,7 @@ void check_catalog(const Lists& lists) {
     REQUIRE((label.at("implicit") == false || label.at("use_count") != 0));
 }
 
-// Writes the result of each query of the view as text.
+// Runs each query that the pinned view offers, and returns the results as one string.
 std::string describe_view(const ipam::PinnedView& view, const ipam::Address& address) {
   std::string text;
   const auto add = [&text](const auto& object) {
@@ -467,7 +468,7 @@ class Recording {
   const std::string export_text_;
   const std::string address_target_;
   const std::string address_text_;
-  std::map<std::string, std::string> bodies_;  // by target
+  std::map<std::string, std::string> bodies_;  // The response bodies, by request target.
   std::vector<Paging> pagings_;
 };
 
@@ -512,7 +513,7 @@ void run_model(std::uint64_t seed, std::map<std::string, int>& actions) {
     ++actions[string_in(entry.as_object(), "action")];
 }
 
-// One line for each object, with a digest of everything but its ids and times.
+// Returns one line for each object. The line has a digest of all fields except ids and timestamps.
 std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
   std::multiset<std::string> lines;
   const auto place_of = [&](const ipam::Network& network) {
@@ -526,7 +527,8 @@ std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
     if constexpr (requires { object.created_at; }) object.created_at = 0;
     object.updated_at = 0;
     if constexpr (requires { object.allocated_at; }) object.allocated_at = 0;
-    // The suffix of an implicit slug and the name of an implicit VLAN depend on the order of ids.
+    // Implicit records are not compared in detail, because their slug suffixes and VLAN names
+    // depend on the order of the ids.
     if constexpr (requires { object.is_implicit; })
       if (object.is_implicit) return lines.insert(line + "implicit"), true;
     object.id = {};
@@ -560,9 +562,11 @@ int run_undo_model(std::uint64_t seed) {
       ++world.now;
       const http::Response response =
           send(world, post(fmt::format("revisions/{}/undo", writes.back().first.value())));
-      // The undo of a later allocation of the same address starts a quarantine of its own.
+      // Stop if a quarantine blocks this undo. Undoing a later allocation of the same address
+      // releases the address, which starts a new quarantine.
       if (!done.empty() && response.body.find("is in quarantine") != std::string::npos) break;
-      // An extended lease stays extended, so the earlier address plans cannot come back.
+      // Stop if the undo would shorten a lease. An extended lease stays extended, so the earlier
+      // address plans cannot be restored.
       if (response.body.find("keeps the end of its lease") != std::string::npos) break;
       REQUIRE_MESSAGE(response.status == 200, response.body);
       std::string differences;

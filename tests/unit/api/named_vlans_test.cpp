@@ -1,4 +1,4 @@
-// VLANs that take their name from a network, and references between labels, through both APIs.
+// Tests VLANs that take their name from a network, and references between labels, in both APIs.
 #include "both_apis.hpp"
 
 using namespace api_test;
@@ -50,7 +50,8 @@ std::string events_of_last_write(World& world) {
   return text;
 }
 
-// Two teams have their own names for one VLAN. The older network is red's.
+// A World in which the teams red and blue each have a network in the same VLAN, and give that VLAN
+// different names. Red's network is the older one.
 struct SharedVlanWorld : World {
   api::Caller blue{"blue", ipam::Role::editor, {ipam::VrfId(3)}, {}};
 

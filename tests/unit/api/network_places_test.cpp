@@ -1,4 +1,5 @@
-// The router looks for CIDRs in the places that a route names, before it calls the handler.
+// Tests that the router resolves CIDRs to networks before it calls the handler. Each route declares
+// the request fields in which a CIDR may appear.
 #include <doctest/doctest.h>
 
 #include "api/core/route_table.hpp"

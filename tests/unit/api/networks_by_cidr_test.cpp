@@ -1,4 +1,4 @@
-// Every route that takes a network's id also takes its CIDR.
+// Tests that every route that accepts a network's id also accepts its CIDR.
 #include <doctest/doctest.h>
 
 #include "harness.hpp"

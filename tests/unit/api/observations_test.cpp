@@ -1,4 +1,5 @@
-// The routes for observations: reports, false answers, statuses, pages and the summary.
+// Tests the routes for observations: reports, false replies to scans, statuses, pagination and the
+// summary.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,7 +16,8 @@ std::string seen_host(std::string_view ip, int mac = 0, std::string_view more = 
   return fmt::format(R"({{"ip":"{}"{}{}}})", ip, field, more);
 }
 
-// Hosts with these offsets from 10.0.0.0 and the same MAC address.
+// Returns comma-separated JSON objects for the hosts from 10.0.0.0 + `first` to 10.0.0.0 + `last`.
+// All of the hosts have the same MAC address.
 std::string seen_hosts(int first, int last, int mac = 0) {
   std::vector<std::string> hosts;
   for (int i = first; i <= last; ++i)

@@ -1,4 +1,5 @@
-// A read that takes several steps shows one revision, whatever is written between the steps.
+// Tests that a read that takes several steps shows a single revision, even if writes happen between
+// the steps.
 #include "both_apis.hpp"
 #include "ipam/index/superseded.hpp"
 #include "ipam/pinned_view.hpp"
@@ -39,7 +40,8 @@ void change_everything(World& world) {
     succeed(world, write);
 }
 
-// Returns how the next piece of a streamed response ends, and appends its bytes.
+// Appends the next piece of a streamed response to `body`, and returns the state of the stream
+// after that piece.
 http::BodySource::After pull_piece(const http::Response& response, std::string& body) {
   auto after = http::BodySource::After::broken;
   response.stream->next([&](const http::BodySource::Piece& piece) {

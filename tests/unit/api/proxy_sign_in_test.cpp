@@ -28,7 +28,7 @@ struct Proxied {
     if (request.client_address.empty()) request.client_address = "10.0.0.7";
     return api::Authentication(rules, request).identify(world.state, world.now);
   }
-  // Returns the reason for a 403, or an empty string if the request is allowed.
+  // Returns the reason why the request gets a 403, or an empty string if it is allowed.
   std::string why(const http::Request& request) const {
     const api::Identity identity = identify(request);
     const auto* const forbidden = std::get_if<api::Forbidden>(&identity);
@@ -109,7 +109,8 @@ TEST_CASE("the headers are worth something from a trusted proxy alone") {
   CHECK_FALSE(is_trusted("10.0.1.0", {}));
   CHECK_FALSE(is_trusted("::1", {}));
   CHECK_FALSE(is_trusted("?", {}));
-  it.rules.proxy.secret_hash = base::sha256(secret);  // now both have to be right
+  // From here on, a request needs both a trusted address and the proxy's secret.
+  it.rules.proxy.secret_hash = base::sha256(secret);
   CHECK(is_trusted("10.0.0.1", {secret}));
   CHECK_FALSE(is_trusted("10.0.0.1", {}));
   CHECK_FALSE(is_trusted("10.0.0.1", {"wrong"}));
@@ -182,7 +183,7 @@ TEST_CASE("what a person does is theirs: the audit log, a key, and what whoami s
   };
   CHECK(perform(create("alice", "k")).status == 201);
   CHECK(header_of(perform(create("alice", "k")), "Idempotent-Replayed") == "true");
-  // The key belongs to another user, so this is a new request.
+  // Another user has used this idempotency key, so carol's request does not count as a retry.
   CHECK(text_at(perform(create("carol", "k")), "reason") == "NETWORK_EXISTS");
   CHECK(parsed(it.world.perform(get("audit?actor=alice"))).as_array().size() == 1);
   const http::Request who = of(get("whoami"), {{"X-Forwarded-User", "alice"},

@@ -1,4 +1,5 @@
-// Reads that are written as coroutines: their steps, and what happens if they are abandoned.
+// Tests reads that are implemented as coroutines: how they advance step by step, and what happens
+// if they are abandoned.
 #include "api/steps/reading.hpp"
 
 #include <doctest/doctest.h>
@@ -52,7 +53,7 @@ std::shared_ptr<ListReader> vlan_reader(const Witness& witness) {
   return api::make_reader([&witness](Steps& steps) { return list_vlans(steps, witness); });
 }
 
-// Yields, and then lets another reader respond.
+// Yields once, and then delegates the response to another reader.
 Reading<http::Response> delegate(Steps& steps, Witness witness) {
   co_await steps.yield();
   const auto inner = vlan_reader(witness);
@@ -100,7 +101,9 @@ TEST_CASE("a coroutine that is abandoned after any step frees all of its frames 
       CAPTURE(steps_made);
       Node node;
       const Witness witness = std::make_shared<int>();
-      const std::vector<Witness> spare(8, witness);  // A double destruction lowers the count.
+      // These spare copies keep the pointer alive, so that a frame that is destroyed twice shows up
+      // as a use count that is too low.
+      const std::vector<Witness> spare(8, witness);
       auto reader = api::make_reader([&](Steps& steps) { return delegate(steps, witness); });
       for (int made = 1; made <= steps_made; ++made) {
         const bool has_asked = std::holds_alternative<ListReader::Ask>(node.step(*reader));

@@ -1,5 +1,6 @@
-// Appends the routes and errors that the tests receive to the file that IPAM_TEST_RECORD names.
-// tests/api_coverage.py describes the lines, and checks the file after a complete run.
+// Records which routes and errors the tests exercise, in the file named by the environment variable
+// IPAM_TEST_RECORD. tests/api_coverage.py describes the file's format, and checks the file after a
+// complete test run.
 #pragma once
 
 #include <fmt/format.h>
@@ -18,10 +19,11 @@
 
 namespace api_test {
 
-// Returns nullptr if nothing is recorded.
+// Returns the path of the record file, or nullptr if recording is off.
 inline const char* record_file() { return std::getenv("IPAM_TEST_RECORD"); }
 
-// Each line is written once per process and in one piece, because other processes append as well.
+// Appends a line to the record file, unless this process has already written that line. The line is
+// written in one piece, because other processes append to the same file.
 inline void append_to_record(std::string_view kind, std::string_view what) {
   if (record_file() == nullptr) return;
   static std::set<std::string> written;
@@ -30,7 +32,7 @@ inline void append_to_record(std::string_view kind, std::string_view what) {
     throw std::runtime_error(fmt::format("cannot append to {}", record_file()));
 }
 
-// Returns the method and the full pattern of a row of either route table.
+// Returns the method and the full path pattern of a native or NetBox-compatible route.
 inline std::string name_in_record(const api::Route& route) {
   const bool is_native = std::ranges::any_of(
       api::route_table(), [&route](const api::Route& native) { return &native == &route; });
@@ -42,7 +44,8 @@ inline std::string name_in_record(const api::ProblemRow& row) {
   return fmt::format("{} {}", row.status, row.reason);
 }
 
-// `route` is nullptr if the request matched no route.
+// Records the route and the error of a response. `route` is nullptr if the request matched no
+// route.
 inline void record_response(const api::Route* route, const http::Response& response) {
   if (record_file() == nullptr) return;
   if (const api::Refusal* const refusal = api::refusal_of(response))

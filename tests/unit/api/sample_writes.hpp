@@ -1,4 +1,4 @@
-// One request for each write of the route table, and an address plan in which all of them succeed.
+// Provides a sample request for each write route, and an address plan in which all samples succeed.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -15,11 +15,13 @@ namespace api_test {
 struct SampleWrite {
   std::string target;
   std::string body = {};
-  bool has_same_preview = true;  // The dry run returns exactly the body of the real write.
+  // True if a dry run returns exactly the same body as the real write.
+  bool has_same_preview = true;
 };
 
-// Each of these requests succeeds after fill_for_sample_writes(). Its tag is label-1. The requests
-// about people also need a RouteUser (sessions.hpp).
+// Returns the sample request of each write route. Each request succeeds after
+// fill_for_sample_writes(), which creates a tag with the id label-1. The routes for sessions and
+// personal tokens also need a RouteUser (sessions.hpp).
 inline const std::map<std::string, SampleWrite>& sample_writes() {
   static const std::map<std::string, SampleWrite> samples = {
       {"POST /vrfs", {"vrfs", R"({"name":"red"})"}},
@@ -89,8 +91,8 @@ inline std::string name_of_write(const api::Route& route) {
   return fmt::format("{} {}", http::to_string(route.method), route.pattern);
 }
 
-// Returns the responses of many lists as one string. The digest would not reveal leftovers of a dry
-// run, because it covers only committed changes.
+// Returns the responses of many list routes as one string, so that tests can detect any change. The
+// state machine's digest is not enough, because it would miss changes that a dry run left behind.
 inline std::string everything_in(World& world) {
   std::string text;
   for (const char* list : {"vrfs", "networks", "stats", "allocations", "vlans", "labels", "tokens",

@@ -21,7 +21,8 @@ inline api::SessionRules usual_session_rules() {
           .personal_token_seconds = 86'400};
 }
 
-// The subject is derived from the name, so that different names are different people.
+// Returns a person as the identity provider would report them. The OpenID subject is derived from
+// `name`, so different names are different people.
 inline api::VerifiedPerson verified_person(const std::string& name,
                                            std::vector<std::string> groups = {}) {
   return {.issuer = "https://login.example.com",
@@ -30,26 +31,28 @@ inline api::VerifiedPerson verified_person(const std::string& name,
           .groups = std::move(groups)};
 }
 
-// Does what the server does after the provider has verified the person.
+// Creates a session for the person, as the server does after the identity provider has verified
+// them.
 inline http::Response finish_sign_in(World& world, const api::VerifiedPerson& person,
                                      const api::SessionRules& rules = usual_session_rules()) {
   return world.perform(api::Action{0, api::new_session(rules, person, world.state)});
 }
 
-// Returns the header with which a browser sends the cookie of a successful sign-in.
+// Returns the Cookie header that a browser would send after this successful sign-in.
 inline http::Header cookie_from(const http::Response& signed_in) {
   REQUIRE_MESSAGE(signed_in.status == 200, signed_in.body);
   const std::string cookie = header_of(signed_in, "Set-Cookie");
   return {"Cookie", cookie.substr(0, cookie.find(';'))};
 }
 
-// Returns true for the routes that refuse everybody who has no session or personal token.
+// Returns true if the route requires a session or a personal token.
 inline bool is_only_for_people(const api::Route& route) {
   return route.pattern == "/sign-out" || route.pattern.starts_with("/whoami/tokens");
 }
 
-// Sends requests to one route as somebody who may use it. For the routes about people, it first
-// signs in alice, who gets the personal token "desk". The group "lab" or "*" must have a grant.
+// Sends requests to one route as a caller who may use that route. If the route requires a signed-in
+// person, it first signs in alice and creates her personal token "desk". In that case, the group
+// "lab" or "*" must have a grant.
 class RouteUser {
  public:
   RouteUser(World& world, const api::Route& route) : world_(world) {

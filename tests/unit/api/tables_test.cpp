@@ -1,4 +1,4 @@
-// Checks the tables of routes and errors, and declares their rows to tests/api_coverage.py.
+// Checks the route table and the error table, and reports their rows to tests/api_coverage.py.
 #include <doctest/doctest.h>
 
 #include "netbox/route.hpp"
@@ -19,8 +19,8 @@ TEST_CASE("each route and each error is declared once, and released errors remai
   declare(netbox::route_table());
   declare(api::problem_table());
 
-  // The compatibility tests protect the routes and errors that a release's OpenAPI document names.
-  // These errors belong to no particular route, so they are not in that document.
+  // Check that these released errors still exist. The compatibility tests cover only the errors in
+  // a release's OpenAPI document, which omits errors that belong to no particular route.
   for (const std::string released :
        {"400 BAD_REQUEST", "400 INVALID_HEADER", "400 INVALID_JSON", "400 UNKNOWN_PARAMETER",
         "404 NOT_FOUND", "405 METHOD_NOT_ALLOWED", "408 REQUEST_TIMEOUT", "411 LENGTH_REQUIRED",

@@ -1,6 +1,7 @@
-// Tests that one team's activity does not affect another team's responses. Team blue works on two
-// servers, one of which has a second team that uses the same addresses. Blue's responses must be
-// equal on both, except for ids and revisions, which all teams share.
+// Tests that one team's activity does not affect another team's responses. Team blue sends the same
+// requests to two servers. On one of the servers, team red also works with the same addresses.
+// Blue's responses must be equal on both servers, except for ids and revisions, which are numbered
+// across all teams.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,7 +20,8 @@ using namespace api_test;
 namespace {
 
 constexpr std::string_view id_kinds[] = {"net-", "alloc-", "res-"};
-// Fencing tokens and event IDs are also numbered across all VRFs.
+// The strings that precede a revision number in a response. Fencing tokens and event IDs are
+// included, because they are also numbered across all VRFs.
 constexpr std::string_view revision_keys[] = {"\"revision\":", "\"fence\":", "revision ",
                                               "\nid: ", "\"undone_revision\":", "revision-",
                                               "\"rev-", "-audit-"};
@@ -62,13 +64,15 @@ class Teams {
     for (int i = 0; i < 3; ++i) note_revisions();
   }
 
-  // Undoes one of blue's last writes, or one of red's, which must look like no write at all.
+  // Sends an undo as blue, for a recent write of either team. A write of red must be treated like a
+  // revision that does not exist.
   void undo() {
     const auto undo_request = [](const std::string& revision) {
       return post("revisions/" + revision + "/undo");
     };
     std::size_t index = revisions_.size() - 1 - random_.below(3);
-    // A request that was refused before it reached the log has no revision of its own.
+    // Skip the requests that were refused before they reached the Raft log, because they have no
+    // revision.
     while (index > 0 && revisions_[index - 1].second == revisions_[index].second) --index;
     const auto& [of_both, of_alone] = revisions_[index];
     const bool is_of_red = of_both.size() > 1 && random_.chance(30) && of_both.back() != of_both[0];
@@ -91,7 +95,8 @@ class Teams {
     send(draw_write("blue", alone_.state));
   }
 
-  // Sends the requests that rarely succeed if they are drawn at random. Blue has no networks yet.
+  // Sends valid requests to the routes for which random requests rarely succeed. It must be called
+  // while blue has no networks.
   void send_rare_requests() {
     (void)both_.perform(
         api::route(post("networks", R"({"cidr":"10.0.0.0/29","vrf":"red"})"), red_));
@@ -115,7 +120,7 @@ class Teams {
     const http::Response here = both_.perform(api::route(translated(wanted), blue_));
     const http::Response there = alone_.perform(api::route(wanted, blue_));
     if (there.status < 300) learn(here.body, there.body);
-    // An import's ids are learned from its event.
+    // Learn the ids of the imported objects from the import's change event.
     if (there.status < 300) learn(last_event(both_), last_event(alone_));
     compare(wanted, here, there);
     note_revisions();
@@ -127,7 +132,7 @@ class Teams {
     compare(conversion, both_.perform(api::route(conversion, blue_)),
             alone_.perform(api::route(conversion, blue_)));
     for (const api::Route& route : api::route_table()) {
-      // step() covers these.
+      // Skip the writes that a team may send, because step() covers them.
       if (route.method != http::Method::get && route.access.for_limited) continue;
       if (!route.access.for_limited) {
         const auto asked = request(route.method, "/api/v1" + std::string(route.pattern));
@@ -182,7 +187,8 @@ class Teams {
   static std::string revision_of(World& world) {
     return header_of(world.perform(get("vrfs?limit=1")), "X-Ipam-Revision");
   }
-  // Until blue's next write, each revision on one server corresponds to this revision on the other.
+  // Records the current revisions of the two servers as a pair. Both revisions show the same data
+  // to blue.
   void note_revisions() { revisions_.push_back({{revision_of(both_)}, revision_of(alone_)}); }
 
   std::string last_event(World& world) const {
@@ -223,8 +229,8 @@ class Teams {
     return found;
   }
 
-  // Uses the ids of the server that has only blue. The other server has different ids for the same
-  // objects.
+  // Returns the request with its ids translated for the server that has both teams. The ids in
+  // `request` are those of the server that has only blue.
   http::Request translated(http::Request request) const {
     const auto to_both = [this](const std::string& id) {
       const auto known = to_both_.find(id);
@@ -235,7 +241,7 @@ class Teams {
     request.body = with_ids(request.body, to_both);
     return request;
   }
-  // Returns an id of the same kind that blue has never seen, and that may belong to red.
+  // Returns an id of the same kind as `id` that blue has never seen. The id may belong to red.
   std::string foreign(const std::string& id) const {
     const std::string kind = id.substr(0, id.find('-') + 1);
     int skipped = std::stoi(id.substr(kind.size())) % 3;  // Consecutive ids map to different ids.
@@ -328,7 +334,7 @@ class Teams {
     const auto known = [this](const std::string& id) {
       return to_both_.contains(id) ? id : std::string("an id of nobody");
     };
-    if (request.path.ends_with("/openapi.json")) {  // It contains only example ids.
+    if (request.path.ends_with("/openapi.json")) {  // The ids in this document are only examples.
       CHECK(here.body == there.body);
       return;
     }
@@ -475,7 +481,7 @@ TEST_CASE("what a team is told has nothing to do with what another one does") {
     routes = teams.routes;
   }
   CHECK(answers > unit::rounds(500));
-  if (unit::is_short) return;  // too few seeds for the rarest writes
+  if (unit::is_short) return;  // A short run has too few seeds to reach the rarest writes.
   for (const api::Route& route : api::route_table()) {
     // The teams use API tokens, not personal sign-in. tests/unit/grants checks that people cannot
     // use each other's tokens.

@@ -1,4 +1,5 @@
-// Undo and the history with old and new values. model_test.cpp has the property test.
+// Tests undo, and the old and new values in the history. model_test.cpp tests undo with random
+// writes.
 #include "both_apis.hpp"
 
 using namespace api_test;
@@ -228,7 +229,9 @@ TEST_CASE("a history page, an undo and a replay can be abandoned after any step"
     const std::string expected = succeed(undisturbed, request);
     CHECK(steps >= 2);
     for (int last = 1; last <= steps; ++last) {
-      World world;  // A node keeps the past plans that it has read, which would save steps.
+      // Use a new World each time. A node caches the results of point-in-time reads, so a reused
+      // World would need fewer steps.
+      World world;
       fill(world);
       world.between_steps = [left = last]() mutable {
         if (--left == 0) throw Abandoned();

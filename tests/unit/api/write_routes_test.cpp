@@ -1,4 +1,4 @@
-// Sends a dry run and a repeated idempotency key to every write of the route table.
+// Tests every write route with a dry run and with a repeated idempotency key.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
@@ -26,7 +26,8 @@ http::Request sample_request(const api::Route& route) {
   return made;
 }
 
-// Adds dry_run in the place that the reference describes.
+// Returns the route's sample request with dry_run set to `value`. dry_run goes into the JSON body
+// if the route has one, and otherwise into the query string.
 http::Request sample_dry_run(const api::Route& route, bool value = true) {
   const http::Request plain = sample_request(route);
   std::string target = plain.path + "?" + plain.query;
@@ -47,7 +48,8 @@ TEST_CASE("only the listed writes lack dry runs or idempotency keys") {
   for (const api::Route& route : api::route_table()) {
     if (route.method == http::Method::get || route.pattern.starts_with("/cluster/")) continue;
     if (route.has(api::Trait::reads_data)) continue;
-    if (route.pattern.starts_with("/services/")) continue;  // These do not use the log.
+    // The routes for services do not write to the Raft log.
+    if (route.pattern.starts_with("/services/")) continue;
     if (!route.has(api::Trait::keyed)) without_key.insert(name_of_write(route));
     if (!route.has(api::Trait::dry_run)) without_dry_run.insert(name_of_write(route));
   }
@@ -71,7 +73,8 @@ TEST_CASE("a dry run of each write changes nothing and predicts the result") {
     const std::string before = everything_in(world);
     const ipam::Revision revision = world.revision();
     const ipam::Counters counters = world.state.counters();
-    // The real write below uses the same key, so a dry run must not use it up.
+    // A dry run must not store its idempotency key. The real write below reuses the key to check
+    // that.
     const http::Response preview = world.perform(with_key(sample_dry_run(route), "k"));
     REQUIRE_MESSAGE(preview.status == 200, preview.body);
     CHECK(header_of(preview, "Location").empty());

@@ -75,7 +75,7 @@ TEST_CASE("a field that came later is in the bytes from its version on") {
 TEST_CASE("an older version is read with what later fields have by default") {
   CHECK(decoded<Lease>("\x07\x01h\x02", 1) == Lease{LeaseId(7), "h", Colour::blue, "", {}});
   CHECK(decoded<Lease>("\x07\x01h\x02\x01o", 2) == Lease{LeaseId(7), "h", Colour::blue, "o", {}});
-  // The input has more fields than this version.
+  // Decoding fails if the input has more fields than the given version defines.
   CHECK_FALSE(decoded<Lease>("\x07\x01h\x02\x01o", 1));
   CHECK_FALSE(decoded<Lease>("\x07\x01h\x02", 2));
 }
@@ -108,7 +108,7 @@ TEST_CASE("values that a field cannot have are refused") {
   CHECK_FALSE(decoded<bool>("\x02", 1));
   CHECK(decoded<std::uint32_t>("\xff\xff\xff\xff\x0f", 1) == 0xffffffff);
   CHECK_FALSE(decoded<std::uint32_t>("\xff\xff\xff\xff\x1f", 1));
-  // The count exceeds the number of bytes that follow.
+  // Decoding fails if the element count exceeds the number of bytes that follow.
   CHECK_FALSE(decoded<std::vector<Lease>>("\xff\xff\xff\xff\xff\xff\xff\x7f\x01", 1));
 }
 

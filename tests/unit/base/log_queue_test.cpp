@@ -1,4 +1,4 @@
-// A log pipe that nobody reads never blocks the logger.
+// Tests that the logger never blocks, even if nobody reads the pipe that it writes to.
 #include "base/log_queue.hpp"
 
 #include <doctest/doctest.h>
@@ -12,7 +12,7 @@
 
 namespace {
 
-// Twice as much as the queue holds, which is far more than the pipe does.
+// flood() logs twice as many bytes as the log queue holds, which is far more than the pipe holds.
 constexpr std::size_t flood_line_bytes = 1000;
 constexpr std::size_t flood_lines = 2 * base::log_queue_bytes_max / flood_line_bytes;
 
@@ -60,6 +60,7 @@ TEST_CASE("a logger can be destroyed while its pipe is full") {
     flood(logger);
     CHECK(logger.dropped_lines() > 0);
   }
-  // This ends the blocked write. The other end stays open because that thread may still use it.
+  // Closing the read end of the pipe ends the writer thread's blocked write. The write end stays
+  // open, because that thread may still use it.
   ::close(ends[0]);
 }

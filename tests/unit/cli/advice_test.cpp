@@ -7,7 +7,8 @@
 
 namespace {
 
-// The user gave the option `given`, and the server says that it refused `field`.
+// Returns the CLI's wording of an API error. `given` is the option that the user gave, and `field`
+// is the JSON field that the server refused.
 std::string advised(std::string reason, std::string detail, const std::string& given = "",
                     std::string field = "") {
   return cli::in_cli_terms({400, std::move(reason), std::move(detail), std::move(field)},
@@ -60,7 +61,7 @@ TEST_CASE("the CLI never changes quoted input") {
 }
 
 TEST_CASE("the CLI names the option that the user gave for a refused field") {
-  // An older server does not send the field.
+  // Test with and without `field`, because an older server does not report the refused field.
   for (const std::string field : {"range_end", ""}) {
     const std::string detail = R"("range_end" must be an address, not "range_end")";
     CHECK(advised("INVALID_FIELD", detail, "range-end", field) ==

@@ -19,7 +19,8 @@ std::string numbered_rows(int count) {
   return rows;
 }
 
-// Sends its text in pieces. The first `failures` responses break after `break_at` bytes.
+// A fake connection that delivers `text` in pieces. Its first `failures` responses break off after
+// `break_at` bytes.
 struct BreakingConnection : client::Connection {
   std::string text;
   std::size_t break_at = 0;

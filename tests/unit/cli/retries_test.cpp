@@ -10,7 +10,7 @@ namespace {
 
 using FailureKind = client::ConnectionError::Kind;
 
-// The results of the attempts, in order. A positive number is an HTTP status.
+// Special results of a scripted attempt. Any positive result is an HTTP status.
 constexpr int refuses = -1;
 constexpr int breaks = -2;
 constexpr int breaks_in_body = -3;

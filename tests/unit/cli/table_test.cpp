@@ -1,4 +1,4 @@
-// Sorting, column names, field lists, durations and suggestions.
+// Tests sorting, column names, field lists, durations and suggestions.
 #include "cli/common/table.hpp"
 #include "cli/lists/sorter.hpp"
 

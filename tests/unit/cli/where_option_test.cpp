@@ -1,4 +1,4 @@
-// The requests that --where sends for lists, allocations and bulk changes.
+// Tests the requests that --where sends for lists, allocations and bulk changes.
 #include <doctest/doctest.h>
 
 #include "world.hpp"
@@ -20,7 +20,8 @@ TEST_CASE("a bulk change shows the count, asks, and sends the confirmed count") 
   const std::string preview = R"({"count":2,"revision":null,"ids":["alloc-1","alloc-2"]})";
   World world;
   world.answer(200, preview);
-  CHECK(world.run(release) == 2);  // There is no terminal.
+  // The command fails because there is no terminal on which to ask for confirmation.
+  CHECK(world.run(release) == 2);
   world.has_user = true;
   world.in = "n\n";
   world.answer(200, preview);

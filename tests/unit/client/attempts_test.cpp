@@ -20,7 +20,8 @@ AttemptResult response_with(int status) {
   return http::Response{status, "application/problem+json", {{"Retry-After", "1"}}, "{}", {}};
 }
 
-// Counts the attempts at one server that always gives `result` after the time `each`.
+// Returns how many attempts the client makes before it gives up. There is one server, and each
+// attempt takes the time `each` and ends with `result`.
 int attempts_until_failure(http::Method method, const AttemptResult& result,
                            std::chrono::milliseconds each, client::RetryPolicy policy = {}) {
   http::Request request = client::api_request(method, "/allocations");

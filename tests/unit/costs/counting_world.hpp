@@ -15,13 +15,14 @@ namespace api_test {
 
 inline constexpr const char* costs_program = "build/tests/unit/costs/test_costs";
 
-// Returns the nth /24 of 10.0.0.0/8, or its first part with this length.
+// Returns the CIDR with this prefix length that starts at the nth /24 of 10.0.0.0/8.
 inline std::string nth_cidr(int n, int length = 24) {
   constexpr int per_octet = 256;
   return fmt::format("10.{}.{}.0/{}", n / per_octet, n % per_octet, length);
 }
 
-// Returns a transaction whose operations have the members that `fields` returns for each number.
+// Returns a transaction request with `count` operations. `fields(i)` supplies the JSON members of
+// operation i.
 inline http::Request transaction_of(int count, const std::function<std::string(int)>& fields) {
   std::string body;
   for (int i = 0; i < count; ++i) body += fmt::format("{}{{{}}}", i == 0 ? "" : ",", fields(i));
@@ -41,7 +42,8 @@ struct CountingWorld : GuardedWorld {
     return last;
   }
 
-  // Returns how often a read lets other requests run, which it does after every 1,000 visits.
+  // Sends a read and returns how often it yields to other requests. A read yields after every 1,000
+  // objects that it visits.
   std::size_t turns_of(const http::Request& request, const Credentials& who = {}) {
     std::size_t turns = 0;
     between_steps = [&turns] { ++turns; };
@@ -50,14 +52,14 @@ struct CountingWorld : GuardedWorld {
     return turns;
   }
 
-  // Returns the steps that the state machine counts for a write.
+  // Sends a write and returns the number of work steps that the state machine counted for it.
   std::uint64_t steps_of(const http::Request& request, const Credentials& who = {}) {
     const std::uint64_t before = state.steps();
     must(request, who);
     return state.steps() - before;
   }
 
-  // `fields` are further members of each network.
+  // Creates `count` networks. `fields` holds additional JSON members for each network.
   void add_networks(int count, const std::string& fields = {}, int length = 24) {
     must(transaction_of(count, [&](int i) {
       return fmt::format(R"("op":"network.create","cidr":"{}"{}{})", nth_cidr(i, length),

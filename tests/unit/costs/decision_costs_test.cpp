@@ -132,7 +132,8 @@ TEST_CASE("a limited token's assignment of a VLAN costs about as much as an admi
   world.must(post("networks", R"({"cidr":"192.168.0.0/24","vrf":"blue","vlan":"vlan-2"})"));
   world.add_networks(1000, R"("vrf":"blue","tags":["link"])");
   const Credentials team = world.token("team", "editor", R"("vrfs":["blue"])");
-  // No steps are counted for this check, so the processor time is compared.
+  // Compare processor times, because the state machine counts no steps for the VLAN permission
+  // check.
   const auto time_of = [&world](const char* vlan, const Credentials& who) {
     const std::string body = fmt::format(
         R"({{"op":"network.update","where":{{"tag":"link"}},"set":{{"vlan":"{}"}}}})", vlan);

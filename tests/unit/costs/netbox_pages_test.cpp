@@ -30,7 +30,8 @@ std::string count_and_ids(const http::Response& page) {
   return text;
 }
 
-// Many of these are refused, which is a useful case too.
+// Returns a random write that may change a list. Many of these writes are refused, which is also
+// worth testing.
 http::Request random_list_change(base::Random& random) {
   const std::uint64_t number = 1 + random.below(320);
   const std::string network = fmt::format("networks/net-{}", number);

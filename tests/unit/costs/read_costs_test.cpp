@@ -1,4 +1,4 @@
-// Reads whose result is small do not visit the rest of the address plan.
+// Tests that a read with a small result does not scan the rest of the address plan.
 #include <string>
 #include <vector>
 

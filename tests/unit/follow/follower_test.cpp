@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::string_view stream_head = "HTTP/1.1 200 OK\r\n\r\nretry: 1000\nid: 5\n\n";
 
-// A server on loopback that sends what the test tells it to.
+// A fake server on loopback that sends the responses that the test supplies.
 class ScriptedNode {
  public:
   ScriptedNode() {

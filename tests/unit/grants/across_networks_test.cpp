@@ -1,4 +1,5 @@
-// The lists, searches, totals and moves that span several networks, also for limited callers.
+// Tests lists, searches, totals and moves that span several networks, including for callers with
+// limited access.
 #include <doctest/doctest.h>
 #include <fmt/ranges.h>
 
@@ -8,7 +9,7 @@ using namespace api_test;
 
 namespace {
 
-// The hosts are created in an order that differs from that of their addresses.
+// A World with hosts in several networks. The hosts are deliberately not created in address order.
 struct CampusWorld : GuardedWorld {
   CampusWorld() {
     succeed(*this, post("vrfs", R"({"name":"blue"})"));
@@ -38,7 +39,7 @@ struct CampusWorld : GuardedWorld {
                         fmt::format(R"({{"network_id":"{}","ip":"{}",{}}})", network, ip, fields)));
   }
 
-  // Follows the links of a list, and returns one field of each item.
+  // Reads all pages of a list, and returns one field of each item.
   std::string listed(std::string target, const Credentials& who = bearer_of("local"),
                      const char* field = "ip") {
     std::vector<std::string> values;
@@ -53,7 +54,8 @@ struct CampusWorld : GuardedWorld {
     return fmt::to_string(fmt::join(values, " "));
   }
 
-  // Follows the cursors of a search, and returns the ids. A mention has an asterisk.
+  // Reads all pages of a search, and returns the ids. An id is followed by an asterisk if its
+  // result has the field `mention`.
   std::string found(const std::string& query, const Credentials& who = bearer_of("local")) {
     std::vector<std::string> ids;
     for (std::string cursor;;) {

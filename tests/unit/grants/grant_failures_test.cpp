@@ -1,4 +1,4 @@
-// Tests refusals, grants that are deleted during a request, and what teams must not share.
+// Tests refusals, grants that are deleted during a request, and the isolation between teams.
 #include "guarded_world.hpp"
 
 using namespace api_test;
@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "an admin's write in flight is refused once its 
   before_proposal = [this] { succeed(*this, del("grants/grant-4")); };
   const http::Request again = post("grants", R"({"group":"netops","role":"admin"})");
   CHECK(as(netops, again).status == 403);
-  // That was the last admin grant.
+  // The last admin grant is now deleted, but these two administrators still have access.
   check_allowed(root, get("grants"));
   check_allowed(bearer_of("local"), again);
 }
@@ -124,7 +124,7 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "a person who can read no VRF is refused") {
          {get("networks"), get("/api/ipam/prefixes/"), with_key(allocation_in("net-2"), "k")})
       check_forbidden(who, request);
   CHECK(as(program, get("networks/net-2")).status == 404);
-  // The grant for a deleted VRF adds nothing to other grants either.
+  // A grant for a deleted VRF also gives no access if the person has other grants.
   check_forbidden(person_in("blue,servers"), del("networks/net-3"));
   CHECK(text_at(as(person_in("blue,servers"), get("whoami")), "vrfs") == R"(["vrf-1"])");
 }

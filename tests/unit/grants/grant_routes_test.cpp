@@ -203,7 +203,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "an undo never removes the label of a grant") {
 }
 
 TEST_CASE_FIXTURE(TwoSiteWorld, "neither the creation nor the deletion of a grant can be undone") {
-  // The first grant also makes its label permanent, which is a change that has a history.
+  // The grant for Paris also makes that site's label permanent. This change is recorded in the
+  // history, but the undo must still be refused.
   for (const http::Request& write :
        {post("grants", R"({"group":"a","role":"admin"})"),
         post("grants", R"({"group":"a","role":"editor","site":"Paris"})"), del("grants/grant-1")}) {

@@ -23,7 +23,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "the most specific network with a site decides t
   const Credentials both = grant("both", "allocator", R"("site":"Paris","tenant":"Acme")");
   check_allowed(both, allocation_in("net-6"));
   check_forbidden(both, allocation_in("net-4"));
-  // A network must lie completely inside the CIDR, wherever the address is.
+  // A grant for a CIDR covers only networks that lie completely inside it. It does not matter which
+  // address is requested.
   check_forbidden(servers, allocation_in("net-1", R"("ip":"10.1.0.9")"), "10.1.0.0/16");
 }
 
@@ -141,7 +142,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "rule 3: a parent that gains hosts must be cover
 }
 
 TEST_CASE_FIXTURE(TwoSiteWorld, "rule 4: a grant for a site changes no site and no tenant") {
-  // The site stays London, so these prefixes are covered both before and after.
+  // These changes are forbidden even though the site stays London, so that the grant covers the
+  // networks both before and after.
   const http::Request relabel = patch("networks/net-2", R"({"metadata":{"tenant":"Acme"}})");
   check_forbidden(london, relabel, "would change");
   check_forbidden(london, post("networks", R"({"cidr":"10.1.7.0/24","metadata":{"tenant":"New"}})"),
@@ -198,8 +200,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "rule 6: one grant must allow a whole operation"
   check_allowed(team, post("import?format=csv", "ip\n10.1.1.20\n10.1.2.20\n"));
   check_allowed(team, post("bulk", R"({"op":"network.update","ids":["net-2","net-3"],)"
                                    R"("add_tags":["ours"]})"));
-  // The team's allocator grant for all networks must not extend the editor role of its narrower
-  // grant to those networks.
+  // Give the team the allocator role in all networks. Its editor role must still apply only within
+  // its narrower grant.
   grant("team", "allocator");
   check_forbidden(team, allocation_in("net-6", R"("metadata":{"dns.sync":"off"})"));
 }

@@ -24,7 +24,7 @@ inline Credentials bearer_of(const std::string& secret) {
   return {{"Authorization", "Bearer " + secret}};
 }
 
-// The inherited perform() sends a request as an admin.
+// The inherited perform() skips authentication and sends its request as an admin.
 struct GuardedWorld : World {
   api::SignInRules sign_in{.is_required = true};
 
@@ -48,7 +48,8 @@ struct GuardedWorld : World {
     return perform(api::route(request, identify(who)));
   }
 
-  // `fields` are the members of a JSON object. It returns a person who is in only this group.
+  // Creates a grant for the group, and returns the credentials of a person who is only in that
+  // group. `fields` holds additional JSON members for the grant.
   Credentials grant(const std::string& group, const std::string& role,
                     const std::string& fields = {}) {
     succeed(*this, post("grants", fmt::format(R"({{"group":"{}","role":"{}"{}{}}})", group, role,
@@ -94,7 +95,7 @@ struct GuardedWorld : World {
     return response;
   }
 
-  // The response must be a 403 that contains `text`, and nothing may change.
+  // Checks that the request gets a 403 response that contains `text`, and that it changes nothing.
   void check_forbidden(const Credentials& who, const http::Request& request,
                        std::string_view text = {}) {
     const std::string before = everything_in(*this);
@@ -106,7 +107,8 @@ struct GuardedWorld : World {
   }
 };
 
-// Two sites, and the groups london (editor) and servers (allocator in the two subnets of London).
+// A World with two sites and two groups. The group london has the editor role for the site London.
+// The group servers has the allocator role in two subnets of London.
 struct TwoSiteWorld : GuardedWorld {
   Credentials london;
   Credentials servers;

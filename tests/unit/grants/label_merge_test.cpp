@@ -1,4 +1,4 @@
-// Merging labels, and the warning about labels that differ only in case.
+// Tests the merging of labels, and the warning about labels that differ only in case.
 #include <doctest/doctest.h>
 
 #include <set>
@@ -10,7 +10,8 @@ using namespace api_test;
 
 namespace {
 
-// A restored VLAN has a new id, so its row moves in an export.
+// Returns the lines in sorted order, so that exports can be compared. A restored VLAN has a new id,
+// which changes the position of its row.
 std::multiset<std::string> sorted_lines(const std::string& text) {
   const auto lines = base::split_list(text, "\n");
   return {lines.begin(), lines.end()};

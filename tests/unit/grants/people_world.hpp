@@ -1,4 +1,5 @@
-// A GuardedWorld with signed-in people, whose requests take the same steps as in the server's gate.
+// A GuardedWorld with signed-in people. Their requests are authenticated in the same steps as on a
+// real server.
 #pragma once
 
 #include "guarded_world.hpp"
@@ -17,7 +18,8 @@ struct PeopleWorld : GuardedWorld {
     return session(verified_person(name, {group}));
   }
 
-  // Unlike as(), it authenticates the request itself and completes the response.
+  // Sends the request with the credentials in its headers, as a client would. Unlike as(), this
+  // function authenticates the actual request and post-processes the response as the server does.
   http::Response through_gate(const Credentials& who, http::Request sent) {
     sent.headers.insert(sent.headers.end(), who.begin(), who.end());
     sent.client_address = "127.0.0.1";

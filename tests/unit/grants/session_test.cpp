@@ -56,7 +56,8 @@ TEST_CASE_FIXTURE(PeopleWorld, "a 401 offers to sign in, and clears a cookie tha
   CHECK(is_accepted(alice));
   now += 1;
   for (const Credentials& who : {alice, Credentials{{"Cookie", "__Host-ipam-session=wrong"}}}) {
-    // The gate counts only Denial::unknown_token as a wrong token.
+    // An ended session must be reported as unknown_session, because the server counts
+    // Denial::unknown_token as an attempt with a wrong token.
     CHECK((identify(who) == api::Identity(api::Denial::unknown_session)));
     const http::Response ended = through_gate(who, get("networks"));
     CHECK(ended.status == 401);

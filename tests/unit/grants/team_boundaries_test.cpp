@@ -1,5 +1,6 @@
-// Tests the objects inside a covered network that a team must still leave alone, the VLANs that it
-// may use, and the explanations of refusals. grant_rules_test.cpp lists TwoSiteWorld's networks.
+// Tests the limits of a team's access: objects that it may not change even in its own networks, the
+// VLANs that it may use, and the messages that explain refusals. grant_rules_test.cpp lists the
+// networks of TwoSiteWorld.
 #include "guarded_world.hpp"
 
 using namespace api_test;
@@ -115,8 +116,8 @@ TEST_CASE_FIXTURE(TwoSiteWorld, "a team does not use the VLANs of others") {
   check_allowed(grant("vrf", "editor", R"("vrfs":["default"])"),
                 patch("networks/net-3", R"({"vlan":"vlan-1"})"));
 
-  // The team may edit a network that an admin put into another site's VLAN. It may not name that
-  // VLAN, or return the network to it after leaving.
+  // An admin has put the team's network into another site's VLAN. The team may still edit the
+  // network and remove it from the VLAN. The team may not rename the VLAN or put the network back.
   check_allowed(london, patch("networks/net-3", R"({"description":"edited"})"));
   check_forbidden(london, metadata_edit("net-3", R"("vlan_name":"ours")"), "site Paris");
   check_allowed(london, metadata_edit("net-3", R"("vlan":null)"));

@@ -1,4 +1,4 @@
-// Sends every write of both APIs as each role, inside and outside a scope.
+// Sends every write of both APIs with each role, both inside and outside the scope of the grant.
 #include <map>
 #include <memory>
 #include <set>
@@ -9,7 +9,8 @@ using namespace api_test;
 
 namespace {
 
-// Each level up to whole_editor includes those before it.
+// The access that a caller has or that a write needs. Each level up to whole_editor includes the
+// levels before it. The level backup includes only viewer, and admin includes all levels.
 enum class Level : std::uint8_t { viewer, allocator, editor, whole_editor, backup, admin };
 
 bool reaches(Level held, Level needed) {
@@ -19,7 +20,7 @@ bool reaches(Level held, Level needed) {
 
 struct GuardedWrite {
   Level needed;
-  std::string target = {};  // If it is empty, the request is that of sample_writes().
+  std::string target = {};  // If this is empty, the request comes from sample_writes().
   std::string body = {};
 };
 using GuardedWrites = std::multimap<std::string, GuardedWrite>;
@@ -87,7 +88,8 @@ GuardedWrites guarded_native_writes() {
   };
 }
 
-// Adds the writes of one NetBox model. `created` and `changed` are the members of a JSON object.
+// Adds the write requests of one NetBox model. `created` and `changed` are the JSON members for
+// creating and for updating an object.
 void add_guarded_model(GuardedWrites& writes, const std::string& path, Level needed, int id,
                        const std::string& created, const std::string& changed) {
   const std::string list = "/api" + path + "/";
@@ -179,7 +181,8 @@ struct DelegatedWorld : GuardedWorld {
     add_person("bob", "editor", R"("site":"Berlin")", editor);
   }
 
-  // Adds a session, a personal token and a read-only personal token of a person with one grant.
+  // Gives a person one grant, and adds three callers for that person: a session, a personal token
+  // and a read-only personal token.
   void add_person(const std::string& name, const std::string& role, const std::string& scope,
                   Level level) {
     grant("team of " + name, role, scope);
@@ -190,7 +193,7 @@ struct DelegatedWorld : GuardedWorld {
                        personal_token(cookie, "reports", R"("read_only":true)")});
   }
 
-  // Adds a group with one grant, and a person and a token who are in it.
+  // Gives a new group one grant, and adds two callers in that group: a person and a token.
   void add_group(const std::string& role, const std::string& scope, Level level) {
     const std::string group = fmt::format("group{}", callers.size());
     callers.push_back({"person: " + role + " " + scope, level, grant(group, role, scope)});
@@ -219,7 +222,8 @@ void check_guarded_write(const api::Route& route, const GuardedWrite& write) {
   const std::string before = everything_in(*world);
   for (const GuardedCaller& caller : callers) {
     if (reaches(caller.level, write.needed)) continue;
-    // With a key, the router leaves the check of the role to the state machine.
+    // Also send the request with an idempotency key. In that case, the state machine checks the
+    // role instead of the router.
     for (const http::Request& sent : {plain, with_key(plain, "k" + std::to_string(++world->now))}) {
       const http::Response response = world->as(caller.credentials, sent);
       CHECK_MESSAGE(response.status == 403, caller.name, ": ", response.body);
@@ -238,7 +242,8 @@ void check_guarded_write(const api::Route& route, const GuardedWrite& write) {
 void check_guarded_writes(std::span<const api::Route> routes, GuardedWrites writes) {
   for (const api::Route& route : routes) {
     if (route.method == http::Method::get || route.method == http::Method::options) continue;
-    // No role gives access to these. session_test.cpp and personal_token_test.cpp cover them.
+    // Skip the routes whose access does not depend on a role. session_test.cpp and
+    // personal_token_test.cpp cover them.
     if (!route.access.role || is_only_for_people(route)) continue;
     const auto [first, last] = writes.equal_range(name_of_write(route));
     CHECK_MESSAGE((first != last), "add a row for ", name_of_write(route));

@@ -1,4 +1,5 @@
-// The filters of GET /history, its order=oldest and group=write, and the entries of discovery.
+// Tests GET /history: its filters, order=oldest, group=write, and the entries for network
+// discovery.
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
@@ -33,7 +34,7 @@ void must_write(World& world, const http::Request& sent) {
   REQUIRE_MESSAGE(response.status < 300, response.body);
 }
 
-// The network net-1 moves from London to Paris between its two allocations.
+// Creates two allocations in net-1, and moves net-1 from London to Paris between them.
 void fill_two_sites(World& world) {
   must_write(world, post("networks", R"({"cidr":"10.0.0.0/24","metadata":{"site":"London"}})"));
   must_write(world, post("allocations", R"({"network_id":"net-1","hostname":"a"})"));
@@ -209,7 +210,8 @@ TEST_CASE("new unknown hosts and conflicts are audited once for each network") {
   const std::string second = R"({"ip":"10.0.1.9","mac":"02:00:00:00:00:02"})";
   CHECK(details_after(second) == Texts{"Found 1 address conflict in 10.0.1.0/24: 10.0.1.9"});
   CHECK(details_after(hosts + "," + second).empty());
-  // A report takes its day from the replicated clock, which only a command advances.
+  // Advances the time and applies a command. A report of observations takes its date from the
+  // replicated clock, and that clock advances only when a command is applied.
   const auto let_days_pass = [&](ipam::TimeMs days) {
     world.now += days * 86'400'000;
     world.expire_leases();

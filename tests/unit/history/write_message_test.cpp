@@ -1,4 +1,4 @@
-// The message of a write, in every route of both APIs.
+// Tests the message that a client can attach to a write, for every route of both APIs.
 #include <doctest/doctest.h>
 
 #include "ipam/model/audit_chain.hpp"
@@ -15,7 +15,7 @@ http::Request with_message(http::Request sent, std::string message) {
   return with_header(std::move(sent), "X-Ipam-Message", std::move(message));
 }
 
-// Collects the audit entries that are written while it exists.
+// Collects the audit entries that are written during this object's lifetime.
 struct NewAuditEntries {
   explicit NewAuditEntries(World& world) {
     world.on_stored = [this](ipam::Revision, const std::vector<ipam::Change>& changes) {

@@ -40,8 +40,8 @@ ipam::TimeMs quarantine_ms(const Step& step, const Spot& spot) {
   return ipam::TimeMs{1000} * seconds;
 }
 
-// Returns where the address is after the step, because an address moves with its network to another
-// VRF.
+// Returns the VRF and address of `spot` after the step. The VRF changes if the step moved the
+// address's network to another VRF.
 Spot followed(const Step& step, Spot spot) {
   const ipam::Network* const home = step.before.network_of(spot);
   const ipam::Network* const later = home ? lookup(step.after.networks, home->id) : nullptr;
@@ -163,9 +163,9 @@ void AddressOracle::follow_pools(const Step& step) {
   for (const Spot& spot : step.before.leasable) {
     const Spot later = followed(step, spot);
     if (is_in_pool(step.after, later)) continue;
-    // A transaction may have made the address the gateway or otherwise unusable before removing it
-    // from the pool. DHCP could then no longer lease it, just as if these were two separate
-    // requests.
+    // Skip an address that is now the gateway or otherwise unusable. A transaction may have made
+    // that change before it removed the address from the pool, and DHCP could then no longer lease
+    // the address.
     if (const ipam::Network* const home = step.after.network_of(later)) {
       const ipam::UsableRange usable = ipam::usable_range(home->prefix, home->is_pool());
       if (home->gateway() == spot.address || spot.address < usable.first ||
@@ -191,7 +191,8 @@ void AddressOracle::start_host(const Step& step, const Lineage& lineage,
                                const ipam::Allocation& allocation) {
   const std::string host = lineage.root(allocation.id);
   const auto& undone = step.intent.undoes;
-  // An undo names the address, and its host may have had it inside a reservation.
+  // An undo restores a host at its former address, so it acts like a request for that address. The
+  // address may lie inside a reservation.
   const Claim of_undo{allocation.first,
                       {.reservation = true, .gateway = true, .observation = true}};
   const Claim* const claim = undone && has_host(*undone->before, lineage, host)
@@ -224,7 +225,8 @@ void AddressOracle::check_waits(const Step& step, const Claim& claim, const std:
                                   ipam::Strategy::sticky;
   };
   if (const Wait* const wait = running(quarantines_); wait && !claim.overrides.quarantine) {
-    // The undo of a write that replaced one host with another returns the address to the first.
+    // If a write replaced one host with another, its undo may return the address to the first host
+    // despite the quarantine.
     const bool is_swapped_back = step.intent.undoes && is_held(step.before, spot, {});
     const bool is_own = wait->host == host || is_swapped_back ||
                         (!claim.owner.empty() && claim.owner == wait->owner &&
@@ -232,7 +234,8 @@ void AddressOracle::check_waits(const Step& step, const Claim& claim, const std:
     if (!is_own)
       throw Violation("quarantined address allocated", detail(*wait) + " after " + wait->host);
   }
-  // Within one step, the host may have taken the address while it was still in the pool.
+  // The pool's quarantine does not apply if the address left the pool in this same step, because
+  // the host may have taken the address first.
   const bool was_in_pool = claim.overrides.reservation && just_left_pool_.contains(spot);
   if (const Wait* const wait = running(pool_quarantines_);
       wait && !claim.overrides.quarantine && !was_in_pool)
@@ -251,8 +254,9 @@ void AddressOracle::check_position(const Step& step, const std::string& host,
       throw Violation("host in the wrong network", title_of(allocation));
   }
   if (is_in_usable_range(step.after, allocation)) return;
-  // A new subnet keeps the hosts that it finds, and so do the parent of a deleted subnet and a
-  // network that stops being a pool.
+  // An existing host may stay outside the usable range when its network changes. This happens when
+  // a subnet is created around the host, when its subnet is deleted, or when its network stops
+  // being a pool.
   const ipam::Allocation* const earlier = lookup(step.before.allocations, allocation.id);
   const Claim* const claim = lookup(step.intent.claims, allocation.hostname);
   const bool has_new_network = earlier != nullptr ? earlier->network_id != allocation.network_id

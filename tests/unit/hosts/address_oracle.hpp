@@ -1,6 +1,6 @@
-// Knows which host uses which address, and which addresses are in quarantine or were observed. A
-// host uses its address until its lease ends or a request releases it. The oracle learns all of
-// this from the requests, and never asks the server whether an address is free.
+// Tracks which host uses which address, and which addresses are in quarantine or were observed. A
+// host uses its address until its lease ends or a request releases the address. The oracle derives
+// all of this from the requests, and never queries the server for free addresses.
 #pragma once
 
 #include <set>
@@ -21,7 +21,8 @@ class AddressOracle {
  private:
   struct Wait {
     ipam::TimeMs until = 0;
-    std::string host = {};  // the first id of the allocation that ended
+    // The allocation that ended, identified by the id that it had before any undo.
+    std::string host = {};
     std::string owner = {};
   };
   using Waits = std::map<Spot, Wait>;
@@ -37,12 +38,14 @@ class AddressOracle {
 
   // The time until which each host may rely on its address.
   std::map<ipam::AllocationId, ipam::TimeMs> leases_;
-  // The hosts that a request has put on a network or broadcast address, by their first id.
+  // The hosts that a request has put on a network or broadcast address. Each host is identified by
+  // the id that it had before any undo.
   std::set<std::string> outside_usable_range_;
   Waits quarantines_;
   Waits pool_quarantines_;  // the quarantines of addresses that left a DHCP pool
   Waits observations_;
-  std::set<Spot> just_left_pool_;  // in the current step
+  // The addresses that left a DHCP pool in the current step.
+  std::set<Spot> just_left_pool_;
 };
 
 }  // namespace hosts

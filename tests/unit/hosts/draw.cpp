@@ -62,7 +62,8 @@ const typename Map::mapped_type& Draw::pick(const std::string& field, const Map&
   std::vector<const typename Map::mapped_type*> foreign;
   for (const auto& [id, object] : objects)
     (!caller.is_limited() || is_own_object(object) ? own : foreign).push_back(&object);
-  // A delegate usually picks objects that its grants cover, because a refused request tests little.
+  // A caller with grants usually picks objects that the grants cover, because a refused request
+  // tests little.
   if (!rights_.empty() && chance(70)) {
     auto covered = own;
     std::erase_if(covered, [this](const auto* object) { return !this->is_covered(*object); });

@@ -1,6 +1,6 @@
-// The random choices for one request. All values come from small sets, so that requests collide.
-// Generators choose every existing object here, which lets the driver put a foreign object into any
-// reference field.
+// Makes the random choices for one request. All values come from small sets, so that requests
+// collide. Request generators must pick every existing object through this class. The driver can
+// then substitute a foreign object, which is one that the caller may not use, in any field.
 #pragma once
 
 #include <set>
@@ -14,15 +14,15 @@ namespace hosts {
 // Thrown if the address plan has no object of the kind that a generator needs.
 struct NothingToDraw {};
 
-// What the clients of one run know.
+// The state that all simulated clients of one run share.
 struct Scene {
   base::Random random;
   std::shared_ptr<const Plan> plan = {};
   std::vector<PastWrite> writes = {};
-  ipam::Prefix space = {};  // Nearly all networks lie in it.
+  ipam::Prefix space = {};  // Nearly all generated networks lie inside this prefix.
   bool has_huge_networks = false;
-  bool has_delegation = false;  // The run has grants, groups and persons.
-  std::uint64_t names = 0;      // how many unique names were used
+  bool has_delegation = false;  // True if the run uses grants, groups and people.
+  std::uint64_t names = 0;      // The number of unique names generated so far.
 };
 
 class Draw {
@@ -39,7 +39,7 @@ class Draw {
     return choices.begin()[scene_.random.below(choices.size())];
   }
 
-  // ---- references; `field` names the place in the request ----
+  // ---- references to existing objects; `field` is the name of the request field ----
   const ipam::Vrf& vrf(const std::string& field);
   const ipam::Network& network(const std::string& field);
   const ipam::Allocation& allocation(const std::string& field);
@@ -49,14 +49,16 @@ class Draw {
   const ipam::Token& token();
   const ipam::Grant& grant();
   const PastWrite& write(const std::string& field);
-  // Whether to send an optional reference. The foreign field is always sent.
+  // Decides at random whether to send an optional reference field. It always returns true for the
+  // constructor's `foreign_field`.
   bool wants(const std::string& field, std::uint64_t percent);
 
   // ---- values ----
   ipam::Prefix prefix();
   ipam::Prefix resized(const ipam::Prefix& prefix);
   int longer_length(const ipam::Prefix& prefix);
-  ipam::Address address_in(const ipam::Prefix& prefix);  // also outside the usable range
+  // Returns a random address in the prefix. The address may be outside the usable range.
+  ipam::Address address_in(const ipam::Prefix& prefix);
   std::pair<ipam::Address, ipam::Address> range_in(const ipam::Prefix& prefix);
   std::string unique_name(std::string_view prefix);
   std::string label_name(ipam::LabelKind kind);
@@ -65,7 +67,8 @@ class Draw {
   ipam::TimeMs future() { return now + static_cast<ipam::TimeMs>(1000 * seconds()); }
 
   // ---- intent ----
-  std::string claim(const Claim& claim);  // returns the hostname
+  // Records that the request allocates addresses, and returns the hostname to send.
+  std::string claim(const Claim& claim);
   void release(ipam::AllocationId id);
   void set_lease(ipam::AllocationId id);
 
@@ -75,8 +78,10 @@ class Draw {
   const api::Caller caller;
   const ipam::TimeMs now;
   Intent intent;
-  std::string field_prefix;      // It tells the operations of a transaction apart.
-  std::set<std::string> fields;  // the reference fields that were drawn
+  // A prefix for field names, which distinguishes the operations of a transaction.
+  std::string field_prefix;
+  // The names of the reference fields that the generator has filled in.
+  std::set<std::string> fields;
 
  private:
   template <class Object>
@@ -85,14 +90,15 @@ class Draw {
   template <class Map, class IsOwn>
   const typename Map::mapped_type& pick(const std::string& field, const Map& objects, IsOwn is_own);
   bool is_own(const ipam::Label& label) const;
-  // Returns true if the caller's grants let it write in the object's place.
+  // Returns true if one of the caller's grants allows writes where the object is.
   template <class Object>
   bool is_covered(const Object& object) const;
 
   Scene& scene_;
   const std::shared_ptr<const Plan> plan_;
   const std::string foreign_field_;
-  const std::vector<Right> rights_;  // It is empty unless the caller is a delegate.
+  // The caller's rights. This is empty unless is_delegate() is true for the caller.
+  const std::vector<Right> rights_;
 };
 
 }  // namespace hosts

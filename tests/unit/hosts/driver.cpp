@@ -89,7 +89,8 @@ void Driver::set_up_delegation() {
        {R"({"name":"lab","role":"viewer","groups":["lab"]})",
         R"({"name":"ops","role":"allocator","vrfs":["blue"],"groups":["ops"]})"})
     exchange(api_test::post("tokens", token), {}, {});
-  // Subnets need something to inherit. The request fails if a random network has this prefix.
+  // Create a root network, so that subnets have settings to inherit. The request fails if a random
+  // network already has this prefix.
   const json::object root{{"cidr", ipam::to_string(scene_.space)},
                           {"quarantine_seconds", 600},
                           {"metadata", {{"site", "oslo"}, {"tenant", "one"}}}};
@@ -175,8 +176,8 @@ void Driver::send_any() {
   }
 }
 
-// Counts a write that a scoped grant allowed. Callers with an unscoped editor's grant are not
-// counted, because their writes do not test scopes.
+// Counts the last write if it was allowed by a grant with a limited scope. Callers who have an
+// editor grant without a scope are not counted, because their writes do not test scopes.
 void Driver::count_delegated_write(const Generator& generator, const api::Caller& caller) {
   if (!has_changed_plan_ || !is_delegate(caller, *scene_.plan)) return;
   const char* role = "allocator";
@@ -206,10 +207,10 @@ Driver::Result Driver::send(const Generator& generator, const api::Caller& calle
     return {undo_after_dry_run(request, caller, intent), intent.has_foreign_reference};
   if (random.chance(10) && !generator.pattern.ends_with("/tokens"))
     request = api_test::with_key(request, draw.unique_name("key"));
-  // Two kinds of request must not be overtaken by other writes. If a request refers to a foreign
-  // object, other writes could give the caller access to that object. A report of observations
-  // takes effect when the server compares it with its records, which is before the report is
-  // applied.
+  // Decide whether other writes may run while this request is in flight. They may not if the
+  // request refers to a foreign object, because they could give the caller access to it. They also
+  // may not if the request reports observations, because the server evaluates a report before it
+  // applies the command.
   const bool may_wait =
       !is_interleaving_ && !intent.has_foreign_reference && intent.sightings.empty();
   const auto others = [&] {
@@ -320,7 +321,8 @@ void Driver::restore() {
   backup_.reset();
 }
 
-// The manual tells the operator to scan after a restore, because the backup lacks the newer hosts.
+// Reports the hosts of the `lost` plan as observations. This imitates the scan that the manual
+// recommends after a restore, because the backup lacks the newer hosts.
 void Driver::scan(const Plan& lost) {
   for (const auto& [vrf, unused] : backup_->plan->vrfs) {
     Intent intent;
@@ -354,7 +356,7 @@ api::Caller Driver::any_caller() {
   return random.chance(45) ? limited_caller() : person().value_or(api::Caller());
 }
 
-// Returns nullopt if the server admits nobody with the chosen groups.
+// Returns a person in random groups, or nullopt if the server denies access to those groups.
 std::optional<api::Caller> Driver::person() {
   const api::ProxyRules rules{.groups = {{"staff", "team"}}};
   const char* const groups = api_test::one_of<const char*>(

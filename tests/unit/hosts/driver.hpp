@@ -1,5 +1,6 @@
-// One run of the model. The seed chooses the requests, the passing of time, restarts and restores,
-// and the oracle judges each of them. Every function that acts can throw a Violation.
+// Drives one run of the model test. The seed determines the requests, the passing of time, the
+// restarts and the restores. The oracle checks each of these events, so every function that
+// performs an event can throw a Violation.
 #pragma once
 
 #include "generators.hpp"
@@ -8,16 +9,16 @@
 
 namespace hosts {
 
-// The generators of both APIs.
+// Returns the request generators of both APIs.
 const std::vector<Generator>& all_generators();
 
 enum class Delegation : std::uint8_t {
-  // No grants. The run draws no random numbers for them, so recorded seeds still replay the same
-  // run.
+  // The run has no grants. It also uses no random numbers for grants, so that recorded seeds still
+  // reproduce the same run.
   off,
   on,   // Most requests come from persons and from tokens with groups.
-  // Like `on`, but the server treats these callers as the administrator, which disables every check
-  // of grants.
+  // Like `on`, but the server treats these callers as the administrator and so never checks their
+  // grants.
   unchecked,
 };
 
@@ -32,22 +33,26 @@ class Driver {
   void step();
   void restart();
 
-  // Both throw NothingToDraw if the request needs an object that does not exist.
+  // Generates a request and returns the names of its fields that refer to objects. This function
+  // and send() throw NothingToDraw if the request needs an object that does not exist.
   std::set<std::string> reference_fields(const Generator& generator, const api::Caller& caller);
   struct Result {
     bool has_succeeded = false;
     bool had_foreign_reference = false;
   };
-  // If `foreign_field` is not empty, only a request that has this field is sent.
+  // Generates a request and sends it. If `foreign_field` is not empty, that field refers to an
+  // object that the caller may not use, and a request without that field is not sent.
   Result send(const Generator& generator, const api::Caller& caller,
               const std::string& foreign_field = {});
 
-  // The holder of a random token, or the administrator if there is no token.
+  // Returns a caller with a random token, or the administrator if no token exists.
   api::Caller limited_caller();
-  // The events so far, one per line. It omits refused requests, except for the last one.
+  // Returns the events so far, one per line. Refused requests are omitted, except for the last
+  // request.
   std::string trace() const;
-  // Counts the requests with which a scoped grant changed the address plan. Each one counts for its
-  // route, such as "editor POST /api/v1/bulk", and for its caller, such as "editor person".
+  // Returns how many requests changed the address plan through a grant with a limited scope. Each
+  // request is counted under two keys: its route, such as "editor POST /api/v1/bulk", and its kind
+  // of caller, such as "editor person".
   const std::map<std::string, int>& delegated_writes() const { return delegated_writes_; }
 
  private:
@@ -80,13 +85,14 @@ class Driver {
   Server server_;
   Scene scene_;
   Oracle oracle_;
-  std::vector<std::uint64_t> weights_;  // the running totals for all_generators()
+  std::vector<std::uint64_t> weights_;  // The cumulative weights of all_generators().
   std::optional<Backup> backup_;
   bool is_interleaving_ = false;
-  bool has_changed_plan_ = false;  // It describes the last request that was judged.
+  bool has_changed_plan_ = false;  // True if the last checked request changed the address plan.
   std::map<std::string, int> delegated_writes_;
   std::string trace_;
-  std::string last_request_;  // It is empty once the trace has the request.
+  // The text of the last request. It is cleared when it is added to the trace.
+  std::string last_request_;
 };
 
 }  // namespace hosts

@@ -1,4 +1,4 @@
-// Fixed tests for the faults that the model of hosts has found.
+// Regression tests for the bugs that the model test in this folder has found.
 #include <doctest/doctest.h>
 
 #include "tests/unit/api/both_apis.hpp"
@@ -20,7 +20,7 @@ TEST_CASE("the total of ::/0 does not wrap around while the address :: is held")
   CHECK(text_at(statistics, "reserved_ips") == "1");
 }
 
-// A state.db that has such a label cannot be loaded.
+// A label with an empty name would prevent state.db from being loaded.
 TEST_CASE("a named VLAN without a group creates no label with an empty name") {
   World world;
   succeed(world, post("networks", R"({"cidr":"10.0.0.0/24",

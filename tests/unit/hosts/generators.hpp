@@ -1,5 +1,5 @@
-// The tables that have one generator for each write route. A generator writes a plausible request,
-// and states in the Draw's intent what the manual allows that request to do.
+// Declares the request generators, one for each write route. A generator builds a plausible
+// request. It also records in Draw::intent which changes the manual allows for that request.
 #pragma once
 
 #include "draw.hpp"
@@ -13,15 +13,15 @@ struct Parts {
   std::string id = {};
   std::string inner_id = {};
   std::string query = {};
-  std::string file = {};  // It is sent instead of `body`.
+  std::string file = {};  // If this is set, it is sent instead of `body`.
 };
 
 struct Generator {
   http::Method method;
-  std::string pattern;  // as in the route table, but with the API's prefix
+  std::string pattern;  // The route's path pattern, including the API's prefix.
   std::uint64_t weight;
   std::function<Parts(Draw&)> generate;
-  bool needs_delegation = false;  // Only a run with grants sends it.
+  bool needs_delegation = false;  // If true, only runs with grants use this generator.
 
   std::string route() const { return std::string(http::to_string(method)) + " " + pattern; }
 };
@@ -29,8 +29,8 @@ struct Generator {
 std::vector<Generator> native_generators();
 std::vector<Generator> netbox_generators();
 
-// The restrictions that a request for a specific address may override: the gateway and
-// observations.
+// The restrictions that a request for a specific address may override. Such a request may take the
+// gateway or an observed address.
 inline constexpr ipam::Overrides of_named_address{.gateway = true, .observation = true};
 // The restrictions that an import or a NetBox client may override. These record an address that is
 // already in use, so they override everything except a quarantine.

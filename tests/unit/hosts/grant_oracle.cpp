@@ -50,8 +50,8 @@ void for_each_difference(const Map& before, const Map& after, const auto& visit)
     if (!before.contains(id)) visit(lookup(before, id), &object);
 }
 
-// Determines which permission each change requires (a demand), and then looks for grants that give
-// these permissions.
+// Checks one step against the caller's grants. It first determines the permission that each change
+// requires, which is called a demand. It then looks for grants that meet these demands.
 class GrantJudge {
  public:
   GrantJudge(const Step& step, std::vector<Right> rights, const std::vector<Spot>& quarantined)
@@ -114,7 +114,8 @@ class GrantJudge {
     };
     for_each_difference(before_.vlans, after_.vlans, check_record);
     for_each_difference(before_.labels, after_.labels, check_record);
-    // An implicit VLAN can get its name from a network, but it also belongs to its other networks.
+    // Check the name of each implicit VLAN. The VLAN can take its name from one network, but the
+    // name also affects the VLAN's other networks.
     for (const auto& [id, network] : before_.networks) {
       const ipam::Network* const later = lookup(after_.networks, id);
       const ipam::Vlan* const had = before_.vlan_of(network);
@@ -168,7 +169,8 @@ class GrantJudge {
       if (had != nullptr && had->place() == vlan->place() && std::ranges::any_of(rights_, edits))
         return;
     }
-    // With a grant for a CIDR, a later operation may have given the network another site.
+    // In a request with several operations, a grant for a CIDR is enough, because a later operation
+    // may have changed the network's site.
     demand("network joined a VLAN of another site", ipam::to_string(network.id),
            [this](const Right& right) {
              return right.edits() &&
@@ -181,14 +183,16 @@ class GrantJudge {
     for (const ipam::LabelKind kind : {site, tenant, vlan_group}) {
       const std::string* const name = ipam::find_value(ipam::metadata_of(now), to_string(kind));
       if (name == nullptr || name->empty() || has_label_named(before_, kind, *name)) continue;
-      // An earlier operation may have created the label in another network.
+      // In a request with several operations, any editor grant is enough, because an earlier
+      // operation may have created the label in another network.
       demand("allocator created a label", *name,
              has_several_operations() ? Test(&Right::edits) : in_home(old, &now, true));
     }
   }
 
-  // A transaction may change a range before or after it changes the networks around it, so either
-  // of its networks may be the covered one.
+  // Returns a test for whether a right covers the network of an address range. Either the old or
+  // the new network may be covered, because a transaction can change the range before or after it
+  // changes the networks.
   template <class Range>
   Test in_home(const Range* old, const Range* now, bool needs_editor) const {
     const Spot spot = old != nullptr ? Spot{before_.vrf_of(*old), old->first}
@@ -244,7 +248,7 @@ class GrantJudge {
   bool was_free(const Spot& spot) const {
     if (is_withheld_in(before_, spot) && is_withheld_in(after_, spot)) return false;
     if (std::ranges::count(quarantined_, spot) > 0) return false;
-    // An address that the same request releases goes into quarantine first.
+    // An address that this same request releases is not free if it goes into quarantine.
     return std::ranges::none_of(before_.allocations, [&](const auto& entry) {
       const ipam::Allocation& holder = entry.second;
       const ipam::Network& home = before_.networks.at(holder.network_id);
@@ -254,7 +258,8 @@ class GrantJudge {
     });
   }
 
-  // Returns one address of each stretch in which the ownership and the caller's role are constant.
+  // Returns sample addresses, one for each range in which the site, the tenant and the caller's
+  // role do not change.
   std::set<Spot> borders() const {
     std::set<Spot> spots;
     const auto add = [&spots](ipam::VrfId vrf, const ipam::Prefix& prefix) {
@@ -271,7 +276,7 @@ class GrantJudge {
     return spots;
   }
 
-  // Returns 2 for an editor, 1 for an allocator and 0 for anybody else.
+  // Returns the caller's rank at an address: 2 for an editor, 1 for an allocator, and otherwise 0.
   int rank_at(const Plan& plan, const Spot& spot) const {
     int rank = 0;
     for (const Right& right : rights_)
@@ -285,8 +290,8 @@ class GrantJudge {
     if (ownership_of(before_, spot.vrf, host) == ownership_of(after_, spot.vrf, host)) return;
     if (rank_at(after_, spot) > rank_at(before_, spot))
       throw Violation("coverage grew", describe(spot) + " for " + step_.caller.actor);
-    // Restricting changes of the site or tenant also prevents changing what the grants of other
-    // callers cover.
+    // Changing a site or tenant needs an editor grant that is not itself limited to a site or
+    // tenant. This rule also stops such callers from changing what the grants of others cover.
     demand("site or tenant changed", describe(spot), [=, this](const Right& right) {
       return right.edits() && !right.has_owner() && right.reaches(before_, spot.vrf, host);
     });

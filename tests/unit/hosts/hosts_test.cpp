@@ -1,5 +1,5 @@
 // The model test for the main guarantee: no address and no VID is allocated while it is in use. The
-// same model checks that a delegate changes only what its grants cover.
+// same model checks that a caller with grants changes only what the grants cover.
 #include <doctest/doctest.h>
 #include <fmt/ranges.h>
 
@@ -24,7 +24,8 @@ std::optional<Violation> first_violation(Driver& driver) {
   return std::nullopt;
 }
 
-// Calls `attempt` between random steps until it returns true, and tries other seeds if necessary.
+// Searches random runs for a state in which an attempt succeeds. reaches() calls `attempt` between
+// random steps until `attempt` returns true, and moves on to other seeds if necessary.
 class Sweep {
  public:
   explicit Sweep(Delegation delegation) : delegation_(delegation) {}
@@ -86,7 +87,8 @@ TEST_CASE("delegates change only what their grants cover under random requests")
   api_test::for_each_seed(unit::rounds(delegation_seeds), run,
                           "build/tests/unit/hosts/test_hosts -tc='delegates*'");
   if (seeds < delegation_seeds) return;
-  // A server that refuses everything would satisfy the oracle, so delegates must also succeed.
+  // Check that callers with grants also had successful writes. Otherwise, a server that refuses
+  // everything would pass.
   for (const std::string kind :
        {"allocator person", "allocator token", "allocator POST /api/v1/allocations",
         "allocator POST /api/v1/allocations/{id}/release", "editor person", "editor token",
@@ -131,13 +133,13 @@ TEST_CASE("an undo keeps a network in a site's VLAN after a group of that name w
   if (const auto violation = first_violation(driver)) FAIL_CHECK(std::string(violation->what()));
 }
 
-// Command version 3 has known bugs that must be kept for compatibility, so it shows that the oracle
-// can detect bugs.
+// This test proves that the oracle can detect bugs. It uses CommandVersion 3, whose known bugs are
+// kept for compatibility with old Raft logs.
 TEST_CASE("the model finds the faults of command version 3") {
   std::set<std::string> missing = {"quarantined address allocated", "observed address allocated",
                                    "address of a former pool allocated", "lease shortened",
                                    "named VLAN lost"};
-  // These two take about a hundred seeds each.
+  // Finding each of these two bugs takes about a hundred seeds, so a short run skips them.
   if (!unit::is_short)
     missing.insert({"permanent allocation got an expiry", "network restored into another VLAN"});
   for (std::uint64_t seed = 1; seed <= 3000 && !missing.empty(); ++seed) {
@@ -151,7 +153,8 @@ TEST_CASE("every write route of both APIs has exactly one generator") {
   std::multiset<std::string> routes;
   const auto add = [&routes](std::string_view prefix, std::span<const api::Route> table) {
     for (const api::Route& route : table) {
-      // These change no address, and the model has no sessions. tests/unit/grants covers them.
+      // Skip the sign-in routes, because they change no address and the model has no sessions.
+      // tests/unit/grants covers them.
       if (route.group == "sign-in") continue;
       if (route.pattern == "/export/xlsx") continue;  // It only converts its body.
       if (route.method != http::Method::get && route.method != http::Method::options)

@@ -1,4 +1,4 @@
-// The generators for /api/v1.
+// The request generators for /api/v1.
 #include <fmt/format.h>
 
 #include <boost/json/serialize.hpp>
@@ -70,7 +70,8 @@ Parts create_network(Draw& draw) {
   return {body};
 }
 
-// A path or a field can name a network by its id, or by its CIDR and VRF.
+// Returns a request for this network. The path usually names the network by its id, and sometimes
+// by its CIDR and VRF.
 Parts at_network(Draw& draw, const ipam::Network& network, const json::value& body) {
   if (draw.intent.is_transaction || draw.chance(85)) return {body, to_string(network.id)};
   return {body, to_string(network.prefix), "", "vrf=" + to_string(network.vrf)};
@@ -187,7 +188,7 @@ Parts delete_reservation(Draw& draw) {
 
 // ---- allocations ----
 
-// Only an editor may change the keys of DNS and DHCP, or create a tenant.
+// Sometimes adds metadata that only an editor may set, such as DNS and DHCP keys or a new tenant.
 void maybe_host_metadata(Draw& draw, json::object& body) {
   if (!draw.has_delegation() || !draw.chance(20)) return;
   body["metadata"] =
@@ -328,8 +329,9 @@ struct Operation {
   Parts (*generate)(Draw&);
 };
 
-// The oracle sees only the state before and after a transaction. It could not follow an address
-// through two changes of networks, so a transaction has at most one of these operations.
+// The operations that change networks. A transaction gets at most one of them. The oracle sees only
+// the state before and after a transaction, so it could not track an address through two such
+// changes.
 constexpr Operation network_operations[] = {
     {"network.create", create_network}, {"network.update", update_network},
     {"network.delete", delete_network}, {"network.carve", create_subnets},
@@ -341,7 +343,8 @@ constexpr Operation other_operations[] = {
     {"allocation.release", release_allocation}, {"allocation.update", update_allocation},
     {"allocation.renew", renew_allocation},     {"reservation.create", create_reservation},
     {"reservation.update", update_reservation}, {"reservation.delete", delete_reservation}};
-// These come first, because network.release would also end hosts that the oracle has not seen yet.
+// The operations that may appear only at the start of a transaction. Later in a transaction,
+// network.release would release new hosts that the oracle has not seen yet.
 constexpr Operation first_operations[] = {
     {"network.release", release_network}, {"vrf.create", create_vrf},
     {"vrf.update", update_vrf},           {"vrf.delete", delete_vrf},
@@ -521,7 +524,8 @@ Parts create_token(Draw& draw) {
   return {body};
 }
 
-// The scope comes from a network, so that the grant usually covers something.
+// Generates a grant. Its scope is copied from an existing network, so that it usually covers
+// something.
 Parts create_grant(Draw& draw) {
   draw.intent.edits_grants = true;
   json::object body{{"group", draw.one_of({"lab", "lab", "lab", "ops", "ops", "ops", "*"})}};
@@ -598,7 +602,7 @@ std::vector<Generator> table() {
       // Services are not part of the address plan, so random steps need not send these.
       {put, "/services/{id}", 0, report_service},
       {delete_, "/services/{id}", 0, always({nullptr, api::service_id({.name = "sync"})})},
-      // The harness only imitates the cluster. These routes must leave the address plan unchanged.
+      // The test only simulates the cluster. These routes must leave the address plan unchanged.
       {post, "/cluster/nodes", 1, always({json::object{{"node_id", 2}, {"addr", "node2:7000"}}})},
       {patch, "/cluster/nodes/{id}", 1, always({json::object{{"addr", "node2:7001"}}, "2"})},
       {delete_, "/cluster/nodes/{id}", 1, always({nullptr, "2"})},

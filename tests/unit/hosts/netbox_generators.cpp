@@ -1,5 +1,5 @@
-// The generators for the NetBox-compatible API. All of its models have the same kinds of routes, so
-// each model only says how to choose an object and which fields to send.
+// The request generators for the NetBox-compatible API. All NetBox models have the same kinds of
+// routes, so each Model defines only how to choose an object and which fields to send.
 #include <fmt/format.h>
 
 #include "generators.hpp"
@@ -15,7 +15,7 @@ struct Model {
   std::string path;
   std::uint64_t weight;
   std::function<std::uint64_t(Draw&)> choose;
-  // The fields for the object with this id, or for a new one if the id is 0.
+  // Returns the fields to send for the object with this id, or for a new object if the id is 0.
   std::function<json::object(Draw&, std::uint64_t)> fields;
   std::function<void(Draw&, std::uint64_t)> on_delete = {};
   bool has_bulk_put = false;
@@ -158,7 +158,7 @@ std::vector<Model> models() {
   };
 }
 
-// A POST takes an object or an array.
+// Returns the body of a POST request, which is either one object or an array of two objects.
 json::value one_or_two(Draw& draw, const std::function<json::object()>& object) {
   if (draw.chance(75)) return object();
   draw.intent.is_transaction = true;

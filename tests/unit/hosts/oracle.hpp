@@ -11,7 +11,8 @@ namespace hosts {
 class Oracle {
  public:
   void check(const Step& step, bool has_succeeded);
-  // Nothing that was running at `backup_time` may end before `until`.
+  // Applies the grace period of a restore. A lease or quarantine that was active at `backup_time`
+  // may not end before `until`.
   void grant_grace(ipam::TimeMs backup_time, ipam::TimeMs until) {
     addresses_.grant_grace(backup_time, until);
   }
@@ -24,14 +25,15 @@ class Oracle {
   ScopeOracle scopes_;
 };
 
-// Checks that each VID belongs to only one VLAN, and that no named VLAN disappears. An implicit
-// VLAN that only gets a new id is added to the lineage.
+// Checks that each VID belongs to only one VLAN, and that no named VLAN disappears. If an implicit
+// VLAN merely gets a new id, that id is recorded in `lineage`.
 void check_vlans(const Step& step, Lineage& lineage);
 
-// A caller changes only what its grants allow. `addresses` must not have seen the step yet.
+// Checks that the caller changed only what its grants allow. Call it before `addresses` has
+// processed the step.
 void check_grants(const Step& step, const AddressOracle& addresses);
 
-// `statistics` is the response to GET /stats.
+// Checks that `statistics`, the response to GET /stats, agrees with the address plan.
 void check_statistics(const Plan& plan, const json::value& statistics);
 
 }  // namespace hosts

@@ -1,6 +1,7 @@
-// What an administrator's lists and the DHCP export show at one moment. It is copied from the state
-// machine, because parsing the responses after each write would take most of the test's time. The
-// copy has no quarantines, observations or free addresses, which the oracle works out for itself.
+// A copy of the address plan at one moment, as an administrator's lists and the DHCP export show
+// it. It is copied directly from the state machine, because parsing responses after each write
+// would be too slow. It has no quarantines, observations or free addresses, because the oracle
+// computes those independently.
 #pragma once
 
 #include <map>
@@ -22,15 +23,17 @@ struct Spot {
 struct Plan {
   explicit Plan(const ipam::StateMachine& state);
 
-  // These three return nullptr if there is none.
-  const ipam::Network* network_of(const Spot& spot) const;  // the most specific one
+  // The next three functions return nullptr if there is no such object.
+  // network_of() returns the most specific network that contains the address.
+  const ipam::Network* network_of(const Spot& spot) const;
   const ipam::Reservation* reservation_of(const Spot& spot) const;
   const ipam::Vlan* vlan_of(const ipam::Network& network) const;
 
   ipam::VrfId vrf_of(const ipam::Network& network) const { return network.vrf; }
   ipam::VrfId vrf_of(const auto& range) const { return networks.at(range.network_id).vrf; }
 
-  // The addresses of an allocation or a reservation. A huge range yields only its first addresses.
+  // Returns the addresses of an allocation or a reservation. For a huge range, it returns only the
+  // first addresses.
   std::vector<Spot> spots_of(const auto& range) const {
     return spots_between(vrf_of(range), range.first, range.last);
   }
@@ -39,7 +42,8 @@ struct Plan {
 
   std::map<ipam::VrfId, ipam::Vrf> vrfs;
   std::map<ipam::NetworkId, ipam::Network> networks;
-  std::map<ipam::AllocationId, ipam::Allocation> allocations;  // the active ones
+  // The active allocations.
+  std::map<ipam::AllocationId, ipam::Allocation> allocations;
   std::map<ipam::ReservationId, ipam::Reservation> reservations;
   std::map<ipam::VlanId, ipam::Vlan> vlans;
   std::map<ipam::LabelId, ipam::Label> labels;
@@ -51,7 +55,7 @@ struct Plan {
   static std::vector<Spot> spots_between(ipam::VrfId vrf, ipam::Address first, ipam::Address last);
 };
 
-// Returns nullptr if the key is absent.
+// Returns a pointer to the value for `key`, or nullptr if the map does not have the key.
 template <class Map>
 const typename Map::mapped_type* lookup(const Map& map, const typename Map::key_type& key) {
   const auto found = map.find(key);

@@ -1,5 +1,6 @@
-// Works out what a caller may do at a place in the address plan, by the rules of docs/security.md.
-// It searches plain lists and shares no code with the checks of the product.
+// Computes a caller's permissions in each part of the address plan, by the rules of
+// docs/security.md. This code searches plain lists and is independent of the server's permission
+// checks.
 #pragma once
 
 #include <string>
@@ -18,7 +19,7 @@ struct Ownership {
 };
 Ownership ownership_of(const Plan& plan, ipam::VrfId vrf, const ipam::Prefix& prefix);
 
-// One grant of a caller, or the role and the VRFs of its token.
+// One source of a caller's permissions: either a grant, or the role and VRFs of the caller's token.
 struct Right {
   ipam::Role role = ipam::Role::viewer;
   std::vector<ipam::VrfId> vrfs = {};
@@ -36,10 +37,12 @@ struct Right {
   }
 };
 
-// It uses only the caller's token and the groups that the proxy sent.
+// Returns the caller's rights. They are derived only from the caller's token and from the groups
+// that the proxy sent.
 std::vector<Right> rights_of(const api::Caller& caller, const Plan& plan);
 
-// Returns true for a person, and for a token that has groups or the role allocator.
+// Returns true if the caller is a delegate. A delegate is a person, a token with groups, or a token
+// with the allocator role.
 bool is_delegate(const api::Caller& caller, const Plan& plan);
 
 }  // namespace hosts

@@ -8,7 +8,8 @@
 namespace hosts {
 namespace {
 
-// Whether `from` has a foreign object that `to` lacks or has with other values.
+// Returns true if an object that the caller may not see exists in `from`, and is missing or
+// different in `to`.
 bool loses_foreign_object(const api::Caller& caller, const Plan& from, const Plan& to) {
   const auto loses = [&](const auto& objects, const auto& others) {
     return std::ranges::any_of(objects, [&](const auto& entry) {
@@ -43,7 +44,8 @@ void ScopeOracle::check(const Step& step, bool has_succeeded) {
   if (step.caller.token && !step.before.tokens.contains(step.caller.token) &&
       step.before != step.after)
     throw Violation("revoked token changed something", step.caller.actor);
-  // A delegate may get another grant while its request waits, so check_grants() judges it instead.
+  // Delegates are skipped here and checked by check_grants(), because they may receive another
+  // grant while their request is in flight.
   if (!is_delegate(step.caller, step.before) &&
       changes_foreign_object(step.caller, step.before, step.after))
     throw Violation("foreign object changed", step.caller.actor);

@@ -7,10 +7,10 @@
 
 namespace hosts {
 
-// Every `vlan_name` that a generator gives to a network begins with this, and is unique.
+// The prefix of every `vlan_name` that a generator gives to a network. Each such name is unique.
 inline constexpr std::string_view private_name_prefix = "private-";
 
-// Whether the step from one plan to the other changes an object that the caller may not change.
+// Returns true if `before` and `after` differ in an object that the caller may not change.
 bool changes_foreign_object(const api::Caller& caller, const Plan& before, const Plan& after);
 
 class ScopeOracle {
@@ -21,8 +21,8 @@ class ScopeOracle {
   void learn_names(const Step& step);
   void check_names(const Step& step) const;
 
-  // The VRFs whose networks have had each private name. A request that edits VLANs publishes the
-  // name, which is recorded as VRF 0.
+  // Maps each private VLAN name to the VRFs whose networks have had that name. A request that edits
+  // VLANs makes the name visible to everybody, which is recorded as VRF 0.
   std::map<std::string, std::set<ipam::VrfId>> audiences_;
 };
 

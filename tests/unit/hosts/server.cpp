@@ -7,7 +7,7 @@
 namespace hosts {
 namespace {
 
-// The current rows of state.db.
+// The rows that state.db would hold after the given entries.
 class Tables {
  public:
   explicit Tables(const std::vector<std::shared_ptr<const Server::Entry>>& entries) {

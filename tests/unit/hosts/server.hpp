@@ -1,5 +1,5 @@
-// A server in this process that can be restarted and restored. It keeps the change stream in place
-// of state.db, so a restart knows only what the changes have recorded.
+// An in-process server that can be restarted and restored. It stores the list of all changes
+// instead of a state.db file, so a restart recovers only what those changes recorded.
 #pragma once
 
 #include <memory>
@@ -21,15 +21,16 @@ class Server {
   };
   struct Reply {
     http::Response response;
-    bool has_revision = false;  // The request went through the log.
+    bool has_revision = false;  // True if the request was written to the log.
   };
 
   explicit Server(ipam::CommandVersion version);
 
-  // `meanwhile` runs after the request was prepared and before its command is applied.
+  // Sends a request. `meanwhile` runs after the request is prepared and before its command is
+  // applied.
   Reply send(const http::Request& request, const api::Caller& caller,
              const std::function<void()>& meanwhile = {});
-  // Throws a Violation if the loaded state differs.
+  // Reloads the state from the stored changes. Throws a Violation if the reloaded state differs.
   void restart();
   Backup backup() const { return {entries_, world_->state.counters()}; }
   void restore(const Backup& backup);

@@ -6,7 +6,7 @@
 namespace hosts {
 namespace {
 
-// Numbers above 2^53 are strings.
+// Returns a count from the statistics. The API sends counts above 2^53 as strings.
 ipam::U128 count_in(const json::value& statistics, const char* name) {
   const json::value& value = statistics.at(name);
   if (!value.is_string()) return value.to_number<std::uint64_t>();
@@ -21,7 +21,8 @@ ipam::U128 allocated_in(const Plan& plan, const ipam::Network& network) {
   for (const auto& [id, allocation] : plan.allocations)
     if (allocation.network_id == network.id)
       count += allocation.last.value - allocation.first.value + 1;
-  // The reference says that the statistics of ::/0 never count the address ::.
+  // According to the API reference, the statistics of ::/0 never count the unspecified address
+  // (::).
   const ipam::Address unspecified{ipam::Family::ipv6, 0};
   for (const auto& [id, allocation] : plan.allocations)
     if (allocation.network_id == network.id && network.prefix.length == 0 &&
@@ -30,7 +31,7 @@ ipam::U128 allocated_in(const Plan& plan, const ipam::Network& network) {
   return count;
 }
 
-// The usable addresses that lie in subnets.
+// Returns the number of the network's usable addresses that lie in its subnets.
 ipam::U128 delegated_in(const Plan& plan, const ipam::Network& network) {
   std::map<ipam::Prefix, ipam::Address> subnets;  // A subnet comes before those inside it.
   for (const auto& [id, other] : plan.networks)
@@ -49,7 +50,8 @@ ipam::U128 delegated_in(const Plan& plan, const ipam::Network& network) {
   return count;
 }
 
-// The test subtracts, because a count that has wrapped around would still give the right sum.
+// Returns true if the counts add up to the total. It subtracts instead of adding, because a count
+// that has wrapped around would still give the right sum.
 bool adds_up(const Plan& plan, const ipam::Network& network, const json::value& statistics) {
   const ipam::U128 total = count_in(statistics, "total_ips");
   const ipam::U128 allocated = count_in(statistics, "allocated_ips");

@@ -1,5 +1,5 @@
-// One request as the oracle sees it: what the client meant, what it was told, and the address plan
-// before and after.
+// Describes one request for the oracle: the client's intent, the response, and the address plan
+// before and after the request.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -17,7 +17,8 @@ namespace json = boost::json;
 
 // A host's request for addresses.
 struct Claim {
-  std::optional<ipam::Address> address = {};  // absent if the server chooses
+  // The requested address, or nullopt if the server chooses the address.
+  std::optional<ipam::Address> address = {};
   ipam::Overrides overrides = {};
   std::string owner = {};
   std::optional<ipam::Strategy> strategy = {};
@@ -32,21 +33,23 @@ struct PastWrite {
 
 using AllocationTest = std::function<bool(const ipam::Allocation&)>;
 
-// What a request may do. The generator that writes the request fills it in.
+// The changes that a request is allowed to make. The request's generator fills in this struct.
 struct Intent {
-  std::map<std::string, Claim> claims = {};  // by hostname, which is unique
+  // The requests for addresses, by hostname. Each generated hostname is unique.
+  std::map<std::string, Claim> claims = {};
   std::vector<AllocationTest> releases = {};
   std::vector<AllocationTest> sets_leases = {};
   std::vector<std::pair<Spot, ipam::TimeMs>> sightings = {};
   std::optional<std::pair<ipam::VrfId, ipam::Prefix>> forgets = {};
   std::optional<PastWrite> undoes = {};
-  bool links_networks = false;  // It may choose the VLAN of an existing network.
+  bool links_networks = false;  // True if the request may set the VLAN of an existing network.
   bool edits_vlans = false;
   bool edits_grants = false;
   bool is_transaction = false;
   bool is_dry_run = false;
   bool has_foreign_reference = false;
-  bool skips_what_is_foreign = false;  // A filter or an import may succeed without that object.
+  // True if the request may succeed by skipping a foreign object, as a filter or an import does.
+  bool skips_what_is_foreign = false;
 };
 
 struct Step {
@@ -56,10 +59,11 @@ struct Step {
   const Plan& before;
   const Plan& after;
   ipam::TimeMs now;
-  std::vector<Spot> recorded = {};  // These sightings have changed an observation.
+  // The reported addresses whose stored observation changed in this step.
+  std::vector<Spot> recorded = {};
 };
 
-// An undo gives a restored object a new id. This remembers the first id of each such object.
+// Maps the id of a restored object to its original id. An undo gives each restored object a new id.
 class Lineage {
  public:
   void add(const std::string& id, const std::string& former_id) { roots_[id] = root(former_id); }

@@ -15,7 +15,7 @@ std::string title_of(const ipam::Vlan& vlan) {
   return fmt::format("{} ({})", ipam::to_string(vlan.id), ipam::to_string(vlan.place()));
 }
 
-// Finds the object in another plan, in which it may have another id.
+// Returns the object that corresponds to `id` in another plan, where its id may be different.
 template <class Map, class Id>
 const typename Map::mapped_type* counterpart(const Map& objects, const Lineage& lineage, Id id) {
   if (const auto* const same = lookup(objects, id)) return same;
@@ -66,7 +66,8 @@ void check_named_vlans_stay(const Step& step, const Lineage& lineage) {
   }
 }
 
-// An undo returns a network to the VLAN that it had, and not to whichever VLAN has that VID now.
+// Checks that an undo returned a network to its former VLAN, and not to another VLAN that now has
+// the same VID.
 void check_returned_network(const Step& step, Lineage& lineage, const ipam::Vlan& had,
                             const ipam::Vlan& joined) {
   if (lineage.root(had.id) == lineage.root(joined.id)) return;
@@ -78,7 +79,8 @@ void check_returned_network(const Step& step, Lineage& lineage, const ipam::Vlan
   lineage.add(ipam::to_string(joined.id), ipam::to_string(had.id));
 }
 
-// The request did not choose a VLAN for this network, so it must keep the same neighbors.
+// Checks a network for which the request did not choose a VLAN. Such a network must not end up in
+// the VLAN of other networks.
 void check_untouched_network(const Step& step, Lineage& lineage, const ipam::Vlan& had,
                              const ipam::Vlan& joined) {
   if (had.id == joined.id) return;

@@ -12,13 +12,15 @@ using namespace std::chrono_literals;
 struct Thread {
   using Time = http::Turns::Time;
 
-  // A client with this many requests in flight. Each one takes `cost` and is then sent again.
+  // Adds a client that keeps `requests` requests in flight. Each request takes the time `cost` and
+  // is then sent again.
   void load(const std::string& name, std::size_t requests, Time cost) {
     const auto account = turns.account(name);
     account->requests = requests;
     for (std::size_t i = 0; i < requests; ++i) sockets.emplace_back(account, cost);
   }
-  // `poller` is always active, but uses no time.
+  // Runs the scheduler for `time`. If `poller` is set, that client always counts as active but uses
+  // no time.
   void run_for(Time time, const char* poller = nullptr) {
     for (const Time end = now + time; now < end; now += 10us) {
       if (poller != nullptr) turns.want(turns.account(poller));

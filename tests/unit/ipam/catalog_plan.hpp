@@ -16,7 +16,7 @@ struct CatalogPlan {
   ipam::TokenId token;
   std::vector<ipam::Change> changes;
 
-  // The command goes through its encoding, as on a node.
+  // Applies a command after encoding and decoding it, as a real node does.
   ipam::Outcome apply(ipam::CommandBody body) {
     const ipam::Command command{.body = std::move(body), .token = token};
     const auto decoded = ipam::decode_command(ipam::encode(command, version).value());

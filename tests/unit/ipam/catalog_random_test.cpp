@@ -42,7 +42,8 @@ NamesInUse names_in_use(const StateMachine& machine) {
   return names;
 }
 
-// A command of an earlier version cannot delete a saved record, so it may leave an unused one.
+// Checks the VLAN and label records against the names that are in use. `allows_unused` tolerates
+// unused records, because commands of earlier versions cannot delete a saved record.
 void check_records(const StateMachine& machine, bool allows_unused, bool keeps_named) {
   NamesInUse names = names_in_use(machine);
   for (const auto& [id, vlan] : machine.catalog().vlans()) {
@@ -63,7 +64,8 @@ void check_records(const StateMachine& machine, bool allows_unused, bool keeps_n
   REQUIRE((names.labels.empty() && names.vlans.empty()));
 }
 
-// Loads what state.db would hold, which excludes the provisional records.
+// Returns a new state machine with only the data that state.db would hold. Provisional VLANs and
+// labels are not stored there.
 StateMachine reloaded_catalog(const StateMachine& machine) {
   StateMachine loaded;
   const Counters& counters = machine.counters();
@@ -123,7 +125,7 @@ TEST_CASE("every name in use has one record, and a restarted node decides the sa
       const Command command{.body = is_old ? unit::random_use_of_names(random, counters)
                                            : unit::random_catalog_command(random, counters)};
       if (random.chance(10)) restarted = reloaded_catalog(plan.machine);
-      // A dry run on one node must leave no trace.
+      // Run a dry run on only one of the two nodes. The nodes must still stay equal.
       if (random.chance(30))
         restarted.preview(Revision(plan.revision + 1), plan.now,
                           {.body = unit::random_catalog_command(random, counters)});

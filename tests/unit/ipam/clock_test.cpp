@@ -52,7 +52,7 @@ TEST_CASE("when the time is moved on, what runs goes on for as long as it would 
   CHECK(entry.timestamp == began + 2 * hour_ms);
   CHECK(entry.details ==
         "Moved the time on by 7190.000 s, as the clocks say, and the ends of 2 leases with it");
-  // An idempotency key is kept too.
+  // The idempotency key is also still valid.
   const Applied again = plan.allocate(began + 2 * hour_ms, 60, "key");
   CHECK(again.replayed);
   CHECK(again.outcome == first.outcome);
@@ -88,16 +88,17 @@ TEST_CASE("a time beyond the years of RFC 3339 counts as their end") {
 
 namespace {
 
-// An address plan with a lease, a quarantine and a token of one hour each from before a boot, and
-// another such set from after it. The first command after the boot has the timestamp `boot_at`, and
-// the machine's uptime is one minute.
+// An address plan with two sets of a lease, a quarantine and a token, each valid for one hour. One
+// set was created before a reboot and the other set after it. The first command after the reboot
+// has the timestamp `boot_at`, and the machine's uptime is one minute.
 struct BootedPlan : TimedPlan {
   explicit BootedPlan(TimeMs boot_at) {
     CreateNetwork network{*parse_prefix("10.0.0.0/28"), "", {}};
     network.quarantine_seconds = 3600;
     apply(began, network);
     add_deadlines(began, "old");  // alloc-1, the quarantine of 10.0.0.2, token-1
-    // The step to a clock that is behind at the start treats every quarantine as an old one.
+    // If the wall clock is behind after the reboot, step the cluster's clock back. This first guard
+    // treats every quarantine as one from before the reboot.
     guard = BootGuard{Revision(revision), began, AllocationId(3), -time_ms_max};
     if (boot_at < began) apply(began, StepClock{boot_at - began});
     guard->uptime_ms = 60'000;
@@ -114,7 +115,7 @@ struct BootedPlan : TimedPlan {
     token.ttl_seconds = 3600;
     apply(now, token);
   }
-  // The ends of the lease, the quarantine and the token.
+  // Returns the expiry times of the lease, the quarantine and the token of the new or the old set.
   std::vector<TimeMs> ends(bool are_new) const {
     return {*machine.allocation(AllocationId(are_new ? 3 : 1))->expires_at,
             machine.quarantine_of(*parse_address(are_new ? "10.0.0.4" : "10.0.0.2"))->ends_at,

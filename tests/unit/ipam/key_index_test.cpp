@@ -39,7 +39,8 @@ std::uint64_t digest_of_keys(const KeyIndex& index) {
   return digest.value();
 }
 
-// Holds what state.db would hold, and the true expiry time of each key.
+// A model that holds the rows that state.db would hold, and the true expiry time of each
+// idempotency key.
 struct KeyModel {
   std::map<Revision, KeyRecord> rows;
   std::map<Revision, TimeMs> offsets;
@@ -81,7 +82,7 @@ struct KeyModel {
 }  // namespace
 
 TEST_CASE("a fingerprint is the first half of SHA-256 over the owner and the key") {
-  // printf 'red\njob-17' | sha256sum
+  // The expected value comes from: printf 'red\njob-17' | sha256sum
   CHECK(fingerprint_of("red", "job-17") == KeyFingerprint{0xf46091868122c41d, 0xa00af0a601fce4e5});
 }
 
@@ -106,7 +107,8 @@ TEST_CASE("the key table keeps keys whose hashes collide or wrap around the end 
   std::vector<std::pair<KeySlot, KeyFingerprint>> kept;
   for (std::uint64_t step = 1; step <= 3000; ++step) {
     if (kept.empty() || random.below(kept.size() < 60 ? 3 : 2) > 0) {
-      // All keys share one shard, and their hashes have one of five values, which span its range.
+      // All keys fall into the same shard. Their hashes have one of five values, which are spread
+      // over the shard's whole range.
       const KeyFingerprint fingerprint{step << 32, random.below(5) * 0x3fff'ffff};
       kept.emplace_back(table.insert({.fingerprint = fingerprint, .revision = {}}), fingerprint);
     } else {

@@ -57,11 +57,12 @@ TEST_CASE("a network that is made over hosts holds them from then on, as they we
   Allocation moved = web;
   moved.network_id = made.id;
   moved.revision = Revision(plan.revision);
-  moved.updated_at = web.allocated_at + 1;  // The clock stands still, but each change is later.
+  // Each change increases `updated_at`, even though the clock does not advance.
+  moved.updated_at = web.allocated_at + 1;
   CHECK(plan.machine.allocation(web.id) == moved);
   CHECK(plan.machine.allocation(beside.id)->network_id == made.id);
   CHECK(plan.machine.allocation(other.id) == other);
-  // This includes the host on the network address.
+  // The total is 255 instead of 254, because it includes the host on the network address.
   CHECK((plan.machine.stats(made.id).total == 255));
   CHECK((plan.machine.stats(made.id).allocated == 4));
   CHECK((plan.machine.stats(parent).allocated == 1));
@@ -93,7 +94,7 @@ TEST_CASE("what a new network would have in part alone is in its way") {
   CHECK(create("10.0.0.128/25", 2) ==
         "10.0.0.120-10.0.0.130 is reserved by res-1 (DHCP); 10.0.0.128/25 would have a part of it "
         "alone");
-  // Entries from earlier versions get the decisions of those versions.
+  // A log entry from an earlier command version must get the same result as it did in that version.
   CHECK(create("10.0.0.0/27", 1) ==
         "alloc-1 of network 10.0.0.0/24 holds 10.0.0.11-10.0.0.20, which 10.0.0.0/27 would cover");
   CHECK(create("10.0.0.0/27", 2) == "");

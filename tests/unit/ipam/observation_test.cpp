@@ -165,8 +165,10 @@ TEST_CASE("an observation protects its address for 30 days, and a later report d
   plan.now += one_day_ms;
   CHECK(plan.see({"10.0.0.8"}) == ObservationReport{1, 1});
   CHECK_FALSE(plan.has("10.0.0.1"));
-  CHECK(plan.has("10.0.0.9"));    // It is allocated.
-  CHECK(plan.has("10.0.0.200"));  // The report did not touch its network.
+  // This observation is kept because its address is allocated.
+  CHECK(plan.has("10.0.0.9"));
+  // This observation is kept because the report did not touch its network.
+  CHECK(plan.has("10.0.0.200"));
 }
 
 TEST_CASE("the end of an allocation deletes its observations, unless it is undone or rolled back") {

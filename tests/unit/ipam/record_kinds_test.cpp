@@ -1,5 +1,5 @@
-// Checks the description of every kind of record against the code that relies on it. A new kind is
-// covered without a change to this file.
+// Checks the description of every kind of record against the code that relies on it. These tests
+// cover a new kind of record automatically.
 #include <doctest/doctest.h>
 
 #include <set>

@@ -15,7 +15,7 @@ Allocate allocate_where(NetworkSelector selector) {
 }  // namespace
 
 TEST_CASE("an allocation takes the first matching network with room, in address order") {
-  // `site` is found through the index, and `floor` by a walk.
+  // Test both search methods: `site` is looked up in an index, and `floor` needs a full scan.
   for (const std::string key : {"site", "floor"}) {
     CAPTURE(key);
     CatalogPlan plan;

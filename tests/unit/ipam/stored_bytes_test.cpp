@@ -42,7 +42,8 @@ void check_fourth(const Command& command, std::string_view hex) {
   CHECK(decode_command(bytes) == VersionedCommand{command, 4});
 }
 
-// The actor is empty, which keeps the hex short: 01, the kind, 00 00 and the fields.
+// Checks the encoding of a command with an empty actor. `hex` consists of 01, the kind of command,
+// 00 00 and the fields.
 void check_body(CommandBody body, std::string_view hex) { check({"", std::move(body)}, hex); }
 
 void check_outcome(const Outcome& outcome, std::string_view hex) {

@@ -1,4 +1,5 @@
-// Saving the provisional VLANs and labels of old data in batches.
+// Tests saving provisional VLANs and labels in batches. These records are derived from data that an
+// older version wrote.
 #include "ipam/rules/upkeep/unsaved_records.hpp"
 
 #include <doctest/doctest.h>

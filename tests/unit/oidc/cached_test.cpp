@@ -10,7 +10,7 @@ namespace {
 
 using NumberCache = oidc::Cached<int>;
 
-// The value is the number of fetches so far.
+// A cache whose fetch function returns the number of fetches so far.
 struct CountingSource {
   int get(std::chrono::seconds time) { return **cache.get(begin + time, begin + 9h, "x", fetch); }
   oidc::Outcome<NumberCache::Value> renew(std::chrono::seconds time) {

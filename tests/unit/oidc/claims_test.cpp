@@ -6,7 +6,8 @@ namespace {
 
 using Strings = std::vector<std::string>;
 
-// Checks valid claims at the time 1000, after replacing some of them.
+// Takes a set of valid claims, overwrites the members in `changes`, and validates the result at the
+// time 1000.
 oidc::Outcome<base::Ok> check_changed(std::string_view changes) {
   auto claims = json_object(
       R"({"iss":"https://login.test","aud":"ipam","sub":"7","nonce":"n","iat":700,"exp":1000})");

@@ -1,4 +1,5 @@
-// Complete sign-ins are tested end to end. These tests need only a port that never responds.
+// Tests the provider client against a port that never responds. The end-to-end tests cover complete
+// sign-ins.
 #include "oidc/provider.hpp"
 
 #include <fmt/format.h>

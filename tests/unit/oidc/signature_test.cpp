@@ -51,7 +51,7 @@ oidc::SignedToken parsed_token(std::string_view text) {
   return oidc::read_signed_token(text, {}).value();
 }
 
-// Verifies the token after setting one member of every key.
+// Sets the member `name` of every sample key to `value`, and then verifies the token.
 Verdict verdict_of(const oidc::SignedToken& token, std::string_view name = "use",
                    const boost::json::value& value = "sig") {
   auto document = json_object(sample_keys);

@@ -10,7 +10,7 @@ TEST_CASE("every node knows when the leader cannot commit, and when it can again
         cluster.nodes, [](const auto& node) { return node.second.driver->is_commit_stalled(); });
   };
   cluster.tick(200);
-  CHECK(stalled() == 0);  // an idle cluster commits nothing either
+  CHECK(stalled() == 0);  // An idle cluster commits nothing, but it is not stalled.
   for (const std::uint64_t id : {2, 3}) cluster.nodes[id].disk_held = true;
   cluster.propose(1, "waits for the disks");
   cluster.tick(50);

@@ -12,7 +12,7 @@ using namespace raft;
 
 namespace {
 
-// A process of a node with a chain of records that are one minute apart.
+// Simulates one process of a node. Its history is a chain of records that are one minute apart.
 struct Chain {
   Chain(std::uint64_t node, std::vector<Record> kept, std::uint64_t process = 1)
       : id(node), run(70 * process + node), records(std::move(kept)), histories(id, 5) {}
@@ -31,7 +31,7 @@ struct Chain {
   std::vector<Record> records;
   Histories histories;
   std::uint64_t client_record = 0;
-  bool sends_evidence = true;  // false: it runs a version before protocol 4
+  bool sends_evidence = true;  // If false, the node acts like a version before protocol 4.
 };
 
 // Ticks both nodes and delivers their messages. Some messages are lost, and record lookups are
@@ -71,7 +71,8 @@ TEST_CASE("two nodes speak where one has the beginning of the other's history, a
     one.append(1 + random.below(200), 1'000'000, random);
     Chain two(2, one.records);
     const std::uint64_t common = one.records.size();
-    // Both nodes may continue from there. Only `one` has client writes, whatever the dates are.
+    // Each node may append more records after the common ones. Only `one` gets client writes, and
+    // the records of `two` may have earlier or later dates.
     const std::uint64_t own = random.below(3) * random.below(50);
     const std::uint64_t others = random.below(3) * random.below(50);
     one.append(own, 100'000'000, random);
@@ -119,7 +120,8 @@ TEST_CASE("a process is heard only once it was compared, and programs that say n
   CHECK_FALSE(one.histories.is_open(two.id, 72));
   talk(one, two, random, 0, 2);
   CHECK(one.histories.is_open(two.id, 72));
-  CHECK_FALSE(one.histories.is_open(two.id, 73));  // It has restarted since.
+  // Run 73 is a restarted process of the same node, which has not been compared yet.
+  CHECK_FALSE(one.histories.is_open(two.id, 73));
 }
 
 TEST_CASE("a process that was not compared is told at once, though it is no member here") {
@@ -142,7 +144,7 @@ TEST_CASE("a difference that comes after the histories were the same is found as
   one.append(10, 1'000'000'000, random);
   talk(one, two, random, 0, 10);
   CHECK(are_open(one, two));
-  // written with other nodes, from which `one` gets no messages
+  // `two` writes these records together with other nodes, which send no messages to `one`.
   two.append(20, 2'000'000'000, random, false);
   talk(one, two, random, 0, 40);
   CHECK_FALSE(are_open(one, two));
@@ -172,7 +174,7 @@ TEST_CASE("a fork stops both sides if both or neither have client writes, or evi
     }
     CHECK(one.histories.take_undecided() == std::set<NodeId>{two.id});
     CHECK_FALSE(one.histories.take_undecided());
-    // The fork is over when one side returns without its data.
+    // The fork is resolved when one of the two nodes restarts with an empty log.
     Chain emptied(2, {}, 2);
     talk(one, emptied, random, 0, 10);
     CHECK(are_open(one, emptied));
@@ -192,7 +194,8 @@ TEST_CASE("who no longer has what it was seen to have was set back, whatever the
     talk(one, before, random, 0, 10);
     CHECK(are_open(one, before));
     one.append(random.below(20), 200'000'000, random);
-    // Its clock stood still or was changed, so its new records have earlier dates than the others'.
+    // The node's clock stood still or was changed, so its new records are dated earlier than those
+    // of the other node.
     Chain after(2, copy, 2);
     after.append(1 + random.below(20), 50'000'000, random);
     talk(one, after, random, random.below(2) * 40);
@@ -204,11 +207,11 @@ TEST_CASE("who no longer has what it was seen to have was set back, whatever the
   }
 }
 
-// ---- whole drivers ----
+// ---- tests with complete Raft drivers ----
 
 namespace {
 
-// Three nodes write `old`, their disks are copied, and then they write `new`.
+// A cluster of three nodes that writes "old", copies the nodes' disks, and then writes "new".
 struct SetBack {
   SetBack() {
     cluster.compares_histories = true;
@@ -323,13 +326,16 @@ TEST_CASE("a node that was set back to when it was alone is taken back by the ot
   }
   REQUIRE(cluster.nodes.at(3).driver->core().configuration().voter_count() == 3);
   cluster.write(1, 4, 1);
-  cluster.tick(40);  // the others see that node 1 holds these records
+  cluster.tick(40);  // Let the other nodes learn that node 1 has these records.
   cluster.nodes.at(1).down = true;
   cluster.tick(100);
   cluster.start_from(1, copy);
-  cluster.propose(1, "early");  // It needs no quorum and knows no other node.
+  // Node 1 can commit this without a quorum, because its old disk lists no other node.
+  cluster.propose(1, "early");
   cluster.tick(20);
-  CHECK_FALSE(cluster.nodes.at(1).taken_back_by);  // another node may still contradict the verdict
+  // Node 1 must not discard its data yet, because another node could still disprove that it was
+  // rolled back.
+  CHECK_FALSE(cluster.nodes.at(1).taken_back_by);
   cluster.tick(80);
   CHECK(cluster.nodes.at(1).driver->histories().is_set_back());
   CHECK(cluster.nodes.at(1).taken_back_by);

@@ -70,12 +70,12 @@ TEST_CASE("of what a clock says the least late counts, and of one that is silent
   MemberClocks clocks;
   const NodeId id(2);
   CHECK_FALSE(clocks.wall_base(id, 0));
-  // All but every fifth message is 40 ms late.
+  // Four of every five messages arrive 40 ms late.
   for (std::int64_t now = 0; now < 20'000; now += 500)
     clocks.hear(id, {1000 + now - (now % 2500 == 0 ? 0 : 40), 0}, now);
   CHECK(clocks.wall_base(id, 20'000) == 1000);
   CHECK_FALSE(clocks.wall_base(id, 19'500 + MemberClocks::silent_after_ms));
-  // It is set back, and that is known after two spans.
+  // The member's clock jumps back by one hour. The estimate follows within two measurement periods.
   for (std::int64_t now = 20'000; now < 26'000; now += 500)
     clocks.hear(id, {now - 3'600'000, 0}, now);
   CHECK(clocks.wall_base(id, 26'000) == -3'600'000);

@@ -71,7 +71,8 @@ class LinkedTransfer {
 
   const std::uint64_t round_trip_ms_;
   SnapshotReceiver receiver_{NodeId(2)};
-  std::deque<std::pair<std::uint64_t, SnapshotChunk>> link_;  // with the time of arrival
+  // The chunks in transit, each with its arrival time.
+  std::deque<std::pair<std::uint64_t, SnapshotChunk>> link_;
   std::uint64_t busy_until_ms_ = 0;
 };
 
@@ -83,7 +84,8 @@ TEST_CASE("a slow link carries each byte of a snapshot once and stays free for h
   for (const std::uint64_t kbit : {128, 256, 512, 2000, 10'000}) {
     CAPTURE(kbit);
     LinkedTransfer transfer(kbit, 20, one_mebibyte);
-    transfer.sender.want(NodeId(3));  // a waiting member must not end a transfer that progresses
+    // Another waiting member must not abort a transfer that is making progress.
+    transfer.sender.want(NodeId(3));
     CHECK(transfer.run(2 + one_mebibyte * 8 / kbit * 5 / 4 / 1000));
     CHECK(transfer.sent_bytes == one_mebibyte);
     CHECK(transfer.longest_chunk_ms < 1000);

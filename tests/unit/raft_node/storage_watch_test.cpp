@@ -1,4 +1,4 @@
-// Leadership and elections while storage is slow or hangs.
+// Tests leadership and elections while storage is slow or hangs.
 #include <doctest/doctest.h>
 
 #include "drivers.hpp"
@@ -16,7 +16,8 @@ std::uint64_t leader_in(TestCluster& cluster) {
   return 0;
 }
 
-// Runs for `ticks`. Every write of the listed nodes takes `write_ticks`.
+// Runs the cluster for `ticks` ticks. Every disk write of the nodes in `slow` takes `write_ticks`
+// ticks.
 void run_with_slow_disks(TestCluster& cluster, const std::vector<std::uint64_t>& slow,
                          int write_ticks, int ticks) {
   std::map<std::uint64_t, int> ages;
@@ -125,7 +126,8 @@ TEST_CASE("one hung disk does not delay an election") {
   cluster.write(1, 1);
   cluster.tick(200);
   cluster.nodes.at(1).down = true;
-  // The first election fails, so the second one has to start without a leader in its term.
+  // Drop the votes, so that the first election fails. The second election then has to start from a
+  // term that never had a leader.
   cluster.loses = [](const Message& message) {
     const auto* vote = std::get_if<RequestVoteResponse>(&message.body);
     return vote != nullptr && !vote->pre_vote;

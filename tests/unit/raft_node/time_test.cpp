@@ -1,4 +1,4 @@
-// Tests the timestamps of a cluster of drivers whose wall clocks may be wrong.
+// Tests the timestamps in a cluster of Raft drivers whose wall clocks may be wrong.
 #include <doctest/doctest.h>
 
 #include "drivers.hpp"
@@ -44,8 +44,8 @@ TEST_CASE("a new leader goes on with the time of the one before, whatever its ow
     };
     CHECK(stamp_of("b") - stamp_of("a") ==
           doctest::Approx(static_cast<double>(cluster.now_ms - began_ms)).epsilon(0.002));
-    // Each node knows the time with which it would restart. That includes node 3, which was never
-    // the leader.
+    // Each node has saved the clock offset that it would use after a restart. That includes node 3,
+    // which was never the leader.
     const std::int64_t line_ms = stamp_of("a") - began_ms;
     for (const std::uint64_t id : {2, 3}) {
       CAPTURE(id);
@@ -70,7 +70,8 @@ TEST_CASE("after a start of all nodes as much time has passed as a majority says
     disk.durable.clock_offset_ms = cluster.nodes[id].saved_clock_offset_ms;
     cluster.start_from(id, disk);
   }
-  cluster.nodes[2].wall_offset_ms = 3'000'000;  // it leads, and its clock was wrong at boot
+  // Node 2 is the leader, and its clock was wrong at boot.
+  cluster.nodes[2].wall_offset_ms = 3'000'000;
   cluster.elect(2);
   cluster.propose(2, "b");
   cluster.tick(40);

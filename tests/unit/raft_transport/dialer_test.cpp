@@ -16,13 +16,14 @@ using raft::FoundEndpoints;
 
 namespace {
 
-// Addresses of this machine, each with a port that listens, is silent or refuses connections.
+// Creates loopback endpoints that accept, ignore or refuse connections.
 struct Addresses {
   tcp::endpoint listening() {
     acceptors.emplace_back(io, tcp::endpoint(asio::ip::address_v4::loopback(), 0));
     return acceptors.back().local_endpoint();
   }
-  // Its queue is full, so the kernel drops further connections, as a firewall does.
+  // Returns an endpoint that ignores connections, as a firewall does. Its accept queue is full, so
+  // the kernel drops further attempts.
   tcp::endpoint silent() {
     tcp::acceptor& acceptor = acceptors.emplace_back(io, tcp::v4());
     acceptor.bind({asio::ip::address_v4::loopback(), 0});
@@ -46,7 +47,7 @@ struct Addresses {
   std::list<tcp::socket> fillers;
 };
 
-// A name server that knows one name.
+// A fake DNS resolver that knows one name.
 struct Names {
   FoundEndpoints answer;
   raft::LookupFunction function() {
@@ -128,7 +129,8 @@ TEST_CASE("a node whose address leads nowhere is found where it has come from") 
   CHECK(dial(at.io, dialer) == std::to_string(there.port()));
   names.answer = {{}, {at.refusing()}};
   CHECK(dial(at.io, dialer) == std::to_string(there.port()));
-  // A different server responded. One address can have several servers.
+  // Report that the remembered address belongs to a different server. The dialer must then try the
+  // other addresses first.
   dialer.found_the_node(false);
   CHECK(dial(at.io, dialer).starts_with("cannot connect to node:"));
 }

@@ -16,8 +16,8 @@ std::string hex_of(base::BytesView bytes) {
   return text;
 }
 
-// Each message goes from node 1 to node 2 in term 3, so the same 18 bytes follow the version and
-// the type.
+// Checks the encoding of a message from node 1 to node 2 in term 3. These three values give the
+// same 18 bytes in every message, after the version and the type.
 void check(MessageBody body, std::string_view hex) {
   base::Bytes bytes;
   REQUIRE(encode({NodeId(1), NodeId(2), Term(3), std::move(body)}, bytes));

@@ -1,4 +1,4 @@
-// The schedule and the messages of `ipam scan --resolve`.
+// Tests the scheduling and the DNS messages of `ipam scan --resolve`.
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -19,7 +19,8 @@ struct LookupTrace {
   Time end = {};
 };
 
-// The servers before `first_live` never respond, and the others respond at once.
+// Simulates the name lookups for `hosts` hosts. The DNS servers before the index `first_live` never
+// respond, and the others respond immediately.
 LookupTrace run_lookups(std::size_t hosts, std::size_t servers, std::size_t first_live) {
   Lookups lookups(hosts, servers);
   LookupTrace trace;
@@ -42,7 +43,7 @@ LookupTrace run_lookups(std::size_t hosts, std::size_t servers, std::size_t firs
 
 PtrQuestion sample_question() { return {0x1234, "1.2.0.192.in-addr.arpa"}; }
 
-// The answer section has one PTR record with the value "Pc.test", and its owner is the question.
+// Returns a DNS response with one PTR record, which maps the queried name to "Pc.test".
 std::string sample_response() {
   return "\x12\x34\x81\x80\0\1\0\1\0\0\0\0\0011\0012\0010\003192\7in-addr\4arpa\0\0\14\0\1"
          "\300\14\0\14\0\1\0\0\0\1\0\11\2Pc\4test\0"s;

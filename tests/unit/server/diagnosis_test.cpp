@@ -26,7 +26,7 @@ Symptoms sound_follower() {
   return now;
 }
 
-// The names of the conditions, separated by spaces.
+// Returns the names of the diagnosed conditions, separated by spaces.
 std::string conditions_of(const Symptoms& now) {
   std::string names;
   for (const server::Problem& problem : server::diagnose(now))
@@ -98,7 +98,8 @@ TEST_CASE("a node that is behind names the real cause") {
   CHECK(server::diagnose(now).at(0).cause.ends_with("received 40 of 100 bytes of a snapshot"));
   now.state_stall = 60s;
   CHECK(conditions_of(now) == "state_stalled");
-  now.snapshot = {100, 100};  // Installing it is one long job.
+  // Installing a received snapshot is one long job, so it does not count as a stall.
+  now.snapshot = {100, 100};
   CHECK(conditions_of(now) == "snapshot_in_progress");
   now.log_stall = 3s;
   CHECK(conditions_of(now) == "raft_log_stalled");
@@ -135,7 +136,9 @@ TEST_CASE("a CA that expires while the node runs is reported before and afterwar
   now.now += 13 * seconds_per_day;
   CHECK(conditions_of(now) == "certificate_invalid");
   CHECK(server::diagnose(now).at(0).message().starts_with("the CA expired at 1972-10-12"));
-  now.leader_id = 0;  // The open connections still work, so the CA is not the cause.
+  // The expired CA is not reported as the cause of the missing leader, because the open connections
+  // still work.
+  now.leader_id = 0;
   CHECK(conditions_of(now) == "no_leader certificate_invalid");
 }
 

@@ -11,13 +11,13 @@ TEST_CASE("the servers of a machine are those that hold their directory") {
   const TemporaryDirectory directory;
   const std::filesystem::path run = directory / "run";
   CHECK(server::machine_servers(run).empty());
-  const mode_t umask_before = ::umask(077);  // as in the units
+  const mode_t umask_before = ::umask(077);  // The systemd units use this umask.
   auto second = server::DirectoryLock::try_acquire(run / "server");
   auto first = server::DirectoryLock::try_acquire(run / "node1");
   REQUIRE(*second);
   REQUIRE(*first);
   (*first)->let_all_read();
-  CHECK(server::machine_servers(run).empty());  // none serves yet
+  CHECK(server::machine_servers(run).empty());  // No server has published its address yet.
   (*second)->publish({"http://127.0.0.1:1", "", "/var/lib/ipam"});
   (*first)->publish({"https://127.0.0.1:2", std::string(64, 'a'), "/var/lib/ipam-node1", 7});
   ::umask(umask_before);

@@ -4,7 +4,8 @@
 
 namespace {
 
-// An empty value removes its variable.
+// Parses valid sign-in settings after applying `changes` to them. An empty value removes that
+// environment variable.
 auto parse_sign_in(Variables changes) {
   changes.insert({{"IPAM_AUTH", "required"},
                   {"IPAM_PUBLIC_URL", "https://IPAM.test:443/a"},

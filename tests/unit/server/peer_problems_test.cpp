@@ -34,7 +34,7 @@ TEST_CASE("the reason for a missing leader names the missing voters") {
   now.is_founding = true;
   const std::string text = server::why_no_leader(now);
   CHECK(contains(text, "initial members are running, and node 3 is unreachable: cannot connect"));
-  CHECK_FALSE(contains(text, "node 4"));  // it has no vote
+  CHECK_FALSE(contains(text, "node 4"));  // Node 4 is not a voter.
   now.is_founding = false;
   CHECK(server::why_no_leader(now).starts_with("no leader: node 3 is unreachable: "));
 }
@@ -71,7 +71,7 @@ TEST_CASE("a warning says in which direction nothing gets through, and what to s
   CHECK(contains(text(now), "node 2 cannot connect to this node at n1:5001. "));
   now.own_address = "localhost:5001";
   CHECK(contains(text(now), "other machines cannot reach this node's address localhost:5001: "));
-  now.is_member = false;  // nobody dials it yet
+  now.is_member = false;  // Other nodes do not connect to a node that is not a member yet.
   CHECK(text(now).empty());
   now = cluster({missing(2)});
   now.peers[0].reaches_us = true;

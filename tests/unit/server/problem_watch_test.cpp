@@ -10,7 +10,8 @@ namespace {
 using WatchedProblems = std::vector<server::Problem>;
 using LogLines = std::vector<std::string>;
 
-// Looks once a second, and returns each line with its second in front.
+// Calls ProblemWatch::look() once per simulated second. Returns the logged lines, each prefixed
+// with its second.
 LogLines log_of(int seconds, const std::function<WatchedProblems(int)>& problems_at) {
   server::ProblemWatch watch;
   LogLines lines;

@@ -7,7 +7,8 @@
 
 namespace {
 
-// std::counting_semaphore can miss a wake-up in libstdc++ 12 if several threads wait.
+// A counting semaphore. std::counting_semaphore is not used, because in libstdc++ 12 it can miss a
+// wake-up if several threads wait.
 class Permits {
  public:
   void release(std::size_t count = 1) {
@@ -53,7 +54,8 @@ TEST_CASE("one source that fills the queue of provider calls cannot keep others 
   CHECK(submit(1000, "flood") == 1000);
   CHECK(submit(2000, "office") == capacity);
 
-  // The first thread that becomes free takes the newest call, because its source has none running.
+  // The first free thread takes the newest call, because that call's source has no other call
+  // running.
   released.release();
   begun.acquire();
   CHECK(last_begun == 2000);

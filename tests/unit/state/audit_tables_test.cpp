@@ -1,4 +1,5 @@
-// The cut of the audit log, its index by place, and the verification of a large file.
+// Tests the truncation of the audit log, its index by location, and the verification of a large
+// file.
 #include <algorithm>
 
 #include "helpers.hpp"
@@ -71,7 +72,7 @@ struct Store {
   std::optional<Node> node;
 };
 
-// Whether GET /history would show the entry for these places.
+// Returns true if GET /history would show the entry when it is filtered by `places`.
 bool lies_in(const ipam::AuditPlacesQuery& places, const ipam::ObjectId& id,
              const ipam::ObjectChange& change) {
   const ipam::ObjectId network{ipam::ObjectKind::network, places.network.value()};
@@ -136,7 +137,8 @@ void check_searches(Store& store, base::Random& random) {
   CHECK(returned < 3 * matching);
 }
 
-// Whether GET /history would show the entry for this site, if the caller may see all VRFs.
+// Returns true if GET /history would show the entry when it is filtered by this site. The caller is
+// assumed to see all VRFs.
 bool has_site(Store& store, const ipam::AuditEntry& entry, const std::string& site) {
   const auto change_of = [&](const ipam::ObjectId& id) {
     ipam::ChangesQuery asked;
@@ -292,7 +294,7 @@ TEST_CASE(
   CHECK(store.count_when_closed("SELECT min(until) FROM old_allocations") > last.revision.value());
   const state::Loaded loaded = store.store->take_loaded();
   check_equal(loaded, *store.node);
-  // Other nodes recognize the cluster by its first entry.
+  // The hash of the first audit entry must be kept, because other nodes identify the cluster by it.
   CHECK(loaded.first_audit_entry.value().hash == before.back().hash);
   const ipam::Verification verified = store.verify();
   CHECK_MESSAGE(verified.intact, verified.problem);
@@ -313,7 +315,7 @@ TEST_CASE("a cut that is not ahead of the last one changes nothing") {
   CHECK(store.node->machine().counters().audit_cut.hash == last.hash);
 }
 
-// Reports a disk without room for a copy.
+// A file system that reports too little free space for a copy of the database.
 struct FullDisk : sqlite::PosixFileSystem {
   sqlite::Space space(const fs::path& directory) override {
     sqlite::Space real = sqlite::PosixFileSystem::space(directory);

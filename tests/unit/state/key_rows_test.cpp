@@ -11,7 +11,8 @@ using namespace state_test;
 
 namespace {
 
-// Writes keys to a file of the latest format, and remembers what the file should hold.
+// Writes idempotency keys to a database in the latest format, and tracks what the database should
+// hold.
 struct KeyFile {
   KeyFile() { database->migrate(ipam::command_version_latest); }
 

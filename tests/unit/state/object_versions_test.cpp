@@ -1,4 +1,5 @@
-// What each revision changed, compared with a model that keeps every version of every object.
+// Tests the queries for what each revision changed, against a model that keeps every version of
+// every object.
 #include "helpers.hpp"
 #include "tests/unit/change_model.hpp"
 

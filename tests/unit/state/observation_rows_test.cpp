@@ -13,7 +13,8 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
     state::Position position;
     position.command_version = ipam::command_version_with_observations;
     constexpr ipam::Day today = 19'000;
-    // Each command reopens the file, and what is loaded afterwards must equal the machine.
+    // Applies one command and reopens the file. The state that is loaded afterwards must equal
+    // `machine`.
     const auto write = [&](state::Migrations migrations, const ipam::CommandBody& body) {
       const auto applied = machine.apply(ipam::Revision(++position.index),
                                          ipam::TimeMs{86'400'000} * today, {"tester", body});
@@ -32,7 +33,8 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
     CHECK(write(all.first(known), ipam::CreateNetwork{prefix("a00::/16"), "", {}, 0, "red"}) <
           state::format_with_observations);
 
-    // The IPv6 address begins with the same bytes as the IPv4 range that is forgotten.
+    // The IPv6 address begins with the same bytes as the IPv4 range whose observations are deleted
+    // below.
     ipam::Observe observe{"red"};
     for (const char* text : {"10.0.0.9", "10.0.0.200", "10.0.1.0", "a00:9::"}) {
       const ipam::Address address = ipam::parse_address(text).value();

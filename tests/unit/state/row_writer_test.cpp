@@ -15,7 +15,7 @@ TEST_CASE("a row writer leaves the table that one insert for each row leaves") {
   std::uint64_t key = 0;
   for (int row = 0; row < 3000; ++row) {
     key += random.below(10) == 0 ? 3 : 1;
-    // There are few values, so they often equal those of the previous row in the same position.
+    // Use only a few values, so that a column often has the same value as in the previous row.
     const std::string bytes(random.below(3) * 20, static_cast<char>('a' + random.below(2)));
     const auto number = random.below(3) == 0 ? std::nullopt : std::optional(random.below(2));
     const auto text = random.below(3) == 0 ? std::nullopt : std::optional(bytes);

@@ -34,7 +34,7 @@ struct WatchedStore {
   Node node;
 };
 
-// Inverts the byte that gives the kind of the page on which the audit log starts.
+// Corrupts the SQLite page on which the audit log starts, by inverting its page type byte.
 void flip_first_audit_page(const fs::path& directory, std::size_t page) {
   std::fstream file(directory / "state.db", std::ios::binary | std::ios::in | std::ios::out);
   const auto offset = static_cast<std::streamoff>(page * 4096);
@@ -68,7 +68,8 @@ TEST_CASE("a query that reads a malformed page does not lose the open transactio
     sqlite::Connection connection(directory.path() / "state.db", sqlite::OpenMode::existing);
     sqlite::Statement first = connection.prepare("SELECT hash FROM audit WHERE id=3");
     REQUIRE(first.step());
-    // The root page may keep an old copy of the row, and comes before the page that has it now.
+    // Search from the end of the file, because the root page comes first and may hold an old copy
+    // of the row.
     page = read_file(directory.path() / "state.db").rfind(first.blob(0)) / 4096;
   }
   WatchedStore watched(directory.path());

@@ -1,4 +1,4 @@
-// Tests the pure parts of `ipam dhcp sync`.
+// Tests the parts of `ipam dhcp sync` that do no I/O.
 #include "syncer/dhcp/decisions.hpp"
 
 #include <doctest/doctest.h>

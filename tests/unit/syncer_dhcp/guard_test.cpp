@@ -17,7 +17,8 @@ std::string host_lines(int from, int to, int subnet = 0) {
   return text;
 }
 
-// Both functions return the refusal, or an empty string.
+// Returns the reason why the change from `present` to `wanted` is refused, or an empty string if it
+// is allowed. The next function returns its result in the same way.
 std::string host_refusal(const std::string& present, const std::string& wanted,
                          const std::string& ended = "") {
   const std::vector<FileHost> leases = hosts_in(ended);

@@ -40,7 +40,8 @@ TEST_CASE("a file is reloaded only if it has changed or a reload is pending") {
   CHECK(site.install("a")->kind == Installed::Kind::reloaded);
   CHECK(site.install("a")->kind == Installed::Kind::unchanged);
   CHECK(site.reloads() == "a");
-  REQUIRE(replace_file(site.server.file + ".reload", "").ok());  // A crash leaves this behind.
+  // Create the marker file that a crash would leave behind.
+  REQUIRE(replace_file(site.server.file + ".reload", "").ok());
   CHECK(site.install("a")->kind == Installed::Kind::reloaded);
   CHECK(site.reloads() == "aa");
   CHECK_FALSE(site.is_pending());

@@ -11,7 +11,8 @@ using namespace syncer::dhcp;
 
 namespace {
 
-// Each pair of digits is the last digit of a host's MAC address and of its IP address.
+// Returns a Kea subnet with reservations. `hosts` has two digits for each host: the last digit of
+// its MAC address and the last digit of its IP address.
 boost::json::array subnet_with(std::string_view hosts, std::string_view members = "",
                                int length = 24) {
   std::string list;

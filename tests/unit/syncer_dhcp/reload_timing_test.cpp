@@ -63,7 +63,8 @@ TEST_CASE("the head start follows the interval, unless the primary has already r
     return timing.postponement(standby, seconds(second)).has_value();
   };
   ReloadTiming timing;
-  // The pair first recovers from the standby's own reload, which says nothing about the primary.
+  // At first, the pair is still recovering from the standby's own reload. That recovery does not
+  // show whether the primary has reloaded.
   CHECK(waits(timing, 1, "waiting"));
   CHECK(waits(timing, 20, "hot-standby"));
   SUBCASE("both intervals end together") {

@@ -1,6 +1,7 @@
-// Two processes run under random changes, crashes, lost and late messages, foreign records and
-// restored zones. Hosts of two networks and their aliases compete for few names. Safety is checked
-// after every update, and equality with the plan at the end.
+// Runs two DNS sync processes under random changes, crashes, lost and late messages, manually added
+// records and restored zones. The hosts of two networks and their aliases compete for a few names.
+// The test checks safety after every update. At the end, it checks that the zones match the address
+// plan.
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -29,7 +30,8 @@ class Simulation {
   void run() {
     for (int step = 0; step < (is_large_ ? 250 : 600); ++step) {
       now_.steady_ms += static_cast<std::int64_t>(random_.below(400));
-      now_.wall_ms = 1'000'000 + static_cast<std::int64_t>(random_.below(1000));  // It can go back.
+      // The wall clock may jump backward.
+      now_.wall_ms = 1'000'000 + static_cast<std::int64_t>(random_.below(1000));
       Actor& actor = actors_.at(random_.below(2));
       const std::uint64_t dice = random_.below(100);
       if (dice < 10) change_plan();
@@ -45,9 +47,11 @@ class Simulation {
     finish();
   }
 
-  std::size_t split_deletions = 0;  // It counts the updates that left deletions for later.
+  // The number of updates that postponed some deletions.
+  std::size_t split_deletions = 0;
   std::size_t lost_races = 0;
-  std::size_t moved_aliases = 0;  // It counts the updates that gave an alias another target.
+  // The number of updates that gave an alias another target.
+  std::size_t moved_aliases = 0;
 
  private:
   struct Exchange {
@@ -69,7 +73,8 @@ class Simulation {
   }
   std::string any_name() { return fmt::format("h{}", random_.below(is_large_ ? 5000 : 16)); }
 
-  // A request of a crashed process can still reach the server later.
+  // Crashes and restarts a process. Its requests in flight are kept, because they can still reach
+  // the server later.
   void restart(Actor& actor) {
     for (const Exchange& exchange : actor.exchanges)
       if (!exchange.response) strays_.push_back(exchange.task.request);
@@ -90,7 +95,8 @@ class Simulation {
     ipam_.write(changes);
   }
 
-  // No plan ever implies these values, so they can never be adopted.
+  // Adds a record that ipam does not own. The address plan never contains its value, so ipam can
+  // never adopt the record.
   void add_foreign() {
     const std::string& zone = any_zone();
     Line line{pointer_of(any_host()), Type::ptr, "manual.other.test"};
@@ -155,7 +161,8 @@ class Simulation {
           request.changes.size() > 1)
         ++split_deletions;
     }
-    // Every record is either foreign or owned, so a crash at this moment leaves no orphan.
+    // Check that every record is either foreign or owned by ipam. A crash at this moment then
+    // leaves no orphaned record.
     Lines allowed = ipam_.implied(request.zone, after->revision);
     const Lines& foreign = foreign_[request.zone];
     allowed.insert(foreign.begin(), foreign.end());
@@ -173,7 +180,7 @@ class Simulation {
     return response;
   }
 
-  // A name has either one CNAME record or the addresses of one network.
+  // Returns true if the name has either one CNAME record or only addresses of a single network.
   bool is_consistent(const std::string& zone, const std::string& name) const {
     std::set<bool> networks;
     for (const std::string& ip : server_.values(zone, name, Type::a))
@@ -181,7 +188,8 @@ class Simulation {
     return networks.size() + server_.values(zone, name, Type::cname).size() <= 1;
   }
 
-  // A planned record may be missing only if another record has a claim to its name.
+  // Returns true if another record has priority for this record's name. Only then may a planned
+  // record be missing.
   bool is_displaced(const std::string& zone, const Line& line) {
     const auto& [name, type, value] = line;
     if (is_blocked(zone, name) || !server_.values(zone, name, Type::cname).empty()) return true;
@@ -195,7 +203,8 @@ class Simulation {
     return found != foreign_[zone].end() && std::get<0>(*found) == name;
   }
 
-  // The surviving process gets no restart, so it must recover from whatever state it is in.
+  // Lets one process finish the run. The process is not restarted, so it must recover from its
+  // current state.
   void finish() {
     ipam_.is_down = false;
     Actor& actor = actors_.front();

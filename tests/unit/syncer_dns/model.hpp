@@ -40,7 +40,7 @@ inline Line alias_line(const std::string& alias, const std::string& name) {
   return {alias + "." + forward_zone, Type::cname, name + "." + forward_zone};
 }
 
-// An empty name means that the host was released.
+// A host in the address plan. An empty name means that the host was released.
 struct Machine {
   Machine(std::string hostname = {}) : name(std::move(hostname)) {}  // NOLINT(*-explicit-*)
   Machine(const char* hostname) : name(hostname) {}                  // NOLINT(*-explicit-*)
@@ -63,12 +63,13 @@ struct Machine {
   bool is_lease = false;
 };
 
-// A host is identified by the last two bytes of its address, and a lower number is older.
-inline constexpr std::uint64_t lab = 0x8000;  // The hosts from here on are in a second network.
+// A host's number is the last two bytes of its address. A host with a lower number is older.
+// The hosts from this number on are in a second network.
+inline constexpr std::uint64_t lab = 0x8000;
 
 struct Ipam : PlanSource {
   using Hosts = std::map<std::uint64_t, Machine>;
-  std::vector<Hosts> history = {{}};  // The index is the revision.
+  std::vector<Hosts> history = {{}};  // The hosts at each revision, indexed by revision.
   std::vector<Event> events = {{}};
   std::map<std::uint64_t, Allocation> latest_states;
   std::uint64_t oldest = 0;
@@ -136,7 +137,7 @@ struct Ipam : PlanSource {
   }
 };
 
-// Applies updates as RFC 2136 describes.
+// A model of a DNS server, which applies updates as RFC 2136 describes.
 struct Server {
   std::map<std::string, Lines> zones = {{forward_zone, {}}, {reverse_zone, {}}};
   std::function<bool(const RRsetChange&)> rejects = [](const RRsetChange&) { return false; };

@@ -7,7 +7,8 @@ using namespace dns_model;
 
 namespace {
 
-// Each step is applied either by one running process or by a new process, which must agree.
+// Applies changes step by step, either with one long-running process (`follows`) or with a new
+// process for each step. Both ways must give the same result.
 struct Steps : Site {
   explicit Steps(bool follows) {
     if (follows) options.mode = Mode::follow;

@@ -1,5 +1,4 @@
-// Tests the four formats, and that user-supplied text is never interpreted as markup in any of
-// them.
+// Tests the four notification formats. None of them may interpret user-supplied text as markup.
 #include "syncer/notify/batch.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests positions, the state file and the pages of the history.
+// Tests the parsing of --since, the state file, and the parsing of history pages.
 #include "syncer/notify/events.hpp"
 
 #include <doctest/doctest.h>

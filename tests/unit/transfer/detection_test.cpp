@@ -12,7 +12,7 @@ namespace {
 
 using namespace transfer;
 
-// Reports its input as the name of a VRF in the sheet "Plan".
+// A fake reader that returns its whole input as the name of a VRF, in the sheet "Plan".
 class EchoReader final : public FormatReader {
  public:
   void feed(std::string_view text, Findings& /*findings*/) override { text_ += text; }
@@ -53,11 +53,12 @@ std::unique_ptr<Reader> echoed(Format format, std::string_view bytes, bool is_up
   return reader;
 }
 
-// The description of the only row, or the first error.
+// Decodes a CSV file with the encoding `name`. Returns the description of its only row, or the
+// first error.
 std::string description_in(const std::string& name, const std::string& bytes) {
   const Encoding encoding = find_encoding(name).value_or(Encoding{"unknown"});
   Reader reader(Format::csv, 10, &encoding);
-  // The padding puts the end of the first piece inside the first character of the description.
+  // Pad the input, so that the first piece ends in the middle of the description's first character.
   const std::string start = "cidr,description\n10.0.0.0/8,";
   reader.feed(start.substr(0, start.find('\n')) +
               std::string(FormatReader::head_bytes - start.size(), '\n') + "10.0.0.0/8," + bytes);
@@ -170,7 +171,8 @@ TEST_CASE("the limit on a record applies to JSON") {
     REQUIRE(reader.findings().is_over());
     CHECK(reader.findings().errors().at(0).text.starts_with("the row is longer than 64 KiB"));
   }
-  // The largest object that can be exported has to fit, however many escapes it needs.
+  // The largest object that can be exported must also be importable, even if every character is
+  // escaped.
   CHECK(errors_of(Format::json, row(std::string(record_bytes_max, '\\'))) == "");
 }
 

@@ -52,7 +52,8 @@ std::string line_of(const Row& row) {
 
 struct Result {
   std::string rows = "\n", errors = {}, warnings = {};
-  std::string everything = {};  // all text that the user or the address plan gets
+  // All text that is shown to the user or stored in the address plan.
+  std::string everything = {};
 };
 
 Result read_device(Format format, std::string_view text, transfer::ReadOptions options = {}) {

@@ -17,7 +17,7 @@ using transfer::Match;
 using Files = std::map<std::string, std::string>;
 
 struct Outcome {
-  std::string rows, warnings, errors, ignored;  // one line each
+  std::string rows, warnings, errors, ignored;  // Each string has one line per item.
 
   friend bool operator==(const Outcome&, const Outcome&) = default;
 };
@@ -93,7 +93,8 @@ Outcome read_in_pieces(Format format, std::string_view text, const Files& files,
   return outcome;
 }
 
-// Without files, this reads as the server does.
+// Parses the text both in one piece and in pieces of three bytes, and checks that the results
+// agree. If `files` is empty, no includes are available, as on the server.
 Outcome parse(Format format, std::string_view text, const Files& files = {}) {
   Outcome outcome = read_in_pieces(format, text, files, text.size() + 1);
   CHECK(outcome == read_in_pieces(format, text, files, 3));

@@ -35,7 +35,7 @@ void check_parts(const std::string& text, std::initializer_list<std::string_view
     CHECK_MESSAGE(text.find(part) != std::string::npos, fmt::format("{} is not in {}", part, text));
 }
 
-// Each part is expected in a warning of its own, and no other warning is allowed.
+// Checks that reading the file gives exactly one warning for each string in `parts`, and no errors.
 void check_warnings(std::string_view file, std::initializer_list<std::string_view> parts) {
   const Report report = report_of(file);
   CAPTURE(report.warnings);

@@ -1,5 +1,5 @@
-// Tests that the formats of DHCP servers and routers give the same rows for the same site, and that
-// they differ only as the rules of the inventory say.
+// Tests that the configuration formats of DHCP servers and routers give the same rows for the same
+// site. The formats may differ only as the inventory's rules allow.
 #include "transfer/inventory/inventory.hpp"
 
 #include <doctest/doctest.h>
@@ -250,7 +250,8 @@ TEST_CASE("an inventory stops reading at its limit on memory") {
 
 TEST_CASE("a range set equals a bit mask for all triples of small ranges") {
   constexpr unsigned size = 5;
-  // The second origin makes the last range end at the highest address.
+  // Run the test at both ends of the address space. With the second origin, the last range ends at
+  // the highest address.
   for (const ipam::U128 origin : {ipam::U128{0}, ipam::U128{0} - size}) {
     std::vector<Range> ranges;
     for (unsigned first = 0; first < size; ++first)

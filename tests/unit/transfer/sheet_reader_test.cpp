@@ -1,4 +1,5 @@
-// Tests how tables are found in a grid, how their columns are judged and which rows are free.
+// Tests how tables are found in a sheet, how their columns are recognized, and which rows describe
+// free addresses.
 #include "transfer/tables/sheet_reader.hpp"
 
 #include <doctest/doctest.h>

@@ -55,7 +55,8 @@ TEST_CASE("a code page is read where only one text of words comes of it") {
         "2: this is not UTF-8, but \"Genève\" by windows-1252 or \"Genčve\" by windows-1250: save "
         "the file as UTF-8 (in Excel: CSV UTF-8), or specify its encoding "
         "(--encoding in the CLI, encoding in the API)\n");
-  // These are Polish, and Korean that none of the supported code pages decodes to words.
+  // The first sample is Polish. The second is Korean, which no supported code page decodes to
+  // words.
   CHECK(read(Format::csv,
              "cidr,description\n10.0.0.0/8,\xa3\xf3"
              "d\x9f\n")

@@ -1,4 +1,4 @@
-// VLAN and label rows, and the links from networks to VLANs, in each file format.
+// Tests VLAN rows, label rows and the links from networks to VLANs in each file format.
 #include <doctest/doctest.h>
 
 #include "read.hpp"

@@ -26,7 +26,7 @@ std::string zipped(const Parts& parts, std::uint64_t zip64_offset = UINT32_MAX) 
   return bytes;
 }
 
-// A workbook with one sheet, whose part has the given content.
+// Returns the files of an .xlsx workbook with one sheet. `sheet` is the sheet's XML content.
 Parts xlsx_parts(const std::string& sheet) {
   return {{"xl/workbook.xml",
            R"(<workbook><sheets><sheet name="A" r:id="1"/></sheets></workbook>)"},
@@ -173,7 +173,8 @@ TEST_CASE("xlsx: merged cells are filled down, and a merged title stays one cell
       "</x:row></x:sheetData>";
   const std::string merges =
       R"(<x:mergeCells><x:mergeCell ref="A4:A5"/><x:mergeCell ref="A1:XFD2"/></x:mergeCells><y/>)";
-  // The list of merges is also found if its tag spans two unpacked pieces.
+  // The list of merged cells must also be found if its XML tag is split between two decompressed
+  // pieces.
   for (std::size_t at = 65'520; at < 65'540; ++at)
     CHECK(shown_parts(xlsx_parts(rows + std::string(at - rows.size() - 11, ' ') + merges)) ==
           "[A] 1:mergeCells| 4:net|a 5:net|b 6:|c");

@@ -74,7 +74,8 @@ TEST_CASE("a zone has a name server that exists") {
             "\n@ IN NS ns1.example.com.\nns1 IN A 10.0.0.1\n");
   ends_with(zone_of({"example.com", "ns1.example.com"}, {}),
             "\n; BIND refuses this zone until a host has the name ns1.example.com\n");
-  // The zone's own name is not valid as the name of a server or a mailbox.
+  // The SOA record uses localhost, because this zone's name is not valid as a server or mailbox
+  // name.
   ends_with(zone_of({"_tcp.example.com", ""}, {}),
             "\n@ IN SOA localhost. hostmaster.localhost. 1 7200 900 1209600 300\n"
             "@ IN NS localhost.\n"

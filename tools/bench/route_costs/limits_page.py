@@ -1,4 +1,4 @@
-"""Reads the requests that docs/limits.md allows to cost more on a larger plan."""
+"""Reads from docs/limits.md which requests may cost more on a larger address plan."""
 import re
 from typing import NamedTuple
 
@@ -8,7 +8,10 @@ HEADING = '## Requests that take longer on a larger address plan'
 
 
 class Listed(NamedTuple):
-    """An entry such as `GET /networks?q`, which applies only to requests with that parameter."""
+    """One request that docs/limits.md lists.
+
+    An entry such as `GET /networks?q` applies only to requests with that query parameter.
+    """
     text: str
     route: str
     parameters: list[str]

@@ -33,7 +33,10 @@ def generate(env: Environment, sites: int) -> None:
 
 
 def provide_plan(env: Environment, sites: int, plans: str | None) -> None:
-    """Puts the plan into the data directory. If `plans` is a folder, a copy is kept there."""
+    """Puts the address plan into the data directory.
+
+    If `plans` is set, it names a folder in which generated plans are cached.
+    """
     kept = plans and os.path.join(plans, f'{sites}-sites')
     if kept and os.path.exists(kept):
         shutil.copytree(kept, env.path(DATA))

@@ -1,8 +1,9 @@
 """Generates an address plan in which every kind of object grows with the number of sites.
 
 Each site adds 100 networks and 1,000 active allocations. A filter for one site, host or VLAN
-therefore has the same result in every plan. A few parents grow with the plan too, because a cost
-can also follow the number of subnets, allocations or quarantined addresses of one network.
+therefore has the same result in every plan. A few parent networks also grow with the plan, because
+a request's cost can depend on the number of subnets, allocations or quarantined addresses in one
+network.
 """
 import datetime
 import ipaddress
@@ -14,7 +15,8 @@ from harness import Client
 Row = dict[str, Any]
 
 NETWORKS_PER_SITE = 100
-SUBNETS, LINKS, IPV6_SUBNETS = 74, 20, 5  # With its container, a site has 100 networks.
+# The numbers of networks in each site. Together with the site's container, they add up to 100.
+SUBNETS, LINKS, IPV6_SUBNETS = 74, 20, 5
 VLANS = 20
 POOL_HOSTS = 300  # A site adds this many hosts to each pool, and every sixth one is released.
 SITES_PER_VRF = 10
@@ -108,7 +110,7 @@ def pool_rows(site: int) -> Iterator[Row]:
 
 
 def observed_hosts(site: int) -> Iterator[Row]:
-    """Returns allocated hosts, and one unknown host in each subnet."""
+    """Yields the observed hosts of a site: one allocated and one unknown host per subnet."""
     for number in range(SUBNETS):
         yield {'ip': address(subnet(site, number), 1), 'mac': mac(site, number)}
         yield {'ip': address(subnet(site, number), 30)}

@@ -30,14 +30,15 @@ TURN_SECONDS_MAX = 0.25
 # Other activity on the machine can only add processor time, so the smallest of several samples is
 # used. A request that exceeds its limit is sampled more often before it counts as a failure.
 SAMPLES_MIN, SAMPLES_MAX = 2, 12
-# Sampling stops early for requests that take this long, because measurement noise is much smaller.
+# Sampling stops early after this much processor time, because the noise is small in comparison.
 SAMPLED_SECONDS_MAX = 0.5
 
 
 class Result(NamedTuple):
     small_seconds: float
     large_seconds: float
-    size_ratio: float  # This is 1 unless the response grows with the plan.
+    # The factor by which the response is larger on the large plan. It is 1 for most requests.
+    size_ratio: float
     turn_seconds: float
 
     def ratio(self) -> float:
@@ -81,7 +82,7 @@ def without_request(routes: set[str], listed: list[Listed]) -> list[str]:
 
 def compare(small: MeasuredServer, large: MeasuredServer, typical: Typical, caller: str,
             is_listed: bool) -> Result:
-    # Measure the longest io thread turn on the first request, because that request may have to
+    # Measure how long the first request blocks the io thread, because that request may have to
     # build an index.
     turn = large.measure(typical, caller, large.meter.longest_turn).seconds
     result, spent = Result(math.inf, math.inf, 1, turn), 0.0

@@ -83,7 +83,7 @@ class Subjects:
         return self.fill(template)
 
     def visitor(self) -> Any:
-        """Returns a new session of a new person."""
+        """Returns the session of a new person, who is signed in on the first call."""
         self.session = self.session or self.site.sign_in(person(self.value('name'), 'team'))
         return self.session
 

@@ -351,8 +351,8 @@ admin: POST /api/ipam/vlan-groups/#campus/available-vlans/ {"name": "$name"}
 
 NAMED = '"name": "$name", "slug": "$name"'
 RANGE = '"start_address": "$new_host_ip/26", "end_address": "$last_ip/26"'
-# NetBox's models have the same write routes. A row has the path, the value that creates an object,
-# and the fields of a complete object.
+# The NetBox models, which all have the same write routes. A row has the caller prefix, the path,
+# the placeholder that creates an object, and the fields of a complete object.
 NETBOX_MODELS = (
     ('', 'ipam/prefixes', 'new_network', '"prefix": "$cidr"'),
     ('', 'ipam/ip-addresses', 'new_host', '"address": "$new_host_ip/26"'),
@@ -395,7 +395,7 @@ class Typical(NamedTuple):
         return f'{self.method} {self.path} {self.body}'.strip()
 
     def callers(self) -> dict[str, str]:
-        """Returns the callers, each with the response that it expects."""
+        """Returns a map from each caller who sends this request to the expected response."""
         if self.who in ('guest', 'visitor'):
             return {self.who: self.expected}
         if self.expected.startswith('team '):
