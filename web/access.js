@@ -30,7 +30,8 @@ export const vrfNames = (all) => ({vrfs}) =>
 export const groupOf = (/** @type {Api.Grant} */ {group}) => (group === '*' ? 'Everyone' : group);
 
 /**
- * A grant's CIDR need not be an existing network, so its link lists the networks inside it.
+ * Returns an element that describes a grant's scope. The CIDR links to a list of the networks
+ * inside it, because the CIDR itself need not be a network.
  * @param {Api.Grant} grant
  * @param {VrfNames} vrfsOf
  */
@@ -66,7 +67,10 @@ function grantPreview({group, role, vrfs, within, site, tenant}) {
   scope && ' They can also read the other networks there.') : null;
 }
 
-/** @param {Record<string, string>} preset initial values by field name */
+/**
+ * Opens the dialog that adds a grant.
+ * @param {Record<string, string>} preset initial values by field name
+ */
 export function addGrant(preset = {}) {
   const suggest = async () => {
     const [grants, tokens] = await Promise.all([readOptional('grants'), readOptional('tokens')]);
@@ -139,9 +143,9 @@ export const showSecret = (/** @type {{name: string, secret: string}} */ {name, 
           actionButton({text: 'Copy', icon: 'copy', act: () => copy(secret)}, 'do push'))});
 
 /**
- * @param {string} path the list that contains the token
+ * @param {string} path the API path of the list that contains the token
  * @param {{id: string, name: string}} token
- * @param {() => Promise<void>} again shows that list again
+ * @param {() => Promise<void>} again reloads that list
  */
 export const revokeButton = (path, {id, name}, again) =>
   make('button', {class: 'plain', 'data-id': id, onclick: async () => {
@@ -151,7 +155,8 @@ export const revokeButton = (path, {id, name}, again) =>
     if (done) await again();
   }}, 'Revoke');
 
-// The request has no idempotency key, because a replayed response could not contain the secret.
+// Opens the dialog that creates a token. The request has no idempotency key, because a replayed
+// response could not contain the secret.
 const askForToken = () => ask('New token', 'Create', [...halves(
     {name: 'name', label: 'Name', required: true},
     {name: 'role', label: 'Role', options: Object.keys(roleHints),

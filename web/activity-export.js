@@ -4,7 +4,7 @@ import {say} from './elements.js';
 
 const {exportedMax, saveRows} = await screenOf('table-tools');
 
-const pageSize = 1000; // the largest page of GET /history
+const pageSize = 1000; // the maximum page size of GET /history
 const header = ['time', 'user', 'action', 'object', 'details', 'changes', 'message', 'revision'];
 
 const valueOf = (/** @type {unknown} */ value) => String(value ?? '') || '(empty)';

@@ -7,11 +7,11 @@ import {earlierTimeAction, menuButton, pageHeader} from './widgets.js';
 
 const {showChanges} = await screenOf('changes');
 
-const namesakesMax = 6; // the most allocations that are read for one hostname
+const namesakesMax = 6; // the maximum number of allocations that are read for one hostname
 
 /**
- * Returns the history filter for an ID, an address, a CIDR, a term such as `site=Leeds`, or null
- * for any other text.
+ * Returns the history filter for an ID, an address, a CIDR, or a term such as `site=Leeds`. Returns
+ * null for any other text.
  * @param {string} text
  * @param {string} vrf
  */
@@ -26,7 +26,11 @@ function filterFor(text, vrf) {
   return null;
 }
 
-/** Returns the start of a day in the browser's time zone, or of a later day. @param {string} day */
+/**
+ * Returns the time at which a day starts in the browser's time zone. `daysLater` is added to the
+ * day first.
+ * @param {string} day
+ */
 function startOf(day, daysLater = 0) {
   const time = new Date(`${day}T00:00`);
   time.setDate(time.getDate() + daysLater);
@@ -34,8 +38,9 @@ function startOf(day, daysLater = 0) {
 }
 
 /**
- * Returns the history query for the filters in the URL. A hostname selects its newest allocation,
- * and `earlier` has its others. The query is null if no allocation ever had the hostname.
+ * Returns the history query for the filters in the URL. For a hostname, the query selects the
+ * newest allocation with that name, and `earlier` lists the older ones. The query is null if no
+ * allocation ever had the hostname.
  * @param {import('./place.js').Place} place
  */
 async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
@@ -43,7 +48,8 @@ async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
   /** @type {Api.Allocation[]} */
   const [newest, ...earlier] = filter ? [] : (await read('allocations',
       {hostname: about, all: 'true', sort: '-id', limit: namesakesMax})).data;
-  // The range includes the whole last day, and the exact time of a point-in-time view.
+  // `until` is exclusive. It is therefore set just after the last day, or just after the time of a
+  // point-in-time view.
   const end = Math.min(startOf(to, 1) || Infinity, Date.parse(at) + 1 || Infinity);
   const [since, until] = [startOf(from), end].map((time) =>
     (Number.isFinite(time) ? new Date(time).toISOString() : undefined));
@@ -63,7 +69,7 @@ function exportButton() {
   return button;
 }
 
-/** Each input has the name of the part of the URL that it sets. */
+/** Builds the filter form. Each input is named after the URL parameter that it sets. */
 function filterForm() {
   /** @type {(label: string, name: string, attributes?: object) => HTMLElement} */
   const field = (label, name, attributes) => make('label', {class: 'box'}, label,
@@ -96,6 +102,7 @@ export async function show(element, {place, isCurrent}) {
 }
 
 /**
+ * Shows the history of a network, including its addresses and reservations.
  * @param {Element} element
  * @param {Api.Network} network whose addresses and reservations are included
  */

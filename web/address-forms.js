@@ -13,7 +13,8 @@ const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, pa
  * @typedef {import('./dialogs.js').Values} Values
  */
 
-// The most networks of a selection that are checked here. The server checks the rest on saving.
+// The maximum number of networks that findProtected() checks. The server checks the other networks
+// when the user saves.
 const examinedMax = 10;
 
 const rangeText = (/** @type {string} */ first, /** @type {string | null} */ last) =>
@@ -27,22 +28,26 @@ export const networkLine = ({cidr, description}) =>
   make('span', {}, make('span', {class: 'mono'}, cidr), description && ` · ${description}`);
 
 /**
- * Returns the text as a hostname, or as a display name if it is not valid in DNS.
+ * Returns `{hostname: text}` if the text has only characters that are valid in DNS. Otherwise
+ * returns `{name: text}`, which sets the display name.
  * @param {string} text
  */
 export const hostOf = (text) => ({[/^[A-Za-z0-9._-]*$/.test(text) ? 'hostname' : 'name']: text});
 
-/** Returns the request fields that override the objections which the user has dismissed. */
+/**
+ * Returns the request fields `force` and `unique_hostname`. They depend on which warnings the user
+ * has chosen to override (`accepted`).
+ */
 export const overridesOf = (/** @type {Values} */ body, /** @type {Set<string>} */ accepted) => ({
   ...(accepted.has('force') && body.ip && {force: true}),
   ...(body.hostname && !accepted.has('hostname') && {unique_hostname: true})});
 
 /**
- * Turns an error that the user can override into an Objection. For an address that is in use, the
+ * Rethrows an error, as an Objection if the user can override it. If an address is in use, the
  * message names its holder.
  * @param {unknown} error
  * @param {boolean} hasAddress whether the request asked for a specific address
- * @param {string} place is put before the message
+ * @param {string} place a prefix for the message
  * @returns {Promise<never>}
  */
 export async function explain(error, hasAddress, place = '') {
@@ -74,8 +79,9 @@ async function checkMac({mac, network_id: network, id}, once) {
 }
 
 /**
- * Only an editor can change an allocation on the gateway, in a reservation or outside the usable
- * range. Returns the first such allocation, if the user is merely an allocator at `element`.
+ * Returns the first allocation that only an editor may change, because it is on the gateway, in a
+ * reservation or outside the usable range. Returns null unless the user's role at `element` is
+ * allocator.
  * @param {Api.Allocation[]} allocations
  * @param {Element} element
  */
@@ -144,6 +150,7 @@ const allocated = (/** @type {Api.Allocation} */ one) =>
   `Allocated ${rangeText(one.ip, one.end_ip)}${hostName(one) && ` to ${hostName(one)}`}.`;
 
 /**
+ * Opens the dialog that allocates an address.
  * @param {{id: string, cidr: string, description?: string}} network
  * @param {string} ip empty for the next free address
  * @param {string} next the next free address, if it is known
@@ -163,7 +170,7 @@ export function allocate(network, ip, next) {
 }
 
 /**
- * The form that the address panel shows for an address without a holder.
+ * Returns the form that the address panel shows for an unallocated address.
  * @param {string} networkId
  * @param {string} ip
  * @param {Api.Observation | null} seen supplies the initial MAC address and hostname
@@ -179,6 +186,7 @@ export const newAllocationForm = (networkId, ip, seen, done) =>
     })});
 
 /**
+ * Returns the form that edits an allocation.
  * @param {import('./dialogs.js').Version} version the allocation that is being edited
  * @param {(result: Api.Allocation | null) => void} done
  */
@@ -215,7 +223,11 @@ export function release(allocation) {
 export const move = async (allocation, network) =>
   (await screenOf('move')).moveHosts([allocation], network);
 
-/** Returns a usual duration that extends a lease which ends at this time. @param {string} end */
+/**
+ * Returns the duration to suggest for renewing a lease that ends at `end`. It is a round number of
+ * days that extends the lease.
+ * @param {string} end
+ */
 function longerLease(end) {
   const daysLeft = (Date.parse(end) - Date.now()) / 86_400_000;
   const days = [1, 7, 14, 30, 90, 180, 365].find((one) => one > daysLeft * 1.1);
@@ -238,7 +250,8 @@ export const renew = ({id, ip, expires_at: end}) =>
     said: () => `Renewed ${ip}.`});
 
 /**
- * Accepts two addresses, a range such as `10.0.0.100-200`, or a CIDR.
+ * Parses the user's input into the start and end of a range. The input can be two addresses, a
+ * range such as `10.0.0.100-200`, or a CIDR.
  * @param {string} first
  * @param {string} last
  * @param {string} cidr of the network

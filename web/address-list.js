@@ -1,6 +1,6 @@
-// The table of the addresses of a network and its subnets, or of a whole VRF. Without a filter, it
-// also shows what lies between the allocations: the gateway, reservations and free ranges. Observed
-// hosts without an allocation are objects without an `id`.
+// The table that lists the addresses of a network and its subnets, or of a whole VRF. Without a
+// filter, it also shows what lies between the allocations: the gateway, reservations and free
+// ranges. An observed host without an allocation is represented by an object without an `id`.
 import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRange}
   from './addresses.js';
 import {isPast, read, readNext, screenOf} from './api.js';
@@ -12,15 +12,16 @@ import {widthOf} from './table-layout.js';
 import {Table, metadataColumn, tagsColumn} from './table.js';
 import {networkLink} from './widgets.js';
 
-const pageSize = 256; // A /24 is loaded completely, so that it can be printed.
-// The most allocations that stay loaded. Beyond this number, the first ones are dropped.
+// The number of allocations on one page. A whole /24 fits on one page, so that it can be printed.
+const pageSize = 256;
+// The maximum number of allocations in memory. If more are loaded, the first ones are dropped.
 const allocationsMax = 2048;
 // A network's allocations are counted only if it has at most this many allocated addresses.
 const countedMax = 10_000;
 // A list that spans several networks is counted only if the server has at most this many
 // allocations.
 const wideCountedMax = 100_000;
-const unfoldedMax = 64; // the most addresses of an expanded range that are listed at once
+const unfoldedMax = 64; // the maximum number of addresses that an expanded range lists at once
 
 /**
  * @typedef {import('./table.js').Row} Row
@@ -30,11 +31,15 @@ const unfoldedMax = 64; // the most addresses of an expanded range that are list
 
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 
-/** The position of an address in a list of both families. @param {string} ip */
+/**
+ * Returns the sort key of an address. IPv6 addresses sort after IPv4 addresses.
+ * @param {string} ip
+ */
 export const orderOf = (ip) => valueOf(ip) + (ip.includes(':') ? 1n << 128n : 0n);
 
 /**
- * Sorts by address, because a point-in-time read returns allocations in the order of their IDs.
+ * Sorts the result of a point-in-time read by address, because the server returns it in ID order. A
+ * list of current data is returned unchanged.
  * @param {Listed[]} list
  */
 const inOrder = (list) =>
@@ -112,7 +117,10 @@ function reasonOf(reserved, ip) {
   return reserved.find(({first, last}) => value >= first && value <= last)?.text ?? '';
 }
 
-/** Estimates the number of allocations from the newest ID, which is an upper bound. */
+/**
+ * Returns whether the server may have more than `wideCountedMax` allocations. The newest allocation
+ * ID serves as an upper bound for their number.
+ */
 async function hasManyAllocations() {
   const {data: [newest]} = await read('allocations', {sort: '-id', limit: 1});
   return Number(newest?.id.split('-')[1]) > wideCountedMax;
@@ -129,7 +137,10 @@ export class AddressList {
     this.actions = actions;
     /** @type {Scope} */
     this.scope = {vrf: '', network: null};
-    /** The first page of the list, which decides the columns. @type {Listed[] | null} */
+    /**
+     * The first page of the list. Its values determine which columns are shown.
+     * @type {Listed[] | null}
+     */
     this.sample = null;
     /** @type {import('./table.js').Column[]} */
     this.columns = [];
@@ -142,11 +153,16 @@ export class AddressList {
     this.next = null;
     /** @type {Reserved[]} */
     this.reserved = [];
-    /** The states of unfolded ranges, by their first address. @type {Map<bigint, string>} */
+    /**
+     * The address states of each range that the user has expanded, by the range's first address.
+     * @type {Map<bigint, string>}
+     */
     this.unfolded = new Map();
     /** @type {import('./observations.js').Observations | null} */
     this.observations = null;
-    /** The observations for the loaded rows. They cover the addresses before `rest`. */
+    /**
+     * The observations for the loaded rows. `rest` is the address at which the next page starts.
+     */
     /** @type {{data: Api.Observation[], rest: string}} */
     this.seen = {data: [], rest: ''};
     this.isReading = false;
@@ -166,7 +182,10 @@ export class AddressList {
       total: () => this.total, browse: {load: () => this.load(), rows: () => this.rows()}});
   }
 
-  /** The request that lists the allocations. GET /addresses has no point-in-time reads. */
+  /**
+   * The path and query that list the allocations. Point-in-time reads use GET /allocations, because
+   * GET /addresses does not support them.
+   */
   get source() {
     const {vrf, network} = this.scope;
     if (network && !isWide(this.scope))
@@ -190,7 +209,8 @@ export class AddressList {
       [];
     const list = !whole || !isWide(this.scope) ? source : {...source,
       keep: (/** @type {Listed} */ {ip}) => orderOf(ip) >= first && orderOf(ip) <= last};
-    // The server's text search does not cover observations, so it is used only for a long list.
+    // Skip the server's text search unless the list is long, because that search does not cover
+    // observations.
     return !observations ? list : {...list, takesDiscovery: source.path === 'addresses',
       skipsSearch:
         Number(isWide(this.scope) ? this.total : network?.stats?.allocated_ips) <= countedMax,
@@ -201,8 +221,8 @@ export class AddressList {
   }
 
   /**
-   * A long list is not counted. The size of one network's list is then estimated as one allocation
-   * for each address.
+   * Reads the total number of allocations for the table. A long list is not counted. For a single
+   * large network, the number of allocated addresses is used as an estimate.
    */
   async count() {
     const {scope, source: {path, query}} = this;
@@ -298,8 +318,9 @@ export class AddressList {
   }
 
   /**
-   * The usable addresses of the network, if the rows show what lies between the allocations. A list
-   * of several networks does so only for the range that its map shows address by address.
+   * The address range in which the table also shows rows for unallocated addresses, or null. For
+   * one network, this is its usable range. For several networks, it is the range that the map shows
+   * with one cell per address.
    */
   get filled() {
     const {network} = this.scope;
@@ -325,7 +346,8 @@ export class AddressList {
     const {data: seen, rest} = this.seen;
     const objects = this.observations?.join(this.allocations, seen,
         (ip) => reasonOf(this.reserved, ip)) ?? this.allocations;
-    // The rows end with the page of allocations or with that of observations, whichever ends first.
+    // The rows end where either the loaded allocations or the loaded observations end, whichever
+    // comes first.
     const lastLoaded = this.next ? this.allocations.at(-1)?.ip : '';
     const isCut = rest !== '' && (!lastLoaded || orderOf(rest) <= orderOf(lastLoaded));
     const last = isCut ? orderOf(rest) - 1n : lastLoaded ? orderOf(lastLoaded) : null;
@@ -369,7 +391,7 @@ export class AddressList {
   }
 
   /**
-   * A range is one row, which unfolds into its addresses when it is clicked.
+   * Adds one row for a range of addresses. A click expands the row into single addresses.
    * @param {Row[]} rows
    * @param {bigint} first
    * @param {bigint} last
@@ -398,7 +420,8 @@ export class AddressList {
     const isMixed = Number(stats?.delegated_ips) + Number(stats?.quarantined_ips) > 0;
     const offset = reserved ? -1 : known ? known.indexOf('.') : isMixed ? -1 : 0;
     const start = first;
-    // An end that cannot be abbreviated would not fit into the column.
+    // If the end of the range cannot be abbreviated, it goes into the row's text, because it would
+    // not fit into the address column.
     const [head, end] = formatRange({family, value: first}, last).split(' – ');
     rows.push({key: formatAddress({family, value: first}), kind, head,
       open: () => this.unfold(family, start, last),

@@ -116,7 +116,11 @@ export const sizeOf = ({family, length}) => 1n << BigInt(bitsOf(family) - length
 export const lastOf = (prefix) =>
   ({family: prefix.family, value: prefix.value + sizeOf(prefix) - 1n});
 
-/** The addresses that hosts can have. @param {Prefix} whole @param {boolean} [isPool] */
+/**
+ * Returns the range of addresses that hosts can use.
+ * @param {Prefix} whole
+ * @param {boolean} [isPool]
+ */
 export function usableRange(whole, isPool) {
   const hasEnds = !isPool && sizeOf(whole) > 2n;
   return {start: whole.value + (hasEnds ? 1n : 0n),
@@ -165,7 +169,7 @@ export function blocksOf({family, value}, last) {
 }
 
 /**
- * Whether one block contains the other.
+ * Returns whether `outer` contains `inner`.
  * @param {Prefix} outer
  * @param {Prefix} inner
  */

@@ -9,10 +9,10 @@
 
 /**
  * @typedef {{networks: string[], plan?: boolean, more?: boolean, grants?: boolean}} Touched
- *   what changed
+ *   a change event, which says what has changed
  */
 
-/** An error that the API returned, or the absence of a response. */
+/** An error response from the API, or a request that got no response. */
 export class Refusal extends Error {
   /**
    * @param {number} status the HTTP status, or 0 if there was no response
@@ -34,7 +34,7 @@ const retrySeconds = 60;
 const retryWatchMs = 3000;
 const retryRefusedMs = 10_000;
 
-/** The time at which data is read. It is empty for the current data. */
+/** The time for point-in-time reads. It is empty while the current data is shown. */
 let moment = '';
 // These paths support point-in-time reads.
 const knownAt = /^(networks(\/net-\d+(\/children)?)?|allocations(\/alloc-\d+)?|addresses\/.+)$/;
@@ -62,9 +62,9 @@ const rankOf = (/** @type {string} */ role) => ['allocator', 'editor', 'admin'].
 let caller = null;
 
 /**
- * Returns a sentence that names the role which the user lacks, or an empty string. Inside an
- * element with `data-permission`, that role counts. Elsewhere the user's highest role counts,
- * because the network is not known yet.
+ * Returns a sentence that names the role which the user lacks, or an empty string if the user has
+ * it. If `element` is inside an element with `data-permission`, that attribute gives the user's
+ * role. Otherwise the network is not known yet, so the user's highest role is used.
  * @param {Need} need
  * @param {Element} [element]
  */
@@ -103,7 +103,10 @@ export const whyDisabled = (need, element) => missingRole(need, element) || read
 /** @param {Need} need @param {Element} [element] */
 export const canWrite = (need, element) => !isPast() && !whyDisabled(need, element);
 
-/** Returns the user's role in a network. It sends a request only if that role can vary. */
+/**
+ * Returns the user's role in a network. It sends a request only if the user's role differs between
+ * networks.
+ */
 export async function permissionIn(/** @type {{id: string} | null} */ network) {
   if (!caller) await identify();
   const {role, highest} = /** @type {NonNullable<typeof caller>} */ (caller);
@@ -135,7 +138,10 @@ function updateButtons() {
 }
 const buttonObserver = new MutationObserver(updateButtons);
 
-/** Watches for new buttons, but only while some of them may have to be disabled. */
+/**
+ * Starts or stops observing the DOM for new buttons. It observes only while some buttons may have
+ * to be disabled.
+ */
 function watchButtons() {
   if (whyDisabled('catalog') || whyDisabled('admin'))
     buttonObserver.observe(document.body,
@@ -144,8 +150,10 @@ function watchButtons() {
   updateButtons();
 }
 
-/** Returns the current user, and disables the buttons with `data-writes` that the user's roles do
- * not allow. */
+/**
+ * Reads and returns the current user. It also disables each button whose `data-writes` attribute
+ * names a role that the user lacks.
+ */
 export async function identify() {
   const {data} = await read('whoami');
   const highest = [data.token ?? data, ...data.grants ?? []].reduce(
@@ -169,7 +177,7 @@ export const reload = () => reloadScreen();
 /** @type {() => Promise<unknown>} */
 let checkQuorum = async () => undefined;
 
-/** @param {() => Promise<unknown>} listener is called if no leader has confirmed a read */
+/** @param {() => Promise<unknown>} listener is called if a read times out waiting for a leader */
 export function onReadTimeout(listener) {
   checkQuorum = listener;
 }
@@ -200,13 +208,16 @@ export function setToken(token, forLonger) {
 export const token = () =>
   sessionStorage.getItem(tokenName) ?? localStorage.getItem(tokenName) ?? '';
 
-/** Returns an idempotency key, so that one action of the user is applied only once. */
+/**
+ * Returns a new random idempotency key, which ensures that a user's action is applied only once.
+ */
 export function newKey() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 /**
+ * Sends one HTTP request with the user's token.
  * @param {string} method
  * @param {string} path below /api/v1/
  * @param {Record<string, string>} headers
@@ -224,8 +235,9 @@ const noAnswer = () =>
   new Refusal(0, 'NO_ANSWER', 'The server is not responding. Check your connection.');
 
 /**
- * Returns the reason for a refusal. The server always responds with JSON and never redirects, so a
- * redirect comes from an authenticating proxy. Only a page load can reach its sign-in.
+ * Converts an error response to a Refusal. The ipam server always responds with JSON and never
+ * redirects, so a redirect must come from an authenticating proxy. The user then has to reload the
+ * page to sign in at that proxy.
  * @param {Response} response
  * @param {string} text its body
  */
@@ -274,7 +286,8 @@ export const postOnce = (/** @type {string} */ path, /** @type {unknown} */ body
   send('POST', path, body ? {'Content-Type': 'application/json'} : {}, JSON.stringify(body));
 
 /**
- * Repeats a request after the user has signed in, if the server requires that.
+ * Sends a request. If the server requires a sign-in, this lets the user sign in and then repeats
+ * the request.
  * @param {() => Promise<Answer>} request
  */
 async function signedIn(request) {
@@ -287,11 +300,17 @@ async function signedIn(request) {
   }
 }
 
-/** Makes the request a stale read of local data, except for routes that have no such option. */
+/**
+ * Adds `consistency=stale` to a path, so that the node responds from its local data. Routes without
+ * that parameter are left unchanged.
+ */
 const stale = (/** @type {string} */ path) => (/^(health|services|cluster\/status)/.test(path) ?
   path : `${path}${path.includes('?') ? '&' : '?'}consistency=stale`);
 
-/** A read is consistent if the cluster has a quorum, and stale otherwise. */
+/**
+ * Sends a GET request. It is a consistent read if the cluster has a quorum, and a stale read
+ * otherwise.
+ */
 const get = (/** @type {string} */ path) => signedIn(async () => {
   if (readOnly) return readOnce(stale(path));
   const {signal} = consistentReads;
@@ -307,7 +326,8 @@ const get = (/** @type {string} */ path) => signedIn(async () => {
 /** @typedef {Record<string, string | number | string[] | undefined>} Query */
 
 /**
- * Omits empty values, and repeats a parameter for each item of an array.
+ * Returns the path with a query string. Empty values are omitted, and an array becomes a repeated
+ * parameter.
  * @param {string} path
  * @param {Query} query
  */
@@ -327,7 +347,10 @@ export function read(path, query = {}) {
   return get(withQuery(path, query));
 }
 
-/** @param {string} next the link to the next page, from an earlier response */
+/**
+ * Reads the next page of a list.
+ * @param {string} next the link to the next page, from an earlier response
+ */
 export const readNext = (next) =>
   get(next.replace(/^.*\/api\/v1\//, '').replace(/&consistency=stale|consistency=stale&/, ''));
 
@@ -359,8 +382,9 @@ export function saveFile(blob, name) {
 }
 
 /**
- * Sends a write. If its outcome is unknown, it is repeated with the same key for a minute. It is
- * then either applied once or reported as unknown.
+ * Sends a write. If its outcome is unknown, it is retried with the same idempotency key for up to a
+ * minute. The write is therefore applied at most once. If no retry succeeds, the outcome is
+ * reported as unknown.
  * @param {string} method
  * @param {string} path
  * @param {unknown} body
@@ -393,8 +417,8 @@ export async function write(method, path, body, {key, etag, again, applied, mess
 }
 
 /**
- * Reports the networks that changed, at most twice a second, until the signal is aborted. A stream
- * that breaks or is refused is requested again.
+ * Reads the change stream until the signal is aborted. It reports the networks that changed at most
+ * twice a second, and reconnects if the stream breaks or is refused.
  * @param {{changed: (event: Touched) => void, live: (problem: string) => void}} listener
  *   `live` is called with the stream's problem, or with an empty string if there is none
  * @param {AbortSignal} signal
@@ -457,7 +481,9 @@ const styleNames = ['screens.css', 'forms.css', 'start.css', 'panel.css'];
 /** @type {Map<string, Promise<unknown>>} */
 const styles = new Map();
 
-/** Loads a style sheet of the screens. After a failure, the next screen tries again. */
+/**
+ * Loads one of the screens' style sheets. If that fails, it is retried when the next screen opens.
+ */
 function loadStyle(/** @type {string} */ name) {
   if (!styles.has(name))
     styles.set(name, new Promise((done) => {

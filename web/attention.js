@@ -1,5 +1,5 @@
-// The card "Needs attention" of the overview. It has one row with one action for each problem of
-// the cluster, of a service, of an observed address and of a network that is filling up.
+// The "Needs attention" card of the overview. It lists problems with the cluster, services,
+// observed addresses and nearly full networks. Each problem has one row with one action.
 import {shortNumber} from './addresses.js';
 import {read, screenOf} from './api.js';
 import {counted, icon, make, unbroken} from './elements.js';
@@ -9,11 +9,12 @@ import {card, networkLink, stateBadge, timeAgo} from './widgets.js';
 
 const {countTag, numberText, redraw, repeatWhileShown, unlessRefused} = await screenOf('cards');
 
-const rowsMax = 4; // More rows are shown only on request.
-const addressesMax = 10; // addresses named for each status; one more row counts the rest
+const rowsMax = 4; // the number of rows that are shown until the user asks for all
+// The maximum number of addresses that are listed for each status. One more row shows the total.
+const addressesMax = 10;
 // How long live updates reuse the summary of observations, which is expensive to compute.
 const findingsMs = 10_000;
-const healthMs = 2000; // the interval at which the bar's health is checked
+const healthMs = 2000; // the interval at which this card is redrawn with the latest health state
 const nearlyFullPercent = 90;
 const soonDays = 30;
 
@@ -24,7 +25,7 @@ const soonDays = 30;
  * @property {import('./elements.js').Child[]} what
  * @property {string} why
  * @property {string} action
- * @property {Record<string, string> | (() => unknown)} to a place, or a function that finds it
+ * @property {Record<string, string> | (() => unknown)} to the link target, or a click handler
  */
 
 /** @returns {Problem[]} */
@@ -162,7 +163,7 @@ export class Attention {
     this.findings = {summary, addresses: lists.flatMap((list) => list?.data ?? [])};
   }
 
-  /** @param {Promise<Api.FullNetwork[]> | null} fullest is null to keep the known networks */
+  /** @param {Promise<Api.FullNetwork[]> | null} fullest null keeps the current list */
   async refresh(fullest) {
     const isDue = !fullest || !this.findings || Date.now() - this.readAt > findingsMs;
     const [networks] = await Promise.all([fullest, isDue && this.readFindings(),

@@ -1,4 +1,5 @@
-// The bar at the top: the VRF menu, the links to the pages, the search, the health and the account.
+// The top bar, with the VRF menu, the page links, the search box, the health badge and the account
+// menu.
 import {canWrite, identify, read, screenOf, setToken, token} from './api.js';
 import {fill, icon, localTime, logo, make} from './elements.js';
 import {healthBadge, outageBanner} from './health.js';
@@ -10,8 +11,11 @@ import {screenAt} from './screens.js';
 import {phone} from './table.js';
 import {earlierTimeAction, iconButton, menuButton} from './widgets.js';
 
-const schemeName = 'ipam-scheme'; // "light" or "dark"; without it, the system's theme applies
-const newVrf = '/new'; // No VRF has a slash in its name.
+// The storage key of the theme, which is "light" or "dark". If it is not set, the system's theme
+// applies.
+const schemeName = 'ipam-scheme';
+// The value of the menu item that creates a VRF. It cannot be a VRF's name, because it has a slash.
+const newVrf = '/new';
 
 const bar = /** @type {HTMLElement} */ (document.getElementById('bar'));
 
@@ -91,7 +95,7 @@ async function signOut() {
   location.reload();
 }
 
-/** Says where the user may make changes, if grants limit that. */
+/** Returns one line for each grant that lets the user make changes in a limited scope. */
 const scopeLines = () => (caller?.grants ?? []).flatMap(({role, site, tenant, within}) => {
   const scope = [site, tenant, within].filter(Boolean).join(', ');
   return scope && role !== 'viewer' ? [`Role ${role} in ${scope}`] : [];
@@ -122,7 +126,10 @@ export async function readWho() {
 
 const past = make('div', {class: 'banner past-note', role: 'status'});
 
-/** Updates the links, which keep the VRF and the time, and the banner for an earlier time. */
+/**
+ * Updates the top bar for the current URL. The page links keep the VRF and the point in time. A
+ * banner is shown if the user is viewing an earlier time.
+ */
 export function showPlace(/** @type {import('./place.js').Place} */ now) {
   const {page} = screenAt(now);
   for (const [i, [view]] of pages.entries()) {

@@ -1,5 +1,5 @@
-// What the overview, the page of a site and the System screen share: simple tables, reads that may
-// be refused, and redrawing that does not disturb the user.
+// Helpers that the overview, the site page and the System screen share. They build simple tables,
+// send reads that may be refused, and redraw elements without losing the focus or the selection.
 import {Refusal, read, readNext} from './api.js';
 import {fill, localTime, make} from './elements.js';
 import {linkTo} from './place.js';
@@ -25,7 +25,10 @@ export const cardLink = (text, to) =>
 export const ago = (/** @type {string} */ time) =>
   make('time', {datetime: time, title: localTime(time)}, timeAgo(time));
 
-/** A bar and a percentage. @param {number} percent */
+/**
+ * Returns a usage bar with its percentage.
+ * @param {number} percent
+ */
 export const share = (percent, isFull = false) =>
   make('span', {class: isFull ? 'usage warn' : 'usage'},
       make('span', {class: isFull ? 'use full' : 'use'}, make('i',
@@ -36,7 +39,7 @@ export const share = (percent, isFull = false) =>
 export const filterTerm = (key, value) => `${key}=${/\s/.test(value) ? `"${value}"` : value}`;
 
 /**
- * A row of large numbers. Entries without a number are left out.
+ * Returns a card with a row of totals in large type. Entries without a number are left out.
  * @param {[string, number | string | null | undefined, Record<string, string>?][]} entries
  */
 export const figures = (entries) => make('div', {class: 'card totals'}, ...entries.map(
@@ -78,8 +81,8 @@ export function redraw(element, ...children) {
 }
 
 /**
- * Returns null if the user may not read this, or if it does not exist. A node of an older version
- * can also lack the route.
+ * Returns the result of a read, or null if the response is 403 or 404. A 404 can also mean that the
+ * node runs an older version that lacks the route.
  * @template Result
  * @param {Promise<Result>} reading
  */
@@ -99,7 +102,7 @@ export async function readAll(path, query = {}) {
   return items;
 }
 
-/** Calls a function regularly while an element is on a visible page. */
+/** Calls `act` at an interval while the tab is visible. It stops when `element` is removed. */
 export function repeatWhileShown(/** @type {Element} */ element, /** @type {number} */ intervalMs,
     /** @type {() => unknown} */ act) {
   const timer = setInterval(() => {

@@ -12,22 +12,28 @@ const pageSize = 50;
 const entriesPageSize = 100; // entries on one page of an expanded write
 const objectsMax = 10; // The undo dialog lists this many objects, and only counts the rest.
 const phrasesMax = 3; // The summary of a write names this many actions, and only counts the rest.
-// These fields are not listed for a new object, because they are internal or its sentence already
-// includes them.
+// The fields that are not listed for a new object. They are internal, or the sentence that
+// describes the change already includes them.
 const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', 'network_id',
   'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug'];
-/** With these filters, the list may show only some of the entries of a write. */
+/** The filters that can hide some of a write's history entries. */
 const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
-/** The nouns of the actions that change an object, in the order in which a summary names them. */
+/**
+ * Maps the prefix of an action's name to the noun for its object. A summary names the objects in
+ * this order.
+ */
 const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address'],
   ['allocation', 'address'], ['reservation', 'reservation'], ['vlan', 'VLAN'], ['label', 'label']]);
 
-/** A split or a merge is the main change of its write, although it also creates and deletes. */
+/**
+ * Returns whether the action is a split or a merge. Such an action is the main change of its write,
+ * although the write also creates and deletes networks.
+ */
 const isReshaping = (/** @type {{name: string}} */ {name}) => /^network_(split|merged)$/.test(name);
 
 /** @typedef {Api.HistoryItem & {movedFrom?: string}} Item `movedFrom` is a host's old address */
 
-/** The fields whose API names differ from their labels in the forms. */
+/** The form labels of the fields whose API names are different. */
 const fieldLabels = new Map([['expires_at', 'lease ends'], ['quarantine_seconds', 'quarantine'],
   ['threshold_percent', 'warning threshold (%)']]);
 
@@ -102,8 +108,8 @@ function summary(/** @type {Item} */ item, isBrief = false) {
   if (item.movedFrom)
     return [`Moved ${holderIn(item)} from `, make('span', {class: 'mono'}, item.movedFrom), ' to ',
       objectLink(item)];
-  // The item is one of the write's entries. If it is the main change, its own sentence is used in
-  // the summary.
+  // The item is one of the write's history entries. If that entry is the main change, the summary
+  // uses the entry's own sentence.
   const isNamed = !isUndo && actions[0].name === item.action && actions[0].count === 1;
   const phrases = actions.slice(isNamed ? 1 : 0, phrasesMax).map(({verb, noun, count}) =>
     `${verb} ${counted(count, noun).replace(/sss$/, 'sses')}`);
@@ -118,8 +124,9 @@ function summary(/** @type {Item} */ item, isBrief = false) {
 }
 
 /**
- * A write is represented by its first entry, but the deletion of a network begins with its hosts.
- * This puts the entry of the one main object in its place, so that the summary can name it.
+ * Returns the item with the history entry of the write's main object, so that the summary can name
+ * that object. The API represents a write by its first entry, which is not always the main one. For
+ * example, the deletion of a network begins with entries for its hosts.
  * @param {Item} item
  * @param {import('./api.js').Query} query
  * @returns {Promise<Item>}
@@ -148,7 +155,10 @@ function needToUndo(item) {
   return changed.includes('address') ? 'allocator' : 'catalog';
 }
 
-/** Returns the complete write of which a filtered list shows a part. @param {Item} item */
+/**
+ * Reads the complete write that an item belongs to. A filtered list may show only a part of it.
+ * @param {Item} item
+ */
 async function wholeOf(item) {
   const {data} = await read('history', {revision: item.revision, group: 'write'});
   return /** @type {Item} */ (data[0] ?? item);
@@ -158,8 +168,8 @@ const originOf = (/** @type {Item} */ {user, timestamp, message}) =>
   [user, localTime(timestamp), message].filter(Boolean).join(' · ');
 
 /**
- * Rewrites the server's reasons against an undo. Objects get their names instead of their IDs, and
- * those that the same later write has changed share one line, which describes that write.
+ * Rewords the conflicts that prevent an undo. It shows names instead of IDs. Objects that were
+ * changed by the same later write share one line, which describes that write.
  * @param {string[]} conflicts
  */
 async function explainConflicts(conflicts) {
@@ -185,7 +195,7 @@ async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revisi
   const entries = objects.slice(0, objectsMax).some(({action}) => action === 'reverted') ?
     (await read('history', {revision, limit: entriesPageSize})).data : [];
   const entryOf = (/** @type {string} */ id) => entries.find(({resource}) => resource === id);
-  // Only the first lines are shown, so the objects whose values were read come first.
+  // Put the objects whose old values are known first, because only the first lines are shown.
   return objects.toSorted((a, b) => Number(!entryOf(a.id)) - Number(!entryOf(b.id))).map(
       ({action, kind, name, id}) => {
     const changes = action === 'reverted' ? entryOf(id)?.changes ?? [] : [];
@@ -234,7 +244,7 @@ async function undo(shown, verb) {
   if (done) await reload();
 }
 
-/** @param {Item} item @param {boolean} isWhole whether the item counts all of its write */
+/** @param {Item} item @param {boolean} isWhole whether the item covers the complete write */
 function undoButton(item, isWhole) {
   const actions = objectActions(item);
   const isRemoval = actions.length > 0 &&
@@ -317,8 +327,8 @@ function row(item, query, isBrief) {
  * already shown stay in place, so an expanded write stays open.
  * @param {Element} element
  * @param {import('./api.js').Query} query
- * @param {{at?: string, limit?: number}} options `at` hides later changes. With `limit`, the list
- *   is the brief one of a card.
+ * @param {{at?: string, limit?: number}} options `at` hides later changes. `limit` selects the
+ *   short form of the list that cards use.
  */
 export async function showChanges(element, query, {at = '', limit} = {}) {
   const key = JSON.stringify([query, at]);

@@ -35,10 +35,16 @@ import {fill, icon, make} from './elements.js';
  * @property {(values: Values) => void} showHint
  */
 
-/** Returns the rows of a field of the type `pairs`. @returns {[string, string][]} */
+/**
+ * Parses the value of a `pairs` field into rows of keys and values.
+ * @returns {[string, string][]}
+ */
 export const rowsOf = (/** @type {string} */ text) => (text ? JSON.parse(text) : []);
 
-/** Returns the value of a field of the type `pairs`. @param {Iterable<[string, string]>} rows */
+/**
+ * Converts rows of keys and values to the value of a `pairs` field.
+ * @param {Iterable<[string, string]>} rows
+ */
 export const textOfRows = (rows) => JSON.stringify([...rows]).replace(/^\[\]$/, '');
 
 /** Returns a field's value as the user would read it. @param {Field} field @param {string} text */
@@ -48,7 +54,7 @@ export const readable = ({type}, text) => (type === 'checkbox' ? (text ? 'yes' :
 const plainText = {autocomplete: 'off', spellcheck: 'false'};
 
 /**
- * Returns a list of suggestions that follows what is typed into the input.
+ * Returns a datalist of suggestions for the input, which is updated as the user types.
  * @param {HTMLElement} input
  * @param {() => Promise<Suggestions>} suggest
  */
@@ -80,7 +86,11 @@ function singleInput({name, label, type, required, options, isMono, suggest, row
   }};
 }
 
-/** Rows of keys and values. The last row is always empty, for the next key. @param {Field} field */
+/**
+ * Builds the inputs for rows of keys and values. The last row is always empty, so that the user can
+ * add a key.
+ * @param {Field} field
+ */
 function pairInputs({label, suggestPair = async () => []}) {
   const list = make('div', {class: 'pair-rows'});
   /** @type {WeakMap<Element, () => [string, string]>} */

@@ -1,12 +1,13 @@
-// Dialogs and forms in general. Each form performs one API write exactly once, even after a double
-// click or a lost response. It shows errors inside the form, and offers Undo after a success.
+// The shared code of all dialogs and forms. Each form performs one API write exactly once, even
+// after a double click or a lost response. It shows errors inside the form, and offers Undo after a
+// success.
 import {Refusal, newKey, readOnlyReason, reload, screenOf, write} from './api.js';
 import {fill, icon, linked, make, say, unbroken} from './elements.js';
 
 const {controlOf, readable} = await screenOf('controls');
 
 const namedMax = 4; // "More options" names at most this many fields.
-const previewDelayMs = 150; // A preview waits for a pause in the typing.
+const previewDelayMs = 150; // the pause in typing after which the preview is updated
 
 /**
  * @typedef {import('./controls.js').Values} Values
@@ -58,7 +59,7 @@ export class Objection extends Refusal {
 }
 
 /**
- * Confirms a write, and offers to undo it if it has a revision.
+ * Shows a message that a write has succeeded. If `revision` is set, the message has an Undo button.
  * @param {string} text
  * @param {string | null} revision
  * @param {string} button
@@ -120,7 +121,8 @@ class Inputs {
     const details = this.folded.length > 0 ? make('details', {}, make('summary', {},
         icon('right'), make('span', {}, 'More options'), this.summary),
     make('div', {class: 'fields'}, ...this.folded.map((one) => one.element))) : null;
-    // The browser can point to an invalid value only if its input is visible.
+    // Open "More options" if one of its values is invalid, because the browser can report an
+    // invalid value only in a visible input.
     details?.addEventListener('invalid', () => (details.open = true), true);
     this.element = make('div', {class: 'fields'}, ...this.controls.filter(
         (one) => !this.folded.includes(one)).map((one) => one.element), message?.element, details);
@@ -142,8 +144,10 @@ class Inputs {
         ([name, text]) => !this.version || text !== this.stored[name]));
   }
 
-  /** Updates the hints. The summary of "More options" names the hidden values that a new object
-   * would get. */
+  /**
+   * Updates the hints below the inputs. For a new object, it also lists the values that are hidden
+   * under "More options".
+   */
   showHints() {
     const values = this.values();
     for (const one of this.controls) one.showHint(values);
@@ -168,7 +172,8 @@ class Inputs {
   }
 
   /**
-   * Applies the user's changes to a newer version. Returns a list of the other person's changes.
+   * Applies the user's edits to a newer version of the object, which another user has saved.
+   * Returns an element that lists the other user's changes.
    * @param {Version} newer
    */
   rebase(newer) {
@@ -179,8 +184,8 @@ class Inputs {
       const theirs = this.stored[field.name] = controlOf(field, this.initial(field)).get();
       if (theirs === before) continue;
       set(mine === before ? theirs : field.merge?.(before, mine, theirs) ?? mine);
-      // Merging with the arguments swapped keeps the other user's version of the items that both
-      // users have changed.
+      // Compute the value for "Use their value". Swapping the arguments of merge() makes the other
+      // user's version win for items that both users have changed.
       const yielded = field.merge?.(before, theirs, mine) ?? theirs;
       const isContested = mine !== before && yielded !== get();
       const take = plain('Use their value', () => {
@@ -195,7 +200,8 @@ class Inputs {
 }
 
 /**
- * Returns an element and a function that redraws it. Only the newest preview is shown.
+ * Returns a preview element and a function that redraws it. If redraws overlap, only the newest
+ * result is shown.
  * @param {() => Promise<Node | null> | Node | null} draw
  */
 function livePreview(draw) {
@@ -275,7 +281,8 @@ export function form({button, fields, version, current, said, back, act, done, d
     try {
       const result = await act(values, {key, etag: version?.etag, message: message?.get(), again,
         accepted, isRepeat, applied: (given) => (answer = given)});
-      // The user has already seen the warning if they accepted an objection.
+      // Omit the server's warning if the user has overridden an objection, because they have
+      // already seen it.
       const text = [said?.(result), accepted.size === 0 && answer?.warning, !element.isConnected ?
         'The change was applied because it was sent before you canceled.' :
         times > 1 && 'The request succeeded after a retry. It was applied only once.',
@@ -285,7 +292,8 @@ export function form({button, fields, version, current, said, back, act, done, d
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       const isKnown = error.status >= 400 && error.status < 500;
-      if (isKnown) key = newKey(); // The next attempt is a different request.
+      // The server has refused the request, so the next attempt needs a new idempotency key.
+      if (isKnown) key = newKey();
       isRepeat = !isKnown && (isRepeat || times > 1);
       if (error.status !== 412 || !current) return showError(error);
       return fill(problem, 'Someone else changed this record while you were editing it. ',
@@ -325,7 +333,8 @@ export function form({button, fields, version, current, said, back, act, done, d
 }
 
 /**
- * Resolves with the result of `act`, or with null if the dialog was closed.
+ * Opens a dialog with a form. Resolves with the result of `act`, or with null if the user closes
+ * the dialog.
  * @template Result
  * @param {string} title
  * @param {string} button
@@ -353,10 +362,11 @@ export function ask(title, button, fields, act, {text, subtitle, isWide, back, .
               icon('close'))),
       text && make('div', {class: 'text'}, ...(typeof text === 'string' ? unbroken(text) : [text])),
       element);
-  // A confirmation starts at Cancel, so that a stray Enter changes nothing.
+  // Focus the first input. A dialog without inputs focuses Cancel, so that an accidental Enter
+  // changes nothing.
   (element.querySelector(fields.length > 0 ? 'input, select, textarea' : '.cancel') ??
     element.querySelector('.first'))?.setAttribute('autofocus', '');
-  window.addEventListener('hashchange', close); // The user has followed a link in the dialog.
+  window.addEventListener('hashchange', close); // Close if the user follows a link in the dialog.
   document.body.append(dialog);
   dialog.showModal();
   return new Promise((done) => {

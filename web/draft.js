@@ -1,5 +1,6 @@
-// Pure functions that apply a planner draft to a network. They compute the resulting rows, the
-// blocks that can be merged, the free space, and the API operations that carry out the draft.
+// Functions that apply the planner's draft to a network. They compute the resulting rows, the
+// blocks that can be merged, the free space, and the API operations for the draft. This code does
+// no I/O.
 import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf, subnetUnitOf}
   from './addresses.js';
 
@@ -14,12 +15,16 @@ const nibble = 4; // IPv6 plans use prefix lengths that end at a hexadecimal dig
  *   network to be created, and `split` is a network to be divided into parts of `length`.
  * @typedef {{kind: Kind, prefix: Prefix, note: string, length: number}} Draft
  * @typedef {{kind: Kind | 'there', prefix: Prefix, note: string, network?: Api.Network,
- *   count?: number}} Row `network` exists already, or is split into this row. A free row stands
+ *   count?: number}} Row `network` is the existing network of the row. A free row stands
  *   for `count` adjacent blocks, of which `prefix` is the first.
- * @typedef {{prefix: Prefix, first: number, last: number, column: number}} Bar joins some rows
+ * @typedef {{prefix: Prefix, first: number, last: number, column: number}} Bar a merge of rows
  */
 
-/** @param {string} text as `textOf` writes it @returns {Draft[]} */
+/**
+ * Parses drafts from the string that `textOf` writes.
+ * @param {string} text
+ * @returns {Draft[]}
+ */
 export function draftsOf(text) {
   return text.split(';').filter(Boolean).flatMap((part) => {
     const [, kind, cidr, length, note] = /^([a-z]+)~([^~]+)~(\d*)~(.*)$/.exec(part) ?? [];
@@ -36,7 +41,10 @@ export const textOf = (drafts) => drafts.map(({kind, prefix, length, note}) =>
 /** Returns whether a network is planned in /64s instead of addresses. @param {Prefix} whole */
 export const isPlannedIn64s = (whole) => subnetUnitOf(whole) > 1n;
 
-/** Returns the length of the parts that a block is split into. @param {Prefix} prefix */
+/**
+ * Returns the prefix length of the parts that result from splitting a block.
+ * @param {Prefix} prefix
+ */
 export const partLengthOf = (prefix) => (isPlannedIn64s(prefix) ?
   (Math.floor(prefix.length / nibble) + 1) * nibble : prefix.length + 1);
 
@@ -72,7 +80,8 @@ function freeRows(whole, blocks) {
 export const prefixOf = (network) => /** @type {Prefix} */ (parsePrefix(network.cidr));
 
 /**
- * Returns the drafts that still fit, because other users may have changed the network since.
+ * Returns the drafts that can still be applied. Other users may have changed the network since the
+ * drafts were made.
  * @param {Draft[]} drafts
  * @param {Api.Network[]} networks
  */
@@ -123,8 +132,8 @@ export function rowsOf(whole, networks, drafts) {
 }
 
 /**
- * Returns the blocks into which several rows can be merged. A block consists of free space, of the
- * parts of one network, or of networks that fill it.
+ * Returns the larger blocks that adjacent rows can be merged into. Such a block consists only of
+ * free space, only of the parts of one split network, or only of existing networks.
  * @param {Prefix} whole
  * @param {Row[]} rows
  */
@@ -155,7 +164,8 @@ export function barsOf(whole, rows) {
 }
 
 /**
- * Parses a request such as "3 x /26 printers, 2 × /24, 50 hosts", with the largest subnets first.
+ * Parses a request such as "3 x /26 printers, 2 × /24, 50 hosts". The result has the largest
+ * subnets first.
  * @param {string} text
  * @param {Prefix} whole
  */
@@ -221,6 +231,7 @@ export function place(needs, free, drafts) {
 }
 
 /**
+ * Returns the transaction operations that carry out the drafts.
  * @param {Api.Network} network
  * @param {Api.Network[]} networks
  * @param {Draft[]} drafts
@@ -245,7 +256,7 @@ export function operationsOf(network, networks, drafts, metadata) {
 }
 
 /**
- * Whether the row can be split into a valid number of parts.
+ * Returns whether the row can be split again without exceeding `partsMax` parts.
  * @param {Row} row
  */
 export function canDivide({prefix, network}) {

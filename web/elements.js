@@ -4,6 +4,7 @@
 /** @typedef {Node | string | null | undefined | false} Child */
 
 /**
+ * Creates an element with attributes and children.
  * @template {keyof HTMLElementTagNameMap} Tag
  * @param {Tag} tag
  * @param {Record<string, any>} attributes `onclick` and the like are listeners; `style` is an
@@ -74,7 +75,11 @@ const paths = {
 
 /** @typedef {keyof typeof paths} Icon */
 
-/** Returns a decorative picture of 16 by 16 units. @param {string} name @param {string[]} shapes */
+/**
+ * Returns a decorative SVG image of 16 by 16 units.
+ * @param {string} name
+ * @param {string[]} shapes
+ */
 function picture(name, shapes) {
   const namespace = 'http://www.w3.org/2000/svg';
   const svg = document.createElementNS(namespace, 'svg');
@@ -88,7 +93,7 @@ function picture(name, shapes) {
 
 export const icon = (/** @type {Icon} */ name, className = '') => picture(className, [paths[name]]);
 
-/** The product's mark: a square that is divided into a half and two quarters. */
+/** Returns the logo, a square that is divided into a half and two quarters. */
 export const logo = () => picture('logo', ['M1 1h5v14H1Z', 'M10 1h5v5h-5Z', 'M10 10h5v5h-5Z']);
 
 /**
@@ -135,7 +140,9 @@ export function say(...text) {
   setTimeout(() => line.remove(), line.querySelector('button') ? offerMs : sayMs);
 }
 
-/** Copies text even over plain HTTP, where the clipboard API is missing. */
+/**
+ * Copies text to the clipboard. It also works over plain HTTP, where the Clipboard API is missing.
+ */
 export function copy(/** @type {string} */ text) {
   const field = make('textarea', {class: 'hidden'}, text);
   (document.querySelector('dialog') ?? document.body).append(field);
@@ -147,11 +154,15 @@ export function copy(/** @type {string} */ text) {
   say(`Copied ${text}`);
 }
 
-/** Identifies the purpose of a button. It stays the same if only a number in the button changes. */
+/**
+ * Returns a string that identifies an element across redraws. Numbers in a button's text are
+ * ignored, because a live update can change them.
+ */
 const meaningOf = (/** @type {Element} */ element) => element.tagName + element.className +
   (element.closest('button') ? element.textContent?.replace(/[\d.]+/g, '') : element.textContent);
 
-// A live update may redraw an element during a click, and that click must not be lost.
+// The element on which the pointer was pressed. If a live update replaces that element during the
+// click, the listeners below click its replacement.
 /** @type {Element | null} */
 let pressed = null;
 document.addEventListener('pointerdown', ({target}) => (pressed = /** @type {Element} */ (target)),
@@ -178,7 +189,7 @@ export function localTime(text) {
       .replace('T', ' ');
 }
 
-/** The rest of a lease, such as "42 min", "1 h 10 min" or "6 d". */
+/** Formats the remaining time of a lease, such as "42 min", "1 h 10 min" or "6 d". */
 export function timeLeft(/** @type {string | null} */ end) {
   if (!end) return '';
   const minutes = Math.round((Date.parse(end) - Date.now()) / 60_000);

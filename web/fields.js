@@ -29,12 +29,17 @@ export const readOptional = (path, query) => read(path, query).then(({data}) => 
   return [];
 });
 
-/** @param {string} kind of label @returns {() => Promise<string[]>} */
+/**
+ * Returns a function that lists the names of the labels of one kind.
+ * @param {string} kind of label
+ * @returns {() => Promise<string[]>}
+ */
 function namesOf(kind) {
   const load = async () => {
     const labels = await readOptional('labels', {kind, limit: suggestionsMax});
     if (labels.length > 0) return labels.map((/** @type {Api.Label} */ {name}) => name).sort();
-    // A token that is limited to VRFs may see only the values that are used in those VRFs.
+    // Fall back to the values that are in use. A token that is limited to certain VRFs may see only
+    // those.
     const {tags, metadata} = await readOptional('fields', {type: 'network', key: kind});
     return ((kind === 'tag' ? tags : metadata?.[0])?.values ?? []).map(
         (/** @type {{value: string}} */ {value}) => value);
@@ -69,7 +74,7 @@ export function labelField(key) {
     suggest: async () => (await names()).map((name) => [name])};
 }
 
-/** Splits at commas only. A tag that contains a comma is written in double quotes. */
+/** Splits a string of tags at commas. A tag that contains a comma is written in double quotes. */
 export const tagsOf = (/** @type {string} */ text) => [...new Set(
     [...text.matchAll(/\s*"([^"]*,[^"]*)"\s*(?=,|$)|[^,]+/g)].map(
         ([plain, quoted]) => quoted ?? plain.trim()).filter(Boolean))];
@@ -78,7 +83,7 @@ const joinTags = (/** @type {string[]} */ tags) =>
   tags.map((tag) => (tag.includes(',') ? `"${tag}"` : tag)).join(', ');
 
 /**
- * Applies the additions and removals between two lists of tags to a third list.
+ * Returns `tags` with the same additions and removals that turn `before` into `after`.
  * @param {string} before
  * @param {string} after
  * @param {string[]} tags
@@ -104,7 +109,11 @@ export function tagsField(name = 'tags', label = 'Tags') {
 /** Returns the group in which a network's VID is unique. @param {Values} [metadata] */
 export const groupOf = (metadata) => metadata?.vlan_group || metadata?.site || '';
 
-/** Suggests the VLANs of the chosen site or group, and its next free VID. @returns {Field} */
+/**
+ * Returns the VLAN field. It suggests the existing VLANs and the next free VID of the chosen site
+ * or group.
+ * @returns {Field}
+ */
 export function vlanField() {
   /** @type {Map<string, Promise<string[][]>>} */
   const known = new Map();
@@ -131,7 +140,10 @@ export function vlanField() {
     }};
 }
 
-/** Checks the rows of a metadata field. @param {string} text */
+/**
+ * Parses the rows of a metadata field into a Map. Throws if a key is missing or repeated.
+ * @param {string} text
+ */
 function metadataOf(text) {
   /** @type {Map<string, string>} */
   const pairs = new Map();
@@ -163,8 +175,8 @@ function mergeMetadata(before, mine, theirs) {
 }
 
 /**
- * Returns the rows for the metadata keys that have no field of their own. They suggest the keys
- * and values that other objects of the type use.
+ * Returns the field that edits the metadata keys without a field of their own. It suggests the keys
+ * and values that other objects of the same type use.
  * @param {Field[]} fields
  * @param {Type} [type]
  * @returns {Field}
@@ -191,8 +203,9 @@ export function metadataField(fields, type) {
 export const withMetadata = (fields, type) => [...fields, ...more([metadataField(fields, type)])];
 
 /**
- * Returns the block that a CIDR names, or null for an address. "10.0.0.5/24" is an address as
- * routers show it, and so is "10.0.0.0/31", because a link has no network address.
+ * Returns the block that a CIDR names, or null if the text means a single address. "10.0.0.5/24" is
+ * an address in router notation. "10.0.0.0/31" is also an address, because a point-to-point link
+ * has no network address.
  * @param {string} text
  */
 export function blockOf(text) {
@@ -202,7 +215,8 @@ export function blockOf(text) {
 }
 
 /**
- * Returns the request fields that choose an address. A CIDR means its next free address.
+ * Returns the request fields that choose an address. A CIDR selects the next free address in that
+ * block.
  * @param {string} typed
  * @param {string} cidr of the network
  * @returns {Values}
@@ -214,8 +228,9 @@ export function addressChoice(typed, cidr) {
 }
 
 /**
- * Completes a short address, such as ".254" or "::11", with the prefix of a network, and removes a
- * prefix length as routers show it. Other text, including an ambiguous short address, is unchanged.
+ * Expands a short address, such as ".254" or "::11", with the network's prefix. It also removes a
+ * trailing prefix length, as in "10.0.0.5/24". Any other text, including an ambiguous short
+ * address, is returned unchanged.
  * @param {string} typed
  * @param {string} cidr
  */
@@ -247,7 +262,8 @@ function vidOf(text) {
 }
 
 /**
- * The conversions of values that are not plain strings. For these fields, empty means null.
+ * The functions that convert a field's text to its JSON value. For these fields, an empty text
+ * becomes null.
  * @type {Record<string, (text: string) => unknown>}
  */
 const conversions = {
@@ -292,6 +308,6 @@ export function patchOf(values, object = {}, fields = []) {
 export const inheritedFrom = (parent) => Object.fromEntries(
     Object.entries(parent?.metadata ?? {}).filter(([key]) => ['site', 'tenant'].includes(key)));
 
-/** Converts the values of a form to a request body without the empty ones. */
+/** Converts the values of a form to a request body. Empty values are omitted. */
 export const bodyOf = (/** @type {Values} */ values) =>
   patchOf(Object.fromEntries(Object.entries(values).filter(([, text]) => text)));

@@ -4,9 +4,12 @@ import {parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, read, readNext} from './api.js';
 import {metadataColumn, textOf} from './table-layout.js';
 
-export const objectsMax = 10_000; // The browser examines this many objects, as POST /bulk does.
-const pageSize = 2500; // small enough to be parsed without a noticeable pause
-const valuesMax = 200; // values of each key that are recognized regardless of case
+// The maximum number of objects that the browser examines. POST /bulk has the same limit.
+export const objectsMax = 10_000;
+const pageSize = 2500; // Each page is small enough to be parsed without a noticeable pause.
+// The number of values that are read for each key. A filter matches these values regardless of
+// case.
+const valuesMax = 200;
 // An address inherits these values from its network, so only the server can filter by them.
 const inherited = ['site', 'tenant', 'role', 'vlan'];
 const fieldsMs = 10_000; // how long the keys and values in use are cached
@@ -44,14 +47,14 @@ const lower = (/** @type {string} */ text) => text.toLowerCase();
 const isSame = (/** @type {string} */ a, /** @type {string} */ b) => lower(a) === lower(b);
 const macDigits = (/** @type {string} */ text) => lower(text).replace(/[:.-]/g, '');
 
-/** Whether the text is four or more digits of the MAC address, in any notation. */
+/** Returns whether the text matches four or more digits of the MAC address, in any notation. */
 export const isInMac = (/** @type {string} */ text, /** @type {string} */ mac) =>
   /^[\da-f]{4,12}$/.test(macDigits(text)) && (!text.includes('.') || /\w{4}/.test(text)) &&
   macDigits(mac).includes(macDigits(text));
 
 /**
- * Splits a filter into terms and words. "VLAN 120" becomes `vlan=120`, and the name of a site or a
- * tenant becomes a term for it, unless the name is in quotes.
+ * Splits a filter into `key=value` terms and plain words. "VLAN 120" becomes `vlan=120`. The name
+ * of a site or a tenant also becomes a term, unless it is in quotes.
  * @param {string} text
  * @param {Column[]} columns
  * @param {Fields & {tags?: string[]}} fields
@@ -114,8 +117,9 @@ function hasValue({column, operator, value}, object) {
 }
 
 /**
- * A number matches only a complete number, so 120 finds neither VLAN 1200 nor 10.20.120.0/26. It
- * does find the host 10.20.0.120. Any other word matches a part of a value.
+ * Returns a function that tests whether an object matches a word. A word can match any part of a
+ * value, but a number must match a complete number. For example, 120 finds the host 10.20.0.120,
+ * but neither VLAN 1200 nor 10.20.120.0/26.
  * @param {string} word
  * @param {Column[]} columns
  * @returns {(object: Item) => boolean}
@@ -135,7 +139,8 @@ function wordTest(word, columns) {
 }
 
 /**
- * The part of a filter that the server can apply. It returns at least the objects that match.
+ * Returns the query parameters for the part of a filter that the server can apply. The server's
+ * result includes all matching objects, and possibly others.
  * @param {Term[]} terms
  * @param {string[]} words
  * @param {Fields & {tags?: string[]}} fields
@@ -156,12 +161,15 @@ function queryOf(terms, words, fields) {
     else if (!isRepeated && ['mac', 'name', 'description', 'owner', 'ip', 'cidr'].includes(key))
       texts.push(value);
   }
-  // The server ignores the case of ASCII letters only.
+  // Search for the longest ASCII part, because the server ignores case only for ASCII letters.
   const [q] = texts.flatMap((text) => text.split(/[^ -~]/)).sort((a, b) => b.length - a.length);
   return {...query, q};
 }
 
-/** Adds the sites, tenants, roles and VLANs of networks to the values of allocations. */
+/**
+ * Returns the metadata values that allocations use, plus the sites, tenants, roles and VLANs that
+ * they can inherit from networks.
+ */
 async function addressFields() {
   const [own, around] = await Promise.all([fieldsOf('allocation'), fieldsOf('network')]);
   const fields = Object.assign(new Map(own), {tags: own.tags});
@@ -170,7 +178,8 @@ async function addressFields() {
 }
 
 /**
- * Turns terms about the networks of addresses into parameters, as in the search and in the CLI.
+ * Converts the terms for inherited values, such as the site, to query parameters. The server then
+ * filters as it does for the search and the CLI.
  * @param {Term[]} terms
  * @param {Fields} fields
  */
@@ -195,7 +204,11 @@ function discoveryOf(terms) {
     unallocated: only(/^(unknown|reserved|conflict)$/)};
 }
 
-/** @param {string} text an address or a CIDR @returns {bigint | null} its position among others */
+/**
+ * Returns the sort key of an address or a CIDR, or null for any other text.
+ * @param {string} text
+ * @returns {bigint | null}
+ */
 export function addressOrder(text) {
   const one = parsePrefix(text) ?? parseAddress(text);
   return one &&
@@ -203,7 +216,8 @@ export function addressOrder(text) {
 }
 
 /**
- * Numbers within strings are compared by their value, and empty values come last.
+ * Returns the objects sorted by a column. Numbers within strings are compared by their value, and
+ * empty values come last.
  * @param {Item[]} objects
  * @param {Column} column
  * @param {number} direction 1 or -1
@@ -288,12 +302,14 @@ export async function find(table, isObsolete, max = objectsMax) {
       await source.join?.(objects, {within, max, status: unallocated.join()});
     if (joined) [objects, warning] = [joined.objects, warning || joined.warning];
     if (delegated.length > 0) objects = objects.filter(({id}) => id);
-    // A CIDR in the filter has replaced the one that limits the list.
+    // Apply the list's own limit again, because a CIDR in the filter replaces the list's CIDR in
+    // the request.
     if (source.keep) objects = objects.filter(source.keep);
   }
   const all = objects;
   const total = (isNarrowed && filter) || warning ? undefined : objects.length;
-  // As in the API, one value of a repeated key is enough, but every tag is required.
+  // If a key is repeated, an object must match one of its values, as in the API. Tags are the
+  // exception, because an object must have all of them.
   const tests = [...words.map((word) => wordTest(word, columns)), ...terms.map((term) => {
     const options = term.operator !== '=' || term.column.key === 'tags' ? [term] :
       terms.filter(({column, operator}) => column.key === term.column.key && operator === '=');

@@ -1,5 +1,6 @@
-// The health in the bar, and the banner that appears without a quorum. The change stream reports
-// neither the state of the cluster nor that of the services, so a visible page polls for them.
+// The health badge in the top bar, and the banner that appears if the cluster has no quorum. A
+// visible page polls for the state of the cluster and of the services, because the change stream
+// reports neither.
 import {Refusal, onReadTimeout, readOnce, setReadOnly} from './api.js';
 import {counted, fill, icon, make} from './elements.js';
 import {linkTo} from './place.js';
@@ -19,7 +20,7 @@ export const outageBanner = make('div', {class: 'banner outage', role: 'status'}
 /** @type {State} */
 let state = {health: null, cluster: null, services: []};
 let hasChecked = false;
-let isSignedOut = false; // The session at an authenticating proxy has ended.
+let isSignedOut = false; // true if the session at an authenticating proxy has ended
 let streamProblem = '';
 let servicesReadAt = 0;
 
@@ -99,7 +100,7 @@ function showOutage() {
 }
 
 /**
- * Returns the most serious problem: its tone, its icon, its name and an explanation.
+ * Returns the tone, the icon, the name and the explanation of the most serious problem.
  * @returns {[string, import('./elements.js').Icon, string, string]}
  */
 function summary() {
@@ -129,7 +130,10 @@ function showBadge() {
   if (healthBadge.textContent !== text) fill(healthBadge, icon(name), text);
 }
 
-/** @param {string} problem is empty while the change stream is open */
+/**
+ * Updates the health badge with the state of the change stream.
+ * @param {string} problem is empty while the change stream is open
+ */
 export function showStream(problem) {
   const isChanged = problem !== streamProblem;
   streamProblem = problem;

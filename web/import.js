@@ -1,5 +1,5 @@
-// The import of pasted lists and files. The server reads the bytes, and the user sees and can
-// correct the result of a dry run before anything is imported.
+// The dialogs that import pasted lists and files. The server parses the data. Before anything is
+// imported, the user sees the result of a dry run and can correct it.
 import {screenOf, write} from './api.js';
 import {counted, make} from './elements.js';
 
@@ -42,7 +42,7 @@ export async function importText(vrf, changed, text = '') {
   const asked = ask('Import', 'Preview', [{name: 'rows', label: 'Rows', type: 'lines', rows: 12,
     required: true, value: text, isMono: true,
     hint: 'Example: the line Subnet,Site,VLAN followed by lines such as 10.1.0.0/24,London,10'}],
-  // The value of the control keeps leading tabs, which are empty cells.
+  // Use the input's raw value, because leading tabs are empty cells and must not be trimmed.
   async () => rows.value, {isWide: true, writes: true, text: make('p', {class: 'toolbar'},
       make('span', {}, 'Paste networks or hosts from a spreadsheet, a CSV file or a list.'),
       choose)});
@@ -69,7 +69,7 @@ export function chooseFile(vrf, changed) {
  * @param {Changed} changed
  */
 export async function importFile(file, vrf, changed) {
-  // The copy ensures that the previewed bytes are imported, even if the file is saved again.
+  // Copy the file's bytes, so that the import matches the preview even if the file changes on disk.
   const bytes = file.size > Preview.bytesMax ? file : new Blob([await file.arrayBuffer()]);
   if (await confirm(`Import preview of ${file.name}`, bytes, vrf, changed))
     await importText(vrf, changed);

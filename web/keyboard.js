@@ -1,11 +1,13 @@
-// The keyboard shortcuts that work on every screen, and files that are dropped on the window.
+// Handles the keyboard shortcuts that work on every screen, and files that are dropped on the
+// window.
 import {canWrite, screenOf} from './api.js';
 import {copy, make} from './elements.js';
 import {actions} from './navigation.js';
 import {pane} from './network-page.js';
 import {go, isNetworkView, place} from './place.js';
 
-const lettersName = 'ipam-letters'; // "off" disables the single-key shortcuts
+// The storage key of the setting for single-key shortcuts. The value "off" disables them.
+const lettersName = 'ipam-letters';
 
 /**
  * `sheet` returns the address panel if it is open.
@@ -65,7 +67,7 @@ function onKey(event) {
   if (event.key === 'Escape' && page.sheet() && !document.querySelector('dialog'))
     return go({sel: ''});
   const isSearch = event.key === 'k' && (event.ctrlKey || event.metaKey);
-  // A dialog that was just closed has the focus until the browser draws the next frame.
+  // Ignore a closed dialog, because it keeps the focus until the browser draws the next frame.
   const isTyping = !target.closest('dialog:not([open])') &&
     target.closest('input, select, textarea, dialog, [role=menu]');
   if (!isSearch && (isTyping || event.ctrlKey || event.metaKey || event.altKey)) return undefined;

@@ -13,7 +13,11 @@ const [{Objection, ask}, {bodyOf, invalid, labelKinds, metadataField, more, patc
 export const kinds = {...labelKinds, tag: 'Tag'};
 export const nounOf = (/** @type {Kind} */ kind) => (kind === 'vlan_group' ? kinds[kind] : kind);
 
-/** Returns the place of a label's page, or of the list of a kind. @param {Kind} kind */
+/**
+ * Returns the URL parts for a label's page. Without a name, they lead to the list of all labels of
+ * that kind.
+ * @param {Kind} kind
+ */
 export const placeOf = (kind, name = '') => (kind === 'site' || kind === 'tenant' ?
   {view: `${kind}s`, cidr: name} : {view: 'labels', cidr: name ? `${kind}/${name}` : kind});
 
@@ -25,7 +29,7 @@ function fieldsOf(kind) {
     ...(kind === 'site' || kind === 'vlan_group' ? [{name: 'metadata.vid_ranges',
       label: 'VID ranges', hint: 'Example: 100-199,300-399. By default, every VID is allowed.',
       of: (/** @type {Api.Label} */ label) => label.metadata?.vid_ranges ?? ''}] : [])]);
-  // The address and the contacts of a site are metadata, so these rows are not hidden.
+  // Keep the metadata rows visible, because they hold a site's street address and contacts.
   return [...named, metadataField(others), ...others];
 }
 
@@ -66,7 +70,10 @@ async function previewMerge(label, into) {
 const merge = async (label, into, once) =>
   (await write('POST', `labels/${label.id}/merge`, {into: into.id}, once)).data.label;
 
-/** Resolves with the label that remains. @param {Api.Label} label */
+/**
+ * Opens the dialog that merges this label into another. Resolves with the label that remains.
+ * @param {Api.Label} label
+ */
 export async function mergeLabel(label, proposal = '') {
   const noun = nounOf(label.kind);
   /** @type {Api.Label[]} */
@@ -91,7 +98,8 @@ export async function mergeLabel(label, proposal = '') {
 }
 
 /**
- * If the user enters the name of another label, the form offers to merge the two.
+ * Opens the dialog that edits a label. If the user enters the name of another label, the dialog
+ * offers to merge the two.
  * @param {Api.Label} label
  * @returns {Promise<Api.Label | null>}
  */
@@ -132,8 +140,8 @@ export const deleteLabel = ({id, kind, name, use_count: uses}) =>
             `No object uses this ${nounOf(kind)}.`});
 
 /**
- * Warns about labels whose names differ only in case, and offers to merge the one with the fewest
- * users into the one with the most.
+ * Returns a warning about labels whose names differ only in case. It offers to merge the least used
+ * label into the most used one.
  * @param {Api.Label[]} alike
  * @param {() => Promise<void>} changed
  */

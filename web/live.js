@@ -24,12 +24,15 @@ let isReading = false;
 let haveGrantsChanged = false;
 let hasMissedRead = false;
 
-/** After a failed read, everything is read again when the stream has reconnected. */
+/** Records that a read has failed, so that everything is reloaded when the stream reconnects. */
 export function noteMissedRead() {
   hasMissedRead = true;
 }
 
-/** Changes that arrive during a read or a pause are combined into one further read. */
+/**
+ * Handles a change event by reloading the affected data. Events that arrive during a reload or a
+ * pause are combined into one further reload.
+ */
 async function follow(/** @type {import('./api.js').Touched} */ {networks, plan, more, grants}) {
   if (grants) haveGrantsChanged = true;
   if (plan || more || grants) unread = 'all';
@@ -46,7 +49,10 @@ async function follow(/** @type {import('./api.js').Touched} */ {networks, plan,
   }
 }
 
-/** Shows the unread changes, and returns the pause that must follow, in milliseconds. */
+/**
+ * Reloads the data for the pending changes. Returns how many milliseconds to wait before the next
+ * reload.
+ */
 async function readChanges() {
   const [changes, isWhoStale] = [unread, haveGrantsChanged];
   const [before, begin] = [requests, Date.now()];
@@ -56,11 +62,13 @@ async function readChanges() {
     if (changes === 'all' || page.shows(changes)) await page.show(changes);
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    unread = 'all'; // The stream will not repeat these changes.
+    // Reload everything next time, because the stream will not repeat these changes.
+    unread = 'all';
     haveGrantsChanged ||= isWhoStale;
     return retryMs;
   }
-  // A view that is slow to read, such as a large sorted table, gives the server a longer pause.
+  // Pause longer after a slow reload, such as that of a large sorted table, to limit the server's
+  // load.
   return Math.max(Math.min(2500, ((requests - before) * 1000) / requestsPerSecond),
       Math.min(retryMs, Date.now() - begin));
 }
@@ -86,7 +94,10 @@ async function poll() {
 
 /** @type {AbortController | null} */
 let watching = null;
-/** A hidden tab closes its stream, because all tabs share six connections to the server. */
+/**
+ * Opens the change stream while the tab is visible, and closes it otherwise. A browser allows only
+ * six connections to the server for all tabs together.
+ */
 function watchWhileVisible() {
   const isVisible = document.visibilityState === 'visible';
   if (isVisible === (watching !== null)) return;
@@ -102,7 +113,8 @@ export function followChanges(given) {
   let wasReadOnly = readOnlyReason() !== '';
   window.addEventListener('ipam-health', () => {
     const isReadOnly = readOnlyReason() !== '';
-    if (wasReadOnly && !isReadOnly) followAll(); // The screen shows the results of stale reads.
+    // Reload when the quorum returns, because the screen shows the results of stale reads.
+    if (wasReadOnly && !isReadOnly) followAll();
     wasReadOnly = isReadOnly;
   });
   document.addEventListener('visibilitychange', watchWhileVisible);

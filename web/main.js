@@ -27,19 +27,25 @@ let shown = {vrf: '', view: '', cidr: '', sel: '', at: '', by: '', draft: '', zo
  *   element: HTMLElement} | null}
  */
 let current = null;
-/** The place whose screen was last drawn completely. @type {Place | null} */
+/**
+ * The last place (the parsed URL) whose screen was drawn completely.
+ * @type {Place | null}
+ */
 let drawn = null;
 /** @type {import('./sheet.js').Sheet | null} */
 let sheet = null;
 
-/** @param {Changes | null} changes is null if only the place has changed */
+/**
+ * Shows the screen that the URL names.
+ * @param {Changes | null} changes is null if only the place has changed
+ */
 async function show(changes) {
   const now = place();
   const name = now.view === 'find' ? now.cidr : /^#\/find\/(.+)$/.exec(location.hash)?.[1];
   if (name && sheet) sheet.isEdited = false;
   if (name) return followLink(name, now.view === 'find' ? now.vrf : shown.vrf || 'default');
-  // Reads for the same place stay valid. Their results are discarded only if the user has moved to
-  // another place.
+  // Keep the same object if the place has not changed. Reads in flight compare this object, and
+  // discard their results if it was replaced.
   const wanted = JSON.stringify(now) === JSON.stringify(shown) ? shown : now;
   const isMoved = changes !== null || drawn !== shown ||
     ['vrf', 'at', 'view', 'cidr', 'by', 'draft', 'zoom', 'q', 'from', 'to'].some(
@@ -94,7 +100,10 @@ async function showSheet(wanted) {
   if (shown === wanted) await sheet?.show(wanted.vrf, wanted.sel);
 }
 
-/** Whether changes to the addresses of these networks are visible. @param {Set<string>} ids */
+/**
+ * Returns whether the screen shows addresses of any of these networks.
+ * @param {Set<string>} ids
+ */
 const shows = (ids) => shown.sel !== '' && !current?.screen.hasTree ||
   (current?.screen.follows === 'addresses' && (current.code.shows?.(ids) ?? true));
 
@@ -127,7 +136,7 @@ let signingIn = null;
 onTokenWanted(async (refusal) => {
   signingIn ??= screenOf('sign-in').then(async ({signIn}) => {
     const isSignedIn = await signIn(refusal);
-    if (isSignedIn && drawn) void readWho(); // It may be another user than before.
+    if (isSignedIn && drawn) void readWho(); // A different user may have signed in.
     return isSignedIn;
   }).finally(() => (signingIn = null));
   if (!(await signingIn))

@@ -1,7 +1,8 @@
 // The geometry of a map's cells and blocks, and their colors and patterns on the canvas.
 import {blocksOf, lastOf, parsePrefix, sizeOf} from './addresses.js';
 
-const groupCells = 16; // the number of cells between the wider gaps that make cells easier to count
+// A wider gap follows each group of this many cells, which makes cells easier to count.
+const groupCells = 16;
 const margin = 2; // pixels around the cells, for the outline of the selected cell
 const freeCellsMin = 8; // A free block with this many cells is drawn as one labeled piece.
 const numberWidthMin = 17;
@@ -47,13 +48,16 @@ export function blocksIn({first, size, count, data}, subnets) {
   return blocks;
 }
 
-/** The positions of the cells. The address panel narrows the cells, and never adds a row. */
+/**
+ * Computes the positions of the cells. If the address panel takes up space, the cells get narrower
+ * and the number of rows stays the same.
+ */
 export class Grid {
   /** @param {Shown} shown @param {{isNarrow: boolean, isNumbered: boolean}} style */
   constructor({data, count}, {isNarrow, isNumbered}) {
     this.count = count;
     this.isSingle = Boolean(data.states);
-    // A small network has room for numbers in any window.
+    // The cells of a small network are always numbered, because the numbers fit in any window.
     this.wantsNumbers = this.isSingle && (isNumbered || count <= 64);
     this.columns = (this.wantsNumbers ? 32 : 64) / (isNarrow ? 2 : 1);
     const rows = Math.ceil(count / this.columns);
@@ -85,7 +89,11 @@ export class Grid {
       this.height];
   }
 
-  /** Returns -1 outside the cells. @param {number} x @param {number} y */
+  /**
+   * Returns the index of the cell at a point, or -1 if there is none.
+   * @param {number} x
+   * @param {number} y
+   */
   cellAt(x, y) {
     let column = 0;
     while (column < this.columns - 1 && this.boxOf(column + 1)[0] <= x) ++column;
@@ -107,7 +115,7 @@ export class Grid {
   }
 }
 
-/** Draws cells in the colors of the page. States also differ in their patterns. */
+/** Draws cells in the theme's colors. Each state also has its own pattern. */
 export class Paint {
   /**
    * @param {CanvasRenderingContext2D} context
@@ -153,7 +161,8 @@ export class Paint {
   }
 
   /**
-   * Shades a cell by the shares that are in use. Even a small share is visible.
+   * Shades a cell by the fraction of its addresses that are in use. Even a small fraction is
+   * visible.
    * @param {Api.NetworkMap} data
    * @param {number} cell
    * @param {Box} box

@@ -1,4 +1,4 @@
-// What the pointer and the keyboard do on a map. It is loaded when the browser is idle.
+// Handles pointer and keyboard input on a map. This module is loaded when the browser is idle.
 import {formatAddress, formatPrefix, prefixOf} from './addresses.js';
 import {read} from './api.js';
 import {fill, hostName} from './elements.js';
@@ -40,7 +40,7 @@ export async function open(map, cell) {
   if (subnet) return actions.openNetwork(subnet.cidr);
   if (shown.data.states) return actions.openAddress(formatAddress(first));
   const block = prefixOf(first, last);
-  // The map draws only the first subnets of a network as blocks.
+  // Look up the subnet on the server, because the map has loaded only the network's first subnets.
   if (block && shown.data.delegated?.[cell]) {
     /** @type {{data: Api.Network[]}} */
     const {data} = await read('networks', {vrf: network.vrf, contains: formatPrefix(block)});

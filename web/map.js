@@ -10,12 +10,15 @@ import {go} from './place.js';
 
 const singleMax = 1024; // A range of up to this many addresses gets one cell for each address.
 const rangeCells = 256; // A larger range gets this many cells, so that each cell of a /16 is a /24.
-const subnetsMax = 256; // These are drawn as blocks. Further subnets only shade their cells.
+// The maximum number of subnets that are drawn as blocks. Further subnets only shade their cells.
+const subnetsMax = 256;
 const lowWindow = matchMedia('(max-height: 800px), (max-width: 800px)');
 const flashMs = 700;
-const styleName = 'ipam-map-style'; // "numbered" or "compact"; without it, the window decides
+// The storage key of the map style, which is "numbered" or "compact". If it is not set, the
+// window's size decides.
+const styleName = 'ipam-map-style';
 
-/** What a letter of `states` means. */
+/** The meaning of each letter in the `states` string of the API's map response. */
 const states = {'.': 'free', a: 'allocated', d: 'in a subnet', g: 'gateway',
   r: 'reserved', q: 'in quarantine', '-': 'network or broadcast address'};
 /** @type {Record<string, string>} */
@@ -38,7 +41,10 @@ export function countStates(letters) {
  *   data: Api.NetworkMap}} Shown
  */
 
-/** The maps by their elements. @type {WeakMap<Element, AddressMap>} */
+/**
+ * The AddressMap that belongs to each map element.
+ * @type {WeakMap<Element, AddressMap>}
+ */
 const maps = new WeakMap();
 
 /** Draws the visible maps again, because a canvas does not follow a change of the theme. */
@@ -61,9 +67,9 @@ export class AddressMap {
     /** @type {Shown | null} */
     this.shown = null;
     this.active = 0;
-    /** @type {[string, string][]} the ranges that were opened, the outermost first */
+    /** @type {[string, string][]} the ranges that the user zoomed into, outermost first */
     this.path = [];
-    /** @type {Map<string, string>} names of addresses, as far as the table has them */
+    /** @type {Map<string, string>} the host names that the table has loaded, by address */
     this.names = new Map();
     /** The address that is open in the address panel. */
     this.chosen = '';
@@ -72,7 +78,7 @@ export class AddressMap {
     /** @type {import('./observations.js').Marks | null} */
     this.marks = null;
     this.findings = make('div', {class: 'findings', hidden: true});
-    /** The pane shows the legend beside the filter of its table. */
+    /** The map's legend. The network page places it beside the table's filter. */
     this.legend = make('div', {class: 'legend'}, make('div', {class: 'keys'}), this.findings);
     /** @type {Api.Network[]} */
     this.subnets = [];
@@ -108,7 +114,8 @@ export class AddressMap {
         make('div', {class: 'drawing'}, this.canvas, this.blockLabels));
     this.element = make('div', {class: 'map'}, this.crumbs, this.frame, this.said);
     maps.set(this.element, this);
-    // Drawing changes the height, which must not happen while the browser reports sizes.
+    // Redraw in the next frame, because drawing changes the height and a ResizeObserver callback
+    // must not do that.
     new ResizeObserver(() => window.requestAnimationFrame(() =>
       this.canvas.clientWidth === this.grid?.room || this.draw())).observe(this.element);
   }
@@ -171,7 +178,10 @@ export class AddressMap {
       this.reveal(Number(value - this.shown.first.value));
   }
 
-  /** Scrolls a map that is taller than its frame to a cell. @param {number} cell */
+  /**
+   * Scrolls a cell into view if the map is taller than its frame.
+   * @param {number} cell
+   */
   reveal(cell) {
     if (!this.grid) return;
     const {frame} = this;
@@ -194,7 +204,11 @@ export class AddressMap {
       this.shown.data.states.slice(Number(at), Number(end) + 1) : '';
   }
 
-  /** Returns the subnets from an address on. @param {Api.Network} network @param {string} [from] */
+  /**
+   * Returns the subnets that start at or after the address `from`, with their cache key.
+   * @param {Api.Network} network
+   * @param {string} [from]
+   */
   async readSubnets({id, children_count: count}, from) {
     const key = `${id} ${from} ${count}`;
     if (key === this.subnetsKey) return {key, subnets: this.subnets};
@@ -230,7 +244,10 @@ export class AddressMap {
     this.draw();
   }
 
-  /** Shows for a moment what has changed. @param {Api.NetworkMap} before the data that was shown */
+  /**
+   * Briefly highlights the cells that have changed.
+   * @param {Api.NetworkMap} before the data that was shown
+   */
   flash(before) {
     if (this.isCalm.matches) return;
     const now = this.shown?.data;
@@ -245,11 +262,15 @@ export class AddressMap {
     }, flashMs);
   }
 
-  /** The legend names only the states that occur. @param {Api.NetworkMap} data */
+  /**
+   * Draws the legend, which lists only the states that can be seen on the map.
+   * @param {Api.NetworkMap} data
+   */
   drawLegend({states: letters, delegated}) {
     const keys = [['taken', 'Allocated', true],
       ['child', 'In subnets', letters?.includes('d') ?? delegated?.some(Boolean)],
-      // Reservations cannot be read for an earlier time, so no address is called free there.
+      // A point-in-time view says "Not allocated" instead of "Free", because reservations have no
+      // history.
       ['kept', 'Reserved', !isPast()], ['free', isPast() ? 'Not allocated' : 'Free', true],
       ['rest', 'In quarantine', letters?.includes('q')]].filter(([, , isShown]) => isShown);
     const [holder] = this.legend.children;
@@ -341,7 +362,8 @@ export class AddressMap {
   /** @param {import('./map-drawing.js').Piece[]} pieces */
   drawBlockLabels(pieces) {
     const labels = pieces.flatMap(({block, box, from, to}) => {
-      // A free block of several rows is labelled with the prefix length of each row.
+      // If a free block spans several rows, label each row with the prefix length of that row's
+      // part.
       const length = block.length + Math.log2((block.to - block.from + 1) / (to - from + 1));
       const names = block.cidr ? [block.description, block.cidr, `/${block.length}`] :
         [`${isPast() ? 'Unallocated' : 'Free'} /${length}`];
@@ -405,7 +427,8 @@ function nameOf(first, last) {
 }
 
 /**
- * Returns a map for another page. It loads itself, and a click leads to the page of a network.
+ * Returns a map element for use outside the network page. The map loads its own data, and a click
+ * on it opens a network's page.
  * @param {Api.Network} network
  */
 export function mapOfNetwork(network) {

@@ -5,7 +5,8 @@ import {icon, make} from './elements.js';
 /** @typedef {import('./widgets.js').Action} Action */
 
 /**
- * The menu is not a child of its button, so it stays open when a live update replaces the button.
+ * Opens the menu of a button. The menu is not a child of the button, so it stays open when a live
+ * update replaces the button.
  * @param {HTMLElement} button
  * @param {import('./widgets.js').Actions} actions
  */

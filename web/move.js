@@ -50,9 +50,9 @@ function networksNear({cidr, vrf}) {
 
 /**
  * @param {Api.Allocation[]} hosts
- * @param {Source} [given] the network that short addresses and the VRF are taken from
- * @returns {Promise<{ip: string, cidr: string} | null>} the new address of the first host, which is
- *   empty if the response was lost, and its network
+ * @param {Source} [given] the network that supplies the VRF and completes short addresses
+ * @returns {Promise<{ip: string, cidr: string} | null>} the first host's new address and network.
+ *   `ip` is empty if the response was lost.
  */
 export async function moveHosts(hosts, given) {
   /** @type {Source} */

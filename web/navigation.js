@@ -26,7 +26,8 @@ async function makeNetwork(/** @type {string} */ cidr) {
 export const actions = {choose, openAddress, makeNetwork, changed: reload, vrf: () => place().vrf};
 
 /**
- * Resolves a link such as `#/find/alloc-7`. A deleted object leads to its activity.
+ * Opens the object of a link such as `#/find/alloc-7`. For a deleted object, it opens the object's
+ * history.
  * @param {string} name an ID, a CIDR or an address
  * @param {string} vrf
  */

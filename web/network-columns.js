@@ -6,17 +6,21 @@ import {linkTo} from './place.js';
 import {metadataColumn, tagsColumn} from './table-layout.js';
 import {networkLink, vlanLink} from './widgets.js';
 
-const nearlyFullPercent = 90; // for networks without a threshold of their own
+const nearlyFullPercent = 90; // the warning threshold for networks that do not set their own
 // A network of up to this many addresses is a point-to-point link, as in GET /stats/fullest.
 const linkAddressesMax = 4;
-const vlansMax = 2000; // A table knows the names of this many VLANs.
+const vlansMax = 2000; // the maximum number of VLANs whose names are loaded for a table
 
 /** @typedef {import('./table-layout.js').Column} Column */
 
 export const prefixOfNetwork = (/** @type {{cidr: string}} */ {cidr}) =>
   /** @type {import('./addresses.js').Prefix} */ (parsePrefix(cidr));
 
-/** Only a network that holds hosts can run out of addresses. @param {Api.Network} network */
+/**
+ * Returns whether a network holds subnets, a point-to-point link or hosts. Only a network of hosts
+ * can run out of addresses.
+ * @param {Api.Network} network
+ */
 function holdsOf({cidr, status, children_count: subnets}) {
   if (subnets || status === 'container') return 'subnets';
   const hostBits = (cidr.includes(':') ? 128 : 32) - Number(cidr.split('/')[1]);
@@ -29,7 +33,10 @@ export const isNearlyFull = (/** @type {Api.Network} */ network) => Boolean(netw
   (network.stats.threshold_percent ? network.stats.threshold_reached :
     Number(network.stats.used_percent) >= nearlyFullPercent && holdsOf(network) === 'hosts'));
 
-/** Shows the shares that are allocated, in subnets and reserved. @param {Api.Stats} stats */
+/**
+ * Returns a bar that shows how much of a network is allocated, in subnets and reserved.
+ * @param {Api.Stats} stats
+ */
 export function usageBar(stats, isFull = false) {
   const total = Number(stats.total_ips);
   const delegated = Number(stats.delegated_ips);
@@ -52,7 +59,10 @@ export function usageOf(/** @type {Api.Network} */ network) {
       isFull && icon('warn'));
 }
 
-/** IPv6 space is counted in /64s if the network is larger than one. @param {Api.Network} network */
+/**
+ * Formats a network's free space. An IPv6 network that is larger than a /64 is counted in /64s.
+ * @param {Api.Network} network
+ */
 export function freeText(network) {
   const unit = network.cidr.includes(':') ? subnetUnitOf(prefixOfNetwork(network)) : 1n;
   const free = BigInt(network.stats?.available_ips ?? 0);
@@ -60,7 +70,7 @@ export function freeText(network) {
 }
 
 /**
- * Returns VLANs by the IDs of their networks. A user who may not list VLANs gets none.
+ * Returns a map from network IDs to their VLANs. It is empty if the user may not list VLANs.
  * @param {import('./api.js').Query} query
  * @returns {Promise<Map<string, Api.Vlan>>}
  */
@@ -76,7 +86,8 @@ export async function readVlans(query = {}) {
 }
 
 /**
- * The name comes from the VLAN, because a copy in the network's metadata can be out of date.
+ * Returns a link to a network's VLAN. The name is taken from `vlan`, because the copy in the
+ * network's metadata can be out of date.
  * @param {Api.Network} network
  * @param {Api.Vlan} [vlan] without it, the link leads to the VLANs with the network's VID
  */

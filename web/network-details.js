@@ -1,4 +1,4 @@
-// The Details tab, which has the facts of a network that its header leaves out.
+// The Details tab of a network, which shows the attributes that are not in the page header.
 import {formatRange, lastOf, maskOf} from './addresses.js';
 import {duration, fill, localTime, make, tagList} from './elements.js';
 import {prefixOfNetwork, vlanOf} from './network-columns.js';
@@ -20,7 +20,8 @@ export function showDetails(element, network, vlan) {
   const hosts = prefix.family === 4 && prefix.length < 31 && !network.pool && !isParent(network) &&
     formatRange({...prefix, value: prefix.value + 1n}, lastOf(prefix).value - 1n);
   const {site, tenant, role, ...metadata} = network.metadata ?? {};
-  // An import copies the name of the VLAN into the network, and that copy can be out of date.
+  // Hide the VLAN name that an import has copied into the metadata, because the copy can be out of
+  // date.
   const isShownElsewhere = (/** @type {string} */ key) =>
     key === 'vlan' || (Boolean(vlan?.name) && /^vlan[ _-]?name$/i.test(key));
   const others = Object.entries(metadata).filter(([key]) => !isShownElsewhere(key));

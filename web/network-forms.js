@@ -23,7 +23,7 @@ function subnetValues(one) {
 }
 
 /**
- * Returns the most specific network around a CIDR.
+ * Returns the most specific network that contains a CIDR.
  * @param {string} vrf
  * @param {string} text
  */
@@ -64,6 +64,7 @@ async function checkVlan(cidr, body, once, network = {}) {
 }
 
 /**
+ * Opens the dialog that creates a network.
  * @param {string} vrf
  * @param {string} cidr
  * @param {Record<string, string>} preset initial values by field name

@@ -1,5 +1,5 @@
-// The Networks page with its list of all addresses, and the pages of one network with the tree
-// beside them.
+// The Networks page, including its Addresses tab. This module also shows the page of a single
+// network with the network tree beside it.
 import {permissionIn, read, screenOf} from './api.js';
 import {fill, make} from './elements.js';
 import {actions} from './navigation.js';
@@ -39,7 +39,8 @@ function readTree({place: {vrf, at}, changes}, holder) {
 
 /** @param {HTMLElement} element @param {Context} context */
 export async function show(element, context) {
-  if (!element.firstChild) treeKey = ''; // Changes were not followed on the previous screen.
+  // Reload the tree when this screen opens, because it was not updated on other screens.
+  if (!element.firstChild) treeKey = '';
   if (context.place.cidr) return showNetwork(element, context);
   const {view, vrf} = context.place;
   if (!element.firstChild) {

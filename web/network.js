@@ -11,7 +11,8 @@ import {NetworkTable} from './tree.js';
 import {earlierTimeAction, facts, networkLink, pageHeader, siteLink,
   tenantLink} from './widgets.js';
 
-// Every status except `unseen`, which the table derives from the absence of an observation.
+// The query lists every status except `unseen`. The table shows `unseen` for an allocation without
+// an observation.
 const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', limit: 2500};
 
 /**
@@ -23,7 +24,11 @@ const observedQuery = {status: 'conflict,unknown,mismatch,stale,reserved,ok', li
 export const isParent = (/** @type {Api.Network} */ network) => Boolean(network.children_count) ||
   network.status === 'container' || subnetUnitOf(prefixOfNetwork(network)) > 1n;
 
-/** The map of a /64 cannot show single hosts, so it has its own setting and starts hidden. */
+/**
+ * Returns the storage key and the value of the setting that hides the map. A large IPv6 host
+ * network, such as a /64, has a separate setting that is off by default, because its map cannot
+ * show single hosts.
+ */
 function mapSetting(/** @type {Api.Network} */ network) {
   const {family, length} = prefixOfNetwork(network);
   const isSparse = family === 6 && length < 112 && !isParent(network) && !place().zoom;
@@ -36,7 +41,10 @@ const observationsOf = (scope) => (isWide(scope) ?
   {path: 'observations', query: {...observedQuery, vrf: scope.vrf, within: scope.network?.cidr}} :
   {path: `networks/${scope.network?.id}/observations`, query: observedQuery});
 
-/** Returns null if the network was deleted, or if an older node lacks the route. */
+/**
+ * Reads the first page of observations. Returns null if the network was deleted, or if the node is
+ * too old to have the route.
+ */
 async function readObservations(/** @type {Scope} */ scope) {
   const {path, query} = observationsOf(scope);
   try {
@@ -72,7 +80,10 @@ export class NetworkPane {
     this.subnets = new NetworkTable(false, actions);
   }
 
-  /** The network that is shown. The actions use this, and they run only while there is one. */
+  /**
+   * The network that is shown. It is never null for the actions, because they run only on the page
+   * of a network.
+   */
   get network() {
     return /** @type {Api.Network} */ (this.scope.network);
   }
@@ -148,8 +159,9 @@ export class NetworkPane {
   }
 
   /**
-   * Reads the observations, whose statuses depend on the allocations. A network without any is not
-   * read again until `hasNewObservations()` finds some, and it loads no further code.
+   * Reads the observations, whose statuses depend on the allocations. Returns null if there are
+   * none, without loading observations.js. In that case, it sends no further request until
+   * `hasNewObservations()` finds some.
    * @param {Scope} scope
    */
   async observe(scope) {
@@ -190,7 +202,7 @@ export class NetworkPane {
   }
 
   /**
-   * Replaces the parts that have changed. The control that has the focus keeps it.
+   * Replaces the parts of the header that have changed, and preserves the keyboard focus.
    * @param {Element[]} parts
    * @param {boolean} canKeep is false if the menu's items may have changed. They are not in the
    *   DOM, so they cannot be compared.
@@ -308,7 +320,10 @@ export class NetworkPane {
   }
   resize = async () => this.follow(await (await screenOf('resize')).resize(this.network));
   split = async () => this.follow((await (await screenOf('resize')).split(this.network))?.[0]);
-  /** Shows the network that has replaced this one. @param {Api.Network | null} [edited] */
+  /**
+   * Reloads the page after an edit, and updates the URL if the network's CIDR or VRF has changed.
+   * @param {Api.Network | null} [edited]
+   */
   async follow(edited) {
     if (!edited) return;
     const {cidr, vrf} = this.network;

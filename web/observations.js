@@ -1,5 +1,6 @@
-// What scans and imported tables have found on the network: the marks on the map, the columns and
-// rows of the address table, the section of the address panel, and the adoption of hosts.
+// Displays the hosts that scans and imported tables have observed. It provides marks on the map,
+// columns and rows in the address table, and a section of the address panel. It also lets the user
+// adopt observed hosts, which means allocating their addresses.
 import {orderOf} from './address-list.js';
 import {contains, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, canWrite, newKey, read, readNext, screenOf, write} from './api.js';
@@ -8,9 +9,12 @@ import {labelOf} from './table-layout.js';
 import {actionButton, pairs, stateBadge} from './widgets.js';
 
 const poolTag = 'dhcp';
-const numberWidthMin = 28; // pixels of a map cell that has room for a symbol and a number
+const numberWidthMin = 28; // the minimum cell width in pixels for a symbol and a number
 
-/** The statuses that need attention, the most urgent first. The symbols differ without color. */
+/**
+ * The statuses that need attention, the most urgent first. Each has its own symbol, so they can be
+ * told apart without color.
+ */
 const findings = new Map(/** @type {const} */ ([
   ['conflict', {symbol: '!', tone: 'bad', icon: 'alert', title: 'Two devices use this address',
     text: 'Two MAC addresses used it on the same day.'}],
@@ -48,12 +52,18 @@ const rankOf = (/** @type {{status: string}} */ {status}) =>
 const moreUrgent = (known, other) =>
   (known && rankOf(known) <= rankOf(other) ? known : other);
 
-/** The symbol of a status. It is decorative unless `isNamed` is set. @param {string} status */
+/**
+ * Returns the symbol of a status. Screen readers ignore it unless `isNamed` is set.
+ * @param {string} status
+ */
 export const markOf = (status, isNamed = false) => make('span', {class: `mark ${status}`,
   'data-symbol': findingOf(status)?.symbol,
   ...(isNamed ? {role: 'img', 'aria-label': status, title: status} : {'aria-hidden': 'true'})});
 
-/** The place that lists the addresses of a network with a status. @param {string} status */
+/**
+ * Returns the URL parts that list a network's addresses with this status.
+ * @param {string} status
+ */
 export const listOf = (status) => ({view: 'addresses', 'addresses.filter': `discovery=${status}`});
 
 /**
@@ -61,7 +71,10 @@ export const listOf = (status) => ({view: 'addresses', 'addresses.filter': `disc
  * @typedef {Partial<import('./address-list.js').Listed>} Host an allocation or an observed host
  */
 
-/** The observations of a list of addresses. A short list needs no request beyond the first page. */
+/**
+ * Reads the observations for a list of addresses. If they all fit on the first page, it sends no
+ * further requests.
+ */
 export class Observations {
   /**
    * @param {string} path
@@ -108,7 +121,8 @@ export class Observations {
   }
 
   /**
-   * Joins the allocations that a filter has read with the observations of the entire network.
+   * Like `join()`, but for a filtered list. It first reads up to `max` observations of the entire
+   * network.
    * @param {import('./address-list.js').Listed[]} allocations
    * @param {{within?: string, max: number, status: string}} limits
    * @param {(ip: string) => string} describe
@@ -133,7 +147,8 @@ export class Observations {
 
   /** Adds the columns about observations to those of allocations. @param {Column[]} columns */
   columnsWith([address, name, mac, description, ...others]) {
-    // A list of several networks has a null observation for a network that nobody scans.
+    // In a list of several networks, `observation` is null if the address's network is never
+    // scanned.
     const statusOf = (/** @type {Host} */ {observation}) =>
       (observation === null ? '' : observation?.status ?? 'unseen');
     const nameOf = (/** @type {Host} */ one) =>
@@ -148,7 +163,8 @@ export class Observations {
     };
     /** @type {Column[]} */
     const columns = [
-      // A phone has no room for the Discovery column.
+      // On a phone, show the status symbol beside the address, because there is no room for the
+      // Discovery column.
       {...address, cell: (one) => make('span', {}, address.value(one), findingOf(statusOf(one)) &&
         make('span', {class: 'phone'}, markOf(statusOf(one), true)))},
       {...name, value: nameOf,
@@ -178,7 +194,10 @@ export class Observations {
   }
 }
 
-/** The cells of a map that need attention. A cell of several addresses shows the most urgent. */
+/**
+ * The cells of a map that need attention. A cell with several addresses shows their most urgent
+ * status.
+ */
 export class Marks {
   /**
    * @param {import('./map.js').Shown} shown
@@ -237,7 +256,7 @@ export class Marks {
   }
 
   /**
-   * Shows the counts, which also serve as the legend and as filters.
+   * Shows a button with the count of each status. The buttons serve as the legend and as filters.
    * @param {Element} element
    * @param {(place: Record<string, string>) => void} go
    */
@@ -253,16 +272,17 @@ export class Marks {
   }
 }
 
-let isAdopting = false; // The second click of a double click is ignored.
+let isAdopting = false; // true during an adoption, so that a double click does not start two
 
 /**
- * Returns the operations that allocate the hosts. A reserved address is forced if it is in a DHCP
- * pool, and is left out otherwise.
+ * Returns the operations that allocate the observed hosts. A reserved address in a DHCP pool is
+ * allocated with `force`. Other reserved addresses are skipped.
  * @param {Api.Network} network
  * @param {Api.Observation[]} observations
  */
 async function operationsFor(network, observations) {
-  // The status of a conflict does not show whether its address is reserved.
+  // Read the reservations if necessary, because the status `conflict` does not show whether an
+  // address is reserved.
   /** @type {Api.Reservation[]} */
   const reservations = observations.every((one) => one.status === 'unknown') ? [] :
     (await read(`networks/${network.id}/reservations`)).data;
@@ -281,8 +301,8 @@ async function operationsFor(network, observations) {
 }
 
 /**
- * Like the function above, but also for a list of several networks, in which each observation names
- * its network.
+ * Like `operationsFor()`, but the observations may belong to several networks. Each of them then
+ * has a `network_id`.
  * @param {Api.Network | null} network
  * @param {(Api.Observation & {network_id?: string})[]} observations
  */
@@ -344,7 +364,10 @@ const dismiss = async (ip, vrf) => (await screenOf('dialogs')).ask(
       text: 'This deletes what discovery has seen at this address, and cannot be undone. If the ' +
         'cause remains, the next scan reports it again.'});
 
-/** Records that another device has replaced a host. @param {Api.Allocation} allocation */
+/**
+ * Opens the dialog that gives an allocation the observed MAC address, for a replaced device.
+ * @param {Api.Allocation} allocation
+ */
 const acceptMac = async ({id, ip, mac: old}, /** @type {string} */ mac) =>
   (await screenOf('dialogs')).ask(`Change the MAC address of ${ip}`, 'Save', [],
       (_, once) => write('PATCH', `allocations/${id}`, {mac}, once),
@@ -376,7 +399,8 @@ export function noteOf({ip, network, observation, allocation}, needs, changed) {
 }
 
 /**
- * The section of the address panel. It leaves out the values that the allocation has too.
+ * Returns the address panel's section about the observation. It omits values that are the same in
+ * the allocation.
  * @param {Api.AddressInfo} data
  * @param {() => Promise<void>} adopted
  */

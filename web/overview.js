@@ -10,7 +10,7 @@ const [{Attention, daysLeft, isFilling}, {refreshTimes, showChanges},
   await Promise.all([screenOf('attention'), screenOf('changes'), screenOf('cards')]);
 
 const fullestMax = 7;
-const fillingMax = 20; // networks that are examined for "Needs attention"
+const fillingMax = 20; // the number of fullest networks that are checked for "Needs attention"
 const changesMax = 7;
 // The allocations are counted only if the server has issued at most this many IDs, because counting
 // examines every allocation.
@@ -32,7 +32,8 @@ function headerOf({place: {vrf}, actions}, note) {
 
 /** @param {Element} element @param {string} vrf @param {Api.Vrf[]} vrfs */
 async function showTotals(element, vrf, vrfs) {
-  // A token that is limited to VRFs cannot count everything.
+  // A count is undefined if it is refused, which can happen to a token that is limited to certain
+  // VRFs.
   const count = async (/** @type {string} */ path, query = {}) =>
     (await unlessRefused(read(path, {...query, count: 'true', limit: 1})))?.total;
   const countAllocations = async () => {
@@ -104,7 +105,8 @@ export async function show(element, context) {
     read('stats/fullest', {vrf, host_networks: 'true', limit: fillingMax}).then(({data}) => data);
   await Promise.all([showTotals(totals, vrf, vrfs), networks && attention.refresh(networks),
     networks?.then((list) => redraw(fullest, fullestCard(list))),
-    // Changes of VLANs and labels belong to no VRF.
+    // Filter by VRF only if there are several, because the filter hides changes to VLANs and
+    // labels.
     showChanges(recent, hasVrfs ? {vrf} : {}, {at, limit: changesMax})]);
 }
 

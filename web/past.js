@@ -3,7 +3,7 @@
 import {formatAddress, lastOf, parseAddress, parsePrefix} from './addresses.js';
 import {read} from './api.js';
 
-const readMax = 10_000; // the most allocations and subnets that are read
+const readMax = 10_000; // the maximum number of allocations, and of subnets, that are read
 
 /**
  * Returns the map in the form of `GET /networks/{id}/map`, or null if there is too much to read.

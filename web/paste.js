@@ -16,8 +16,8 @@ const heading = /^(ip|(ip|mac)?[ _]?address|host[ _]?name|host|name|mac|descript
 /** @typedef {{line: number, values: Record<string, string>}} Host */
 
 /**
- * The first value that is neither an address nor a MAC address is the name. Any other values
- * become the description.
+ * Converts the cells of one line to a host. The first value that is neither an IP address nor a MAC
+ * address becomes the name. Any further values become the description.
  * @param {string[]} cells
  * @param {number} line
  * @returns {Host}
@@ -61,7 +61,8 @@ const tableOf = (allocations) =>
     make('span', {class: 'mono'}, one.mac), one.description]));
 
 /**
- * Performs a dry run. Returns its allocations, and the operations that create exactly those.
+ * Performs a dry run. Returns the resulting allocations, and the operations that create exactly
+ * these allocations.
  * @param {string} networkId
  * @param {Record<string, string>} values of the form
  * @param {Set<string>} accepted

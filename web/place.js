@@ -1,4 +1,5 @@
-// The URL of the current view. Everything that a link must reproduce is stored in its fragment:
+// Parses and builds the URL of the current view, which this code calls a "place". The URL fragment
+// holds everything that a link must reproduce, for example
 // `#/vrf/default/net/10.0.0.0/16?sel=10.0.0.7&networks.filter=site%3DLondon`.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 
@@ -28,11 +29,14 @@ function decoded(text) {
   try {
     return decodeURIComponent(text);
   } catch {
-    return text; // A truncated link still opens.
+    return text; // Keep the undecodable text, so that a truncated link still opens.
   }
 }
 
-/** A time without a zone is in UTC, so that a link means the same to every reader. */
+/**
+ * Converts a time to UTC, or returns an empty string if it is invalid. A time without a zone is
+ * read as UTC, so that a link means the same to every user.
+ */
 function utcOf(/** @type {string} */ text) {
   const time = new Date(/T[\d:.]+$/.test(text) ? `${text}Z` : text);
   return Number.isNaN(time.getTime()) ? '' : time.toISOString().replace('.000', '');
@@ -52,9 +56,9 @@ export function place() {
 }
 
 /**
- * Returns a link to the current place with some parts changed. A change of the view or the network
- * drops the parts that belong to it. The tables of one network keep their columns only in that
- * network, and the list of networks keeps its filter everywhere except on the overview.
+ * Returns a link to the current place with some parts changed. If the view or the network changes,
+ * the URL parts that belong to the old one are dropped. Column choices for one network's tables
+ * apply only to that network. The filter of the network list is kept, except on the overview.
  * @param {Partial<Place>} change
  */
 export function linkTo(change) {

@@ -76,7 +76,8 @@ function draw(element, network, networks, blocks, actions) {
       return change([...others(one), {kind: 'split', prefix: one, note: '',
         length: partLengthOf(prefix)}]);
     }
-    // The other parts of an IPv6 block follow as one row of free space.
+    // For an IPv6 block, draft only the first part. The remaining parts appear as one row of free
+    // space.
     if (isPlannedIn64s(prefix))
       return change([...others(prefix), {kind: /** @type {Kind} */ (kind), note, length: 0,
         prefix: {...prefix, length: partLengthOf(prefix)}}]);

@@ -6,7 +6,7 @@ import {counted, fill, icon, make} from './elements.js';
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
   'mikrotik', 'openwrt', 'neighbors', 'nmap'];
-// In these formats, the position of a row is a line number.
+// The formats in which a row's `position` is a line number.
 const lineFormats = ['csv', 'prefixes', 'markdown', 'phpipam', 'hosts', 'zone', 'dnsmasq', 'dhcpd'];
 const encodings = ['auto', 'windows-1250', 'windows-1251', 'windows-1252', 'ibm850', 'macintosh',
   'shift_jis', 'gb18030', 'big5', 'euc-kr'];
@@ -16,7 +16,7 @@ const columnFields = ['cidr', 'mask', 'gateway', 'ip', 'end_ip', 'range', 'start
   'dhcp_range', 'dhcp_start', 'dhcp_end', 'hostname', 'name', 'mac', 'description', 'comments',
   'owner', 'reason', 'tags', 'status', 'expires_at', 'vrf', 'vlan', ...namedKeys, 'ignore'];
 const macInLine = /^[^#\n]*\s(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}\.){2}[0-9a-f]{4})\s/im;
-const rowsPerStep = 200; // More rows are added as the user scrolls.
+const rowsPerStep = 200; // the number of rows that are added each time the user scrolls to the end
 const lineLengthMax = 200;
 
 /**
@@ -53,7 +53,10 @@ function menu(label, options, chosen, act) {
 const placeOf = (/** @type {Partial<Row>} */ {source, position}) =>
   [source, position].filter(Boolean).join(', ');
 
-/** Returns the lines of a UTF-8 file, or nothing for any other file. @param {Blob} file */
+/**
+ * Returns the lines of a UTF-8 file, or an empty array for any other file.
+ * @param {Blob} file
+ */
 async function linesOf(file) {
   const text = await file.text();
   return /[\ufffd\0]/.test(text) ? [] : text.split(/\r\n|\r|\n/);
@@ -164,8 +167,10 @@ export class Preview {
     }
   }
 
-  /** Reads the file with a dry run. A list with MAC addresses can be mistaken for a hosts file,
-   * which would store the MAC addresses as aliases. */
+  /**
+   * Returns the report of a dry run. If a list with MAC addresses is detected as a hosts file, it
+   * is tried again as CSV, because a hosts file would store the MAC addresses as aliases.
+   */
   async read() {
     const report = await this.dryRun();
     if (this.options.format !== 'auto' || report.format !== 'hosts' ||
@@ -177,7 +182,10 @@ export class Preview {
     return table;
   }
 
-  /** A dry run does not say how a skipped row differs, so a second one tries the update. */
+  /**
+   * Finds out how each skipped row differs from the existing record. This takes a second dry run
+   * with on_conflict=update, because the first one does not report differences.
+   */
   async compareSkipped(/** @type {Row[]} */ rows) {
     const skipped = rows.filter(({outcome}) => outcome === 'skip');
     if (skipped.length === 0) return;
@@ -207,7 +215,8 @@ export class Preview {
 
   /** @param {{header: string, field: string}[]} columns */
   showColumns(columns) {
-    // A correction can make the table unreadable. The menus then stay, so that it can be reverted.
+    // Keep the column menus if a correction has made the table unreadable, so that the user can
+    // revert that correction.
     if (columns.length > 0 || this.corrections.size === 0) this.known = columns;
     const focused = [...this.columns.children].findIndex((one) => one.matches(':focus-within'));
     fill(this.columns, ...this.known.filter(({header}) => header).map(({header, field}) =>

@@ -22,7 +22,8 @@ export function cidrList(networks) {
 }
 
 /**
- * Describes a network with another CIDR, and names the neighbors that this would enclose.
+ * Returns a preview of the network after its CIDR changes to `cidr`. The preview names the
+ * neighboring networks that the new CIDR would enclose.
  * @param {Api.Network} network
  * @param {string} cidr
  */

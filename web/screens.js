@@ -28,7 +28,7 @@ import {isNetworkView} from './place.js';
  * @property {keyof Modules} module
  * @property {string} title
  * @property {string} [page] the view of the link that the bar highlights
- * @property {'plan' | 'addresses'} follows with `plan`, changes of addresses are ignored
+ * @property {'plan' | 'addresses'} follows with `plan`, address changes cause no live update
  * @property {'' | 'fills' | 'bare'} layout `fills` and `bare` have the height of the window
  * @property {boolean} [hasTree]
  */
@@ -49,7 +49,7 @@ const screens = {
   activity: {module: 'activity', title: 'Activity', page: 'activity', follows: 'addresses',
     layout: ''},
   system: {module: 'system', title: 'System', page: 'system', follows: 'plan', layout: ''},
-  // A search can take many requests, so it is not repeated for every allocation elsewhere.
+  // The results ignore address changes, because repeating a search can take many requests.
   search: {module: 'search', title: 'Search', follows: 'plan', layout: 'fills'},
   tokens: {module: 'tokens', title: 'Personal tokens', follows: 'plan', layout: ''},
 };

@@ -1,5 +1,5 @@
-// The search: the suggestions below the search box, and the table of all results. A search covers
-// every VRF, so the results name their VRFs unless all are in the current one.
+// The search, with its suggestions below the search box and its table of all results. A search
+// covers every VRF. The results show their VRFs unless they are all in the current VRF.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, canWrite, isPast, read} from './api.js';
 import {fill, hostName, localTime, make} from './elements.js';
@@ -14,7 +14,7 @@ const resultsMax = 1000;
 const termsMax = 4; // the most search terms that are taken from a pasted text
 const tracesMax = 4;
 const findingsMax = 2500; // the most observations that are searched for a MAC address
-const networksAtOnce = 6; // as many requests as a browser sends to one host
+const networksAtOnce = 6; // the number of parallel requests, which is a browser's limit per host
 
 /**
  * @typedef {import('./screens.js').Actions} Actions
@@ -38,7 +38,9 @@ function addressIn(/** @type {string} */ typed) {
 
 const macPattern = /^(?:[\da-f]{2}(?:[:-][\da-f]{2}){5}|[\da-f]{4}(?:\.[\da-f]{4}){2})$/i;
 
-/** Returns the addresses, MAC addresses and hosts of URLs in a text such as a log line. */
+/**
+ * Extracts IP addresses, MAC addresses and the host names in URLs from a text such as a log line.
+ */
 function termsIn(/** @type {string} */ text) {
   const hosts = [...text.matchAll(/\w:\/\/(?:[^\s/@]*@)?([\w.-]+)/g)].map(([, host]) => host);
   // An IPv4 address may follow an interface name, as in "inside:10.0.0.5/443".
@@ -63,7 +65,8 @@ function matchOf(/** @type {Found} */ object, /** @type {string} */ text) {
 }
 
 /**
- * Returns the objects that the server finds, each with the members that all results have in common.
+ * Returns the results of the server's search. Each object gets the common members of the type
+ * Result.
  * @param {string} text
  * @param {number} max
  * @param {() => boolean} goesOn whether to continue if the server has examined only a part
@@ -116,7 +119,7 @@ function open(one, actions) {
 }
 
 /**
- * Reads a list that is empty if the text is not a valid value for it, or if access is denied.
+ * Reads a list. The list is empty if the server rejects the query as invalid or denies access.
  * @param {string} path
  * @param {import('./api.js').Query} query
  */
@@ -126,8 +129,9 @@ const readList = (path, query) => read(path, query).catch((error) => {
 });
 
 /**
- * Offers the addresses that a hostname or a MAC address used to have, and those in the current VRF
- * at which discovery has found the MAC address. The server's search covers neither.
+ * Returns suggestions that the server's search does not cover. These are the former addresses of a
+ * hostname or MAC address, and the addresses in the current VRF at which the MAC address was
+ * observed.
  * @param {string} text
  * @param {Actions} actions
  * @returns {Promise<Suggestion[]>}
@@ -222,7 +226,8 @@ export class Search {
   }
 
   /**
-   * Offers the address or the network itself, if the current VRF does not have it.
+   * Returns a suggestion for the typed address or CIDR itself, if the current VRF has no such
+   * allocation or network.
    * @param {string} text
    * @param {Result[]} objects
    * @returns {Promise<Suggestion[]>}

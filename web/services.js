@@ -1,4 +1,4 @@
-// The cards of the System screen that report a state: the services and the cluster.
+// The cards of the System screen that show the state of the services and of the cluster.
 import {missingRole, screenOf, write} from './api.js';
 import {make} from './elements.js';
 import {card, menuButton, pairs, stateBadge} from './widgets.js';
@@ -40,7 +40,8 @@ const forget = ({id, name}) => ask(`Forget ${name}`, 'Forget', [],
       text: 'The service is removed from this list. It appears again if it sends another report.'});
 
 /**
- * Any viewer can send a status report, so its text is never turned into links.
+ * Returns the table rows for one service. Its messages are never turned into links, because any
+ * viewer can send a status report.
  * @param {Api.Service} service
  * @param {() => Promise<void>} again
  */
@@ -50,7 +51,7 @@ function rowsOf(service, again) {
   const cell = (/** @type {string} */ className,
       /** @type {import('./elements.js').Child[]} */ ...children) =>
     make('td', {class: className}, ...children);
-  // The version changes with each report. That forces the row to be replaced, so that its menu
+  // `data-version` changes with each report. That forces the row to be replaced, so that its menu
   // shows the new report.
   const row = make('tr', {class: hasNote && 'noted',
     'data-version': `${id} ${service.reported_at}`},
@@ -88,7 +89,7 @@ export const servicesCard = (services, again) => card('Services',
 
 /** @param {Api.ClusterStatus} cluster */
 function nodesTable({members, node_id: self, leader_id: leader}) {
-  // A frozen node still accepts connections, so a connection alone does not prove that it is up.
+  // Judge a node by when it was last heard from, because a frozen node still accepts connections.
   const stateOfNode = (/** @type {Api.Member} */ {node_id: id, last_heard_ms: heard}) =>
     (id !== self && !leader ? stateBadge('quiet', 'Unknown') :
     Number(heard) > silentMs ? stateBadge('warn', 'Silent') : stateBadge('good', 'Up'));

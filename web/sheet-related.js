@@ -1,5 +1,6 @@
-// The lower part of the address panel: the host's other addresses, the state of the DNS and DHCP
-// synchronizers, and the history. It is read after the panel has opened, so it never delays it.
+// The lower part of the address panel. It shows the host's other addresses, the state of the DNS
+// and DHCP synchronizers, and the history. This data is read after the panel has opened, so it does
+// not delay the panel.
 import {Refusal, isPast, read} from './api.js';
 import {fill, hostName, localTime, make} from './elements.js';
 import {lastHealth} from './health.js';
@@ -17,7 +18,7 @@ const keptMs = 10_000; // Live updates reuse the data of an unchanged address fo
 export const holderName = (one) => hostName(one) || one.description || one.owner || one.id;
 
 /**
- * Returns an empty list if the user may not read it.
+ * Returns the list from a read, or an empty list if the read is refused.
  * @template Item
  * @param {Promise<{data: Item[]}>} reading
  */
@@ -52,7 +53,8 @@ function serviceState({name, state}) {
 }
 
 /**
- * Shows the synchronizers of the VRF, or why they leave this allocation out.
+ * Returns a section with the state of the VRF's DNS and DHCP synchronizers. If they skip this
+ * allocation, the section gives the reason instead.
  * @param {string} vrf
  * @param {Api.Allocation} allocation
  */
@@ -60,7 +62,8 @@ function synchronizers(vrf, {hostname, mac}) {
   const services = isPast() ? [] : lastHealth().services.filter((one) => one.vrf === vrf);
   const [dns, dhcp] = ['dns', 'dhcp'].map((kind) => services.filter((one) => one.kind === kind));
   if (dns.length + dhcp.length === 0) return null;
-  // The target of a DNS synchronizer lists its zones. Those with the host's zone are preferred.
+  // Prefer the DNS synchronizers that manage the host's zone. `target` lists a synchronizer's
+  // zones.
   const inZone = dns.filter(({target}) => target?.split(' ').some((zone) =>
     `.${hostname}.`.toLowerCase().endsWith(`.${zone.toLowerCase().replace(/\.?$/, '.')}`)));
   const states = (/** @type {Api.Service[]} */ list, /** @type {string | false} */ reason) =>
@@ -71,7 +74,10 @@ function synchronizers(vrf, {hostname, mac}) {
     ['DHCP', states(dhcp, !mac && 'No host entry without a MAC address')]]));
 }
 
-/** Describes a change without the address, which the panel shows. @param {Api.HistoryItem} item */
+/**
+ * Describes a change in a short phrase. It omits the address, because the panel already shows it.
+ * @param {Api.HistoryItem} item
+ */
 function phraseOf({action, kind, changes}) {
   const verb = action.replace(/^[a-z]+_/, '').replaceAll('_', ' ');
   if (kind === 'reservation') return `${verb} a reservation`;

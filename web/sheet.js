@@ -1,4 +1,5 @@
-// The address panel: the holder of an address, what discovery has found, and the actions.
+// The address panel, which shows the holder of an address, its observations and the available
+// actions.
 import {isPast, missingRole, permissionIn, read, screenOf} from './api.js';
 import {copy, fill, hostName, localTime, make, tagList, timeLeft} from './elements.js';
 import {go, place} from './place.js';
@@ -79,7 +80,7 @@ export class Sheet {
     fill(this.element, this.head(data, discovery?.noteOf(data, this.needs, changed)),
         ...(data.allocation ? [this.body, observed] : [observed, this.body]), this.related.element);
     void this.related.show(vrf, data);
-    // The panel opens only now, so that the page is not laid out for an empty one first.
+    // Open the panel only after it is filled, so that the page is not laid out twice.
     this.setOpen(true);
     // The focus must not land in the form, because that would stop the live updates of the panel.
     const control = controls()[focused];

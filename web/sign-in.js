@@ -1,15 +1,16 @@
-// Sign-in at an OpenID provider. The tab keeps the state, the verifier and the current link while
-// the user is at the provider. The session is a cookie that scripts cannot read.
+// Signs the user in at an OpenID provider. While the user is at the provider, sessionStorage keeps
+// the OAuth state, the PKCE verifier and the current link. The session is a cookie that scripts
+// cannot read.
 import {Refusal, postOnce, readOnce, setToken, token} from './api.js';
 import {fill, logo, make, say} from './elements.js';
 
 /**
  * @typedef {{state: string, verifier: string, link: string, isExtraTab: boolean}} Attempt
- *   `isExtraTab` is true if another tab has opened this one to keep its form.
+ *   `isExtraTab` is true if another tab opened this tab in order to keep its own form open.
  */
 
 const attemptName = 'ipam-sign-in';
-/** Tells the other tabs that the browser has a session now. */
+/** The channel on which a tab tells the other tabs that the user has signed in. */
 const otherTabs = new BroadcastChannel(attemptName);
 
 /** The reason why the last attempt failed, which the sign-in page shows. */
@@ -17,7 +18,8 @@ let failure = '';
 
 /** Sends a tab to the provider. @param {Window} tab this tab, or a blank one that it has opened */
 async function start(tab) {
-  setToken('', false); // The server would prefer a pasted token to the session.
+  // Remove any pasted token, because the server would use it instead of the session.
+  setToken('', false);
   const {data: {state, verifier, url}} = await postOnce('sign-in/start');
   if (tab.closed) return;
   /** @type {Attempt} */
@@ -26,7 +28,10 @@ async function start(tab) {
   tab.location.assign(url);
 }
 
-/** A browser allows a new tab only during a click, so it is opened before the URL is known. */
+/**
+ * Starts the sign-in in a new tab. The tab is opened before the provider's URL is known, because a
+ * browser allows new tabs only during a click.
+ */
 async function startInNewTab() {
   const tab = window.open();
   if (!tab)
@@ -49,7 +54,8 @@ export async function finishSignIn(query) {
   /** @type {Attempt | null} */
   const attempt = JSON.parse(sessionStorage.getItem(attemptName) ?? 'null');
   if (attempt) history.replaceState(null, '', location.pathname + attempt.link);
-  // Anybody can write such a link, so neither its code nor its error text is trusted.
+  // Ignore a response whose `state` does not match this tab's attempt. Anybody can craft such a
+  // link, so its code and its error text cannot be trusted.
   if (!attempt || attempt.state !== query.get('state')) {
     failure = 'The response of the identity provider does not belong to a sign-in that was ' +
       'started in this tab, so it was ignored.';
@@ -66,7 +72,8 @@ export async function finishSignIn(query) {
   document.getElementById('network')?.append(waiting);
   try {
     setToken('', false);
-    await postOnce('sign-in', {code, verifier: attempt.verifier}); // A code works only once.
+    // Never retry this request, because an authorization code works only once.
+    await postOnce('sign-in', {code, verifier: attempt.verifier});
     otherTabs.postMessage('signed in');
     if (attempt.isExtraTab) say('You are signed in. Your form is still open in the other tab.');
   } catch (error) {
@@ -77,7 +84,7 @@ export async function finishSignIn(query) {
   }
 }
 
-/** @param {string} secret @param {boolean} isKept whether it outlasts the tab */
+/** @param {string} secret @param {boolean} isKept whether to keep it after the tab closes */
 async function tryToken(secret, isKept) {
   const invalid = new Refusal(401, '', 'This token is not valid. Check that you copied all of it.');
   if (!/^[!-~]+$/.test(secret)) throw invalid; // A header cannot contain other characters.
@@ -95,7 +102,7 @@ async function tryToken(secret, isKept) {
 const hasExpired = (/** @type {Refusal} */ {message}) => message.includes('token has expired');
 
 /**
- * Returns a form that shows the error of its action.
+ * Returns a form that calls `act` when it is submitted, and displays any error.
  * @param {HTMLButtonElement} submit
  * @param {() => Promise<void>} act
  * @param {string} text the error of an earlier attempt
@@ -133,9 +140,9 @@ function tokenForm(isFirst, done) {
 }
 
 /**
- * Shows the sign-in page. It is a dialog that covers the window, so an open form keeps its
- * contents below it. Resolves with true after a sign-in in another tab or with a token, and with
- * false if the user has closed it.
+ * Shows the sign-in page. The page is a dialog that covers the window, so an open form below it
+ * keeps its contents. Resolves with true if the user signs in with a token or in another tab, and
+ * with false if the user closes the dialog.
  * @param {Refusal} refusal the response that requires the sign-in
  * @returns {Promise<boolean>}
  */
@@ -171,7 +178,7 @@ export function signIn(refusal) {
   });
 }
 
-/** Revokes the session. A session that has already ended is no error. */
+/** Revokes the session. It is not an error if the session has already ended. */
 export async function endSession() {
   try {
     await postOnce('sign-out');

@@ -1,5 +1,6 @@
-// The card "Who can make changes" of a site or a tenant. For grants, a network without a site or a
-// tenant inherits it from the networks around it, so the label's own networks are not enough.
+// The "Who can make changes" card of a site or a tenant. Grants also cover networks that inherit
+// their site or tenant from an enclosing network. This code therefore reads more than the networks
+// that have the label themselves.
 import {contains, parsePrefix} from './addresses.js';
 import {missingRole, read, screenOf} from './api.js';
 import {make} from './elements.js';
@@ -17,7 +18,10 @@ const networksMax = 5000; // the most networks that one request reads
  *   grant?: Api.Grant}} Position a network, or the block in which `grant` may create networks
  */
 
-/** Reads the networks around and inside some blocks. @param {Api.Network[]} blocks */
+/**
+ * Reads the networks that contain these blocks or lie inside them.
+ * @param {Api.Network[]} blocks
+ */
 async function readSurroundings(blocks) {
   const reads = [];
   for (const vrf of new Set(blocks.map((one) => one.vrf))) {
@@ -37,7 +41,10 @@ async function readSurroundings(blocks) {
 function inherit(positions) {
   positions.sort(({vrf, prefix: a}, {vrf: other, prefix: b}) => vrf.localeCompare(other) ||
     a.family - b.family || Number(a.value - b.value) || a.length - b.length);
-  /** The positions around the current one, innermost first. @type {Position[]} */
+  /**
+   * The positions that enclose the current position, innermost first.
+   * @type {Position[]}
+   */
   const around = [];
   for (const one of positions) {
     while (around[0] && (around[0].vrf !== one.vrf || !contains(around[0].prefix, one.prefix)))
@@ -50,7 +57,8 @@ function inherit(positions) {
 }
 
 /**
- * Returns the grants that cover a position with the label, by the rules of the server.
+ * Returns the grants that cover at least one network or block of this site or tenant. It follows
+ * the same rules as the server.
  * @param {Api.Grant[]} grants
  * @param {'site' | 'tenant'} kind
  * @param {string} name
@@ -75,7 +83,7 @@ async function covering(grants, kind, name, blocks, vrfs) {
 }
 
 /**
- * Returns null unless the user is an admin.
+ * Returns the card, or null if the user is not an admin.
  * @param {'site' | 'tenant'} kind
  * @param {string} name
  * @param {Api.Network[]} blocks the outermost networks that have the label
@@ -86,7 +94,8 @@ export async function grantsCard(kind, name, blocks, hasAll) {
   const all = missingRole('admin') ? undefined : (await unlessRefused(read('grants')))?.data;
   if (!all) return null;
   const writing = all.filter(({role}) => role !== 'viewer');
-  // A grant for the complete label, or for everything, applies even before there is a network.
+  // Find the grants whose effect depends on the networks. The other grants cover the whole site or
+  // tenant, or everything, so they apply even if there is no network yet.
   const open = writing.filter((grant) => grant.within ||
     grant[kind === 'site' ? 'tenant' : 'site'] ||
     (grant[kind] ? grant[kind] !== name : grant.vrfs.length > 0));

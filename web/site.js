@@ -1,5 +1,5 @@
-// The page of a site: its address space, networks, VLANs, details, grants and recent changes.
-// A tenant, a role, a VLAN group and a tag have the same page, with the parts that apply to them.
+// The page of a site, with its address space, networks, VLANs, details, grants and recent changes.
+// Tenants, roles, VLAN groups and tags use the same page, with only the parts that apply to them.
 import {contains, shortNumber} from './addresses.js';
 import {read, screenOf} from './api.js';
 import {fill, make} from './elements.js';
@@ -14,10 +14,11 @@ const [{cardLink, countTag, figures, filterTerm, numberText, quiet, redraw, tabl
   {showChanges, refreshTimes}, labels] =
   await Promise.all([screenOf('cards'), screenOf('changes'), screenOf('labels')]);
 
-const networksMax = 500; // This many are read. The Networks page lists all of them.
+// The maximum number of networks that this page reads. The Networks page lists all of them.
+const networksMax = 500;
 const rowsMax = 100;
 const changesMax = 5;
-const blocksMax = 4; // outermost networks that can be chosen for the map
+const blocksMax = 4; // the maximum number of outermost networks that are offered for the map
 
 /**
  * @typedef {Api.Label['kind']} Kind
@@ -45,7 +46,7 @@ async function readData(kind, name) {
       (x && y ? x.family - y.family || Number(x.value - y.value) || x.length - y.length : 0);
   };
   list.sort(order);
-  // The VLAN of a network need not have the label itself.
+  // Read the networks' VLANs separately, because such a VLAN need not have this label.
   const vid = [...new Set(list.slice(0, rowsMax).flatMap(({metadata}) => metadata?.vlan ?? []))];
   return {byNetwork: vid.length > 0 ? await readVlans({vid}) : new Map(),
     label: alike?.find((one) => one.name === name), alike: alike ?? [],
@@ -53,7 +54,10 @@ async function readData(kind, name) {
     totals: totals?.data[0]};
 }
 
-/** Returns the networks that no other one contains. @param {Api.Network[]} networks sorted */
+/**
+ * Returns the networks that are not inside another network of the list.
+ * @param {Api.Network[]} networks sorted
+ */
 function outermost(networks) {
   /** @type {Api.Network[]} */
   const found = [];
@@ -101,7 +105,10 @@ const detailsCard = ({description, metadata = {}}) => card('Details', [],
 
 /** @param {Kind} kind @param {string} name @param {Data} data @param {Context} context */
 function headerOf(kind, name, {label}, {place: {vrf}, actions: {changed}}) {
-  /** Opens the label that a form returns, which may have another name now. */
+  /**
+   * Wraps a form action, so that the label's page is opened afterwards. The label may have been
+   * renamed.
+   */
   const thenOpen = (/** @type {(label: Api.Label) => Promise<Api.Label | null>} */ act) =>
     async () => {
       const result = label && await act(label);
@@ -165,7 +172,7 @@ class LabelPage {
       this.space.querySelector('select')?.focus();
     }}, ...blocks.map(({id, cidr}) => make('option', {value: id, selected: id === block.id},
       cidr)));
-    // The server's percentages have one decimal, and this one must agree with them.
+    // Round to one decimal, so that this percentage agrees with those from the server.
     const used =
       Math.round(1000 * Number(block.stats?.delegated_ips) / Number(block.stats?.total_ips)) / 10;
     fill(this.space, card('Address space', [networkLink(block),

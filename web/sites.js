@@ -11,7 +11,7 @@ const [{numberText, quiet, readAll, redraw, share, unlessRefused},
   {caseNotice, createLabel, kinds, nounOf, placeOf}] =
   await Promise.all([screenOf('cards'), screenOf('labels')]);
 
-// At most this many warnings are shown. The next one appears when one of them is resolved.
+// The maximum number of warnings that are shown. Further warnings appear as these are resolved.
 const noticesMax = 2;
 const totaledKinds = ['site', 'tenant', 'role'];
 
@@ -20,7 +20,10 @@ const totaledKinds = ['site', 'tenant', 'role'];
  * @typedef {Partial<Api.Label & Api.Totals> & {id: string, name: string}} Row
  */
 
-/** Returns the kind and the name in a URL. The name is empty for a list. */
+/**
+ * Returns the kind and the name of the label that a URL refers to. The name is empty if the URL
+ * shows a list.
+ */
 function labelAt(/** @type {import('./place.js').Place} */ {view, cidr}) {
   const [, kind = '', name = ''] = view === 'labels' ? /^([^/]*)\/?(.*)$/s.exec(cidr) ?? [] :
     ['', view.slice(0, -1), cidr];
@@ -78,7 +81,8 @@ class LabelList {
       rows.set(label.name, label);
       alike.set(label.name.toLowerCase(), [...alike.get(label.name.toLowerCase()) ?? [], label]);
     }
-    // A user who is limited to VRFs can have totals without labels.
+    // Add a row for each total that has no label. A user who is limited to certain VRFs may see
+    // totals but no labels.
     for (const one of rows.size > 0 || totals?.data[0]?.name ? totals?.data ?? [] : [])
       rows.set(one.name, {id: `name ${one.name}`, ...rows.get(one.name), ...one});
     this.rows = [...rows.values()].sort((a, b) =>
@@ -107,8 +111,10 @@ function headerOf(kind, actions) {
           `${text}s`)))];
 }
 
-/** The list does not update after each allocation, because computing its totals scans all
- * networks. */
+/**
+ * Returns whether address changes update this screen. They update the page of one label, but not a
+ * list, because computing the list's totals scans all networks.
+ */
 export const shows = () => labelAt(place()).name !== '';
 
 /** @param {HTMLElement} element @param {import('./screens.js').Context} context */

@@ -49,8 +49,10 @@ class SystemScreen {
     this.current = sections[0][0];
     /** The sections that have a problem. @type {Record<string, boolean>} */
     this.problems = {};
-    /** The scroll position after the last jump to a section. The page may be too short to scroll
-     * that section to the top. */
+    /**
+     * The scroll position after the last jump to a section. It is stored because the page may be
+     * too short to scroll that section to the top.
+     */
     this.jumpedTo = 0;
     fill(element, this.head, make('div', {class: 'split system'}, this.menu,
         make('div', {class: 'stack'}, ...Object.values(this.parts))));

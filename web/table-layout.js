@@ -1,13 +1,13 @@
-// Chooses the columns of a table and their widths. They depend on the window and on a sample of
-// the data that is the same for every filter, scroll position and open branch, and never on the
-// rows that are visible.
+// Chooses the columns of a table and their widths. The choice depends only on the window and on a
+// fixed sample of the data. Filtering, scrolling or expanding a branch therefore does not change
+// the columns.
 import {make, tagList} from './elements.js';
 import {siteLink, tenantLink, withLinks} from './widgets.js';
 
 const checkWidth = 40;
 const cellPadding = 16;
 const growingWidthMin = 110;
-// A growing column gets this width before further columns are added.
+// The width that a column with `grows` must get before further columns are added.
 const growingWidthWanted = 240;
 const automaticKeysMax = 30; // metadata keys that are considered for the default columns
 const measuredMax = 20; // distinct values that are measured for the width of a column
@@ -20,10 +20,13 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   isOptional?: boolean, isKept?: boolean, isDerived?: boolean, metadata?: string,
  *   isExact?: boolean, phone?: 'below' | 'end', phoneWidth?: number}} Column
  *   `value` is filtered and exported. `cell` and `order` replace it for display and for sorting.
- *   A standard column appears if it fits, an optional one if it is chosen, and any other if it fits
- *   and has a value in the sample. A kept column also appears beside chosen columns, unless the
- *   choice has `-KEY`. A derived column is not exported. `phone` keeps a column on narrow screens.
- *   A filter does not ignore the letter case of an exact column.
+ *   `isStandard`: the column appears if it fits.
+ *   `isOptional`: the column appears only if the user chooses it.
+ *   A column with neither flag appears if it fits and has a value in the sample.
+ *   `isKept`: the column is added to the user's choice, unless that choice contains `-KEY`.
+ *   `isDerived`: the column is not exported.
+ *   `isExact`: filters on the column are case-sensitive.
+ *   `phone`: the column also appears on narrow screens.
  * @typedef {{column: Column, width: number, isEmpty: boolean}} Measured
  * @typedef {import('./table.js').State} State
  */
@@ -61,7 +64,11 @@ export function widthOf(/** @type {string} */ text, isMono = false) {
   return ruler.measureText(text).width + (isMono ? 1 : 6);
 }
 
-/** The keys of the chosen columns, or null if the table chooses them. @param {State} state */
+/**
+ * Returns the keys of the columns that the user has chosen, or null if the table chooses them
+ * automatically.
+ * @param {State} state
+ */
 export const chosenKeys = ({columns}) =>
   (columns ? columns.split(',').map((key) => key.replaceAll('%2C', ',')) : null);
 
@@ -73,7 +80,10 @@ export class Layout {
     this.sample = null;
     /** @type {Measured[]} */
     this.measured = [];
-    /** What `measured` was computed from. @type {unknown[]} */
+    /**
+     * The inputs from which `measured` was computed.
+     * @type {unknown[]}
+     */
     this.inputs = [];
     /** @type {Column[]} */
     this.shown = [];
@@ -81,7 +91,10 @@ export class Layout {
     this.widths = JSON.parse(localStorage.getItem(`ipam-widths-${options.name}`) ?? '{}');
   }
 
-  /** The columns of the options, and one for each metadata key. @param {Iterable<string>} keys */
+  /**
+   * Returns the table's configured columns, plus one column for each metadata key.
+   * @param {Iterable<string>} keys
+   */
   columnsWith(keys) {
     const {columns} = this.options;
     const more = [...new Set(keys)].filter((name) => !columns.some((one) => one.metadata === name));
@@ -99,7 +112,8 @@ export class Layout {
     const keys = new Set(sample.flatMap((object) => Object.keys(object.metadata ?? {})));
     const named = [...chosenKeys(state) ?? [], state.sort].map((key) => key.replace(/^-/, ''))
         .filter((key) => key && !this.options.columns.some((one) => one.key === key));
-    // A VLAN's name is shown with its VID. The copy that an import leaves can be out of date.
+    // Hide the VLAN name that an import has copied into the metadata. The copy can be out of date,
+    // and the VLAN column shows the current name.
     keys.delete('vlan_name');
     keys.delete('vlan name');
     const columns = this.columnsWith([...[...keys].slice(0, automaticKeysMax),
@@ -120,13 +134,16 @@ export class Layout {
     });
   }
 
-  /** The width that a column keeps in a window that is too narrow. @param {Measured} one */
+  /**
+   * Returns the minimum width of a column, which applies if the window is too narrow.
+   * @param {Measured} one
+   */
   leastOf = ({column, width}) => this.widths[column.key] ??
     (column.grows ? Math.min(width, growingWidthMin) : width);
 
   /**
-   * Returns the default columns that fit. Standard columns may squeeze a growing column, and the
-   * others may not.
+   * Returns the default columns that fit into `room`. A column with `grows` may shrink to its
+   * minimum to make room for standard columns, but not for other columns.
    * @param {string} sorted the key of the sort column
    * @param {number} room
    */
@@ -151,8 +168,8 @@ export class Layout {
   }
 
   /**
-   * Chooses the columns, and returns their CSS grid tracks, the width that they need, and the width
-   * of the first one.
+   * Chooses the columns. Returns their CSS grid tracks, their total width, and the width of the
+   * first column.
    * @param {State} state
    * @param {'desktop' | 'phone' | 'side' | 'paper'} medium
    * @param {number} room

@@ -5,9 +5,10 @@ import {counted, fill, make, say} from './elements.js';
 import {fieldsOf, find, objectsMax} from './filter.js';
 import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
 
-// the most rows of an export, which is built in the browser's memory
+// The maximum number of rows in an export. It is limited because the export is built in the
+// browser's memory.
 export const exportedMax = 100_000;
-const workbookBytesMax = 8 << 20; // the size of the CSV text that POST /export/xlsx accepts
+const workbookBytesMax = 8 << 20; // the maximum size of the CSV text for POST /export/xlsx
 const columnWidthMin = 40;
 
 /**
@@ -92,14 +93,17 @@ export async function toggleMenu(table, button, menu) {
   return undefined;
 }
 
-/** Forgets the columns that were chosen for single networks. @param {string} name of the table */
+/**
+ * Deletes the column choices that were saved for individual networks.
+ * @param {string} name of the table
+ */
 function forgetColumns(name) {
   for (const key of Object.keys(localStorage))
     if (key.startsWith(`ipam-columns-${name} `)) localStorage.removeItem(key);
 }
 
 /**
- * Follows the pointer while it drags the edge of a column.
+ * Resizes a column while the user drags its edge.
  * @param {Table} table
  * @param {string} key
  * @param {PointerEvent} start
@@ -116,7 +120,7 @@ export function resize(table, key, start) {
   }, {signal: dragging.signal});
 }
 
-/** Selects every object that the table counts, even if its row is not loaded. */
+/** Selects all objects that match the table's filter, even if their rows are not loaded. */
 export async function selectAll(/** @type {Table} */ table) {
   const {objects, warning} = table.found ?? await find(table, () => false);
   table.select(objects);
@@ -208,13 +212,16 @@ function drawBulk(table, text, need) {
       make('button', {class: 'plain', onclick: () => table.select([])}, 'Clear'));
 }
 
-/** An apostrophe stops a spreadsheet from running a value as a formula. An import removes it. */
+/**
+ * Escapes a value for CSV. A value that looks like a formula gets a leading apostrophe, so that a
+ * spreadsheet does not run it. An import removes the apostrophe.
+ */
 function csvField(/** @type {string} */ value) {
   const text = /^'*[=+\-@\t\r]/.test(value) ? `'${value}` : value;
   return /[",;\t\r\n]|^ | $/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-// An import reads these columns as fields or ignores them, and it reads any other column as a
+// The column names that an import reads as fields or ignores. An import reads any other column as a
 // metadata key. src/transfer/tables/table_dialects.cpp has the same names.
 const plainFields = ['hostname', 'name', 'start', 'end', 'vid', 'group', 'description', 'reason',
   'owner', 'status', 'gateway', 'strategy', 'pool', 'quarantine_seconds', 'threshold_percent',
@@ -227,7 +234,10 @@ const knownNames = new Set([...plainFields, 'ipam_type', 'vrf', 'cidr', 'ip', 't
 const tagsText = (tags = []) =>
   (tags.some((tag) => /[,;]|^[[\s]|\s$/.test(tag)) ? JSON.stringify(tags) : tags.join(', '));
 
-/** An empty cell means that a key is missing, so keys with empty values are written as JSON. */
+/**
+ * Returns the metadata keys that have empty values, as JSON. They cannot use normal columns,
+ * because an empty cell means that the key is missing.
+ */
 function emptyMetadata(/** @type {Stored} */ {metadata = {}}) {
   const entries = Object.entries(metadata).filter(([, value]) => value === '');
   return entries.length > 0 ? JSON.stringify(Object.fromEntries(entries)) : '';
@@ -240,7 +250,7 @@ function typeOf({id, implicit}) {
 }
 
 /**
- * Returns the stored fields that an import needs, by the names of their columns.
+ * Returns a getter for each stored field that an import needs, by column name.
  * @param {Table} table
  * @returns {Record<string, (object: Stored) => unknown>}
  */
@@ -284,7 +294,7 @@ function exportedColumns(table, objects) {
     const isTaken = name !== undefined && (knownNames.has(name) || /^metadata\.|^\W/.test(name));
     const key = isTaken ? `metadata.${name}` : name ?? column.key;
     const stored = name === undefined ? fields[key] : undefined;
-    // A host that was only observed has no stored name, so it keeps the one that is shown.
+    // For a host that was only observed, export the displayed name, because it has no stored name.
     const value = (/** @type {Stored} */ one) =>
       (stored && (one.id || key !== 'name') ? stored(one) : column.value(one));
     const exported = {key, label: '', value};

@@ -125,7 +125,7 @@ export class Table {
   }
 
   // ---- state ----
-  /** The browser remembers the chosen columns of each network separately. */
+  /** The localStorage key of the chosen columns. Each network has its own key. */
   get columnsKey() {
     const {vrf, cidr} = this.options.place?.() ?? {};
     return `ipam-columns-${this.options.name}${cidr ? ` ${vrf} ${cidr}` : ''}`;
@@ -137,13 +137,17 @@ export class Table {
     const {name} = this.options;
     const now = place();
     const part = (/** @type {string} */ key) => now[`${name}.${key}`] ?? '';
-    // The narrow tree has no headings, so the user could not turn a sort order off there.
+    // Ignore the sort order in the narrow tree, because it has no headings with which the user
+    // could turn sorting off.
     return {filter: part('filter'), sort: this.isCompact && !part('filter') ? '' : part('sort'),
       free: part('free'), columns: part('columns') || (localStorage.getItem(this.columnsKey) ??
         localStorage.getItem(`ipam-columns-${name}`) ?? '')};
   }
 
-  /** @param {Partial<State>} change @param {boolean} isReplaced whether Back skips this step */
+  /**
+   * @param {Partial<State>} change
+   * @param {boolean} isReplaced whether to replace the current browser history entry
+   */
   setState(change, isReplaced = false) {
     const {name} = this.options;
     if (change.columns !== undefined) localStorage.setItem(this.columnsKey, change.columns);
@@ -237,7 +241,7 @@ export class Table {
 
   keyOf = (/** @type {any} */ object) => this.options.keyOf?.(object) ?? object.id;
 
-  /** Builds the rows from the data that was read. The visible rows stay where they are. */
+  /** Rebuilds the rows from the loaded data, and keeps the visible rows at their position. */
   update() {
     const {browse, noun, otherNoun, total} = this.options;
     const first = Math.floor(this.grid.scrollTop / this.rowHeight);
@@ -273,7 +277,7 @@ export class Table {
     this.arrange();
   }
 
-  /** A preset is a button that turns a filter on and off. */
+  /** Draws the presets, which are buttons that turn a predefined filter on and off. */
   drawPresets() {
     const presets = Object.entries(this.options.presets ?? {});
     if (presets.length !== this.presets.children.length) {
@@ -353,7 +357,7 @@ export class Table {
         first + Math.ceil(this.grid.clientHeight / this.rowHeight) + 2)];
   }
 
-  /** Makes all elements again, because the objects of the rows have changed. */
+  /** Recreates the elements of all visible rows. Call it after the rows' objects have changed. */
   draw() {
     this.drawn.rows = [];
     this.scroll();
@@ -387,8 +391,8 @@ export class Table {
       make('span', {class: kind, role: 'gridcell'}, ...parts);
     const fold = isTree && make('span', {class: 'fold'},
         row.fold && icon(row.isOpen ? 'down' : 'right'));
-    // Setting the custom property on the whole row would make the browser compute a separate style
-    // for each of its cells.
+    // Set `--depth` only on the element that needs it. On the whole row, it would make the browser
+    // compute a separate style for each cell.
     const style = depth > 0 && {'--depth': String(depth)};
     const cells = !object ? [cell('note',
         make('span', {class: row.head ? 'first headed' : 'first', style}, fold,
@@ -404,7 +408,8 @@ export class Table {
         i === 0 && fold, column.cell?.(object) ?? text);
         if (i === 0 && style) one.style.setProperty('--depth', String(depth));
         if (text.length > 12) one.title = text;
-        // The table is one tab stop. Enter opens the object, whose page has the same links.
+        // Take links out of the tab order, so that the table is a single tab stop. Enter opens the
+        // object's page, which has the same links.
         for (const link of one.getElementsByTagName('a')) link.tabIndex = -1;
         return one;
       })];
@@ -437,7 +442,10 @@ export class Table {
     if (size > 0) void screenOf('table-tools').then((tools) => tools.showBulk(this));
   }
 
-  /** Highlights a row, and scrolls to it unless it was highlighted before. @param {string} key */
+  /**
+   * Highlights a row. It also scrolls to the row, unless the row was already highlighted.
+   * @param {string} key
+   */
   choose(key) {
     const at = key === this.chosen ? -1 : this.rows.findIndex((row) => row.key === key);
     this.chosen = key;

@@ -10,7 +10,8 @@ const path = 'whoami/tokens';
 // A live update can draw the screen again while a dialog is open, so this element is reused.
 const list = make('div', {class: 'personal-tokens'});
 
-// The request has no idempotency key, because a replayed response could not contain the secret.
+// Opens the dialog that creates a personal token. The request has no idempotency key, because a
+// replayed response could not contain the secret.
 const askForToken = () => ask('New personal token', 'Create', [
   {name: 'name', label: 'Name', required: true},
   {name: 'days', label: 'Days until expiry', type: 'number',

@@ -9,12 +9,14 @@ import {Table} from './table.js';
 export {isNearlyFull, usageBar, usedText} from './network-columns.js';
 
 const pageSize = 200;
-// The most networks of one level that stay loaded. Beyond that, the first ones are dropped.
+// The maximum number of networks of one level in memory. If more are loaded, the first ones are
+// dropped.
 const networksMax = 2000;
-const touchedMax = 50; // networks whose utilization is read in one request
+const touchedMax = 50; // the maximum number of networks whose utilization is read in one request
 // A VRF with up to this many networks is read in one request instead of level by level.
 const smallMax = 1000;
-const openedMax = 8; // top-level networks of a larger VRF that are opened automatically
+// The maximum number of top-level networks that are expanded automatically in a larger VRF.
+const openedMax = 8;
 const treeInset = 62; // pixels for the arrow and for three levels of indentation
 
 // Free space between top-level networks is shown only within these ranges.
@@ -79,8 +81,8 @@ class Level {
   }
 
   /**
-   * Fills this level and all expanded levels without a request.
-   * @param {Map<string, Api.Network[]>} children by the ID of their parent, or by ''
+   * Fills this level and all expanded levels from networks that were already read.
+   * @param {Map<string, Api.Network[]>} children by parent ID, with '' for the top level
    */
   take(children) {
     [this.from, this.networks, this.next] = ['', children.get(this.network?.id ?? '') ?? [], null];
@@ -91,7 +93,10 @@ class Level {
     }
   }
 
-  /** The ranges between two neighboring networks. @param {number} at the index of the second */
+  /**
+   * Returns the free ranges between the network at index `at` and the network before it.
+   * @param {number} at the index of the second
+   */
   gapsBefore(at) {
     if (isPast() || (at === 0 && this.from) || (at === this.networks.length && this.next))
       return [];
@@ -119,7 +124,7 @@ export class NetworkTable {
     this.path = [];
     /** @type {number | undefined} */
     this.total = undefined;
-    /** Whether the first level is still to be opened when the full table is shown. */
+    /** True until the top-level networks have been expanded automatically in the full table. */
     this.opensFirstLevel = isTree;
     /** @type {Promise<Api.Network[]> | null} */
     this.sample = null;
@@ -139,7 +144,7 @@ export class NetworkTable {
       browse: {rows: () => this.rows(this.root, 0), load: () => this.load()}});
   }
 
-  /** Reads the networks that decide the columns, and the names of the VLANs. */
+  /** Reads the sample of networks that determines the columns, and reads the names of the VLANs. */
   async readSample() {
     const {vrf, network, networks, from} = this.root;
     try {
@@ -148,7 +153,8 @@ export class NetworkTable {
         (await (network ? read(`networks/${network.id}/children`, {limit: pageSize}) :
           read('networks', {vrf, limit: smallMax}))).data;
       if (sample.some(({metadata}) => metadata?.vlan)) this.vlans = await readVlans();
-      // The oldest networks of a large VRF may include no IPv6 network, whose CIDR is longer.
+      // Add the last top-level network, which is IPv6 if there is any. IPv6 CIDRs need a wider
+      // column, and the sample of the oldest networks may have none.
       return network ? sample : [...sample, ...networks.slice(-1)];
     } catch (error) {
       this.sample = null;
@@ -169,7 +175,8 @@ export class NetworkTable {
   }
 
   /**
-   * A network with more than a page of subnets stays closed, because they would bury the rest.
+   * Expands the top-level networks. A network with more than one page of subnets stays collapsed,
+   * because its subnets would push the other networks out of view.
    * @param {Map<string, Api.Network[]> | null} children all networks, if they have been read
    */
   async openFirstLevel(children) {
@@ -185,8 +192,10 @@ export class NetworkTable {
     }));
   }
 
-  /** Describes the list for filtering and sorting. If it is too long to be read completely,
-   * `fullest` adds the fullest networks. */
+  /**
+   * Returns the request that the table uses for filtering and sorting. If the list is too long to
+   * be read completely, the table calls `fullest` to include the fullest networks.
+   */
   list() {
     const {vrf, network} = this.root;
     const hostsOnly = /\bholds=hosts\b/i.test(this.table.state.filter) ? 'true' : '';
@@ -262,7 +271,7 @@ export class NetworkTable {
     if (this.path === path) this.table.choose(id);
   }
 
-  /** Loads all levels of the path at once. */
+  /** Loads the levels of all networks in `path` in parallel. */
   expand() {
     const reads = [];
     let level = this.root;

@@ -6,7 +6,7 @@ const [{ask}, {bodyOf, halves, invalid, labelField, more, patchOf, readOptional,
   textField, withMetadata}] = await Promise.all([screenOf('dialogs'), screenOf('fields')]);
 
 export const vidMax = 4094;
-const rangesMax = 6; // A text names at most this many ranges.
+const rangesMax = 6; // the maximum number of VID ranges that a message lists
 
 /** @typedef {import('./dialogs.js').Values} Values */
 
@@ -19,7 +19,8 @@ export const rangesText = (ranges) => ranges.slice(0, rangesMax).map(({first, la
   (ranges.length > rangesMax ? ', …' : '');
 
 /**
- * VLAN 1 is the default VLAN of most switches, so it is never proposed.
+ * Returns the ranges without VID 1. It is never proposed, because it is the default VLAN of most
+ * switches.
  * @param {Api.VidRange[]} ranges
  */
 export const proposable = (ranges) => ranges.filter(({last}) => last > 1).map(

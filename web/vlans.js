@@ -11,7 +11,7 @@ const [{filterTerm, numberText, quiet, readAll, redraw, unlessRefused},
   {deleteVlan, editVlan, makeVlans, proposable, rangesText, titleOf, vidMax}] =
   await Promise.all([screenOf('cards'), screenOf('vlan-forms')]);
 
-const unfilteredMax = 12; // groups that are listed without a filter above them
+const unfilteredMax = 12; // With more groups than this, a filter box appears above the list.
 
 /** Draws the used VIDs of a group on a scale from 1 to 4094. @param {Api.VlanGroup} group */
 const strip = ({used, free}) => make('span', {class: 'vids', 'aria-hidden': 'true'},
@@ -39,7 +39,7 @@ const columns = [
     value: (vlan) => networksOf(vlan).map(({cidr}) => cidr).join(' '), cell: networkLinks},
   {key: 'description', label: 'Description', value: (vlan) => vlan.description, grows: true,
     isStandard: true},
-  // The group is usually the site.
+  // The Site column is optional, because the group is usually the same as the site.
   {...metadataColumn('site'), isOptional: true},
   {key: 'status', label: 'Status', value: (vlan) => vlan.status, isOptional: true}, tagsColumn];
 
@@ -79,7 +79,10 @@ class VlanScreen {
     await this.changed();
   }
 
-  /** The chosen group is the one that the table's filter names, so it is a part of the URL. */
+  /**
+   * Draws the list of groups. The selected group is derived from the table's filter, so it is
+   * stored in the URL.
+   */
   drawGroups() {
     const filter = ` ${place()['vlans.filter'] ?? ''} `;
     const termOf = (/** @type {Api.VlanGroup} */ {group}) => filterTerm('group', group);

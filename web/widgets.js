@@ -29,7 +29,7 @@ export const iconButton = (name, label, onclick, className = 'plain') => make('b
     {type: 'button', class: `${className} icon`, 'aria-label': label, title: label, onclick},
     icon(name));
 
-/** @param {Actions | (() => Actions)} actions A function is called each time the menu opens. */
+/** @param {Actions | (() => Actions)} actions a list, or a function called on each opening */
 export function menuButton(actions, label = 'More actions', className = 'do') {
   // The browser closes an open menu before the click arrives, and that click must not reopen it.
   let wasOpen = false;
@@ -42,7 +42,7 @@ export function menuButton(actions, label = 'More actions', className = 'do') {
 }
 
 /**
- * The title of a page, with one primary button, at most two others and a menu.
+ * Returns a page header with a title, one primary button, at most two other buttons and a menu.
  * @param {{title: string, isMono?: boolean, note?: Child, parent?: {text: string, href: string},
  *   back?: string, primary?: Action | false | null, others?: Actions, menu?: Actions}} options
  *   On a phone, `back` is the target of the back arrow, and `others` move into the menu.
@@ -87,12 +87,18 @@ export const earlierTimeAction = {text: 'View an earlier time', icon: 'clock', a
 const withValues = (/** @type {Entries} */ entries) =>
   entries.flatMap((entry) => (entry && entry[1] ? [entry] : []));
 
-/** One row of labelled values. @param {Entries} entries */
+/**
+ * Returns one row of labeled values.
+ * @param {Entries} entries
+ */
 export const facts = (entries) => make('dl', {class: 'facts'}, ...withValues(entries).map(
     ([label, value, name]) =>
       make('div', {class: name}, make('dt', {}, label), make('dd', {}, value))));
 
-/** Labels and values in two columns. @param {Entries} entries */
+/**
+ * Returns a list with labels and values in two columns.
+ * @param {Entries} entries
+ */
 export const pairs = (entries) => make('dl', {class: 'pairs'}, ...withValues(entries).flatMap(
     ([label, value, name]) => [make('dt', {}, label), make('dd', {class: name}, value)]));
 
@@ -104,7 +110,8 @@ export const card = (title, tail, ...body) => make('section', {class: 'card', 'a
 const toneIcons = {good: 'ok', warn: 'warn', bad: 'alert', odd: 'differs', quiet: 'clock'};
 
 /**
- * A state with a symbol and a word. A good state has only a colored symbol, so problems stand out.
+ * Returns a badge with a symbol and a word. For a good state, only the symbol is colored, so that
+ * problems stand out.
  * @param {'good' | 'warn' | 'bad' | 'odd' | 'quiet'} tone
  * @param {string} text
  */
@@ -125,7 +132,9 @@ export const vlanLink = (id, text) => linkInto('vlans', id, text);
 export const networkLink = ({cidr, vrf = place().vrf}) =>
   make('a', {class: 'mono', href: linkTo({vrf, view: 'net', cidr})}, cidr);
 
-/** Leads to the address in its network, which is looked up after the click. */
+/**
+ * Returns a link that opens an address. The address's network is looked up only after the click.
+ */
 export const addressLink = (/** @type {string} */ ip, vrf = place().vrf) =>
   make('a', {class: 'mono', href: linkTo({vrf, view: 'find', cidr: ip})}, ip);
 
