@@ -1,10 +1,9 @@
-// Collects the networks, routers, pools and hosts from the configuration of a DHCP server or a
-// router, in any order. At the end of the file, it converts them to import rows. It merges
-// duplicate networks and addresses, chooses the gateways, and keeps pools from overlapping.
-// inventory.cpp collects the items, and inventory_rows.cpp creates the rows. A format reader owns
-// the Inventory. This code does no I/O.
-//
-// Its messages never quote the file, which may contain secrets.
+// An Inventory collects the networks, routers, pools and hosts that a reader finds in the
+// configuration of a DHCP server or a router. The reader can add them in any order. After the input
+// has been read, the Inventory converts them to import rows. It merges duplicate networks and
+// addresses, chooses the gateways, and keeps pools from overlapping. inventory.cpp collects the
+// items, and inventory_rows.cpp creates the rows. A format reader owns the Inventory. This code
+// does no I/O.  Warnings and errors never quote the input, which may contain secrets.
 #pragma once
 
 #include <cstdint>

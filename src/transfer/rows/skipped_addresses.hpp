@@ -53,7 +53,8 @@ class SkippedAddresses {
   // Finds the addresses, ranges and prefixes in the text.
   void add_text(const Place& place, std::string_view text, bool is_dropped);
 
-  // Returns at most `count_max` warnings, and one more if there are further addresses.
+  // Returns up to `count_max` warnings that list skipped addresses. If some addresses were not
+  // listed, a summary warning follows them.
   std::vector<Warning> warnings(std::size_t count_max) const;
 
  private:

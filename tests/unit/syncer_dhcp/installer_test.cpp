@@ -1,5 +1,6 @@
-// Tests replacing a DHCP server's file in a temporary folder. A shell command simulates the
-// server, and appends the file to a log at each reload.
+// These tests check how Installer replaces the generated hosts file of a DHCP server. They run in a
+// temporary folder. The reload command is a shell command that appends the contents of that file to
+// a log.
 #include "syncer/dhcp/installer.hpp"
 
 #include <doctest/doctest.h>
