@@ -3,7 +3,7 @@
 // has been read, the Inventory converts them to import rows. It merges duplicate networks and
 // addresses, chooses the gateways, and keeps pools from overlapping. inventory.cpp collects the
 // items, and inventory_rows.cpp creates the rows. A format reader owns the Inventory. This code
-// does no I/O.  Warnings and errors never quote the input, which may contain secrets.
+// does no I/O. Warnings and errors never quote the input, which may contain secrets.
 #pragma once
 
 #include <cstdint>
