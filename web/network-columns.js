@@ -42,8 +42,9 @@ export function usageBar(stats, isFull = false) {
   const delegated = Number(stats.delegated_ips);
   const part = (/** @type {number} */ count) =>
     make('i', {style: {width: `${total ? (100 * count) / total : 0}%`}});
-  return make('span', {class: isFull ? 'use full' : 'use'}, part(Number(stats.allocated_ips)),
-      part(delegated), part(Number(stats.reserved_ips) - delegated));
+  const counts = [Number(stats.allocated_ips), delegated, Number(stats.reserved_ips) - delegated];
+  return make('span', {class: isFull ? 'use full' : 'use'},
+      ...counts.slice(0, counts.findLastIndex(Boolean) + 1).map(part));
 }
 
 /** @param {Api.Stats} stats */
@@ -108,13 +109,14 @@ export const networkColumns = (table, inset) => [
     extraWidth: inset, cell: (one) => (table.isCompact() ? one.cidr : networkLink(one))},
   {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
     isStandard: true, widthMin: 150, phone: 'below', cell: ({description, metadata}) =>
-      description || make('span', {class: 'quiet'}, metadata?.role)},
+      description || (metadata?.role && make('span', {class: 'quiet'}, metadata.role))},
   {...metadataColumn('site'), isStandard: true, widthMin: 70},
   {...metadataColumn('vlan'), isStandard: true, width: 130,
     cell: (one) => vlanOf(one, table.vlanOf(one.id))},
   {...metadataColumn('tenant'), isStandard: true, widthMin: 70},
   {key: 'used', label: 'Usage', value: (one) => one.stats?.used_percent, isNumber: true,
-    isBar: true, width: 128, isStandard: true, phone: 'end', cell: (one) => usageOf(one) ?? ''},
+    isBar: true, width: 128, isStandard: true, phone: 'end',
+    cell: (one) => ((!table.isCompact() || isNearlyFull(one)) && usageOf(one)) || ''},
   {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
     width: 80, isStandard: true, order: (one) => one.stats && Number(one.stats.available_ips),
     cell: (one) => one.stats && freeText(one)},
