@@ -9,7 +9,7 @@ import {countStates, nameOfState} from './map.js';
 import {prefixOfNetwork} from './network-columns.js';
 import {go} from './place.js';
 import {widthOf} from './table-layout.js';
-import {Table, metadataColumn, tagsColumn} from './table.js';
+import {Table, metadataColumn, phone, tagsColumn} from './table.js';
 import {networkLink} from './widgets.js';
 
 // The number of allocations on one page. A whole /24 fits on one page, so that it can be printed.
@@ -429,7 +429,7 @@ export class AddressList {
         offer(formatAddress({family, value: first + BigInt(offset)})),
       text: (reserved || (known ? countStates(known) :
         `${shortNumber(last - first + 1n)} ${isMixed ? 'not allocated' : 'free'}`)) +
-        (end ? `, up to ${end}` : '')});
+        (end && !phone.matches ? `, up to ${end}` : '')});
   }
 
   /** @param {4 | 6} family @param {bigint} first @param {bigint} last */

@@ -117,8 +117,8 @@ function summary(/** @type {Item} */ item, isBrief = false) {
     phrases.push(`made ${counted(sumOf(actions.slice(phrasesMax)), 'other change')}`);
   const text = [...(isNamed ? [''] : []), ...phrases].join(', ').replace(/, (?!.*, )/, ' and ');
   if (isNamed) return [...sentence(item, isBrief), text];
-  const hasExample = actions.length === 1 && actions[0].name === item.action && item.name &&
-    /^(net|alloc)-/.test(item.resource);
+  const hasExample = !isBrief && actions.length === 1 && actions[0].name === item.action &&
+    item.name && /^(net|alloc)-/.test(item.resource);
   return [isUndo ? `Undid a change, which ${text}` : text[0].toUpperCase() + text.slice(1),
     ...(hasExample ? [', including ', objectLink(item)] : [])];
 }
@@ -199,7 +199,8 @@ async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revisi
   return objects.toSorted((a, b) => Number(!entryOf(a.id)) - Number(!entryOf(b.id))).map(
       ({action, kind, name, id}) => {
     const changes = action === 'reverted' ? entryOf(id)?.changes ?? [] : [];
-    return [`${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`,
+    return [changes.length > 0 ? name :
+      `${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`,
       ...differences({action,
         changes: changes.map((one) => ({...one, old: one.new, new: one.old}))})];
   });

@@ -72,8 +72,8 @@ export function announce(text, revision, button = 'Undo') {
     announce(`The change was ${result}. ${answer.warning}`.trim(), answer.revision, next);
     await reload();
   };
-  say(text, revision && make('button', {class: 'undo', onclick: undo, 'data-writes': 'allocator',
-    title: button === 'Undo' && 'Shortcut: Ctrl+Z'}, button));
+  say(make('span', {}, ...unbroken(text)), revision && make('button', {class: 'undo', onclick: undo,
+    'data-writes': 'allocator', title: button === 'Undo' && 'Shortcut: Ctrl+Z'}, button));
 }
 
 document.addEventListener('keydown', ({key, ctrlKey, metaKey, shiftKey, target}) => {

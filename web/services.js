@@ -102,7 +102,8 @@ function nodesTable({members, node_id: self, leader_id: leader}) {
     const {node_id: id, connection_error: error, lag, last_heard_ms: heard} = member;
     return [make('span', {}, String(id), id === self && quiet(' (this node)')), member.addr,
       member.voter ? member.role : `${member.role} (catching up)`,
-      error ? make('span', {}, stateBadge('bad', 'Down'), quiet(` ${error}`)) :
+      error ? make('span', {}, stateBadge('bad', 'Down'),
+          make('span', {class: 'quiet desktop'}, ` ${error}`)) :
         stateOfNode(member),
       ...(isLeader ? [lag === null ? '' : numberText(lag), heard === null || id === self ? '' :
         `${heard} ms ago`] :

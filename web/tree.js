@@ -4,7 +4,7 @@ import {blocksOf, contains, formatAddress, formatPrefix, lastOf, parsePrefix, sh
   subnetUnitOf} from './addresses.js';
 import {canWrite, isPast, read, readNext} from './api.js';
 import {networkColumns, prefixOfNetwork, readVlans} from './network-columns.js';
-import {Table} from './table.js';
+import {Table, phone} from './table.js';
 
 export {isNearlyFull, usageBar, usedText} from './network-columns.js';
 
@@ -340,8 +340,8 @@ export class NetworkTable {
       formatAddress({...start, value: last});
     return {key: `gap ${depth} ${first}`, kind: 'gap', depth, open, head: formatAddress(start),
       text: `${hasHosts ? 'No subnet' : 'Free'}, ${shortNumber(size / unit)} ` +
-        (unit > 1n ? '/64' : 'address') +
-        (size > unit ? `${unit > 1n ? '' : 'e'}s, up to ${end}` : '')};
+        (unit > 1n ? '/64s' : size > 1n ? 'addresses' : 'address') +
+        (size > unit && !phone.matches ? `, up to ${end}` : '')};
   }
 }
 
