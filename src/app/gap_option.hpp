@@ -19,16 +19,16 @@ namespace server {
 
 inline cli::OptionSpec gap_option() {
   return {"gap", 0, "N",
-          fmt::format("number of ids and revisions to skip, so that those of lost writes are not "
-                      "reused (default {})",
+          fmt::format("how far to advance the counters for ids and revision numbers, so that "
+                      "numbers issued by lost writes are not issued again (default {})",
                       ipam::gap_default)};
 }
 
 inline cli::OptionSpec grace_option() {
   return {"grace", 0, "SECONDS",
-          fmt::format("extend existing leases and quarantines so that none expires within this "
-                      "time from now, which lets clients renew their leases; 0 extends nothing "
-                      "(default {}h)",
+          fmt::format("grace period that gives clients time to renew their leases: no existing "
+                      "lease or address quarantine expires during this period; 0 disables the "
+                      "grace period (default {}h)",
                       ipam::grace_seconds_default / 3600)};
 }
 

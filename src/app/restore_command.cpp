@@ -231,13 +231,13 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
 
 cli::CommandSpec restore_spec() {
   return {"restore",
-          "Create a data directory from a backup, for a standalone server or, with --raft-addr, "
-          "for the first node of a new cluster.",
+          "Create a standalone server's data directory from a backup. With --raft-addr, create the "
+          "data directory for the first node of a new cluster instead.",
           {{"FILE", "backup to restore: a file, a pipe, - for standard input, or the state.db of a "
                     "stopped node"}},
           {{"data-dir", 0, "DIR",
-            "data directory to create (default ipam-data). With --raft-addr, the default is "
-            "ipam-cluster-data"},
+            "data directory to create (default: ipam-data for a standalone server, "
+            "ipam-cluster-data for a cluster node)"},
            {"raft-addr", 0, "ADDR",
             "restore as a cluster node that other nodes reach at this host:port"},
            {"node-id", 0, "N", "with --raft-addr: this node's id (default 1)"},

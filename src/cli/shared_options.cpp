@@ -30,7 +30,8 @@ constexpr std::string_view commands_with_network[] = {
 constexpr std::string_view groups_without_message[] = {"backup", "cluster", "demo",   "dhcp",
                                                        "dns",    "notify",  "service"};
 
-constexpr std::string_view cidr_vrf_help = "VRF of the network, if it is given by its CIDR";
+constexpr std::string_view cidr_vrf_help =
+    "VRF in which to look up the network when you give a CIDR instead of an id";
 
 bool is_list_command(const CommandSpec& spec) {
   return spec.words.ends_with("list") || std::ranges::count(other_lists, spec.words) > 0;
@@ -64,9 +65,11 @@ void add_shared_options(CommandSpec& spec) {
     add(message_option());
   if (!is_list_command(spec)) return;
   add({"sort", 0, "A,-B",
-       "sort by these columns, fields or metadata keys; put - before a name to sort in descending "
-       "order"});
-  add({"columns", 0, "A,B", "show these columns, fields or metadata keys"});
+       "columns to sort by, separated by commas, with the same names as for --columns; put a minus "
+       "sign before a name to sort in descending order"});
+  add({"columns", 0, "A,B",
+       "columns to show, separated by commas; each name can be a column title, a field of the JSON "
+       "output or a metadata key"});
 }
 
 CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arguments) {

@@ -9,7 +9,8 @@ namespace cli {
 
 OptionSpec message_option() {
   return {"message", 0, "TEXT",
-          "record this message in the history, such as a ticket number (at most 500 bytes)"};
+          "comment to store with this change in the history, such as a ticket number (at most 500 "
+          "bytes)"};
 }
 
 CommandResult check_message(const Arguments& arguments) {

@@ -133,12 +133,12 @@ cli::CommandSpec gc_spec() {
             .repeats = true},
            {.name = "min-age",
             .value_name = "SECONDS",
-            .help = "do not release an address within this time of its allocation, because its "
-                    "container may still be starting",
+            .help = "minimum age of an allocation, in seconds, before it can be released; this "
+                    "delay protects containers that are still starting",
             .fallback = std::string(min_age_default)},
            {"dry-run", 0, "",
-            "show which addresses would be released, and which would be allocated again to running "
-            "containers, without changing anything"},
+            "change nothing, and show which addresses would be released and which missing "
+            "allocations of running containers would be restored"},
            {"force", 0, "",
             "release a network's addresses even if the runtime's cache lists no container in that "
             "network"}},

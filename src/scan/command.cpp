@@ -218,8 +218,8 @@ cli::CommandSpec scan_spec() {
       {"resolve", 0, "",
        "look up each host's name in reverse DNS; the lookups stop after a total of 30 seconds"},
       {"dns-server", 0, "ADDRESS[:PORT]",
-       "name server for --resolve (default: the system's name servers; required unless you scan "
-       "the VRF named 'default')"}};
+       "with --resolve: name server for the reverse lookups (default: the system's name servers). "
+       "You must give a name server unless you scan the VRF named 'default'"}};
   for (cli::OptionSpec& option : cli::report_options()) options.push_back(std::move(option));
   return {"scan",
           "Probe networks with ARP or ping, and record the hosts that answer.",

@@ -307,14 +307,14 @@ std::vector<Command> adopt_commands() {
           "IP address of the discovered host. With --all, give the id (net-1) or CIDR of a network "
           "instead"}},
         {{"all", 'a', "",
-          "adopt every host that was seen in the network but has no allocation (the status "
-          "'unknown')"},
+          "create an allocation for every host that was seen in the network but has none yet "
+          "(status 'unknown')"},
          {"hostname", 'H', "NAME", "hostname to record instead of the observed one"},
          {"description", 'd', "TEXT", "description of the new allocations"},
          {"tags", 't', "A,B", "tags of the new allocations, separated by commas"},
          {"metadata", 0, "K=V,...", "metadata of the new allocations, such as dhcp.sync=off"},
          {"vrf", 0, "VRF", "VRF of the address or CIDR", {}, "default"},
-         {"dry-run", 0, "", "show what would be adopted, without changing anything"}},
+         {"dry-run", 0, "", "show which allocations would be created, without changing anything"}},
         {"ipam adopt 192.168.1.77 -H printer", "ipam adopt 192.168.1.0/24 --all --dry-run"}},
        check_adopt,
        adopt},

@@ -190,8 +190,8 @@ std::vector<Command> allocation_commands() {
          {"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
          {"vrf", 0, "VRF",
-          "VRF that contains the network. Without this option, --cidr looks only in the VRF named "
-          "'default'"},
+          "VRF that contains the network. Without this option, the network given with --cidr must "
+          "be in the VRF named 'default'"},
          where_option("allocate from the first network that has enough free addresses, among the "
                       "networks"),
          {"count", 'k', "N",
@@ -200,7 +200,8 @@ std::vector<Command> allocation_commands() {
          {"hostname", 'H', "NAME", "hostname to record for the address"},
          {"tags", 't', "A,B", "tags, separated by commas"},
          {"ttl", 'T', "SECONDS",
-          "release the allocation automatically after this time, such as 90, 15m, 2h or 30d"},
+          "release the allocation automatically after this time, in seconds or with a unit, such "
+          "as 90, 15m, 2h or 30d"},
          {"ip", 0, "IP", "allocate this specific address; with --count, the block starts at this "
                          "address"},
          {"force", 0, "",
@@ -210,11 +211,13 @@ std::vector<Command> allocation_commands() {
          {"range-end", 0, "IP", "highest address that may be allocated"},
          {"exclude", 0, "A,B", "skip these addresses, ranges (10.0.0.5-10.0.0.9) or CIDRs"},
          {"align", 0, "N",
-          "start at an address that is a multiple of N, which must be a power of two"},
-         {"scattered", 0, "", "allocate --count separate addresses, which need not be consecutive"},
+          "align the first allocated address to a multiple of N; N must be a power of two"},
+         {"scattered", 0, "",
+          "with --count: allocate separate addresses, which need not be consecutive, instead of "
+          "one block"},
          {"strategy", 0, "NAME",
           "how to choose a free address: first, last, random, sparse (middle of the longest free "
-          "range) or sticky (the address that the same --owner last released)",
+          "range) or sticky (the address that the same owner last released)",
           {"first", "last", "random", "sparse", "sticky"}},
          {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}})),

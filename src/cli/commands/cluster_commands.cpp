@@ -254,7 +254,8 @@ std::vector<Command> cluster_commands() {
        cluster_status,
        true},
       {{"cluster add-node",
-        "Add a node to the cluster. The node votes once it has copied the cluster's data.",
+        "Add a node to the cluster. The new node becomes a voting member after it has copied the "
+        "cluster's data.",
         {{"ID", "the new node's id"}, {"ADDR", "the new node's Raft address, as host:port"}},
         {config_option},
         {"ipam cluster add-node 4 node4.example.com:5004 --server http://localhost:8081"}},

@@ -94,8 +94,9 @@ std::vector<Command> export_commands() {
           {"json", "csv", "xlsx", "hosts", "zone", "ansible", "kea", "dnsmasq", "dhcpd"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"tag", 0, "TAG",
-          "export only objects with this tag. With the formats kea, dnsmasq and dhcpd, the tag "
-          "selects the networks to serve (default dhcp)"},
+          "export only objects with this tag. A DHCP configuration (--format kea, dnsmasq or "
+          "dhcpd) contains only the networks with this tag, or those tagged 'dhcp' if you omit the "
+          "option"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
          at_option(),
@@ -108,7 +109,7 @@ std::vector<Command> export_commands() {
           "there is one)"},
          {"domain", 0, "NAME",
           "with --format zone: the domain to append to hostnames that contain no dot. For a "
-          "forward zone, the default is the value of --zone"},
+          "forward zone, the default domain is the zone name"},
          {"raw", 0, "",
           "with --format csv: do not add an apostrophe before values that a spreadsheet would "
           "treat as formulas"}},

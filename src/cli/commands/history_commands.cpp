@@ -157,7 +157,7 @@ std::vector<Command> history_commands() {
         {{"limit", 0, "N", "maximum number of changes to show (default 50)"},
          {"vrf", 0, "VRF", "show only changes in this VRF"},
          {"actor", 0, "USER", "show only changes made by this user"},
-         {"revision", 0, "N", "show only the changes of this revision"},
+         {"revision", 0, "N", "show only the changes with this revision number"},
          {"action", 0, "A,B", "show only changes with one of these actions, such as ip_released"},
          {"site", 0, "SITE", "show only changes to objects at this site"},
          {"tenant", 0, "TENANT", "show only changes to objects of this tenant"},
@@ -170,8 +170,8 @@ std::vector<Command> history_commands() {
       {{"undo",
         "Reverse an earlier change, unless a later change conflicts with it.",
         {{"REVISION",
-          "revision number of the change to reverse. If you omit it, ipam shows your latest change "
-          "and asks whether to reverse that",
+          "revision number of the change to reverse. If you omit the number, ipam shows your "
+          "latest change and asks whether to reverse it",
           true}},
         {{"dry-run", 0, "", "show what would change, and change nothing"}},
         {"ipam undo 42 --dry-run", "ipam undo 42"}},

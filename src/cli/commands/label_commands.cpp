@@ -152,7 +152,7 @@ std::vector<OptionSpec> with_label_fields(std::vector<OptionSpec> options) {
   options = with_field_options<ipam::Label>(std::move(options), {"slug", "description"});
   options.push_back(
       {"vid-ranges", 0, "A-B,C-D",
-       "for a VLAN group or site: the VID ranges from which free VLAN IDs are taken"});
+       "for a VLAN group or site: the ranges from which ipam chooses a free VID for a new VLAN"});
   return with_dry_run_option(with_field_options<ipam::Label>(std::move(options), {"metadata"}));
 }
 
@@ -187,7 +187,7 @@ std::vector<Command> label_commands() {
        check_label_name,
        label_show},
       {{"label edit",
-        "Edit a label. An empty value clears a field.",
+        "Edit a label. To clear a field, give its option an empty value.",
         label,
         with_label_fields({{"name", 0, "NAME",
                             "rename the label in every object that uses it, as 'ipam label rename' "
@@ -206,7 +206,8 @@ std::vector<Command> label_commands() {
         "Replace a label with another label in every object, and delete the replaced label.",
         {kind,
          {"NAME", "name or slug of the label to merge and delete"},
-         {"INTO", "name or slug of the label to keep, which replaces NAME everywhere"}},
+         {"INTO",
+          "name or slug of the label to keep; it replaces the deleted label in every object"}},
         with_dry_run_option({}),
         {"ipam label merge site london London"}},
        check_label_kind,

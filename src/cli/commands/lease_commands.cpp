@@ -19,6 +19,15 @@ CommandResult check_release(const Arguments& arguments) {
   return check_numbers(arguments, {"fence"});
 }
 
+// Returns the option --fence. `verb` is what the command does to the allocation.
+OptionSpec fence_option(std::string_view verb) {
+  return {"fence", 0, "N",
+          fmt::format("{} the allocation only if its fencing token (the Fence field in the output) "
+                      "is N. This check protects an address that has been reallocated to someone "
+                      "else",
+                      verb)};
+}
+
 // {"fence":7} where --fence is given. REQUIRES: check_numbers.
 boost::json::object fence_body(const Arguments& arguments) {
   boost::json::object body;
@@ -268,8 +277,8 @@ std::vector<OptionSpec> move_options() {
        {"to-vrf", 0, "VRF", "VRF of the destination (default: the VRF of the hosts)"},
        where,
        {"yes", 'y', "",
-        "do not ask for confirmation before moving all hosts of a network or all matches of "
-        "--where"}});
+        "do not ask for confirmation before moving all hosts of a network or all hosts that match "
+        "the --where filter"}});
 }
 
 CommandResult check_renew(const Arguments& arguments) {
@@ -297,15 +306,13 @@ std::vector<Command> lease_commands() {
   const OptionSpec network = {"network-id", 'n', "ID",
                               "id or CIDR of the network; needed only if the address is allocated "
                               "in several networks"};
-  const OptionSpec fence = {"fence", 0, "N",
-                            "release the address only if the allocation's fencing token (the Fence "
-                            "field) is N. This prevents releasing an address that has since been "
-                            "allocated to someone else"};
   return {
       {{"release",
-        "Release an address. Giving the first address of a block releases the whole block.",
+        "Release an address. To release a block of addresses that were allocated together, give "
+        "its first address.",
         {{"IP", "the address to release"}},
-        with_bulk_options({network, fence}, "instead of IP: release all allocations"),
+        with_bulk_options({network, fence_option("release")},
+                          "instead of IP: release all allocations"),
         {"ipam release 192.168.1.1", "ipam release 10.0.0.5 -n net-2",
          "ipam release --where tag=staging --dry-run"}},
        check_release,
@@ -325,7 +332,7 @@ std::vector<Command> lease_commands() {
        check_network_option,
        show},
       {{"allocation edit",
-        "Edit an allocation. An empty value clears a field.",
+        "Edit an allocation. To clear a field, give its option an empty value.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
         with_bulk_edit_options(with_attribute_options({
          {"hostname", 'H', "NAME", "new hostname"},
@@ -335,13 +342,13 @@ std::vector<Command> lease_commands() {
           "metadata to change: KEY=VALUE sets a key, and KEY without a value removes it"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,
-         fence}, "new "), "instead of ID: edit all allocations"),
+         fence_option("edit")}, "new "), "instead of ID: edit all allocations"),
         {"ipam allocation edit alloc-7 -H web-02 --metadata rack=8,room",
          "ipam allocation edit 192.168.1.1 -d \"\""}},
        check_allocation_edit,
        edit},
       {{"move",
-        "Move hosts to new addresses in one write, keeping their names and other details.",
+        "Move hosts to new addresses atomically, keeping their names and other details.",
         {{"HOST",
           "IP address or allocation id of the host to move. To move all hosts of a network, give "
           "the network instead", false,
@@ -352,11 +359,14 @@ std::vector<Command> lease_commands() {
        check_move,
        move_hosts},
       {{"lease renew",
-        "Renew a lease. The new expiry time is the current time plus --ttl.",
+        "Renew a lease (an allocation that expires). The lease's new lifetime (--ttl) is counted "
+        "from now.",
         {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
         with_dry_run_option(
-            {{"ttl", 'T', "SECONDS", "time until the lease expires, such as 90, 15m, 2h or 30d"},
-             network, fence}),
+            {{"ttl", 'T', "SECONDS",
+              "time until the lease expires, in seconds or with a unit, such as 90, 15m, 2h or "
+              "30d"},
+             network, fence_option("renew")}),
         {"ipam lease renew alloc-7 -T 3600", "ipam lease renew 192.168.1.1 -T 60 --fence 7"}},
        check_renew,
        renew},

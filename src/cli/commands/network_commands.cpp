@@ -93,7 +93,8 @@ std::vector<OptionSpec> attribute_options() {
        "range) or sticky (the address that the same owner last released)",
        {"first", "last", "random", "sparse", "sticky"}},
       {"quarantine", 0, "SECONDS",
-       "time before a released address can be allocated again, such as 90, 15m or 30d"},
+       "waiting time before a released address can be allocated again, in seconds or with a unit, "
+       "such as 90, 15m or 30d"},
       {"threshold", 0, "PERCENT", "write an event to the audit log when utilization reaches this "
                                   "percentage"},
       {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the network"},
@@ -329,13 +330,13 @@ CommandResult network_merge(Context& context) {
 
 std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
   options.push_back({"no-pool", 0, "",
-                     "turn off --pool, so that the network's first and last addresses are excluded "
-                     "from allocation again"});
+                     "exclude the network's first and last addresses from allocation again (the "
+                     "opposite of --pool)"});
   options.push_back({"cidr", 0, "CIDR", "resize the network to this CIDR"});
   options.push_back({"vrf", 0, "VRF", "move the network and everything in it to this VRF"});
   options.push_back({"from-vrf", 0, "VRF",
-                     "VRF that the network is in now; needed only if the same CIDR exists in "
-                     "several VRFs"});
+                     "current VRF of the network; needed only if the same CIDR exists in several "
+                     "VRFs"});
   return options;
 }
 
@@ -450,7 +451,8 @@ std::vector<Command> network_commands() {
        nullptr,
        network_show},
       {{"network edit",
-        "Edit or resize a network. An empty value or 0 clears a field.",
+        "Edit or resize a network. To clear a field, give its option an empty value, or 0 if the "
+        "field is a number.",
         {{"ID", "the network's id (net-1) or CIDR"}},
         with_bulk_edit_options(with_place(attribute_options()), "instead of ID: edit all networks"),
         {"ipam network edit net-1 -d \"Old office\" --status deprecated",
@@ -506,10 +508,11 @@ std::vector<Command> network_commands() {
        network_split},
       {{"network merge",
         "Merge adjacent networks that form one CIDR block, keeping their allocations.",
-        {{"ID", "id or CIDR of the first network to merge; the merged network keeps this network's "
-                "attributes"},
+        {{"ID",
+          "id or CIDR of the first network to merge; the result keeps the attributes of this first "
+          "network"},
          {.name = "ID",
-          .help = "ids or CIDRs of the networks to merge with the first network",
+          .help = "ids or CIDRs of the other networks to merge",
           .repeats = true}},
         with_dry_run_option({}),
         {"ipam network merge 10.0.0.0/25 10.0.0.128/25", "ipam network merge net-3 net-4 net-5"}},

@@ -191,11 +191,14 @@ std::vector<Command> observation_commands() {
         "Compare the hosts that were seen in a network with its allocations.",
         {{"NETWORK", "the network's id (net-1) or CIDR"}},
         {{"status", 0, "A,B",
-          fmt::format("list only addresses with one of these statuses: {}",
+          fmt::format("list only addresses with one of these statuses: {}. An address is 'unseen' "
+                      "if it is allocated but was never seen, and 'unknown' if it was seen but is "
+                      "not allocated",
                       fmt::join(observation_statuses, ", "))},
          subnets_option("hosts"),
          {.name = "all",
-          .help = "instead of NETWORK: list all networks that have observations",
+          .help = "instead of NETWORK: list the addresses of all networks in which hosts have been "
+                  "seen",
           .replaces_positionals = true},
          {"vrf", 0, "VRF",
           "VRF in which to look up the network's CIDR (default: the VRF named 'default'). With "
@@ -207,9 +210,9 @@ std::vector<Command> observation_commands() {
        check_observation_list,
        observation_list},
       {{"observation forget",
-        "Forget that hosts were seen at these addresses, so that automatic allocation can use them "
-        "again.",
-        {{"CIDR", "range of addresses to forget, or a single IP address"}},
+        "Delete the records of hosts seen in an address range, so that those addresses can be "
+        "allocated automatically again.",
+        {{"CIDR", "IP address or address range for which to delete the records of seen hosts"}},
         {{"vrf", 0, "VRF", "VRF of the addresses", {}, "default"}},
         {"ipam observation forget 192.168.1.0/24", "ipam observation forget 192.168.1.77"}},
        nullptr,

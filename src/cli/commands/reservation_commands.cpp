@@ -140,7 +140,7 @@ std::vector<Command> reservation_commands() {
        nullptr,
        reservation_list},
       {{"reservation edit",
-        "Edit a reservation. An empty value clears a field.",
+        "Edit a reservation. To clear a field, give its option an empty value.",
         {network, id},
         with_bulk_edit_options(reservation_edit_options(),
                                "instead of NETWORK and ID: edit all reservations"),

@@ -216,12 +216,14 @@ std::vector<Command> search_commands() {
           "KEY=VALUE terms. A result must match all words and terms", true, true}},
         {where_option("find only objects"),
          {"broad", 0, "",
-          "search more broadly: ignore letter case in KEY=VALUE terms, accept KEY!=VALUE, and also "
-          "find automatically created VLANs and objects whose text mentions the address. This is "
-          "the default for table output"},
+          "search more broadly: ignore letter case in KEY=VALUE terms, and accept KEY!=VALUE. The "
+          "results also include VLANs that ipam created automatically and, if you search for an "
+          "address, objects that mention the address in their text. Broad search is the default "
+          "when the output format is table"},
          {"exact", 0, "", "turn off the broad search (--broad) that table output uses by default"},
          {"limit", 0, "N", "maximum number of results (default 100)"},
-         {"cursor", 0, "CURSOR", "continue an earlier search from the cursor that it printed"}},
+         {"cursor", 0, "CURSOR",
+          "show the next page of results; give the cursor value that the previous search printed"}},
         {"ipam search web-01", "ipam search 10.0.0.5 --output json",
          "ipam search VLAN 120", "ipam search printer --where site=London"}},
        check_search,

@@ -172,7 +172,7 @@ CommandResult token_revoke(Context& context) {
 std::vector<Command> token_commands() {
   return {
       {{"token create",
-        "Create a token, and show its secret once.",
+        "Create an API token, and print its secret, which cannot be shown again.",
         {{"NAME", "name of the token, which appears in the audit log"}},
         {{"role", 0, "ROLE",
           "role of the token: viewer, allocator, editor, admin or backup",
@@ -180,9 +180,11 @@ std::vector<Command> token_commands() {
          {"vrf", 0, "A,B", "restrict the token to these VRFs"},
          {.name = "group",
           .value_name = "A,B",
-          .help = "add the token to these groups, so that their grants apply to it",
+          .help = "add the token to these groups, so that the token also gets the roles granted to "
+                  "the groups",
           .repeats = true},
-         {"ttl", 'T', "SECONDS", "time until the token expires, such as 90, 15m, 2h or 30d"},
+         {"ttl", 'T', "SECONDS",
+          "time until the token expires, in seconds or with a unit, such as 90, 15m, 2h or 30d"},
          {"expires", 0, "TIME", "time at which the token expires (RFC 3339)"}},
         {"ipam token create ci --role editor --ttl 86400",
          "ipam token create blue-team --role editor --vrf blue",

@@ -261,7 +261,8 @@ std::vector<OptionSpec> with_vlan_fields(std::vector<OptionSpec> options) {
 }  // namespace
 
 std::vector<Command> vlan_commands() {
-  const PositionalSpec vlan{"VLAN", "the VLAN's VID (120) or id (vlan-7)"};
+  const PositionalSpec vlan{"VLAN",
+                            "the VLAN, given as a VID such as 120 or as an ipam id such as vlan-7"};
   const OptionSpec group{"group", 0, "NAME",
                          "group of the VLAN; needed only if several VLANs have the same VID"};
   const OptionSpec site{"site", 0, "NAME",
@@ -311,7 +312,8 @@ std::vector<Command> vlan_commands() {
        check_vlan_name,
        vlan_show},
       {{"vlan edit",
-        "Edit a VLAN. If its VID or group changes, its networks are updated too.",
+        "Edit a VLAN. If you change the VLAN's VID or group, the networks in that VLAN are updated "
+        "too.",
         {vlan},
         with_tag_options(with_vlan_fields(
             {group,

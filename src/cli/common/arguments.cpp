@@ -17,7 +17,8 @@ const std::vector<OptionSpec>& global_options() {
   static const std::vector<OptionSpec> options = {
       {"db", 0, "DIR", "data directory", {}, "ipam-data", "IPAM_DB_PATH"},
       {"cluster", 0, "",
-       "connect to the cluster node on this machine", {}, "", "IPAM_CLUSTER_MODE"},
+       "send the command to the cluster node that runs on this machine, instead of to a standalone "
+       "server", {}, "", "IPAM_CLUSTER_MODE"},
       {"server", 0, "URL", "URL of the server, or the comma-separated URLs of several cluster "
                            "nodes to try in turn", {}, "", "IPAM_SERVER"},
       {"ca-cert", 0, "FILE", "verify the server's certificate with the CA certificate in this file "

@@ -132,8 +132,8 @@ std::vector<OptionSpec> report_options() {
   return {
       {"vrf", 0, "VRF", "VRF that the hosts belong to", {}, "default"},
       {"trust", 0, "",
-       "record all hosts, even if an ARP proxy or a firewall seems to have answered in their "
-       "place"},
+       "record all hosts, even if the replies seem to come from proxy ARP or a firewall instead of "
+       "the hosts themselves"},
       {"dry-run", 0, "", "report what would be recorded, without changing anything"},
   };
 }

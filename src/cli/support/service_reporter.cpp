@@ -201,11 +201,12 @@ CommandSpec with_service_options(CommandSpec spec) {
       {"expect-every", 0, "SECONDS",
        runs_continuously
            ? "maximum number of seconds between this process's status reports to the ipam server "
-             "(default 60). After three missed reports, `ipam service list` shows the process as "
-             "silent. With --once, the process is listed there only if you give this option"
-           : "show this command's result in `ipam service list`, and expect the command to run "
-             "again at this interval, in seconds. After three missed runs, it is listed as "
-             "silent"});
+             "(default 60). After three missed reports, `ipam service list` shows the process with "
+             "the status 'silent'. A run with --once appears in `ipam service list` only if you "
+             "also give --expect-every"
+           : "seconds between scheduled runs of this command; setting this option makes the result "
+             "of each run appear in `ipam service list`. After three missed runs, `ipam service "
+             "list` shows the command with the status 'silent'"});
   return spec;
 }
 

@@ -190,13 +190,13 @@ std::vector<Setting> make_settings() {
       {.option = "proxy-sign-in", .variable = "IPAM_PROXY_SIGN_IN", .file_key = "proxy_sign_in",
        .kind = flag([](ServerOptions& options) -> bool& { return options.sign_in.is_enabled; }),
        .help = "accept users whom a reverse proxy has authenticated, and give them the roles that "
-               "are granted to their groups (see 'ipam grant add'). --proxy-groups also turns this "
-               "on"},
+               "are granted to their groups (see 'ipam grant add'). Setting --proxy-groups also "
+               "enables this option"},
       {.option = "proxy-groups", .value_name = "GROUP=TOKEN,...",
        .variable = "IPAM_PROXY_GROUPS", .file_key = "proxy_groups", .kind = proxy_groups_kind(),
-       .help = "give users whom a reverse proxy has authenticated the permissions of a token, "
-               "depending on their group. The first GROUP=TOKEN pair that matches the user "
-               "applies, and the group * matches every user"},
+       .help = "map user groups to API tokens, so that a user who is authenticated by a reverse "
+               "proxy gets the permissions of the group's token. The first GROUP=TOKEN pair that "
+               "matches the user applies, and the group * matches every user"},
       {.option = "proxy-addresses", .value_name = "CIDR,...", .variable = "IPAM_PROXY_ADDRESSES",
        .file_key = "proxy_addresses", .kind = proxy_addresses_kind(),
        .help = "addresses of trusted proxies; their X-Forwarded-For and user headers are accepted"},
@@ -220,8 +220,8 @@ std::vector<Setting> make_settings() {
       {.option = "oidc-issuer", .value_name = "URL",
        .variable = "IPAM_OIDC_ISSUER", .file_key = "oidc_issuer",
        .kind = oidc_issuer_kind(),
-       .help = "issuer URL of the OpenID Connect provider that users sign in with; requires --auth "
-               "required"},
+       .help = "issuer URL of the OpenID Connect provider that users sign in with; --auth must be "
+               "set to 'required'"},
       {.option = "oidc-client-id", .value_name = "ID",
        .variable = "IPAM_OIDC_CLIENT_ID", .file_key = "oidc_client_id",
        .kind = text([](ServerOptions& o) -> std::string& { return o.oidc.client_id; }),
@@ -248,9 +248,9 @@ std::vector<Setting> make_settings() {
       {.option = "oidc-groups-claim", .value_name = "NAME,...",
        .variable = "IPAM_OIDC_GROUPS_CLAIM", .file_key = "oidc_groups_claim",
        .kind = oidc_groups_claim_kind(),
-       .help = "OpenID Connect claims that contain a user's groups (default: groups). If you list "
-               "the claim email, the user's email address counts as a group, provided that the "
-               "provider has verified it"},
+       .help = "OpenID Connect claims that contain a user's groups (default: groups). If you "
+               "include the 'email' claim, a user's verified email address is also treated as a "
+               "group name"},
       {.option = "session-lifetime", .value_name = "SECONDS",
        .variable = "IPAM_SESSION_LIFETIME", .file_key = "session_lifetime",
        .kind = number(&ServerOptions::session_seconds, 1, session_lifetime_seconds_max),
@@ -273,8 +273,8 @@ std::vector<Setting> make_settings() {
       {.option = "netbox-strict", .variable = "IPAM_NETBOX_STRICT", .file_key = "netbox_strict",
        .kind = flag(&ServerOptions::is_netbox_strict),
        .help = "make the NetBox-compatible API follow NetBox more closely, as Terraform requires. "
-               "Responses then do not repeat the site, tenant, role and VLAN in custom_fields, and "
-               "looking up a tag that does not exist returns an empty list",
+               "With this option, responses omit the site, tenant, role and VLAN from "
+               "custom_fields, and a query for an unknown tag returns an empty list",
        .must_match = true},
       {.option = "raft-listen", .value_name = "ADDRESS", .variable = "IPAM_RAFT_LISTEN",
        .file_key = "raft_listen",
@@ -285,8 +285,8 @@ std::vector<Setting> make_settings() {
                "than localhost"},
       {.option = "peer-auth", .value_name = "MODE", .variable = "IPAM_PEER_AUTH",
        .file_key = "peer_auth", .kind = peer_auth_kind(),
-       .help = "authentication between nodes: 'required' rejects nodes without the cluster secret; "
-               "'off' accepts them",
+       .help = "authentication between nodes: 'required' rejects nodes that do not have the "
+               "cluster secret; 'off' also accepts such nodes",
        .must_match = true},
       {.option = "cluster-secret-file", .value_name = "FILE",
        .variable = "IPAM_CLUSTER_SECRET_FILE", .file_key = "cluster_secret_file",
@@ -334,7 +334,8 @@ std::vector<Setting> make_settings() {
        .variable = "IPAM_IDEMPOTENCY_RETENTION",
        .kind = number(&ServerOptions::idempotency_seconds, idempotency_seconds_min,
                       ipam::idempotency_seconds_max),
-       .help = "seconds to keep the response to a request with an Idempotency-Key",
+       .help = "seconds to keep the response to a request with an Idempotency-Key header, so that "
+               "a retry gets the same response",
        .must_match = true},
       {.option = "idempotency-keys", .value_name = "N", .variable = "IPAM_IDEMPOTENCY_KEYS",
        .kind = number(&ServerOptions::idempotency_keys, idempotency_keys_min,
@@ -343,7 +344,7 @@ std::vector<Setting> make_settings() {
        .must_match = true},
       {.option = "history-retention", .value_name = "DAYS", .variable = "IPAM_HISTORY_RETENTION",
        .kind = number(&ServerOptions::history_days, 0, history_days_max),
-       .help = "days of history to keep; 0 keeps everything",
+       .help = "days of change history to keep; 0 keeps everything",
        .must_match = true},
       {.option = "audit-retention", .value_name = "DAYS", .variable = "IPAM_AUDIT_RETENTION",
        .kind = number(&ServerOptions::audit_days, 0, history_days_max),
@@ -361,8 +362,8 @@ std::vector<Setting> make_settings() {
       {.option = "requests-per-second", .value_name = "N",
        .variable = "IPAM_REQUESTS_PER_SECOND",
        .kind = number(&ServerOptions::requests_per_second, 0, requests_per_second_max),
-       .help = "maximum requests per second for each token or user; 0 disables the limit. If "
-               "authentication is off, the limit applies to each client IP address"},
+       .help = "maximum requests per second for each token or user, or for each client IP address "
+               "if authentication is off; 0 disables the limit"},
       {.option = "body-bytes-max", .value_name = "N", .variable = "IPAM_BODY_BYTES_MAX",
        .kind = http_limit(&http::Limits::body_bytes_max, body_bytes_min, body_bytes_max),
        .help = "maximum size of a request body, in bytes"},
@@ -379,13 +380,12 @@ std::vector<Setting> make_settings() {
        .help = "milliseconds that a client has to complete the TLS handshake"},
       {.option = "request-timeout-ms", .value_name = "MS", .variable = "IPAM_REQUEST_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::request_timeout),
-       .help = "time limit for receiving the request headers, in milliseconds. A request also "
-               "times out if its body arrives more slowly than --pace-bytes-per-second-min for "
-               "this long"},
+       .help = "timeout in milliseconds for receiving the request headers, and for a request body "
+               "that arrives more slowly than the minimum transfer rate"},
       {.option = "write-timeout-ms", .value_name = "MS", .variable = "IPAM_WRITE_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::write_timeout),
-       .help = "close the connection if a client reads a response more slowly than "
-               "--pace-bytes-per-second-min for this many milliseconds"},
+       .help = "timeout in milliseconds after which the server disconnects a client that reads a "
+               "response more slowly than the minimum transfer rate"},
       {.option = "pace-bytes-per-second-min", .value_name = "N",
        .variable = "IPAM_PACE_BYTES_PER_SECOND_MIN",
        .kind = http_limit(&http::Limits::pace_bytes_per_second_min, 1, pace_max),

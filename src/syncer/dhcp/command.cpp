@@ -357,17 +357,18 @@ cli::CommandResult perform_sync(cli::Context& context) {
 cli::CommandSpec sync_spec() {
   return {
       "dhcp sync",
-      "Keep the host reservations of Kea, dnsmasq or ISC dhcpd in sync with the address plan.",
+      "Keep the host reservations of Kea, dnsmasq or ISC dhcpd in sync with the allocations in "
+      "ipam.",
       {{.name = "TYPE",
         .help = "DHCP server: kea, dnsmasq or dhcpd",
         .choices = {"kea", "dnsmasq", "dhcpd"}}},
       {{"file", 0, "FILE", "file that ipam writes and the DHCP server reads (required)"},
        {"dhcp-config", 0, "FILE",
-        "main configuration file of the DHCP server. It must include the file given by --file, and "
-        "ipam validates it before each reload (required for kea and dhcpd)"},
+        "main configuration file of the DHCP server. The main file is required for kea and dhcpd, "
+        "must include the generated file (--file), and is validated before each reload"},
        {"reload", 0, "COMMAND",
-        "shell command that makes the DHCP server read the file again (required for dnsmasq and "
-        "dhcpd)"},
+        "shell command that makes the DHCP server reload the generated file (required for dnsmasq "
+        "and dhcpd)"},
        {"socket", 0, "FILE",
         fmt::format("with kea: path of the control socket (default: the socket configured in the "
                     "--dhcp-config file, or else {})",
@@ -377,18 +378,19 @@ cli::CommandSpec sync_spec() {
                     "high-availability pair)",
                     pair_reload_interval.count())},
        {"base", 0, "FILE",
-        "with kea: file with your existing subnet4 list; the generated subnets keep its ids, "
-        "options and other settings"},
+        "with kea: file with your existing subnet4 list; the generated subnets keep the ids, "
+        "options and other settings from that list"},
        {"vrf", 0, "VRF", "VRF of the networks (default: the VRF named 'default')"},
        {.name = "tag",
         .value_name = "TAG",
         .help = "configure DHCP for the IPv4 networks that have this tag",
         .fallback = std::string(transfer::dhcp::dhcp_tag)},
-       {"once", 0, "", "synchronize once and exit instead of following changes"},
+       {"once", 0, "", "synchronize once and exit, instead of running continuously"},
        {"force", 0, "",
         "apply a change that the safety checks would refuse, such as removing most hosts. With "
-        "--once, also reload a high-availability pair immediately"},
-       {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"}},
+        "--once, this option also makes ipam reload a Kea high-availability pair without waiting"},
+       {"metrics-file", 0, "FILE",
+        "write Prometheus metrics to this file after every synchronization attempt"}},
       {"ipam dhcp sync kea --file /etc/kea/ipam.json --dhcp-config /etc/kea/kea-dhcp4.conf",
        "ipam dhcp sync dnsmasq --file /var/lib/ipam-dhcp-sync/dnsmasq.hosts "
        "--reload 'systemctl reload dnsmasq'",

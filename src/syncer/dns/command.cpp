@@ -129,7 +129,7 @@ bool keeps_running(const cli::Arguments& arguments) {
 cli::CommandSpec dns_sync_spec() {
   return {
       "dns sync",
-      "Keep the A, AAAA, CNAME and PTR records of DNS zones in sync with the address plan.",
+      "Keep the A, AAAA, CNAME and PTR records of DNS zones in sync with the allocations in ipam.",
       {{.name = "ZONE",
         .help = "an existing forward or reverse zone, such as example.com or 10.in-addr.arpa",
         .repeats = true}},
@@ -143,18 +143,20 @@ cli::CommandSpec dns_sync_spec() {
         "you give)"},
        {"ttl", 0, "SECONDS", "TTL of new record sets", {}, "300"},
        {"interval", 0, "SECONDS",
-        "seconds between full checks, which compare every record of the zones with the address "
-        "plan", {}, "300"},
+        "seconds between full checks, which compare every record of the zones with the allocations "
+        "in ipam", {}, "300"},
        {"max-deletions", 0, "PERCENT",
-        "stop updating a zone if a change would delete more than this percentage of the records "
-        "that ipam manages in it. Up to 20 deletions are always allowed, and 100 disables the "
+        "stop updating a zone if a change would delete more than 20 records and more than this "
+        "percentage of the zone's ipam-managed records; a percentage of 100 disables the "
         "check", {}, "50"},
-       {"metrics-file", 0, "FILE", "write Prometheus metrics to this file after every attempt"},
-       {"once", 0, "", "synchronize once and exit instead of following changes"},
+       {"metrics-file", 0, "FILE",
+        "write Prometheus metrics to this file after every synchronization attempt"},
+       {"once", 0, "", "synchronize once and exit, instead of running continuously"},
        {"dry-run", 0, "", "show which records would change, without changing anything"},
        {"reset", 0, "",
-        "start over, for example after a restore: take over the existing records that match the "
-        "address plan, add the missing ones, and delete none (requires --once or --dry-run)"}},
+        "restart synchronization from scratch, for example after a restore: ipam takes ownership "
+        "of the DNS records that match its allocations, adds missing records and deletes nothing "
+        "(requires --once or --dry-run)"}},
       {"ipam dns sync example.com 10.in-addr.arpa --dns-server ns1.example.com --key-file ipam.key",
        "ipam dns sync example.com --dns-server ns1.example.com --key-file ipam.key --dry-run"}};
 }

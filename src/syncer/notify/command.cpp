@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, 4> format_names = {"json", "text", "slack
 cli::CommandSpec notify_spec() {
   return {
       "notify",
-      "Deliver changes to a webhook, a chat channel, a program or standard output.",
+      "Send notifications of changes to a webhook, a chat channel, a program or standard output.",
       {{.name = "PROGRAM",
         .help = "program that receives the events on its standard input; write the program and its "
                 "arguments after --",
@@ -33,17 +33,21 @@ cli::CommandSpec notify_spec() {
         "file that records the last delivered event, so that delivery resumes there after a "
         "restart (required)"},
        {"url", 0, "URL", "URL to which the events are posted"},
-       {"url-file", 0, "FILE", "read the URL from this file; use it if the URL contains a secret"},
+       {"url-file", 0, "FILE",
+        "file that contains the webhook URL; use this option instead of --url if the URL contains "
+        "a secret"},
        {"format", 0, "FORMAT", "format of the events: json, text, slack or teams",
         std::vector<std::string>(format_names.begin(), format_names.end()), "json"},
        {"secret-file", 0, "FILE",
         "sign each request with the secret in this file (whsec_ followed by 24 to 64 bytes in "
-        "Base64); during a rotation, put a second secret on another line"},
-       {"header-file", 0, "FILE", "add the headers in this file, one 'Name: value' on each line"},
+        "Base64); to rotate the secret, put the old and the new secret on separate lines"},
+       {"header-file", 0, "FILE",
+        "file with extra HTTP headers to send, one 'Name: value' on each line"},
        {"receiver-ca-file", 0, "FILE",
         "verify the receiver's certificate with the CA certificates in this file instead of the "
         "system's CAs"},
-       {"action", 0, "A,B", "deliver only events with one of these audit actions"},
+       {"action", 0, "A,B",
+        "deliver only events with one of these audit log actions, such as ip_allocated"},
        {"vrf", 0, "VRF", "deliver only changes in this VRF"},
        {"within", 0, "CIDR", "deliver only changes inside this network"},
        {"site", 0, "NAME", "deliver only changes to objects at this site"},
@@ -51,13 +55,13 @@ cli::CommandSpec notify_spec() {
        {"since",
         0,
         "START",
-        "where delivery begins if the state file does not exist yet: start (the oldest event), "
-        "now, a time (RFC 3339), or the ID of the last event to skip",
+        "where to begin if the state file does not exist yet: 'start' for the oldest event, 'now' "
+        "for new events only, a time (RFC 3339), or an event ID to begin after that event",
         {},
         "now"},
        {.name = "reset",
-        .help = "discard the position that is saved in the state file, and start at --since "
-                "instead (requires --once)",
+        .help = "discard the position that is saved in the state file, and start at the position "
+                "given with --since (requires --once)",
         .needs = "once"},
        {"once", 0, "", "deliver the pending events and exit, instead of waiting for new events"},
        {"test", 0, "",
