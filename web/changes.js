@@ -53,7 +53,9 @@ function textOf(field, value) {
  */
 function differences({action, changes, details}) {
   const isWhole = /_(created|allocated|deleted|released|expired)$/.test(action);
-  return (changes ?? []).filter((one) => !isWhole || !(obvious.includes(one.field) ||
+  // The flag `implicit` only says that nobody had edited the record before.
+  const shown = (changes ?? []).filter((one) => one.field !== 'implicit');
+  return shown.filter((one) => !isWhole || !(obvious.includes(one.field) ||
     (one.field === 'name' && details?.includes(String(one.new ?? one.old))))).map((change) => {
     const [had, has] = [change.old, change.new].map((value) => value !== null && value !== '');
     return make('span', {class: 'difference'},
