@@ -207,9 +207,12 @@ TEST_CASE("the index finds the entries of an actor, an action or a site, and com
 
 TEST_CASE("a search for two values that rarely meet continues where its step has ended") {
   Store store(6);
+  store.write(10);  // The first write creates the tables.
+  store.settle();
   store.store.reset();
   sqlite::Connection file(store.directory.path() / "state.db", sqlite::OpenMode::existing);
   file.execute("BEGIN");
+  file.execute("DELETE FROM audit_places");
   state::AuditPlaces places(file);
   const auto alice = state::Place::of_value(ipam::AuditField::actor, "alice");
   const auto oslo = state::Place::of_value(ipam::AuditField::site, "Oslo");
