@@ -70,7 +70,8 @@ class Candidates {
       std::size_t run = 0;
       visit_by_id<Object>(plan, std::exchange(from, ipam::number_max), [&](const Object& object) {
         if (!take(object)) return false;
-        if (++run > run_looked_up_max && run % run_looked_up_max != 0) return true;
+        ++run;
+        if (run > run_looked_up_max && run % run_looked_up_max != 0) return true;
         const std::uint64_t following = next(state, object.id.value() + 1);
         if (following == object.id.value() + 1) return true;
         from = following;

@@ -40,6 +40,7 @@ std::vector<ipam::AuditCondition> indexed_conditions(const HistoryFilter& filter
   for (const Condition& label : filter.labels.conditions()) {
     ASSERT(label.comparison == Comparison::equal && !label.is_negated);
     std::vector<std::string> names;
+    names.reserve(label.any_of.size());
     for (const FilterValue& value : label.any_of) names.push_back(std::get<std::string>(value));
     // The index cannot be used to search for an empty name, because it omits the entries that have
     // no site or tenant.
