@@ -78,7 +78,9 @@ def service_failure_and_silence_appear_on_every_node(env: Any) -> None:
     [entry] = send(follower, token, 'GET', '/services').json()
     check_equal((entry['kind'], entry['token']), ('dhcp', 'sync'), 'the kind and the token')
     check(entry['messages'] and entry['last_success_at'], entry)
-    listed = env.ipam('service', 'list', '--check', *viewer, expect=1)
+    # Each node converts the time to its own clock, so the CLI must ask the same node.
+    listed = env.ipam('service', 'list', '--check', '--server', url_of(follower.http_port),
+                      '--token', token, expect=1)
     check(entry['last_success_at'] in listed.stdout and 'slow is failing' in listed.stderr, listed)
     labels = f'{{id="{entry["id"]}",name="slow",kind="dhcp"}}'
     page = send(follower, token, 'GET', '/metrics').body.decode()
