@@ -34,7 +34,7 @@ try {
       await page.getByRole('banner').getByText('alice@example.com').waitFor();
       await page.locator('.health[data-live]').waitFor(); // The event stream passes nginx.
       await page.getByRole('button', {name: 'Allocate 10.13.0.1'}).click();
-      await page.getByRole('button', {name: 'Allocate', exact: true}).click();
+      await page.getByRole('dialog').getByRole('button', {name: 'Allocate 10.13.0.1'}).click();
       await page.getByRole('heading', {name: '10.13.0.1', exact: true}).waitFor();
       const {body} = await get(page, 'audit?action=ip_allocated');
       assert.deepEqual(body.map((entry) => entry.user), ['alice@example.com']);
