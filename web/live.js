@@ -3,8 +3,7 @@
 import {Refusal, isPast, readOnlyReason, requests, watch} from './api.js';
 import {showStream} from './health.js';
 
-// The page sends at most four requests per second. Reloads leave room for the health checks.
-const requestsPerSecond = 3;
+const requestsPerSecond = 4;
 const retryMs = 3000;
 const pollMs = 30_000; // the interval between checks for changes that the stream does not report
 
