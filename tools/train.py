@@ -14,7 +14,7 @@ from collections.abc import Callable
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from harness import Client, Cluster, Environment, Node, check, check_equal  # noqa: E402
+from harness import Client, Cluster, Environment, Node, check_equal  # noqa: E402
 
 CONNECTIONS = 32
 WRITES = 24_000
@@ -115,7 +115,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('binary', help='the instrumented ipam binary')
     binary = os.path.abspath(parser.parse_args().binary)
-    check(os.access(binary, os.X_OK), f'{binary} is not a program')
+    if not os.access(binary, os.X_OK):
+        parser.error(f'{binary} is not a program')
     env = Environment('training', binary)
     try:
         train(env)

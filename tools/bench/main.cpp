@@ -115,6 +115,8 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
   out.ipam = std::filesystem::absolute(arguments.get("ipam").value_or("./ipam")).string();
   if (const auto file = arguments.get("baseline"))
     out.baseline = std::filesystem::absolute(*file).string();
+  if (!out.baseline.empty() && !std::filesystem::is_regular_file(out.baseline))
+    wrong(fmt::format("--baseline must name an ipam binary, but {} is not a file", out.baseline));
   out.etcd = arguments.get("etcd").value_or("etcd");
   if (out.etcd == "none") out.etcd.clear();
   if (const std::string folder = arguments.get("postgres").value_or("none"); folder != "none")

@@ -122,7 +122,7 @@ def plots_of(results):
     steady = ('steady', 'round 1')
     for name, title, unit, columns in (
             ('steady-latency', "Latency by the minute at 70 % of each minute's highest rate", 'ms',
-             ['p50 ms', 'p99 ms', 'control sync p99 ms']),
+             ['p50 ms', 'p99 ms', 'sync p99 ms']),
             ('steady-rate', 'Allocations and releases by the minute', '/s',
              ['highest per second', 'per second']),
             ('steady-size', 'Memory of the largest node, and state.db', 'MiB',

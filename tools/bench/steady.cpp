@@ -108,7 +108,7 @@ void measure_steady(const Settings& settings, Report& report) {
       report.add_row(fmt::format("round {}", round + 1),
                      {"minute", "highest per second", "due per second", "per second", "p50 ms",
                       "p99 ms", "max ms", "memory MiB", "state.db MiB", "compacted at",
-                      "stolen %", "control sync p99 ms", "control sync max ms"},
+                      "stolen %", "sync p99 ms", "sync max ms"},
                      {static_cast<double>(i + 1), now.highest, now.highest * part_of_highest,
                       now.steady.rate(), milliseconds_of(latency.at(0.5)),
                       milliseconds_of(latency.at(0.99)), milliseconds_of(latency.max()),

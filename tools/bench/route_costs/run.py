@@ -153,6 +153,8 @@ def main() -> int:
     parser.add_argument('--plans', metavar='DIR',
                         help='keep the generated plans in this folder, and reuse them')
     options = parser.parse_args()
+    if not os.access(options.binary, os.X_OK):
+        parser.error(f'{options.binary} is not a program')
     with open(os.path.join(ROOT, 'docs', 'limits.md'), encoding='utf-8') as file:
         listed = listed_requests(file.read())
     with contextlib.ExitStack() as cleanup:
