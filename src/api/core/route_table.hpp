@@ -18,8 +18,8 @@
 
 namespace api {
 
-// Who may use a route. There is no default constructor, so a route that does not declare its access
-// does not compile.
+// The callers that may use a route. There is no default constructor, so a route that does not
+// declare its access does not compile.
 struct Access {
   // The minimum role that the caller needs. If it is nullopt, the route needs no authentication.
   std::optional<ipam::Role> role;

@@ -467,7 +467,8 @@ std::vector<Command> import_commands() {
           "with --on-conflict update: clear a field if its column or key is present in the file "
           "but empty"},
          {"dry-run", 0, "",
-          "show what would be imported without changing anything; checks at most 10,000 rows"}},
+          "show what would be imported without changing anything. A dry run checks at most 10,000 "
+          "rows, and then fails if the file has more"}},
         {"ipam import networks.csv", "ipam import --dry-run --on-conflict update networks.csv",
          "ipam import --vrf lab --column 'Notes=description' addresses.xlsx",
          "gunzip -c prefixes.txt.gz | ipam import -f prefixes --on-conflict skip -"}},

@@ -22,9 +22,9 @@ CommandResult check_release(const Arguments& arguments) {
 // Returns the option --fence. `verb` is what the command does to the allocation.
 OptionSpec fence_option(std::string_view verb) {
   return {"fence", 0, "N",
-          fmt::format("{} the allocation only if its fencing token (the Fence field in the output) "
-                      "is N. This check protects an address that has been reallocated to someone "
-                      "else",
+          fmt::format("{} the allocation only if its fencing token is N. `ipam allocation show` "
+                      "prints that number as Fence. This check protects an address that has been "
+                      "reallocated to someone else",
                       verb)};
 }
 

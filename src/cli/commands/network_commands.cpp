@@ -410,8 +410,8 @@ base::Result<std::string, CommandError> find_network(Context& context, const std
 }
 
 std::vector<Command> network_commands() {
-  OptionSpec parent = where_option("instead of ID: create the subnets in the first network that "
-                                   "has enough free space, among the networks");
+  OptionSpec parent = where_option("instead of ID: choose the parent from the networks");
+  parent.help += ". ipam uses the first of them, in address order, that has enough free space";
   parent.replaces_positionals = true;
   return {
       {{"network add",

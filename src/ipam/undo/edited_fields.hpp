@@ -20,7 +20,7 @@ struct Reverted {
 };
 
 // Reverts the edit that changed `earlier` into `later`. The result is `now`, with each field that
-// the edit changed set back to its value in `earlier`.
+// the edit changed restored to its value in `earlier`.
 // REQUIRES: all three objects are of the same kind.
 Reverted revert_edit(PlanObject now, PlanObject earlier, PlanObject later);
 

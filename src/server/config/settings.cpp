@@ -194,9 +194,9 @@ std::vector<Setting> make_settings() {
                "enables this option"},
       {.option = "proxy-groups", .value_name = "GROUP=TOKEN,...",
        .variable = "IPAM_PROXY_GROUPS", .file_key = "proxy_groups", .kind = proxy_groups_kind(),
-       .help = "map user groups to API tokens, so that a user who is authenticated by a reverse "
-               "proxy gets the permissions of the group's token. The first GROUP=TOKEN pair that "
-               "matches the user applies, and the group * matches every user"},
+       .help = "give users who are authenticated by a reverse proxy the permissions of an API "
+               "token. TOKEN is the token's name, not its secret. The first pair that names one of "
+               "the user's groups applies, and the group * matches every user"},
       {.option = "proxy-addresses", .value_name = "CIDR,...", .variable = "IPAM_PROXY_ADDRESSES",
        .file_key = "proxy_addresses", .kind = proxy_addresses_kind(),
        .help = "addresses of trusted proxies; their X-Forwarded-For and user headers are accepted"},
