@@ -28,23 +28,30 @@ enum class CommandKind : std::uint8_t { init, join };
 cli::CommandSpec make_spec(CommandKind kind) {
   const bool init = kind == CommandKind::init;
   cli::CommandSpec spec{init ? "cluster init" : "cluster join",
-                        init ? "Write the configuration of a cluster's first node."
-                             : "Write the configuration of an additional cluster node."};
+                        init ? "Create the data directory and the configuration file "
+                               "(cluster.json) for the first node of a new cluster."
+                             : "Prepare another node for a cluster by creating its data directory "
+                               "and configuration file. If the cluster is already running, start "
+                               "the node and then run 'ipam cluster add-node'."};
   const std::string required = "; required";
   const std::string raft_addr_note = init ? " (default localhost:5000)" : required;
   spec.options = {
-      {"node-id", 0, "N", "this node's id" + (init ? " (default 1)" : required)},
+      {"node-id", 0, "N",
+       "number that identifies this node in the cluster" + (init ? " (default 1)" : required)},
       {"cluster-id", 0, "N", "cluster id, which must be the same on all nodes (default 1)"},
       {"raft-addr", 0, "ADDR", "host:port at which other nodes reach this node" + raft_addr_note},
       {"data-dir", 0, "DIR", "data directory to create (default ipam-cluster-data)"},
       {"initial-members", 0, "LIST",
-       "initial members of the cluster, as \"1:host:port,2:host:port\"" +
-           (init ? std::string(" (default: only this node)") : required)},
+       "nodes that form the cluster, each as ID:HOST:PORT, such as \"1:n1:5001,2:n2:5002\"" +
+           (init ? std::string(" (default: only this node)")
+                 : std::string(" (required). For a new cluster, list all nodes. To join a running "
+                               "cluster, list existing nodes and leave this node out"))},
       {"api-addr", 0, "ADDR", "host:port on which this node serves the API (default 0.0.0.0:8080)"},
       {"secret-file", 0, "FILE",
-       "file with the cluster secret, copied from another node's cluster.secret "
-       "(IPAM_CLUSTER_SECRET_FILE; or set IPAM_CLUSTER_SECRET to the secret itself)" +
-           (init ? std::string("; by default, a new secret is generated") : std::string())},
+       "file with the secret that nodes use to authenticate each other, such as a copy of another "
+       "node's cluster.secret. You can instead set IPAM_CLUSTER_SECRET_FILE to the path, or "
+       "IPAM_CLUSTER_SECRET to the secret" +
+           (init ? std::string(". By default, a new secret is generated") : std::string())},
   };
   if (init) {
     spec.options.push_back({"single-node", 0, "",

@@ -19,16 +19,18 @@ namespace server {
 
 inline cli::OptionSpec gap_option() {
   return {"gap", 0, "N",
-          fmt::format("how far to advance the counters for ids and revision numbers, so that "
-                      "numbers issued by lost writes are not issued again (default {})",
+          fmt::format("number of object ids and change numbers (revisions) to skip, so that ipam "
+                      "does not reuse numbers that it gave out in the changes that were lost "
+                      "(default {})",
                       ipam::gap_default)};
 }
 
 inline cli::OptionSpec grace_option() {
   return {"grace", 0, "SECONDS",
-          fmt::format("grace period that gives clients time to renew their leases: no existing "
-                      "lease or address quarantine expires during this period; 0 disables the "
-                      "grace period (default {}h)",
+          fmt::format("keep existing leases (allocations with an expiry time) from expiring for "
+                      "this long, so that clients have time to renew them. The waiting time before "
+                      "a released address is reused is extended in the same way. Give seconds, a "
+                      "duration such as 7d, or 0 to extend nothing (default {}h)",
                       ipam::grace_seconds_default / 3600)};
 }
 

@@ -144,9 +144,12 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
 
 cli::CommandSpec recover_spec() {
   return {"cluster recover",
-          "Make this node the only member after a majority of the nodes is permanently lost.",
+          "Recover a cluster that has permanently lost half or more of its nodes. This node keeps "
+          "its data and becomes the only member.",
           {},
-          {{"config", 0, "FILE", "path of the node's cluster.json (required); stop the node first"},
+          {{"config", 0, "FILE",
+            "configuration file (cluster.json) of the surviving node, which must be stopped "
+            "(required)"},
            {"yes", 0, "", "perform the recovery; without this option, only show what would happen"},
            gap_option(),
            grace_option()},

@@ -231,19 +231,21 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
 
 cli::CommandSpec restore_spec() {
   return {"restore",
-          "Create a standalone server's data directory from a backup. With --raft-addr, create the "
-          "data directory for the first node of a new cluster instead.",
-          {{"FILE", "backup to restore: a file, a pipe, - for standard input, or the state.db of a "
-                    "stopped node"}},
+          "Restore a backup into a new data directory. The directory is for a standalone server, "
+          "or for the first node of a new cluster if you give --raft-addr.",
+          {{"FILE", "backup file to restore, or - for standard input. You can also give a pipe, or "
+                    "the database file (state.db) of a stopped node"}},
           {{"data-dir", 0, "DIR",
             "data directory to create (default: ipam-data for a standalone server, "
             "ipam-cluster-data for a cluster node)"},
            {"raft-addr", 0, "ADDR",
             "restore as a cluster node that other nodes reach at this host:port"},
-           {"node-id", 0, "N", "with --raft-addr: this node's id (default 1)"},
-           {"cluster-id", 0, "N", "with --raft-addr: the cluster's id (default 1)"},
+           {"node-id", 0, "N", "id of the restored node in the new cluster; requires --raft-addr "
+                               "(default 1)"},
+           {"cluster-id", 0, "N", "id of the new cluster; requires --raft-addr (default 1)"},
            {"api-addr", 0, "ADDR",
-            "with --raft-addr: host:port on which to serve the API (default 0.0.0.0:8080)"},
+            "host:port on which the restored node serves the API; requires --raft-addr (default "
+            "0.0.0.0:8080)"},
            gap_option(),
            grace_option()},
           {"ipam restore ipam.db --data-dir ipam-data",

@@ -11,7 +11,8 @@ namespace cli {
 namespace {
 
 const OptionSpec config_option = {"config", 0, "FILE",
-                                  "connect to the node that this cluster.json file describes"};
+                                  "configuration file (cluster.json) of the node to connect to, as "
+                                  "an alternative to --server"};
 
 std::string or_dash(const boost::json::object& object, std::string_view key) {
   const std::string text = text_of(object, key);
@@ -254,17 +255,19 @@ std::vector<Command> cluster_commands() {
        cluster_status,
        true},
       {{"cluster add-node",
-        "Add a node to the cluster. The new node becomes a voting member after it has copied the "
-        "cluster's data.",
-        {{"ID", "the new node's id"}, {"ADDR", "the new node's Raft address, as host:port"}},
+        "Tell a running cluster to accept a new node. First prepare that node with 'ipam cluster "
+        "join' and start it.",
+        {{"ID", "the new node's id, as given to 'ipam cluster join --node-id'"},
+         {"ADDR", "host:port at which the other nodes reach the new node (its --raft-addr)"}},
         {config_option},
         {"ipam cluster add-node 4 node4.example.com:5004 --server http://localhost:8081"}},
        check_add_node,
        add_node,
        true},
       {{"cluster set-address",
-        "Change the Raft address of a node.",
-        {{"ID", "the node's id"}, {"ADDR", "the node's new Raft address, as host:port"}},
+        "Change the host:port at which the other nodes reach a node (its Raft address).",
+        {{"ID", "the node's id"},
+         {"ADDR", "new host:port at which the other nodes reach the node"}},
         {config_option},
         {"ipam cluster set-address 3 node3.example.net:5003 --server http://localhost:8081"}},
        check_add_node,
@@ -279,7 +282,7 @@ std::vector<Command> cluster_commands() {
        remove_node,
        true},
       {{"cluster transfer-leader",
-        "Transfer leadership to another node.",
+        "Make another node the cluster's leader, which is the node that coordinates all changes.",
         {},
         {{"node-id", 0, "ID", "id of the new leader (default: the most up-to-date node)"},
          config_option},
@@ -289,7 +292,8 @@ std::vector<Command> cluster_commands() {
        transfer_leader,
        true},
       {{"cluster snapshot",
-        "Save a node's state to disk and compact its Raft log.",
+        "Save a node's current data to its database file, and delete old entries from its "
+        "replication (Raft) log.",
         {},
         {config_option},
         {"ipam cluster snapshot --server http://localhost:8081",

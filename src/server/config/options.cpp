@@ -214,7 +214,8 @@ cli::CommandSpec server_spec() {
   spec.options = setting_options();
   spec.options.push_back(
       {"explain-config", 0, "",
-       "print every setting and its source, then exit without starting the server"});
+       "print the value of every setting and where the value came from (option, environment, file "
+       "or default), then exit without starting the server"});
   spec.examples = {"ipam server", "ipam server --port 9000 --db /var/lib/ipam",
                    "ipam server --cluster --config node1-data/cluster.json --port 8081",
                    "ipam server --port 9000 --explain-config"};

@@ -170,7 +170,7 @@ std::vector<Setting> make_settings() {
        .help = "host and port to listen on, instead of --host and --port"},
       {.option = "db", .value_name = "DIR", .variable = "IPAM_DB_PATH", .file_key = "data_dir",
        .kind = SpecialKind{nullptr, [](const ServerOptions& o) { return o.data_dir; }, "ipam-data"},
-       .help = "data directory"},
+       .help = "directory in which ipam stores its database"},
       {.option = "cluster", .variable = "IPAM_CLUSTER_MODE",
        .kind = SpecialKind{nullptr,
                            [](const ServerOptions& o) {
@@ -181,7 +181,8 @@ std::vector<Setting> make_settings() {
       {.option = "config", .value_name = "FILE", .variable = "IPAM_CONFIG_FILE",
        .kind = SpecialKind{nullptr, [](const ServerOptions& o) { return o.config_file; },
                            "ipam-cluster-data/cluster.json"},
-       .help = "path of the node's cluster.json"},
+       .help = "the cluster node's configuration file, which 'ipam cluster init' or 'ipam cluster "
+               "join' created"},
       {.option = "auth", .value_name = "MODE", .variable = "IPAM_AUTH", .file_key = "auth",
        .kind = auth_kind(),
        .help = "API authentication: 'required' accepts only requests with a valid token; 'off' "
@@ -189,17 +190,18 @@ std::vector<Setting> make_settings() {
        .must_match = true},
       {.option = "proxy-sign-in", .variable = "IPAM_PROXY_SIGN_IN", .file_key = "proxy_sign_in",
        .kind = flag([](ServerOptions& options) -> bool& { return options.sign_in.is_enabled; }),
-       .help = "accept users whom a reverse proxy has authenticated, and give them the roles that "
-               "are granted to their groups (see 'ipam grant add'). Setting --proxy-groups also "
-               "enables this option"},
+       .help = "let users sign in through an authenticating reverse proxy. Each user gets the "
+               "roles that 'ipam grant add' gave to the user's groups. --proxy-groups also turns "
+               "this on"},
       {.option = "proxy-groups", .value_name = "GROUP=TOKEN,...",
        .variable = "IPAM_PROXY_GROUPS", .file_key = "proxy_groups", .kind = proxy_groups_kind(),
-       .help = "give users who are authenticated by a reverse proxy the permissions of an API "
-               "token. TOKEN is the token's name, not its secret. The first pair that names one of "
-               "the user's groups applies, and the group * matches every user"},
+       .help = "map the groups of users who sign in through a reverse proxy to API token names. "
+               "For example, netops=editors gives the group netops the permissions of the token "
+               "named editors. The first matching pair applies, and the group * matches everyone"},
       {.option = "proxy-addresses", .value_name = "CIDR,...", .variable = "IPAM_PROXY_ADDRESSES",
        .file_key = "proxy_addresses", .kind = proxy_addresses_kind(),
-       .help = "addresses of trusted proxies; their X-Forwarded-For and user headers are accepted"},
+       .help = "addresses of trusted reverse proxies. ipam accepts the client address "
+               "(X-Forwarded-For) and the user name that these proxies send in HTTP headers"},
       {.option = "proxy-secret-file", .value_name = "FILE", .variable = "IPAM_PROXY_SECRET_FILE",
        .file_key = "proxy_secret_file", .kind = file(&ServerOptions::proxy_secret_file),
        .help = "file with the secret that a trusted proxy must send in the X-Ipam-Proxy-Secret "
@@ -215,8 +217,8 @@ std::vector<Setting> make_settings() {
       {.option = "public-url", .value_name = "URL",
        .variable = "IPAM_PUBLIC_URL", .file_key = "public_url",
        .kind = public_url_kind(),
-       .help = "address of the web UI, which is also the redirect URI for sign-in; it must use "
-               "HTTPS, except on loopback"},
+       .help = "URL at which users open the web UI. ipam also uses this URL as its OpenID Connect "
+               "redirect URI. HTTPS is required, except on a loopback address"},
       {.option = "oidc-issuer", .value_name = "URL",
        .variable = "IPAM_OIDC_ISSUER", .file_key = "oidc_issuer",
        .kind = oidc_issuer_kind(),
@@ -248,9 +250,9 @@ std::vector<Setting> make_settings() {
       {.option = "oidc-groups-claim", .value_name = "NAME,...",
        .variable = "IPAM_OIDC_GROUPS_CLAIM", .file_key = "oidc_groups_claim",
        .kind = oidc_groups_claim_kind(),
-       .help = "OpenID Connect claims that contain a user's groups (default: groups). If you "
-               "include the 'email' claim, a user's verified email address is also treated as a "
-               "group name"},
+       .help = "OpenID Connect claims that list a user's groups (default: groups). If you add the "
+               "claim 'email', each user's verified email address also counts as a group, so you "
+               "can give a role to one person"},
       {.option = "session-lifetime", .value_name = "SECONDS",
        .variable = "IPAM_SESSION_LIFETIME", .file_key = "session_lifetime",
        .kind = number(&ServerOptions::session_seconds, 1, session_lifetime_seconds_max),
@@ -260,9 +262,9 @@ std::vector<Setting> make_settings() {
        .variable = "IPAM_PERSONAL_TOKEN_LIFETIME", .file_key = "personal_token_lifetime",
        .kind = number(&ServerOptions::personal_token_seconds, 0,
                       personal_token_lifetime_seconds_max),
-       .help = "default and maximum lifetime of the API tokens that signed-in users create for "
-               "themselves, in seconds or as a duration such as 30d; 0 disables these personal "
-               "tokens"},
+       .help = "maximum lifetime of the API tokens that users create for themselves, in seconds or "
+               "as a duration such as 30d. This is also the default lifetime of such a token. With "
+               "0, users cannot create their own tokens"},
       {.option = "cors-origins", .value_name = "ORIGIN,...", .variable = "IPAM_CORS_ORIGINS",
        .file_key = "cors_origins", .kind = cors_origins_kind(),
        .help = "origins that may call the API from a browser (CORS), such as "
@@ -272,27 +274,29 @@ std::vector<Setting> make_settings() {
        .help = "'on' serves the web UI at /; 'off' serves only the API"},
       {.option = "netbox-strict", .variable = "IPAM_NETBOX_STRICT", .file_key = "netbox_strict",
        .kind = flag(&ServerOptions::is_netbox_strict),
-       .help = "make the NetBox-compatible API follow NetBox more closely, as Terraform requires. "
-               "With this option, responses omit the site, tenant, role and VLAN from "
-               "custom_fields, and a query for an unknown tag returns an empty list",
+       .help = "make ipam's NetBox-compatible API behave more exactly like NetBox, which Terraform "
+               "needs. For example, the site, tenant, role and VLAN are then not repeated in "
+               "custom_fields",
        .must_match = true},
       {.option = "raft-listen", .value_name = "ADDRESS", .variable = "IPAM_RAFT_LISTEN",
        .file_key = "raft_listen",
        .kind = SpecialKind{read_raft_listen, [](const ServerOptions& o) { return o.raft_listen; },
                            ""},
-       .help = "IP:PORT on which to listen for other nodes. By default, the node listens on the "
-               "raft_addr in cluster.json, or on all addresses if raft_addr is a host name other "
-               "than localhost"},
+       .help = "IP:PORT on which to listen for other cluster nodes. The default is the node's own "
+               "address (raft_addr in cluster.json). If that address is a host name other than "
+               "localhost, the node listens on all interfaces"},
       {.option = "peer-auth", .value_name = "MODE", .variable = "IPAM_PEER_AUTH",
        .file_key = "peer_auth", .kind = peer_auth_kind(),
-       .help = "authentication between nodes: 'required' rejects nodes that do not have the "
-               "cluster secret; 'off' also accepts such nodes",
+       .help = "authentication between cluster nodes: 'required' accepts only nodes that know the "
+               "shared secret (see --cluster-secret-file); 'off' also accepts nodes without the "
+               "secret",
        .must_match = true},
       {.option = "cluster-secret-file", .value_name = "FILE",
        .variable = "IPAM_CLUSTER_SECRET_FILE", .file_key = "cluster_secret_file",
        .kind = file(&ServerOptions::cluster_secret_file),
-       .help = "file with the cluster secret (default: cluster.secret in the data directory); "
-               "alternatively, set IPAM_CLUSTER_SECRET to the secret itself"},
+       .help = "file with the secret that nodes use to authenticate each other (default: "
+               "cluster.secret in the data directory). Instead of a file, you can put the secret "
+               "in the variable IPAM_CLUSTER_SECRET"},
       {.option = "tls-cert", .value_name = "FILE", .variable = "IPAM_TLS_CERT",
        .file_key = "tls_cert", .kind = file(&ServerOptions::tls_cert),
        .help = "PEM file with the server certificate and its chain; the API then accepts only "
@@ -322,25 +326,29 @@ std::vector<Setting> make_settings() {
        .variable = "IPAM_ELECTION_TIMEOUT_MS", .file_key = "election_timeout_ms",
        .kind = number(&ServerOptions::election_timeout_ms, election_timeout_ms_min,
                       election_timeout_ms_max),
-       .help = "milliseconds without contact with a leader before a node starts an election"},
+       .help = "milliseconds that a node waits without hearing from the cluster's leader before it "
+               "starts electing a new leader"},
       {.option = "heartbeat-ms", .value_name = "MS", .variable = "IPAM_HEARTBEAT_MS",
        .file_key = "heartbeat_ms",
        .kind = number(&ServerOptions::heartbeat_ms, heartbeat_ms_min, heartbeat_ms_max),
-       .help = "milliseconds between the leader's heartbeats; at most half the election timeout"},
+       .help = "milliseconds between the heartbeats that the cluster's leader sends to the other "
+               "nodes; at most half of --election-timeout-ms"},
       {.option = "log-entries-kept", .value_name = "N", .variable = "IPAM_LOG_ENTRIES_KEPT",
        .kind = number(&ServerOptions::log_entries_kept, log_entries_min, log_entries_max),
-       .help = "number of Raft log entries to keep so that slow followers can catch up"},
+       .help = "number of recent changes to keep in the replication (Raft) log, so that a node "
+               "that falls behind can catch up without copying the whole database"},
       {.option = "idempotency-retention", .value_name = "SECONDS",
        .variable = "IPAM_IDEMPOTENCY_RETENTION",
        .kind = number(&ServerOptions::idempotency_seconds, idempotency_seconds_min,
                       ipam::idempotency_seconds_max),
-       .help = "seconds to keep the response to a request with an Idempotency-Key header, so that "
-               "a retry gets the same response",
+       .help = "seconds for which ipam remembers a request that has an Idempotency-Key header. A "
+               "retry within this time gets the original response and does not repeat the change",
        .must_match = true},
       {.option = "idempotency-keys", .value_name = "N", .variable = "IPAM_IDEMPOTENCY_KEYS",
        .kind = number(&ServerOptions::idempotency_keys, idempotency_keys_min,
                       ipam::idempotency_keys_max),
-       .help = "maximum number of stored idempotency keys; each uses 60 bytes of memory",
+       .help = "maximum number of Idempotency-Key headers that ipam remembers in order to "
+               "recognize retried requests; each uses about 60 bytes of memory",
        .must_match = true},
       {.option = "history-retention", .value_name = "DAYS", .variable = "IPAM_HISTORY_RETENTION",
        .kind = number(&ServerOptions::history_days, 0, history_days_max),
@@ -380,12 +388,13 @@ std::vector<Setting> make_settings() {
        .help = "milliseconds that a client has to complete the TLS handshake"},
       {.option = "request-timeout-ms", .value_name = "MS", .variable = "IPAM_REQUEST_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::request_timeout),
-       .help = "timeout in milliseconds for receiving the request headers, and for a request body "
-               "that arrives more slowly than the minimum transfer rate"},
+       .help = "milliseconds that a client has to send its request headers. A client is also "
+               "disconnected if it sends a request body too slowly (below "
+               "--pace-bytes-per-second-min) for this long"},
       {.option = "write-timeout-ms", .value_name = "MS", .variable = "IPAM_WRITE_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::write_timeout),
-       .help = "timeout in milliseconds after which the server disconnects a client that reads a "
-               "response more slowly than the minimum transfer rate"},
+       .help = "disconnect a client that reads a response too slowly (below "
+               "--pace-bytes-per-second-min) for this many milliseconds"},
       {.option = "pace-bytes-per-second-min", .value_name = "N",
        .variable = "IPAM_PACE_BYTES_PER_SECOND_MIN",
        .kind = http_limit(&http::Limits::pace_bytes_per_second_min, 1, pace_max),
