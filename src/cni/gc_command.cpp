@@ -137,11 +137,12 @@ cli::CommandSpec gc_spec() {
                     "delay protects containers that are still starting",
             .fallback = std::string(min_age_default)},
            {"dry-run", 0, "",
-            "change nothing, and show which addresses would be released and which missing "
-            "allocations of running containers would be restored"},
+            "show what would happen without changing anything: which addresses would be released, "
+            "and which would be allocated again to running containers"},
            {"force", 0, "",
-            "release a network's addresses even if the runtime's cache lists no container in that "
-            "network"}},
+            "release unused addresses even in a network for which the container runtime's cache "
+            "lists no containers. By default, ipam skips such a network, because it may be reading "
+            "the wrong cache"}},
           {"ipam cni gc --dry-run", "ipam cni gc /etc/cni/net.d/10-storage.conflist --force"}};
 }
 

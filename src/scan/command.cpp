@@ -213,13 +213,13 @@ cli::CommandSpec scan_spec() {
       {"rate", 0, "N", fmt::format("probes per second, at most {}", rate_max), {},
        std::to_string(rate_default)},
       {"interface", 0, "NAME",
-       "send probes only through this interface (required unless you scan the VRF named "
-       "'default')"},
+       "network interface to send the probes through, such as eth1; required if --vrf names a VRF "
+       "other than 'default'"},
       {"resolve", 0, "",
        "look up each host's name in reverse DNS; the lookups stop after a total of 30 seconds"},
       {"dns-server", 0, "ADDRESS[:PORT]",
-       "with --resolve: name server for the reverse lookups (default: the system's name servers). "
-       "You must give a name server unless you scan the VRF named 'default'"}};
+       "name server to use for --resolve (default: the system's name servers); required if you use "
+       "--resolve in a VRF other than 'default'"}};
   for (cli::OptionSpec& option : cli::report_options()) options.push_back(std::move(option));
   return {"scan",
           "Probe networks with ARP or ping, and record the hosts that answer.",

@@ -360,26 +360,28 @@ cli::CommandSpec sync_spec() {
       "Keep the host reservations of Kea, dnsmasq or ISC dhcpd in sync with the allocations in "
       "ipam.",
       {{.name = "TYPE",
-        .help = "DHCP server: kea, dnsmasq or dhcpd",
+        .help = "type of the DHCP server: kea, dnsmasq or dhcpd",
         .choices = {"kea", "dnsmasq", "dhcpd"}}},
       {{"file", 0, "FILE", "file that ipam writes and the DHCP server reads (required)"},
        {"dhcp-config", 0, "FILE",
-        "main configuration file of the DHCP server. The main file is required for kea and dhcpd, "
-        "must include the generated file (--file), and is validated before each reload"},
+        "the DHCP server's main configuration file, which must include the file that ipam writes "
+        "(--file). The configuration is checked for errors before each reload. Required for kea "
+        "and dhcpd"},
        {"reload", 0, "COMMAND",
         "shell command that makes the DHCP server reload the generated file (required for dnsmasq "
         "and dhcpd)"},
        {"socket", 0, "FILE",
-        fmt::format("with kea: path of the control socket (default: the socket configured in the "
-                    "--dhcp-config file, or else {})",
+        fmt::format("for Kea only: path of Kea's control socket (default: the socket configured in "
+                    "the --dhcp-config file, or else {})",
                     default_kea_socket)},
        {"reload-interval", 0, "SECONDS",
-        fmt::format("with kea: minimum number of seconds between reloads (default 5, or {} for a "
-                    "high-availability pair)",
+        fmt::format("for Kea only: minimum number of seconds between reloads of Kea's "
+                    "configuration (default 5, or {} for a high-availability pair)",
                     pair_reload_interval.count())},
        {"base", 0, "FILE",
-        "with kea: file with your existing subnet4 list; the generated subnets keep the ids, "
-        "options and other settings from that list"},
+        "for Kea only: file with the subnet4 list from your previous Kea configuration. ipam "
+        "copies the subnet ids, options and other settings from this file into the subnets that it "
+        "generates"},
        {"vrf", 0, "VRF", "VRF of the networks (default: the VRF named 'default')"},
        {.name = "tag",
         .value_name = "TAG",
@@ -387,8 +389,8 @@ cli::CommandSpec sync_spec() {
         .fallback = std::string(transfer::dhcp::dhcp_tag)},
        {"once", 0, "", "synchronize once and exit, instead of running continuously"},
        {"force", 0, "",
-        "apply a change that the safety checks would refuse, such as removing most hosts. With "
-        "--once, this option also makes ipam reload a Kea high-availability pair without waiting"},
+        "apply a change even if it looks like a mistake, such as removing most hosts. Together "
+        "with --once, also reload a Kea high-availability pair immediately"},
        {"metrics-file", 0, "FILE",
         "write Prometheus metrics to this file after every synchronization attempt"}},
       {"ipam dhcp sync kea --file /etc/kea/ipam.json --dhcp-config /etc/kea/kea-dhcp4.conf",

@@ -141,22 +141,22 @@ cli::CommandSpec dns_sync_spec() {
        {"domain", 0, "NAME",
         "domain to append to hostnames that contain no dot (default: the first forward zone that "
         "you give)"},
-       {"ttl", 0, "SECONDS", "TTL of new record sets", {}, "300"},
+       {"ttl", 0, "SECONDS", "TTL of new DNS records, in seconds", {}, "300"},
        {"interval", 0, "SECONDS",
         "seconds between full checks, which compare every record of the zones with the allocations "
         "in ipam", {}, "300"},
        {"max-deletions", 0, "PERCENT",
-        "stop updating a zone if a change would delete more than 20 records and more than this "
-        "percentage of the zone's ipam-managed records; a percentage of 100 disables the "
-        "check", {}, "50"},
+        "stop updating a zone if a change would delete more than this percentage of the records "
+        "that ipam manages there. Deleting up to 20 records is always allowed. Give 100 to turn "
+        "off this safety check", {}, "50"},
        {"metrics-file", 0, "FILE",
         "write Prometheus metrics to this file after every synchronization attempt"},
        {"once", 0, "", "synchronize once and exit, instead of running continuously"},
        {"dry-run", 0, "", "show which records would change, without changing anything"},
        {"reset", 0, "",
-        "restart synchronization from scratch, for example after a restore: ipam takes ownership "
-        "of the DNS records that match its allocations, adds missing records and deletes nothing "
-        "(requires --once or --dry-run)"}},
+        "start synchronizing from scratch, for example after you restore a backup. ipam takes over "
+        "the DNS records that match its allocations, adds missing records and deletes none. "
+        "Requires --once or --dry-run"}},
       {"ipam dns sync example.com 10.in-addr.arpa --dns-server ns1.example.com --key-file ipam.key",
        "ipam dns sync example.com --dns-server ns1.example.com --key-file ipam.key --dry-run"}};
 }

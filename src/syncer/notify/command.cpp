@@ -25,47 +25,51 @@ cli::CommandSpec notify_spec() {
       "notify",
       "Send notifications of changes to a webhook, a chat channel, a program or standard output.",
       {{.name = "PROGRAM",
-        .help = "program that receives the events on its standard input; write the program and its "
-                "arguments after --",
+        .help = "program to run, which receives the notifications on its standard input. Put -- "
+                "before the program, as in: -- mail -s ipam noc@example.com",
         .is_optional = true,
         .repeats = true}},
       {{"state", 0, "FILE",
-        "file that records the last delivered event, so that delivery resumes there after a "
-        "restart (required)"},
-       {"url", 0, "URL", "URL to which the events are posted"},
+        "file in which ipam records the last event that it sent, so that it can continue from "
+        "there after a restart (required)"},
+       {"url", 0, "URL", "webhook URL to which ipam sends the notifications with HTTP POST"},
        {"url-file", 0, "FILE",
         "file that contains the webhook URL; use this option instead of --url if the URL contains "
         "a secret"},
        {"format", 0, "FORMAT", "format of the events: json, text, slack or teams",
         std::vector<std::string>(format_names.begin(), format_names.end()), "json"},
        {"secret-file", 0, "FILE",
-        "sign each request with the secret in this file (whsec_ followed by 24 to 64 bytes in "
-        "Base64); to rotate the secret, put the old and the new secret on separate lines"},
+        "sign each webhook request with the secret in this file. The secret is 'whsec_' followed "
+        "by 24 to 64 bytes in Base64. While you change secrets, put the old one and the new one on "
+        "separate lines"},
        {"header-file", 0, "FILE",
         "file with extra HTTP headers to send, one 'Name: value' on each line"},
        {"receiver-ca-file", 0, "FILE",
-        "verify the receiver's certificate with the CA certificates in this file instead of the "
-        "system's CAs"},
+        "verify the webhook server's certificate with the CA certificates in this file instead of "
+        "the system's CAs"},
        {"action", 0, "A,B",
-        "deliver only events with one of these audit log actions, such as ip_allocated"},
-       {"vrf", 0, "VRF", "deliver only changes in this VRF"},
-       {"within", 0, "CIDR", "deliver only changes inside this network"},
-       {"site", 0, "NAME", "deliver only changes to objects at this site"},
-       {"tenant", 0, "NAME", "deliver only changes to objects of this tenant"},
+        "send notifications only for these kinds of change, named as in 'ipam audit', such as "
+        "ip_allocated"},
+       {"vrf", 0, "VRF", "send notifications only for changes in this VRF"},
+       {"within", 0, "CIDR", "send notifications only for changes inside this network"},
+       {"site", 0, "NAME", "send notifications only for changes to objects at this site"},
+       {"tenant", 0, "NAME", "send notifications only for changes to objects of this tenant"},
        {"since",
         0,
         "START",
-        "where to begin if the state file does not exist yet: 'start' for the oldest event, 'now' "
-        "for new events only, a time (RFC 3339), or an event ID to begin after that event",
+        "which events to send on the first run, when the --state file does not exist yet: 'now' "
+        "(only new events, the default), 'start' (all stored events), or the events since a given "
+        "time (2026-01-15T10:30:00Z) or after a given event ID",
         {},
         "now"},
        {.name = "reset",
-        .help = "discard the position that is saved in the state file, and start at the position "
-                "given with --since (requires --once)",
+        .help = "forget which events were already sent, and start again from the point given with "
+                "--since (requires --once)",
         .needs = "once"},
-       {"once", 0, "", "deliver the pending events and exit, instead of waiting for new events"},
+       {"once", 0, "", "send the events that have not been sent yet and exit, instead of waiting "
+                       "for new events"},
        {"test", 0, "",
-        "send a test event and print the receiver's response, without changing the state file"},
+        "send a test notification and print the response; the --state file is not changed"},
        {"metrics-file", 0, "FILE", "write Prometheus metrics to this file"}},
       {"ipam notify --state chat.state --url-file slack.url --format slack --action "
        "threshold_reached",
