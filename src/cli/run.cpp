@@ -27,15 +27,17 @@ void print_json(Io& io, const std::string& body) {
 
 PositionalSpec network_argument() {
   return {.name = "NETWORK",
-          .help = "the network's CIDR or id (net-1), instead of --network-id",
+          .help = "the network, given as a CIDR or as an id such as net-1; an alternative to "
+                  "--network-id",
           .is_optional = true,
           .option = "network-id"};
 }
 
 OptionSpec at_option() {
   return {"at", 0, "WHEN",
-          "show the data as it was in the past. Give a revision number, a time (RFC 3339) or a "
-          "date; a date means the end of that day in UTC"};
+          "show the data as it was at an earlier time. Give a time (2026-01-15T10:30:00Z), a date "
+          "(meaning the end of that day in UTC), or a change's revision number from 'ipam "
+          "history'"};
 }
 
 void add_at(const Arguments& arguments, Query& query) {
@@ -133,13 +135,16 @@ CommandTable make_table(const Hooks& hooks, Io& io) {
   for (Command& command : table.own) add_shared_options(command.spec);
   table.foreign = {
       {"server", "Run a standalone server or a cluster node.", hooks.run_server},
-      {"cluster init", "Write the configuration of a cluster's first node.", hooks.cluster_init},
+      {"cluster init", "Create the data directory and the configuration file (cluster.json) for "
+                       "the first node of a new cluster.", hooks.cluster_init},
       {"cluster join",
-       "Write the configuration of an additional cluster node.", hooks.cluster_join},
-      {"cluster recover", "Make this node the only member after a majority of the nodes is "
-                          "permanently lost.",
+       "Prepare another node for a cluster by creating its data directory and configuration file. "
+       "If the cluster is already running, start the node and then run 'ipam cluster "
+       "add-node'.", hooks.cluster_join},
+      {"cluster recover", "Recover a cluster that has permanently lost half or more of its nodes. "
+                          "This node keeps its data and becomes the only member.",
        hooks.cluster_recover},
-      {"restore", "Create a data directory from a backup.", hooks.restore},
+      {"restore", "Restore a backup into a new data directory.", hooks.restore},
   };
   const std::vector<CommandSpec> specs = all_specs(table, hooks);
   table.foreign.push_back({"completion", completion_spec().summary,

@@ -31,7 +31,8 @@ constexpr std::string_view groups_without_message[] = {"backup", "cluster", "dem
                                                        "dns",    "notify",  "service"};
 
 constexpr std::string_view cidr_vrf_help =
-    "VRF in which to look up the network when you give a CIDR instead of an id";
+    "VRF of the network that you give as a CIDR; needed only if the same CIDR exists in several "
+    "VRFs";
 
 bool is_list_command(const CommandSpec& spec) {
   return spec.words.ends_with("list") || std::ranges::count(other_lists, spec.words) > 0;
@@ -58,18 +59,18 @@ void add_shared_options(CommandSpec& spec) {
     add({"vrf", 0, "VRF", std::string(cidr_vrf_help)});
   if (is_read_command(spec))
     add({"stale", 0, "",
-         "read the node's local data without contacting the leader, for example during an outage; "
-         "recent writes may be missing"});
+         "in a cluster, read from the node that you connect to, even if it cannot reach the "
+         "cluster's leader. The result may lack recent changes"});
   const std::string group = spec.words.substr(0, spec.words.find(' '));
   if (!is_read_command(spec) && std::ranges::count(groups_without_message, group) == 0)
     add(message_option());
   if (!is_list_command(spec)) return;
   add({"sort", 0, "A,-B",
-       "columns to sort by, separated by commas, with the same names as for --columns; put a minus "
-       "sign before a name to sort in descending order"});
+       "sort by these columns, separated by commas. A minus sign before a column name, as in "
+       "-NAME, sorts that column in descending order"});
   add({"columns", 0, "A,B",
-       "columns to show, separated by commas; each name can be a column title, a field of the JSON "
-       "output or a metadata key"});
+       "show only these columns, separated by commas. You can name a column of the table, a field "
+       "of the JSON output, or a key that you set with --metadata"});
 }
 
 CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arguments) {

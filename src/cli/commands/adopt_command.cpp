@@ -302,17 +302,19 @@ CommandResult adopt(Context& context) {
 std::vector<Command> adopt_commands() {
   return {
       {{"adopt",
-        "Create an allocation for a discovered host, with its observed MAC address and hostname.",
+        "Create an allocation for a host that a scan or an import found. The allocation gets the "
+        "host's IP address, MAC address and hostname.",
         {{"TARGET",
-          "IP address of the discovered host. With --all, give the id (net-1) or CIDR of a network "
-          "instead"}},
+          "IP address at which the host was found. With --all, give a network instead, as a CIDR "
+          "or as an id such as net-1"}},
         {{"all", 'a', "",
-          "create an allocation for every host that was seen in the network but has none yet "
-          "(status 'unknown')"},
-         {"hostname", 'H', "NAME", "hostname to record instead of the observed one"},
+          "adopt every host that was found in the network at an address that is not allocated yet"},
+         {"hostname", 'H', "NAME",
+          "hostname to record instead of the name that the scan or import found"},
          {"description", 'd', "TEXT", "description of the new allocations"},
          {"tags", 't', "A,B", "tags of the new allocations, separated by commas"},
-         {"metadata", 0, "K=V,...", "metadata of the new allocations, such as dhcp.sync=off"},
+         {"metadata", 0, "K=V,...",
+          "custom key-value pairs to store with the new allocations, such as rack=7"},
          {"vrf", 0, "VRF", "VRF of the address or CIDR", {}, "default"},
          {"dry-run", 0, "", "show which allocations would be created, without changing anything"}},
         {"ipam adopt 192.168.1.77 -H printer", "ipam adopt 192.168.1.0/24 --all --dry-run"}},

@@ -182,6 +182,9 @@ CommandResult list_allocations(Context& context) {
 }  // namespace
 
 std::vector<Command> allocation_commands() {
+  OptionSpec where = where_option("instead of naming a network, let ipam choose one of the "
+                                  "networks");
+  where.help += ". ipam uses the lowest matching network that has enough free addresses";
   return {
       {{"allocate",
         "Allocate the next free address in a network, or a block of consecutive addresses.",
@@ -190,10 +193,9 @@ std::vector<Command> allocation_commands() {
          {"network-id", 'n', "ID", "id of the network to allocate from, such as net-1"},
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
          {"vrf", 0, "VRF",
-          "VRF that contains the network. Without this option, the network given with --cidr must "
-          "be in the VRF named 'default'"},
-         where_option("allocate from the first network that has enough free addresses, among the "
-                      "networks"),
+          "VRF of the network to allocate from. If you give --cidr without this option, ipam uses "
+          "the VRF named 'default'"},
+         where,
          {"count", 'k', "N",
           "number of consecutive addresses to allocate as one block (default 1)"},
          {"description", 'd', "TEXT", "description of the allocation"},
@@ -205,19 +207,22 @@ std::vector<Command> allocation_commands() {
          {"ip", 0, "IP", "allocate this specific address; with --count, the block starts at this "
                          "address"},
          {"force", 0, "",
-          "with --ip: allocate the address even if it is reserved, quarantined or otherwise "
-          "excluded from automatic allocation"},
+          "allocate the address given with --ip even if it is normally excluded, for example "
+          "because it is reserved or was released too recently. An address that is already "
+          "allocated is still refused"},
          {"range-start", 0, "IP", "lowest address that may be allocated"},
          {"range-end", 0, "IP", "highest address that may be allocated"},
          {"exclude", 0, "A,B", "skip these addresses, ranges (10.0.0.5-10.0.0.9) or CIDRs"},
          {"align", 0, "N",
-          "align the first allocated address to a multiple of N; N must be a power of two"},
+          "make the first allocated address a multiple of N, which must be a power of two. For "
+          "example, 8 allows addresses that end in .8, .16, .24 and so on"},
          {"scattered", 0, "",
-          "with --count: allocate separate addresses, which need not be consecutive, instead of "
-          "one block"},
+          "allocate the --count addresses individually, wherever they are free, instead of as one "
+          "consecutive block"},
          {"strategy", 0, "NAME",
-          "how to choose a free address: first, last, random, sparse (middle of the longest free "
-          "range) or sticky (the address that the same owner last released)",
+          "which free address to allocate: first (the lowest), last (the highest), random, sparse "
+          "(the middle of the largest free range) or sticky (the address that the same --owner had "
+          "before)",
           {"first", "last", "random", "sparse", "sticky"}},
          {"metadata", 0, "K=V,...", "custom key-value pairs to store with the allocation"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}})),
@@ -228,7 +233,7 @@ std::vector<Command> allocation_commands() {
        check_allocate,
        allocate},
       {{"list",
-        "List allocations.",
+        "List allocated addresses.",
         {network_argument()},
         {{"network-id", 'n', "ID", "list only allocations in this network"},
          {"cidr", 'c', "CIDR", "list only allocations in the network with this CIDR"},

@@ -224,20 +224,20 @@ CommandResult verify_backup(const Arguments& arguments, OutputFormat format, con
 std::vector<Command> backup_commands() {
   return {
       {{"backup",
-        "Write a backup of all data to a file and verify it.",
+        "Back up all data to a file, and check that the backup is intact.",
         {{"FILE",
-          "where to write the backup: a new file, a pipe, a device, or - for standard output. With "
-          "--keep, give a directory instead"}},
+          "new file to write the backup to, or - for standard output. A pipe or a device also "
+          "works. With --keep, give a directory instead"}},
         {{"force", 0, "", "overwrite the file if it exists"},
          {"keep", 0, "N",
-          "treat FILE as a directory: write a timestamped backup into it, and keep only the newest "
-          "N of these backups"}},
+          "keep only the newest N backups. FILE must then be a directory, in which ipam writes "
+          "each backup with the time in its name"}},
         {"ipam backup ipam.db --server http://localhost:8081", "ipam backup ipam.db --force",
          "ipam backup - | gzip > ipam.db.gz", "ipam backup . --keep 14"}},
        check_backup,
        make_backup},
       {{"backup verify",
-        "Verify a backup's structure, its row checksums and the hash chain of its audit log.",
+        "Check that a backup is complete and has not been damaged or altered.",
         {{"FILE", "a backup file, a pipe, or - for standard input"}},
         {},
         {"ipam backup verify ipam.db", "ipam backup verify ipam.db --output json",

@@ -94,25 +94,25 @@ std::vector<Command> export_commands() {
           {"json", "csv", "xlsx", "hosts", "zone", "ansible", "kea", "dnsmasq", "dhcpd"}},
          {"vrf", 0, "VRF", "export only this VRF"},
          {"tag", 0, "TAG",
-          "export only objects with this tag. A DHCP configuration (--format kea, dnsmasq or "
-          "dhcpd) contains only the networks with this tag, or those tagged 'dhcp' if you omit the "
-          "option"},
+          "export only objects with this tag. For the DHCP formats (kea, dnsmasq and dhcpd), the "
+          "tag selects networks, and the default tag is 'dhcp'"},
          {"network", 0, "NETWORK", "export only this network, given by id or CIDR"},
          {"within", 0, "CIDR", "export only networks and allocations inside this CIDR"},
          at_option(),
          where_option("export only networks, reservations and allocations"),
          {"zone", 0, "NAME",
-          "with --format zone: the zone name, such as example.com, 2.0.192.in-addr.arpa or "
+          "name of the DNS zone to export with --format zone, such as example.com or "
+          "2.0.192.in-addr.arpa. A classless reverse zone is written as "
           "64/26.2.0.192.in-addr.arpa"},
          {"name-server", 0, "NAME",
-          "with --format zone: the zone's name server (default: the host named ns in the zone, if "
-          "there is one)"},
+          "name server of the zone that you export with --format zone (default: the zone's host "
+          "named 'ns', if there is one)"},
          {"domain", 0, "NAME",
-          "with --format zone: the domain to append to hostnames that contain no dot. For a "
-          "forward zone, the default domain is the zone name"},
+          "domain that --format zone appends to hostnames without a dot, such as web-01. For a "
+          "forward zone, the default is the zone's name"},
          {"raw", 0, "",
-          "with --format csv: do not add an apostrophe before values that a spreadsheet would "
-          "treat as formulas"}},
+          "write CSV values unchanged. By default, ipam puts an apostrophe before a value that a "
+          "spreadsheet would run as a formula"}},
         {"ipam export --format csv > ipam.csv", "ipam export --format xlsx > ipam.xlsx",
          "ipam export --format kea > /etc/kea/ipam.json",
          "ipam export --format zone --zone example.com > example.com.zone",

@@ -135,33 +135,39 @@ std::vector<Command> grant_commands() {
                        "VRF of the network; needed only if the same CIDR exists in several VRFs"};
   return {
       {{"grant add",
-        "Give a role to a group of users, for all networks or only for some.",
-        {{"GROUP", "name of the group, or * for every person who has signed in"}},
+        "Give a group of users a role, such as viewer or editor, for all networks or only for "
+        "some.",
+        {{"GROUP", "name of the user group, or * for every person who has signed in"}},
         {{"role",
           0,
           "ROLE",
-          "role to give: viewer, allocator, editor or admin",
+          "role to give: viewer (read), allocator (also allocate addresses), editor (also change "
+          "networks) or admin (everything)",
           {"viewer", "allocator", "editor", "admin"}},
          {"vrf", 0, "A,B",
-          "limit the grant to these VRFs (default: all VRFs). If you give --within, --site or "
-          "--tenant without this option, the grant covers only the VRF named 'default'"},
-         {"within", 0, "CIDR", "limit the grant to the networks inside this CIDR"},
-         {"site", 0, "NAME", "limit the grant to the networks of this site and their subnets"},
-         {"tenant", 0, "NAME", "limit the grant to the networks of this tenant and their subnets"}},
+          "give the role only in these VRFs. The default is all VRFs, or only the VRF named "
+          "'default' if you use --within, --site or --tenant"},
+         {"within", 0, "CIDR", "give the role only for the networks inside this CIDR"},
+         {"site", 0, "NAME", "give the role only for this site's networks, including their "
+                             "subnets"},
+         {"tenant", 0, "NAME", "give the role only for this tenant's networks, including their "
+                               "subnets"}},
         {"ipam grant add '*' --role viewer", "ipam grant add london-it --role editor --site London",
          "ipam grant add servers --role allocator --within 10.1.16.0/20"}},
        check_grant_add,
        grant_add},
       {{"grant list",
-        "List grants, which give roles to groups of users.",
+        "List the grants. Each grant gives a role, such as editor, to a group of users.",
         {},
-        {{"network", 0, "NETWORK", "list only the grants that cover this network (ID or CIDR)"},
+        {{"network", 0, "NETWORK",
+          "list only the grants (roles given to groups) that apply to this network, given by id or "
+          "CIDR"},
          vrf},
         {"ipam grant list", "ipam grant list --network 10.1.17.0/24"}},
        nullptr,
        grant_list},
       {{"grant delete",
-        "Delete a grant, so that its group loses the granted role.",
+        "Take a role away from a group of users by deleting the grant that gave the role.",
         {{"GRANT", "ID of the grant, such as grant-3"}},
         {},
         {"ipam grant delete grant-3"}},
@@ -170,7 +176,9 @@ std::vector<Command> grant_commands() {
       {{"whoami",
         "Show your user name, your groups and the roles granted to those groups.",
         {},
-        {{"network", 0, "NETWORK", "also show your role in this network (ID or CIDR)"}, vrf},
+        {{"network", 0, "NETWORK",
+          "also show your role (such as viewer or editor) for this network, given by id or "
+          "CIDR"}, vrf},
         {"ipam whoami", "ipam whoami --network 10.1.17.0/24"}},
        nullptr,
        show_whoami},

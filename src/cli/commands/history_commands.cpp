@@ -157,12 +157,16 @@ std::vector<Command> history_commands() {
         {{"limit", 0, "N", "maximum number of changes to show (default 50)"},
          {"vrf", 0, "VRF", "show only changes in this VRF"},
          {"actor", 0, "USER", "show only changes made by this user"},
-         {"revision", 0, "N", "show only the changes with this revision number"},
-         {"action", 0, "A,B", "show only changes with one of these actions, such as ip_released"},
+         {"revision", 0, "N", "show only the change with this revision number. ipam numbers all "
+                              "changes, and this command lists those numbers"},
+         {"action", 0, "A,B", "show only these kinds of change, separated by commas, such as "
+                              "ip_allocated,ip_released"},
          {"site", 0, "SITE", "show only changes to objects at this site"},
          {"tenant", 0, "TENANT", "show only changes to objects of this tenant"},
-         {"since", 0, "TIME", "show only changes at or after this time (RFC 3339)"},
-         {"search", 0, "TEXT", "show only changes whose message contains this text"}},
+         {"since", 0, "TIME", "show only changes at or after this time, such as "
+                              "2026-01-15T10:30:00Z"},
+         {"search", 0, "TEXT", "show only changes whose comment (given with --message) contains "
+                               "this text"}},
         {"ipam history", "ipam history 192.168.1.0/24", "ipam history 192.168.1.7 --limit 10",
          "ipam history --search CHG-1234"}},
        check_limit,
@@ -170,8 +174,8 @@ std::vector<Command> history_commands() {
       {{"undo",
         "Reverse an earlier change, unless a later change conflicts with it.",
         {{"REVISION",
-          "revision number of the change to reverse. If you omit the number, ipam shows your "
-          "latest change and asks whether to reverse it",
+          "number of the change to reverse, as shown by 'ipam history'. If you omit the number, "
+          "ipam shows your latest change and asks whether to reverse it",
           true}},
         {{"dry-run", 0, "", "show what would change, and change nothing"}},
         {"ipam undo 42 --dry-run", "ipam undo 42"}},

@@ -447,25 +447,26 @@ std::vector<Command> import_commands() {
       {{"import",
         "Import networks, allocations and VLANs from a file.",
         {{"FILE", "file to import, or - for standard input"}},
-        {{"format", 'f', "FORMAT", "format of the file: " + transfer::format_names(),
+        {{"format", 'f', "FORMAT",
+          "format of the file, which ipam detects by default: " + transfer::format_names(),
           transfer::format_choices()},
          {"encoding", 0, "NAME",
           "character encoding of a non-Unicode file, such as windows-1252; any encoding that iconv "
           "supports is accepted"},
          {.name = "column",
           .value_name = "HEADER=FIELD",
-          .help = "import the column named HEADER into the field FIELD, such as Notes=description. "
-                  "Use HEADER=ignore to skip a column",
+          .help = "import the file's column HEADER into the ipam field FIELD, such as "
+                  "Notes=description. Use HEADER=ignore to skip a column",
           .repeats = true},
          {"vrf", 0, "VRF",
-          "ID or name of the VRF into which rows are imported if they do not specify a VRF"},
+          "VRF (name or id) for the imported rows that do not name a VRF"},
          {"on-conflict", 0, "WHAT",
           "what to do if an object already exists: fail (default), skip the row, or update the "
           "object from the file",
           {"fail", "skip", "update"}},
          {"clear-empty", 0, "",
-          "with --on-conflict update: clear a field if its column or key is present in the file "
-          "but empty"},
+          "erase an existing value if the file has an empty value for that field; use with "
+          "--on-conflict update"},
          {"dry-run", 0, "",
           "show what would be imported without changing anything. A dry run checks at most 10,000 "
           "rows, and then fails if the file has more"}},

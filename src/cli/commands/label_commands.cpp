@@ -152,7 +152,8 @@ std::vector<OptionSpec> with_label_fields(std::vector<OptionSpec> options) {
   options = with_field_options<ipam::Label>(std::move(options), {"slug", "description"});
   options.push_back(
       {"vid-ranges", 0, "A-B,C-D",
-       "for a VLAN group or site: the ranges from which ipam chooses a free VID for a new VLAN"});
+       "ranges from which ipam chooses the numbers of new VLANs in this VLAN group or site, such "
+       "as 100-199,300-399"});
   return with_dry_run_option(with_field_options<ipam::Label>(std::move(options), {"metadata"}));
 }
 
@@ -163,13 +164,14 @@ std::vector<Command> label_commands() {
   const std::string kind_help = fmt::format("the kind of label: {}", label_kind_names);
   const PositionalSpec kind{"KIND", kind_help, false, false, kinds};
   const std::vector<PositionalSpec> label = {
-      {"KIND", kind_help + ". You can also give a label's id (label-7) here and omit "
-                           "NAME", false, false,
+      {"KIND", kind_help + ". Instead of KIND and NAME, you can give the label's id, such as "
+                           "label-7", false, false,
        kinds},
-      {"NAME", "the label's name or slug", true}};
+      {"NAME", "the label's name, such as 'New York', or its slug (its short name for URLs, such "
+               "as new-york)", true}};
   return {
       {{"label add",
-        "Add a label, which is a site, tenant, role, VLAN group or tag.",
+        "Add a site, tenant, role, VLAN group or tag. ipam calls all of these labels.",
         {kind, {"NAME", "name of the label"}},
         with_label_fields({}),
         {"ipam label add site London -d \"Main office\"",
@@ -183,37 +185,45 @@ std::vector<Command> label_commands() {
         {"ipam label list site"}},
        check_label_list,
        label_list},
-      {{"label show", "Show one label.", label, {at_option()}, {"ipam label show site London"}},
+      {{"label show",
+        "Show one label (a site, tenant, role, VLAN group or tag).",
+        label,
+        {at_option()},
+        {"ipam label show site London"}},
        check_label_name,
        label_show},
       {{"label edit",
-        "Edit a label. To clear a field, give its option an empty value.",
+        "Edit a label (a site, tenant, role, VLAN group or tag). To clear a field, give an empty "
+        "value, as in --description ''.",
         label,
         with_label_fields({{"name", 0, "NAME",
-                            "rename the label in every object that uses it, as 'ipam label rename' "
-                            "does"}}),
+                            "new name of the label; everything that uses the label gets the new "
+                            "name"}}),
         {"ipam label edit site London --slug lon"}},
        check_label_edit,
        label_edit},
       {{"label rename",
-        "Rename a label in every object that uses it.",
-        {kind, {"NAME", "the label's name or slug"}, {"NEW_NAME", "the new name"}},
+        "Rename a label (a site, tenant, role, VLAN group or tag) everywhere it is used.",
+        {kind, {"NAME", "the label's name, such as 'New York', or its slug (its short name for "
+                        "URLs, such as new-york)"}, {"NEW_NAME", "the new name"}},
         with_dry_run_option({}),
         {"ipam label rename site London \"London East\""}},
        check_label_kind,
        label_edit},
       {{"label merge",
-        "Replace a label with another label in every object, and delete the replaced label.",
+        "Merge two labels, such as two spellings of one site. Everything that uses the first label "
+        "gets the second one, and the first label is deleted.",
         {kind,
-         {"NAME", "name or slug of the label to merge and delete"},
+         {"NAME", "the label to replace and delete, given by its name or its slug (its short name "
+                  "for URLs)"},
          {"INTO",
-          "name or slug of the label to keep; it replaces the deleted label in every object"}},
+          "the label to keep, given by its name or its slug (its short name for URLs)"}},
         with_dry_run_option({}),
         {"ipam label merge site london London"}},
        check_label_kind,
        label_merge},
       {{"label delete",
-        "Delete a label that nothing uses.",
+        "Delete a label (a site, tenant, role, VLAN group or tag) that is not in use.",
         label,
         with_dry_run_option({}),
         {"ipam label delete site London"}},

@@ -22,9 +22,9 @@ CommandResult check_release(const Arguments& arguments) {
 // Returns the option --fence. `verb` is what the command does to the allocation.
 OptionSpec fence_option(std::string_view verb) {
   return {"fence", 0, "N",
-          fmt::format("{} the allocation only if its fencing token is N. `ipam allocation show` "
-                      "prints that number as Fence. This check protects an address that has been "
-                      "reallocated to someone else",
+          fmt::format("{} the allocation only if the address has not been given to someone else in "
+                      "the meantime. N is the allocation's fencing token, the number that 'ipam "
+                      "allocation show' prints as Fence",
                       verb)};
 }
 
@@ -263,7 +263,7 @@ CommandResult move_hosts(Context& context) {
 }
 
 std::vector<OptionSpec> move_options() {
-  OptionSpec where = where_option("instead of HOST: move all allocations");
+  OptionSpec where = where_option("instead of naming the hosts, move all hosts");
   where.replaces_positionals = true;
   return with_dry_run_option(
       {{"to", 0, "NETWORK",
@@ -272,13 +272,13 @@ std::vector<OptionSpec> move_options() {
        {"keep-offset", 0, "",
         "give each host the same offset in the new network as in the old one; for example, "
         "10.0.1.77 becomes 10.0.2.77"},
-       {"force", 0, "", "use the new addresses even if they are reserved or quarantined"},
-       {"vrf", 0, "VRF", "VRF of the hosts"},
+       {"force", 0, "", "use the new addresses even if they are reserved or were released too "
+                        "recently to be reused"},
+       {"vrf", 0, "VRF", "VRF that the hosts are in before the move"},
        {"to-vrf", 0, "VRF", "VRF of the destination (default: the VRF of the hosts)"},
        where,
        {"yes", 'y', "",
-        "do not ask for confirmation before moving all hosts of a network or all hosts that match "
-        "the --where filter"}});
+        "do not ask for confirmation when you move a whole network or use --where"}});
 }
 
 CommandResult check_renew(const Arguments& arguments) {
@@ -312,28 +312,28 @@ std::vector<Command> lease_commands() {
         "its first address.",
         {{"IP", "the address to release"}},
         with_bulk_options({network, fence_option("release")},
-                          "instead of IP: release all allocations"),
+                          "instead of one address, release all allocations"),
         {"ipam release 192.168.1.1", "ipam release 10.0.0.5 -n net-2",
          "ipam release --where tag=staging --dry-run"}},
        check_release,
        release},
       {{"network release",
-        "Release all allocations in a network, except those in its child networks.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        "Release all allocated addresses in a network. Addresses in its subnets stay allocated.",
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         with_dry_run_option({{"yes", 'y', "", "do not ask for confirmation"}}),
         {"ipam network release 10.0.5.0/24 --yes"}},
        nullptr,
        release_network},
       {{"allocation show",
         "Show an active, released or expired allocation.",
-        {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
+        {{"ID", "the allocation, given by its IP address or by an id such as alloc-7"}},
         {network, at_option()},
         {"ipam allocation show alloc-7", "ipam allocation show 192.168.1.1 --output json"}},
        check_network_option,
        show},
       {{"allocation edit",
-        "Edit an allocation. To clear a field, give its option an empty value.",
-        {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
+        "Edit an allocation. To clear a field, give an empty value, as in --description ''.",
+        {{"ID", "the allocation, given by its IP address or by an id such as alloc-7"}},
         with_bulk_edit_options(with_attribute_options({
          {"hostname", 'H', "NAME", "new hostname"},
          {"description", 'd', "TEXT", "new description"},
@@ -342,13 +342,14 @@ std::vector<Command> lease_commands() {
           "metadata to change: KEY=VALUE sets a key, and KEY without a value removes it"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,
-         fence_option("edit")}, "new "), "instead of ID: edit all allocations"),
+         fence_option("edit")}, "new "), "instead of one allocation, edit all allocations"),
         {"ipam allocation edit alloc-7 -H web-02 --metadata rack=8,room",
          "ipam allocation edit 192.168.1.1 -d \"\""}},
        check_allocation_edit,
        edit},
       {{"move",
-        "Move hosts to new addresses atomically, keeping their names and other details.",
+        "Move hosts to new IP addresses, keeping their names and other details. If one host cannot "
+        "move, none is moved.",
         {{"HOST",
           "IP address or allocation id of the host to move. To move all hosts of a network, give "
           "the network instead", false,
@@ -359,9 +360,9 @@ std::vector<Command> lease_commands() {
        check_move,
        move_hosts},
       {{"lease renew",
-        "Renew a lease (an allocation that expires). The lease's new lifetime (--ttl) is counted "
-        "from now.",
-        {{"ID", "the allocation's id (alloc-7), or one of its addresses"}},
+        "Renew a lease (an allocation with an expiry time). The new expiry time is the current "
+        "time plus --ttl.",
+        {{"ID", "the allocation, given by its IP address or by an id such as alloc-7"}},
         with_dry_run_option(
             {{"ttl", 'T', "SECONDS",
               "time until the lease expires, in seconds or with a unit, such as 90, 15m, 2h or "

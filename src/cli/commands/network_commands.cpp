@@ -86,11 +86,13 @@ std::vector<OptionSpec> attribute_options() {
       {"description", 'd', "TEXT", "description of the network"},
       {"tags", 't', "A,B", "tags, separated by commas"},
       {"status", 0, "STATUS",
-       "network status: active, container, reserved or deprecated", statuses()},
+       "network status: active (in use for hosts), container (only holds subnets), reserved (kept "
+       "for later) or deprecated (being phased out)", statuses()},
       {"gateway", 0, "IP", "gateway address, which is excluded from automatic allocation"},
       {"strategy", 0, "STRATEGY",
-       "how free addresses are chosen: first, last, random, sparse (middle of the longest free "
-       "range) or sticky (the address that the same owner last released)",
+       "which free address ipam allocates next: first (the lowest), last (the highest), random, "
+       "sparse (the middle of the largest free range) or sticky (the address that the same --owner "
+       "had before)",
        {"first", "last", "random", "sparse", "sticky"}},
       {"quarantine", 0, "SECONDS",
        "waiting time before a released address can be allocated again, in seconds or with a unit, "
@@ -98,7 +100,8 @@ std::vector<OptionSpec> attribute_options() {
       {"threshold", 0, "PERCENT", "write an event to the audit log when utilization reaches this "
                                   "percentage"},
       {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the network"},
-      {"pool", 0, "", "make every address allocatable, including the first and the last"},
+      {"pool", 0, "", "allow every address to be allocated, including the network and broadcast "
+                      "addresses, as in a NAT pool"},
       {"comments", 0, "TEXT", "free-form comments"},
   });
 }
@@ -330,8 +333,7 @@ CommandResult network_merge(Context& context) {
 
 std::vector<OptionSpec> with_place(std::vector<OptionSpec> options) {
   options.push_back({"no-pool", 0, "",
-                     "exclude the network's first and last addresses from allocation again (the "
-                     "opposite of --pool)"});
+                     "stop allocating the network and broadcast addresses; this reverses --pool"});
   options.push_back({"cidr", 0, "CIDR", "resize the network to this CIDR"});
   options.push_back({"vrf", 0, "VRF", "move the network and everything in it to this VRF"});
   options.push_back({"from-vrf", 0, "VRF",
@@ -410,8 +412,9 @@ base::Result<std::string, CommandError> find_network(Context& context, const std
 }
 
 std::vector<Command> network_commands() {
-  OptionSpec parent = where_option("instead of ID: choose the parent from the networks");
-  parent.help += ". ipam uses the first of them, in address order, that has enough free space";
+  OptionSpec parent = where_option("instead of naming the parent network, let ipam choose one of "
+                                   "the networks");
+  parent.help += ". ipam uses the lowest matching network that has enough free space";
   parent.replaces_positionals = true;
   return {
       {{"network add",
@@ -426,7 +429,7 @@ std::vector<Command> network_commands() {
         "List networks.",
         {},
         {{"vrf", 0, "VRF", "list only networks in this VRF"},
-         {"within", 0, "CIDR", "list only networks inside this CIDR, including an exact match"},
+         {"within", 0, "CIDR", "list only networks that are equal to or inside this CIDR"},
          {"contains", 0, "CIDR|IP", "list only networks that contain this CIDR or address"},
          {"family", 0, "4|6", "list only IPv4 or only IPv6 networks", {"4", "6"}},
          {"tag", 't', "TAG", "list only networks with this tag"},
@@ -445,16 +448,17 @@ std::vector<Command> network_commands() {
        network_list},
       {{"network show",
         "Show one network.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         {at_option()},
         {"ipam network show 192.168.1.0/24", "ipam network show net-1 --at 2026-01-15T10:30:00Z"}},
        nullptr,
        network_show},
       {{"network edit",
-        "Edit or resize a network. To clear a field, give its option an empty value, or 0 if the "
-        "field is a number.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
-        with_bulk_edit_options(with_place(attribute_options()), "instead of ID: edit all networks"),
+        "Edit or resize a network. To clear a text field, give an empty value, as in --description "
+        "''. To clear a number, give 0.",
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
+        with_bulk_edit_options(with_place(attribute_options()),
+                               "instead of one network, edit all networks"),
         {"ipam network edit net-1 -d \"Old office\" --status deprecated",
          "ipam network edit --where site=London --add-tag audited --dry-run",
          "ipam network edit 10.0.0.0/24 --cidr 10.0.0.0/23",
@@ -462,15 +466,15 @@ std::vector<Command> network_commands() {
        check_network_edit,
        network_edit},
       {{"network children",
-        "List the direct child networks of a network.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        "List the subnets that are directly inside a network.",
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         {},
         {"ipam network children 10.0.0.0/8"}},
        nullptr,
        network_children},
       {{"network free",
-        "List free blocks of a network.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        "List the unused CIDR blocks in a network.",
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         {{"prefix-length", 'p', "N",
           "list free blocks of this prefix length (default: the largest free blocks)"},
          {"limit", 0, "N", "maximum number of blocks to list (default 100)"},
@@ -480,7 +484,7 @@ std::vector<Command> network_commands() {
        network_free},
       {{"network carve",
         "Create subnets in the free space of a network.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         with_dry_run_option(with_place_options({
          {"prefix-length", 'p', "N", "prefix length of the new subnets"},
          parent,
@@ -491,7 +495,8 @@ std::vector<Command> network_commands() {
           {"first", "best"}},
          {"description", 'd', "TEXT", "description of the new subnets"},
          {"tags", 't', "A,B", "tags, separated by commas"},
-         {"gateway", 0, "first|last", "make the first or last usable address the gateway",
+         {"gateway", 0, "first|last",
+          "use the first or the last usable address of each new subnet as its gateway",
           {"first", "last"}},
          {"metadata", 0, "KEY=VALUE,...", "custom key-value pairs to store with the subnets"}})),
         {"ipam network carve 10.0.0.0/8 -p 24 -k 4",
@@ -500,7 +505,7 @@ std::vector<Command> network_commands() {
        network_carve},
       {{"network split",
         "Replace a network with equal-sized subnets, keeping its allocations.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         with_dry_run_option(
             {{"prefix-length", 'p', "N", "prefix length of the resulting subnets"}}),
         {"ipam network split 10.0.0.0/24 -p 26 --dry-run"}},
@@ -509,8 +514,8 @@ std::vector<Command> network_commands() {
       {{"network merge",
         "Merge adjacent networks that form one CIDR block, keeping their allocations.",
         {{"ID",
-          "id or CIDR of the first network to merge; the result keeps the attributes of this first "
-          "network"},
+          "id or CIDR of the first network to merge. The merged network gets this network's "
+          "description and other settings"},
          {.name = "ID",
           .help = "ids or CIDRs of the other networks to merge",
           .repeats = true}},
@@ -520,10 +525,12 @@ std::vector<Command> network_commands() {
        network_merge},
       {{"network delete",
         "Delete a network that has no active allocations.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         with_bulk_options(
-            {{"keep-allocations", 0, "", "move the network's allocations to its parent network"}},
-            "instead of ID: delete all networks"),
+            {{"keep-allocations", 0, "",
+              "keep the allocated addresses by moving them to the parent network (the next larger "
+              "network that contains them)"}},
+            "instead of one network, delete all networks"),
         {"ipam network delete net-1", "ipam network delete 192.168.1.0/24 --keep-allocations"}},
        nullptr,
        network_delete},

@@ -173,7 +173,9 @@ base::Result<std::string, CommandError> find_observed_network(Context& context,
 std::vector<Command> observation_commands() {
   const std::vector<std::string> formats = transfer::sightings::seen_formats();
   std::vector<OptionSpec> import_options = {
-      {"format", 'f', "FORMAT", fmt::format("format of the file: {}", fmt::join(formats, ", ")),
+      {"format", 'f', "FORMAT",
+       fmt::format("format of the file: {}. The default, auto, detects the format. Use neighbors "
+                   "for an ARP or IPv6 neighbor table", fmt::join(formats, ", ")),
        formats},
       {"encoding", 0, "NAME", "character encoding of a non-Unicode file, such as windows-1252"}};
   for (OptionSpec& option : report_options()) import_options.push_back(std::move(option));
@@ -188,21 +190,22 @@ std::vector<Command> observation_commands() {
        check_observation_import,
        observation_import},
       {{"observation list",
-        "Compare the hosts that were seen in a network with its allocations.",
-        {{"NETWORK", "the network's id (net-1) or CIDR"}},
+        "List the hosts that 'ipam scan' or 'ipam observation import' found in a network, and "
+        "compare them with the allocated addresses.",
+        {{"NETWORK", "the network, given as a CIDR or as an id such as net-1"}},
         {{"status", 0, "A,B",
-          fmt::format("list only addresses with one of these statuses: {}. An address is 'unseen' "
-                      "if it is allocated but was never seen, and 'unknown' if it was seen but is "
-                      "not allocated",
-                      fmt::join(observation_statuses, ", "))},
+          "list only addresses with one of these statuses: unseen (allocated but never seen), "
+          "unknown (seen but not allocated), reserved (seen in a reserved range), conflict (used "
+          "by two MAC addresses), mismatch (seen with an unexpected MAC address), stale (last seen "
+          "over 30 days before the latest scan) or ok"},
          subnets_option("hosts"),
          {.name = "all",
-          .help = "instead of NETWORK: list the addresses of all networks in which hosts have been "
-                  "seen",
+          .help = "list the hosts of all networks in which a scan or an import has found any, "
+                  "instead of the hosts of one network",
           .replaces_positionals = true},
          {"vrf", 0, "VRF",
-          "VRF in which to look up the network's CIDR (default: the VRF named 'default'). With "
-          "--all, list only the networks in this VRF"},
+          "VRF of the network (default: the VRF named 'default'). With --all, only the networks in "
+          "this VRF are listed"},
          {"limit", 0, "N", "maximum number of addresses to list"}},
         {"ipam observation list 192.168.1.0/24",
          "ipam observation list 192.168.1.0/24 --status unknown,conflict",
@@ -210,9 +213,9 @@ std::vector<Command> observation_commands() {
        check_observation_list,
        observation_list},
       {{"observation forget",
-        "Delete the records of hosts seen in an address range, so that those addresses can be "
-        "allocated automatically again.",
-        {{"CIDR", "IP address or address range for which to delete the records of seen hosts"}},
+        "Forget the hosts that scans or imports found in an address range. ipam then stops "
+        "skipping their addresses when it allocates.",
+        {{"CIDR", "IP address or CIDR whose discovered hosts ipam should forget"}},
         {{"vrf", 0, "VRF", "VRF of the addresses", {}, "default"}},
         {"ipam observation forget 192.168.1.0/24", "ipam observation forget 192.168.1.77"}},
        nullptr,

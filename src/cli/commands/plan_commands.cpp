@@ -99,8 +99,7 @@ std::vector<Command> plan_commands() {
       {{"tree",
         "Show the network hierarchy with free blocks and utilization.",
         {{.name = "CIDR",
-       .help = "show only networks inside this CIDR, including an exact "
-               "match", .is_optional = true}},
+       .help = "show only networks that are equal to or inside this CIDR", .is_optional = true}},
         {{"vrf", 0, "VRF", "show only this VRF, given by id or name"},
          {"depth", 0, "N", "number of levels to show; 1 shows only top-level networks"}},
         {"ipam tree", "ipam tree 10.0.0.0/8 --depth 2"}},
@@ -108,7 +107,7 @@ std::vector<Command> plan_commands() {
        print_tree},
       {{"map",
         "Draw a map of how a network's addresses are used.",
-        {{"ID", "the network's id (net-1) or CIDR"}},
+        {{"ID", "the network, given as a CIDR or as an id such as net-1"}},
         {},
         {"ipam map 192.168.1.0/24"}},
        nullptr,

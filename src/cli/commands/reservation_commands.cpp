@@ -119,8 +119,8 @@ CommandResult reservation_delete(Context& context) {
 }  // namespace
 
 std::vector<Command> reservation_commands() {
-  const PositionalSpec network{"NETWORK", "the network's id (net-1) or CIDR"};
-  const PositionalSpec id{"ID", "the reservation's id (res-1)"};
+  const PositionalSpec network{"NETWORK", "the network, given as a CIDR or as an id such as net-1"};
+  const PositionalSpec id{"ID", "the reservation's id, such as res-1"};
   return {
       {{"reservation add",
         "Reserve addresses to exclude them from automatic allocation.",
@@ -133,17 +133,18 @@ std::vector<Command> reservation_commands() {
        check_reservation_add,
        reservation_add},
       {{"reservation list",
-        "List the reservations of a network in address order.",
+        "List the reserved address ranges of a network, sorted by address.",
         {network},
         {where_option("list only reservations"), at_option()},
         {"ipam reservation list 192.168.1.0/24", "ipam reservation list net-1 --output json"}},
        nullptr,
        reservation_list},
       {{"reservation edit",
-        "Edit a reservation. To clear a field, give its option an empty value.",
+        "Edit a reservation (a range that is excluded from automatic allocation). To clear a "
+        "field, give an empty value, as in --reason ''.",
         {network, id},
         with_bulk_edit_options(reservation_edit_options(),
-                               "instead of NETWORK and ID: edit all reservations"),
+                               "instead of one reservation, edit all reservations"),
         {"ipam reservation edit net-1 res-1 -r \"old DHCP pool\"",
          "ipam reservation edit 192.168.1.0/24 res-1 --start 192.168.1.210"}},
        check_reservation_edit,
@@ -151,7 +152,7 @@ std::vector<Command> reservation_commands() {
       {{"reservation delete",
         "Delete a reservation so that its addresses can be allocated again.",
         {network, id},
-        with_bulk_options({}, "instead of NETWORK and ID: delete all reservations"),
+        with_bulk_options({}, "instead of one reservation, delete all reservations"),
         {"ipam reservation delete net-1 res-1"}},
        nullptr,
        reservation_delete},

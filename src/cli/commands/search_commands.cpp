@@ -212,15 +212,16 @@ std::vector<Command> search_commands() {
       {{"search",
         "Find VLANs, networks, reservations and allocations by address, CIDR, id or text.",
         {{"WHAT",
-          "what to find: an IP address, a CIDR, an id such as alloc-7, or search words and "
-          "KEY=VALUE terms. A result must match all words and terms", true, true}},
+          "what to find: an IP address, a CIDR, an id such as alloc-7, words, or filters such as "
+          "site=London. If you give several words or filters, all of them must match", true, true}},
         {where_option("find only objects"),
          {"broad", 0, "",
-          "search more broadly: ignore letter case in KEY=VALUE terms, and accept KEY!=VALUE. The "
-          "results also include VLANs that ipam created automatically and, if you search for an "
-          "address, objects that mention the address in their text. Broad search is the default "
-          "when the output format is table"},
-         {"exact", 0, "", "turn off the broad search (--broad) that table output uses by default"},
+          "match more loosely, as table output does by default. Filters such as site=london ignore "
+          "letter case, and you can exclude results with KEY!=VALUE. The results also include "
+          "objects whose text mentions the address you search for, and VLANs that ipam created "
+          "automatically"},
+         {"exact", 0, "", "turn off the looser matching (--broad) that table output uses by "
+                          "default. For example, site=london then does not match London"},
          {"limit", 0, "N", "maximum number of results (default 100)"},
          {"cursor", 0, "CURSOR",
           "show the next page of results; give the cursor value that the previous search printed"}},

@@ -115,29 +115,32 @@ CommandResult service_forget(Context& context) {
 
 std::vector<Command> service_commands() {
   const OptionSpec check{"check", 0, "",
-                         "exit with status 1 if a service reports a failure or has stopped sending "
-                         "status reports"};
+                         "exit with status 1 if a listed process has failed or has stopped "
+                         "reporting to ipam; useful for monitoring"};
   return {{.spec = {"service list",
-                    "List the status of DNS and DHCP synchronizers, scans and other services.",
+                    "Show the status of the services that report to ipam, such as 'ipam dns sync', "
+                    "'ipam dhcp sync' and scheduled scans.",
                     {},
                     {check},
                     {"ipam service list", "ipam service list --check"}},
            .perform = [](Context& context) { return list_services(context, ""); }},
           {.spec = {"dns status",
-                    "Show whether each DNS synchronizer is up to date, and its last error.",
+                    "Show whether each 'ipam dns sync' process is up to date, and show its last "
+                    "error.",
                     {},
                     {check},
                     {"ipam dns status"}},
            .perform = [](Context& context) { return list_services(context, "dns"); }},
           {.spec = {"dhcp status",
-                    "Show whether each DHCP synchronizer is up to date, and its last error.",
+                    "Show whether each 'ipam dhcp sync' process is up to date, and show its last "
+                    "error.",
                     {},
                     {check},
                     {"ipam dhcp status --check"}},
            .perform = [](Context& context) { return list_services(context, "dhcp"); }},
           {.spec = {"service forget",
                     "Remove a stopped service from 'ipam service list'.",
-                    {{"SERVICE", "name or ID of the service"}},
+                    {{"SERVICE", "name or id of the service, as shown by 'ipam service list'"}},
                     {},
                     {"ipam service forget dns-ns1-3fa2c1"}},
            .perform = service_forget}};

@@ -126,7 +126,8 @@ CommandResult show_site(Context& context) {
 std::vector<Command> site_commands() {
   return {{.spec = {"site show",
                     "Show a site with its details, totals, networks and VLANs.",
-                    {{"NAME", "the site's name or slug"}},
+                    {{"NAME", "the site's name, such as 'New York', or its slug (its short name "
+                              "for URLs, such as new-york)"}},
                     {},
                     {"ipam site show London"}},
            .perform = show_site},

@@ -84,7 +84,9 @@ std::vector<Command> transaction_commands() {
   return {
       {{"transaction apply",
         "Apply several changes atomically: either all succeed or none is applied.",
-        {{"FILE", "file with a JSON array of operations, or - for standard input"}},
+        {{"FILE", "JSON file that lists the changes, such as "
+                  "[{\"op\":\"network.create\",\"cidr\":\"10.1.0.0/24\"}], or - for standard "
+                  "input"}},
         {{"dry-run", 0, "",
           "check whether the transaction would succeed, without changing anything"}},
         {"echo '[{\"op\":\"network.create\",\"cidr\":\"10.1.0.0/24\"},"

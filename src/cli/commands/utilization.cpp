@@ -43,8 +43,8 @@ void add_stats_parameter(const Context& context, Query& query) {
 
 OptionSpec subnets_64_option() {
   return {"in-64s", 0, "",
-          "show the size of large IPv6 blocks as a number of /64 subnets (the default on a "
-          "terminal)"};
+          "count large IPv6 blocks in /64 subnets instead of in addresses. This is the default if "
+          "the output goes to a terminal"};
 }
 
 bool counts_subnets_64(const Context& context) {
@@ -84,8 +84,8 @@ std::vector<Command> utilization_commands() {
             {},
             {{"vrf", 0, "VRF", "list only networks in this VRF"},
              {"host-networks", 0, "",
-              "list only networks that are meant for hosts: omit container networks, networks that "
-              "have subnets, and point-to-point networks such as a /30"},
+              "list only networks that are meant for hosts. This omits networks that have subnets "
+              "or the status 'container', and networks of at most four addresses, such as a /30"},
              {"limit", 0, "N", "maximum number of networks to list (default 20)"}},
             {"ipam network fullest --host-networks",
              "ipam network fullest --limit 5 --output json"}},

@@ -252,8 +252,8 @@ OptionSpec vlan_status_option(const std::string& help) {
 
 std::vector<OptionSpec> with_vlan_fields(std::vector<OptionSpec> options) {
   options = with_field_options<ipam::Vlan>(std::move(options), {"name", "status"});
-  options.push_back({"tenant", 0, "NAME", "tenant of the VLAN"});
-  options.push_back({"role", 0, "NAME", "role of the VLAN, such as servers"});
+  options.push_back({"tenant", 0, "NAME", "tenant (customer or department) that uses the VLAN"});
+  options.push_back({"role", 0, "NAME", "purpose of the VLAN, such as servers"});
   return with_dry_run_option(
       with_field_options<ipam::Vlan>(std::move(options), {"description", "tags", "metadata"}));
 }
@@ -262,27 +262,30 @@ std::vector<OptionSpec> with_vlan_fields(std::vector<OptionSpec> options) {
 
 std::vector<Command> vlan_commands() {
   const PositionalSpec vlan{"VLAN",
-                            "the VLAN, given as a VID such as 120 or as an ipam id such as vlan-7"};
+                            "the VLAN, given as a VLAN number such as 120 or as ipam's id for the "
+                            "VLAN, such as vlan-7"};
   const OptionSpec group{"group", 0, "NAME",
                          "group of the VLAN; needed only if several VLANs have the same VID"};
   const OptionSpec site{"site", 0, "NAME",
                         "site of the VLAN; needed only if several VLANs have the same VID"};
   return {
       {{"vlan add",
-        "Add a VLAN with a given VID or with the next free one, or add a range of VLANs.",
+        "Add one VLAN or a range of VLANs. If you give no VLAN number (VID), ipam chooses the "
+        "lowest free one.",
         {{"VID",
-          "VLAN ID from 1 to 4094 (default: the lowest free VID in the group). To add several "
-          "VLANs, give a range such as 3100-3110; {vid} in --name is then replaced by each VLAN's "
-          "VID",
+          "VLAN number from 1 to 4094 (default: the lowest free number). A range such as 3100-3110 "
+          "adds several VLANs. In their --name, you can write {vid} for each VLAN's number",
           true}},
         with_vlan_fields(
             {{"range", 0, "A-B,C-D",
-              "choose the lowest free VID within these ranges, such as 200-299"},
-             {"skip-vlan-1", 0, "", "do not choose VLAN 1, the default VLAN of most switches"},
+              "let ipam choose the lowest free VLAN number in these ranges, such as 200-299"},
+             {"skip-vlan-1", 0, "",
+              "when ipam chooses the VLAN number, skip VLAN 1, which is the default VLAN of most "
+              "switches"},
              {"group", 0, "NAME",
-              "VLAN group in which the VID must be unique. Without this option, the VID must be "
-              "unique within the site"},
-             {"site", 0, "NAME", "site of the VLAN"}}),
+              "add the VLAN to this VLAN group, which is a set of VLANs with unique numbers. "
+              "Without a group, the VLAN number must be unique within the site"},
+             {"site", 0, "NAME", "site (location) of the VLAN, such as London"}}),
         {"ipam vlan add 120 --site London --name servers",
          "ipam vlan add --site London --range 200-299 --name guests",
          "ipam vlan add 3100-3110 --site London --name 'customer-{vid}'"}},
@@ -312,8 +315,7 @@ std::vector<Command> vlan_commands() {
        check_vlan_name,
        vlan_show},
       {{"vlan edit",
-        "Edit a VLAN. If you change the VLAN's VID or group, the networks in that VLAN are updated "
-        "too.",
+        "Edit a VLAN. If you change its number (VID) or its group, its networks stay in the VLAN.",
         {vlan},
         with_tag_options(with_vlan_fields(
             {group,
@@ -332,7 +334,7 @@ std::vector<Command> vlan_commands() {
        check_vlan_name,
        vlan_delete},
       {{"vlan free",
-        "Show the used and the free VIDs of each group.",
+        "Show which VLAN numbers (VIDs) are used and which are free in each VLAN group or site.",
         {},
         {{"group", 0, "NAME", "show only this VLAN group or site"}},
         {"ipam vlan free --group London"}},

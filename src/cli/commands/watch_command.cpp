@@ -153,11 +153,12 @@ std::vector<Command> watch_commands() {
       {{"watch",
         "Show every change as it happens.",
         {},
-        {{"since", 0, "REVISION", "show changes after this revision number (default: only new "
-                                  "changes)"},
+        {{"since", 0, "REVISION",
+          "start with the changes after this revision (a change number from 'ipam history'). By "
+          "default, only new changes are shown"},
          {"count", 0, "N",
-          "exit after showing this many revisions (a revision is one write, which can change "
-          "several objects)"}},
+          "exit after showing N changes. A request that changes several objects at once counts as "
+          "one change"}},
         {"ipam watch", "ipam watch --since 1042 --output json"}},
        check_watch,
        watch},

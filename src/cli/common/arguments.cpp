@@ -15,9 +15,10 @@ namespace po = boost::program_options;
 
 const std::vector<OptionSpec>& global_options() {
   static const std::vector<OptionSpec> options = {
-      {"db", 0, "DIR", "data directory", {}, "ipam-data", "IPAM_DB_PATH"},
+      {"db", 0, "DIR", "directory in which ipam stores its database", {}, "ipam-data",
+       "IPAM_DB_PATH"},
       {"cluster", 0, "",
-       "send the command to the cluster node that runs on this machine, instead of to a standalone "
+       "send the command to the cluster node on this machine, instead of to a standalone "
        "server", {}, "", "IPAM_CLUSTER_MODE"},
       {"server", 0, "URL", "URL of the server, or the comma-separated URLs of several cluster "
                            "nodes to try in turn", {}, "", "IPAM_SERVER"},
@@ -67,7 +68,8 @@ std::string full_help(const OptionSpec& option) {
   std::string note = option.fallback.empty() ? "" : "default " + option.fallback;
   // Only a VRF has this default value, and "default default" would be confusing.
   if (option.fallback == "default") note = "default: the VRF named 'default'";
-  if (!option.variable.empty()) note += (note.empty() ? "" : "; ") + option.variable;
+  if (!option.variable.empty())
+    note += (note.empty() ? "environment variable " : "; environment variable ") + option.variable;
   return note.empty() ? option.help : fmt::format("{} ({})", option.help, note);
 }
 

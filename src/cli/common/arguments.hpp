@@ -57,7 +57,7 @@ const std::vector<OptionSpec>& global_options();
 // Those of the command and these; its own wins over the global one of the same name.
 std::vector<OptionSpec> all_options(const CommandSpec& spec);
 
-// "port to listen on (default 8080; IPAM_PORT)"
+// "port to listen on (default 8080; environment variable IPAM_PORT)"
 std::string full_help(const OptionSpec& option);
 
 class Arguments {

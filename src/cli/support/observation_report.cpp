@@ -132,8 +132,8 @@ std::vector<OptionSpec> report_options() {
   return {
       {"vrf", 0, "VRF", "VRF that the hosts belong to", {}, "default"},
       {"trust", 0, "",
-       "record all hosts, even if the replies seem to come from proxy ARP or a firewall instead of "
-       "the hosts themselves"},
+       "record every address that replied. By default, ipam ignores replies that seem to come from "
+       "proxy ARP or a firewall instead of a real host"},
       {"dry-run", 0, "", "report what would be recorded, without changing anything"},
   };
 }

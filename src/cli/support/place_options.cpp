@@ -16,15 +16,15 @@ constexpr std::array<std::pair<const char*, const char*>, 4> metadata_key_option
 
 std::vector<OptionSpec> with_place_options(std::vector<OptionSpec> options) {
   options.push_back({"vlan", 0, "VLAN",
-                     "the network's VLAN, given as a VID such as 120 or as an ipam id such as "
-                     "vlan-7"});
+                     "the network's VLAN, given as a VLAN number such as 120 or as ipam's id for "
+                     "the VLAN, such as vlan-7"});
   options.push_back(
       {"vlan-group", 0, "NAME",
-       "VLAN group that contains the VLAN given with --vlan. Without this option, the VID is "
-       "looked up among the VLANs of the network's site"});
-  options.push_back({"site", 0, "NAME", "site of the network"});
-  options.push_back({"tenant", 0, "NAME", "tenant of the network"});
-  options.push_back({"role", 0, "NAME", "role of the network, such as servers"});
+       "VLAN group (a named set of VLANs) in which to look up the --vlan number. By default, ipam "
+       "looks among the VLANs of the network's site"});
+  options.push_back({"site", 0, "NAME", "site (location) of the network, such as London"});
+  options.push_back({"tenant", 0, "NAME", "tenant (customer or department) that uses the network"});
+  options.push_back({"role", 0, "NAME", "purpose of the network, such as servers"});
   return options;
 }
 

@@ -193,20 +193,18 @@ class ServiceReporter::Sender {
 
 CommandSpec with_service_options(CommandSpec spec) {
   spec.options.push_back({"name", 0, "NAME",
-                          "name under which this process appears in `ipam service list` (default: "
-                          "a name made of the service type, the host name and a short hash)"});
+                          "name to show for this process in 'ipam service list' (default: "
+                          "generated from the command and this machine's host name)"});
   // A command without --once, such as `ipam scan`, always exits after one run.
   const bool runs_continuously = std::ranges::count(spec.options, "once", &OptionSpec::name) != 0;
   spec.options.push_back(
       {"expect-every", 0, "SECONDS",
        runs_continuously
-           ? "maximum number of seconds between this process's status reports to the ipam server "
-             "(default 60). After three missed reports, `ipam service list` shows the process with "
-             "the status 'silent'. A run with --once appears in `ipam service list` only if you "
-             "also give --expect-every"
-           : "seconds between scheduled runs of this command; setting this option makes the result "
-             "of each run appear in `ipam service list`. After three missed runs, `ipam service "
-             "list` shows the command with the status 'silent'"});
+           ? "report this process's status to the ipam server at least this often, in seconds "
+             "(default 60). After three missed reports, 'ipam service list' shows the process as "
+             "'silent'. With --once, the status is reported only if you give this option"
+           : "number of seconds between runs, if you run this command on a schedule. 'ipam service "
+             "list' then shows the latest result, or the status 'silent' after three missed runs"});
   return spec;
 }
 

@@ -133,8 +133,8 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
 OptionSpec where_option(std::string_view purpose) {
   return {.name = "where",
           .value_name = "KEY=VALUE",
-          .help = fmt::format("{} that match this filter, such as site=London; repeat the option "
-                              "to combine filters", purpose),
+          .help = fmt::format("{} that match this filter, such as site=London. If you repeat the "
+                              "option with different keys, all filters must match", purpose),
           .repeats = true};
 }
 
@@ -166,7 +166,8 @@ std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
   options = with_dry_run_option(std::move(options));
   options.push_back({.name = "yes",
                      .short_name = 'y',
-                     .help = "with --where: do not ask for confirmation",
+                     .help = "do not ask for confirmation before changing everything that matches "
+                             "--where",
                      .needs = "where"});
   return options;
 }
