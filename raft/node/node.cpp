@@ -15,6 +15,7 @@ constexpr unsigned drain_ticks = 4;       // and then for its last messages to l
 constexpr unsigned disk_check_ticks = 10;  // a full log may grow by some MiB meanwhile
 constexpr unsigned clock_check_ticks = 20;
 constexpr std::chrono::milliseconds flush_delay_max{2};
+constexpr std::chrono::milliseconds turn_delay_max{5};
 
 // A node that waits to be added belongs to no epoch yet.
 std::uint64_t epoch_of(const RaftCore& core) {
@@ -77,6 +78,7 @@ base::Result<base::Ok, std::string> Node::start() {
 
 std::optional<ProposalId> Node::propose(base::SharedBytes command) {
   if (stopping_) return std::nullopt;
+  has_new_proposal_ = true;
   return loop_.propose(std::move(command));
 }
 
@@ -155,9 +157,16 @@ ClockReading Node::clocks() {
 
 // Whatever is ready on the io thread before the turn comes shares its write and its messages.
 void Node::schedule_turn() {
-  if (turn_scheduled_) return;
-  turn_scheduled_ = true;
-  asio::post(io_, [this] {
+  if (std::exchange(turn_scheduled_, true)) return;
+  post_turn(std::chrono::steady_clock::now() + turn_delay_max);
+}
+
+// While each pass over the ready handlers brings another proposal, the turn goes to the back of the
+// queue again. The thread never waits here, so a single client gets its turn at once.
+void Node::post_turn(std::chrono::steady_clock::time_point deadline) {
+  asio::post(io_, [this, deadline] {
+    if (std::exchange(has_new_proposal_, false) && std::chrono::steady_clock::now() < deadline)
+      return post_turn(deadline);
     turn_scheduled_ = false;
     turn();
   });

@@ -125,6 +125,7 @@ class Node : public Proposer, private HostLoop::Shell {
   void on_role_changed(const RoleChange& change) override;
 
   void receive(Message message);
+  void post_turn(std::chrono::steady_clock::time_point deadline);
   void turn();
   void watch_commits();
   void schedule_tick();
@@ -148,6 +149,7 @@ class Node : public Proposer, private HostLoop::Shell {
   std::optional<std::chrono::steady_clock::time_point> write_began_;
   bool flush_scheduled_ = false;
   bool turn_scheduled_ = false;
+  bool has_new_proposal_ = false;  // since the scheduled turn last looked
   unsigned ticks_until_disk_check_ = 0;
   unsigned ticks_until_clock_check_ = 0;
   ClockWatch clock_watch_;
