@@ -27,13 +27,17 @@ export function make(tag, attributes = {}, ...children) {
 }
 
 /**
- * Replaces the children of the element.
+ * Replaces the children of the element. An open menu among them stays, so that a live update does
+ * not close it.
  * @param {Element} element
  * @param {Child[]} children
  */
 export function fill(element, ...children) {
-  element.replaceChildren(...children.filter((child) => child || child === '').map(
-      (child) => /** @type {Node | string} */ (child)));
+  const wanted = /** @type {(Node | string)[]} */ (children.filter((one) => one || one === ''));
+  const menu = element.querySelector(':scope > [role=menu]');
+  if (!menu) return element.replaceChildren(...wanted);
+  for (const child of [...element.childNodes]) if (child !== menu) child.remove();
+  menu.before(...wanted);
 }
 
 const ring = 'M2 8a6 6 0 1 0 12 0A6 6 0 0 0 2 8';

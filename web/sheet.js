@@ -10,7 +10,7 @@ import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tena
 // All forms are loaded now, in parallel, so that they open even while the server is unavailable.
 const [forms, {Related, holderName}] = await Promise.all([screenOf('address-forms'),
   screenOf('sheet-related'), screenOf('network-forms'), screenOf('resize'), screenOf('dialogs'),
-  screenOf('fields'), screenOf('map-input')]);
+  screenOf('fields'), screenOf('map-input'), screenOf('menu')]);
 
 const day = (/** @type {string | null | undefined} */ time) =>
   (time ? localTime(time).slice(0, 16) : '');
@@ -52,7 +52,10 @@ export class Sheet {
     this.vrf = vrf;
     this.ip = ip;
     if (!ip) this.setOpen(false);
-    if (isNew) this.isEdited = false;
+    if (isNew) {
+      this.isEdited = false;
+      this.element.querySelector('[role=menu]')?.remove(); // Its actions are for the last address.
+    }
     if (!ip || this.isEdited) return; // A live update must not replace what the user is typing.
     /** @type {{data: Api.AddressInfo}} */
     const {data} = await read(`addresses/${ip}`, {vrf});
@@ -75,7 +78,7 @@ export class Sheet {
     if (observed?.querySelector('.first'))
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
     const controls = () => /** @type {HTMLElement[]} */ (
-      [...this.element.querySelectorAll('a, button')]);
+      [...this.element.querySelectorAll('a, button:not([role=menuitem])')]);
     const focused = controls().findIndex((one) => one === document.activeElement);
     fill(this.element, this.head(data, discovery?.noteOf(data, this.needs, changed)),
         ...(data.allocation ? [this.body, observed] : [observed, this.body]), this.related.element);

@@ -84,6 +84,23 @@ await flow('a menu works with the keyboard, and stays open during a live update'
   await page.getByRole('dialog', {name: 'Keyboard shortcuts'}).waitFor();
 }, {hash: `${home}/net/${phones}`});
 
+await flow('the menu of the address panel stays open until the address changes', async (page) => {
+  const {id} = await allocate('10.71.12.9', {hostname: 'before'});
+  await live(page);
+  const show = (ip) => page.evaluate((hash) => (location.hash = hash),
+      `${home}/net/${phones}?sel=${ip}`);
+  await show('10.71.12.9');
+  const panel = page.getByRole('complementary');
+  await panel.getByRole('button', {name: 'More actions'}).press('Enter');
+  const focused = page.getByRole('menuitem', {name: 'Release'}).and(page.locator(':focus'));
+  await focused.waitFor();
+  await api(`allocations/${id}`, {hostname: 'after'}, 'PATCH');
+  await panel.getByText('after', {exact: true}).waitFor();
+  await focused.waitFor();
+  await show('10.71.12.10');
+  await page.getByRole('menu').waitFor({state: 'detached'});
+}, {hash: `${home}/net/${phones}`});
+
 await flow('only HTTP URLs and mail addresses in a text become links', async (page) => {
   await heading(page, 'Overview');
   checkEqual(await page.evaluate(async (text) => {
