@@ -171,7 +171,7 @@ std::vector<Command> label_commands() {
                "as new-york)", true}};
   return {
       {{"label add",
-        "Add a site, tenant, role, VLAN group or tag. ipam calls all of these labels.",
+        "Add a label, which is a site, a tenant, a role, a VLAN group or a tag.",
         {kind, {"NAME", "name of the label"}},
         with_label_fields({}),
         {"ipam label add site London -d \"Main office\"",

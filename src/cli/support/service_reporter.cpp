@@ -203,8 +203,9 @@ CommandSpec with_service_options(CommandSpec spec) {
            ? "report this process's status to the ipam server at least this often, in seconds "
              "(default 60). After three missed reports, 'ipam service list' shows the process as "
              "'silent'. With --once, the status is reported only if you give this option"
-           : "number of seconds between runs, if you run this command on a schedule. 'ipam service "
-             "list' then shows the latest result, or the status 'silent' after three missed runs"});
+           : "if you schedule this command yourself, for example with cron, tell the server to "
+             "expect a run every so many seconds. 'ipam service list' then shows the latest "
+             "result, or the status 'silent' after three missed runs"});
   return spec;
 }
 

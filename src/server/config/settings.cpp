@@ -388,13 +388,13 @@ std::vector<Setting> make_settings() {
        .help = "milliseconds that a client has to complete the TLS handshake"},
       {.option = "request-timeout-ms", .value_name = "MS", .variable = "IPAM_REQUEST_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::request_timeout),
-       .help = "milliseconds that a client has to send its request headers. A client is also "
-               "disconnected if it sends a request body too slowly (below "
-               "--pace-bytes-per-second-min) for this long"},
+       .help = "milliseconds that a client has to send its request headers. It is also how long a "
+               "client may send a request body below the minimum transfer rate "
+               "(--pace-bytes-per-second-min) before it is disconnected"},
       {.option = "write-timeout-ms", .value_name = "MS", .variable = "IPAM_WRITE_TIMEOUT_MS",
        .kind = http_timeout(&http::Limits::write_timeout),
-       .help = "disconnect a client that reads a response too slowly (below "
-               "--pace-bytes-per-second-min) for this many milliseconds"},
+       .help = "milliseconds that a client may read a response below the minimum transfer rate "
+               "(--pace-bytes-per-second-min) before it is disconnected"},
       {.option = "pace-bytes-per-second-min", .value_name = "N",
        .variable = "IPAM_PACE_BYTES_PER_SECOND_MIN",
        .kind = http_limit(&http::Limits::pace_bytes_per_second_min, 1, pace_max),

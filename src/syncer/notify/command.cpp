@@ -63,8 +63,8 @@ cli::CommandSpec notify_spec() {
         {},
         "now"},
        {.name = "reset",
-        .help = "forget which events were already sent, and start again from the point given with "
-                "--since (requires --once)",
+        .help = "clear the record of sent events, and send all events that --since selects, even "
+                "those that were already sent. --reset requires --once",
         .needs = "once"},
        {"once", 0, "", "send the events that have not been sent yet and exit, instead of waiting "
                        "for new events"},
