@@ -2,6 +2,7 @@
 
 Parsing headers takes most of the time, so many files are combined into one translation unit. If
 that unit does not compile, for example because two files define the same name, it is split in half.
+Each split repeats the work, so it is reported with its cause.
 """
 import json
 import math
@@ -12,10 +13,14 @@ import subprocess
 
 TOOL = 'clang-tidy-19'
 GROUP_MAX = 100
+# The helpers in these folders define global names that other tests use for something else.
+APART = ('tests/unit/cli/', 'tests/unit/server/')
 # The name of the combined source. With this name, clang-analyzer-* also analyzes the files that it
 # includes.
 SOURCE = 'UnifiedSource'
 FINDING = re.compile(r'(.+?):(\d+:\d+: (?:warning|error): .*)')
+WRAPPED = re.compile(r'/tests/(unit/.*_test|fuzz/fuzz_\w+)\.cpp$')
+FUZZER_ENTRY = 'LLVMFuzzerTestOneInput'
 INCLUDE = re.compile(r'^#include (.+)', re.MULTILINE)
 # Matches the parts of a compile command that clang-tidy does not need: the compiler, the options
 # for one object file, and the warning flags.
@@ -45,23 +50,31 @@ def groups_of(files, flags):
     """Splits the files into groups of at most GROUP_MAX. Returns each group with the union of the
     compiler flags of all source files."""
     every = tuple(dict.fromkeys(flag for own in flags.values() for flag in own))
-    size = math.ceil(len(files) / math.ceil(len(files) / GROUP_MAX))
-    return [(files[first:first + size], every) for first in range(0, len(files), size)]
+    groups = []
+    for is_apart in (False, True):
+        kind = [path for path in files if path.startswith(APART) == is_apart]
+        count = math.ceil(len(kind) / GROUP_MAX)
+        groups += [(kind[len(kind) * number // count:len(kind) * (number + 1) // count], every)
+                   for number in range(count)]
+    return groups
 
 
 def together(root, files):
     """Yields the lines of a source file that combines the given files. Unit tests reuse the same
-    names, so each unit test is wrapped in its own namespace, which begins after its includes."""
+    names, and so do fuzzers. Each of them is therefore wrapped in its own namespace, which begins
+    after its includes."""
     for number, path in enumerate(files):
         path = os.path.join(root, path)
-        if '/tests/unit/' not in path or not path.endswith('_test.cpp'):
+        if not WRAPPED.search(path):
             yield f'#include "{path}"\n'
             continue
         with open(path, encoding='utf-8') as file:
             for name in INCLUDE.findall(file.read()):
                 beside = os.path.join(os.path.dirname(path), name.strip('"'))
                 yield f'#include "{beside}"\n' if os.path.exists(beside) else f'#include {name}\n'
-        yield f'namespace file_{number} {{\n#include "{path}"\n}}\n'
+        # A namespace does not separate functions with C linkage.
+        yield f'#define {FUZZER_ENTRY} fuzzer_{number}\n'
+        yield f'namespace file_{number} {{\n#include "{path}"\n}}\n#undef {FUZZER_ENTRY}\n'
 
 
 def findings(root, folder, files, flags, reported):
@@ -80,7 +93,10 @@ def findings(root, folder, files, flags, reported):
         if match:
             path = os.path.relpath(os.path.realpath(os.path.join(folder, match.group(1))), root)
             found.append(f'{path}:{match.group(2)}')
-    if len(files) > 1 and (done.returncode != 0 or any(': error: ' in line for line in found)):
+    errors = [line for line in found if ': error: ' in line]
+    if len(files) > 1 and (done.returncode != 0 or errors):
+        print(f'note: {len(files)} files are checked in two halves, because they do not compile '
+              f'together: {errors[0] if errors else done.stderr.strip()[-200:]}', flush=True)
         half = len(files) // 2
         return [line for part in (files[:half], files[half:])
                 for line in findings(root, folder, part, flags, reported)]

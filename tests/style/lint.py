@@ -7,6 +7,8 @@ slow clang-tidy checks only files that differ from the upstream branch, or all f
 upstream. Each finding is printed on one line.
 """
 import concurrent.futures
+import contextlib
+import io
 import os
 import shutil
 import subprocess
@@ -117,8 +119,10 @@ def broken_canaries():
             os.makedirs(os.path.dirname(os.path.join(root, path)), exist_ok=True)
             with open(os.path.join(root, path), 'w', encoding='utf-8') as file:
                 file.write(text)
-        found = findings(root, [path for path, _, _ in CANARIES if path != OLD],
-                         lambda: (root, {'src/good.cpp': ('-std=c++20',)}))
+        # The canaries force a split on purpose, so the note about it is not shown.
+        with contextlib.redirect_stdout(io.StringIO()):
+            found = findings(root, [path for path, _, _ in CANARIES if path != OLD],
+                             lambda: (root, {'src/good.cpp': ('-std=c++20',)}))
     lines = [line for of_program in found.values() for line in of_program]
     for path, _, expected in CANARIES:
         own = [line for line in lines if line.startswith(f'{path}:')]

@@ -74,7 +74,7 @@ class CountingNode : private raft::Host, private raft::NodeObserver {
   void on_leader_changed() override {}
   void on_role_changed(const raft::RoleChange&) override {}
 
-  unit::TemporaryDirectory directory_;
+  TemporaryDirectory directory_;
   sqlite::PosixFileSystem files_;
   base::Logger logger_{base::LogLevel::off, base::LogFormat::text};
   std::unique_ptr<raft::Node> node_;
