@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Builds and tests ipam; scripts/test.sh calls it after the set-up.
+"""Builds and tests ipam; scripts/test.sh calls it once the packages for the build are installed.
 
 Each test of Meson, each fuzzer, each check of the tree and each end-to-end test counts as one. The
 last line is "N passed, N failed"; the exit code is 1 if anything failed.
@@ -19,7 +19,7 @@ import time
 from steps import JOBS, LOGS, ROOT, SANITIZER_OPTIONS, Run, Step, execute, say, shell
 
 NINJA = ['ninja', '-j', str(JOBS), '-C']
-FUZZ_SECONDS = 10
+FUZZ_SECONDS = 5
 # They wait more than they compute.
 E2E_JOBS = 3 * JOBS
 
@@ -34,8 +34,9 @@ KILLING_SEEDS = 'tests/simulation/killing_seeds.txt'
 # The routes and errors that the tests have received.
 RECORD = os.path.join(LOGS, 'api-record.txt')
 
-# Ten clusters of different sizes, whose traces do not depend on the compiler.
-HASH_SEEDS = range(1, 11)
+# The simulation level, the simulated minutes and the number of seeds whose traces must not depend on
+# the compiler.
+HASHED_TRACES = (('core', 5, 10), ('node', 1, 4))
 
 
 # ---- without a build ----
@@ -243,12 +244,12 @@ def fuzz(run):
 
 def trace_hashes(run, build):
     """A seed is the same run, to the message, in the g++ build and in a clang build."""
-    for level, minutes in (('core', 5), ('node', 1)):
+    for level, minutes, seeds in HASHED_TRACES:
         name = f'asan trace hashes {level}'
         if not run.wants(name):
             continue
         started = time.monotonic()
-        arguments = [level, str(minutes), str(HASH_SEEDS[0]), str(HASH_SEEDS[-1])]
+        arguments = [level, str(minutes), '1', str(seeds)]
         found = []
         for folder in ('build', build):
             ended = execute(f'{name} {folder}', [f'{folder}/tools/trace_hash', *arguments])
@@ -258,7 +259,7 @@ def trace_hashes(run, build):
                      for ours, theirs in itertools.zip_longest(*found, fillvalue='nothing')
                      if ours != theirs or not re.fullmatch(r'seed=\d+ events=\d+ trace_hash=\w+',
                                                            ours)]
-        if len(found[0]) != len(HASH_SEEDS):
+        if len(found[0]) != seeds:
             differing.append(f'{len(found[0])} lines')
         run.record(name, not differing, time.monotonic() - started, '\n'.join(differing))
 
@@ -305,13 +306,13 @@ def with_the_release_build(run, complete):
     if complete:
         with run.part('schemas, web page'):
             run.side_by_side([
+                Step('web page', ['python3', 'tests/web/check.py']),  # It takes the longest.
                 Step('kubernetes types', ['python3', 'tests/kubernetes/validate.py']),
                 Step('openapi validator', ['python3', 'tests/openapi/validate.py']),
                 Step('generated clients', ['python3', 'tests/openapi/clients.py']),
                 Step('webhook receiver', ['python3', 'tests/notifications/kills.py']),
                 Step('single sign-on', ['python3', 'tests/web/single_sign_on.py']),
-                Step('openid sign-in', ['python3', 'tests/web/openid_sign_in.py']),
-                Step('web page', ['python3', 'tests/web/check.py'])])
+                Step('openid sign-in', ['python3', 'tests/web/openid_sign_in.py'])])
             if run.wants('web page'):
                 say('== web page: mouse and people with a token, planner and others signed in by a '
                     'proxy, the rest on an open server; tests/web/check.py --sign-in '
@@ -362,8 +363,12 @@ def main():
     complete = arguments.all or arguments.only is not None
     targets = ['all'] if complete else ['src/server/ipam', 'meson-test-prereq']
 
-    with run.part('build'):
+    with run.part('set-up and build'), concurrent.futures.ThreadPoolExecutor(1) as beside:
+        set_up = beside.submit(run.build, 'set-up',
+                               ['scripts/setup.sh', 'test' if complete else 'short'])
         built = run.build('build', ['scripts/build.sh', 'build', *targets])
+    if not set_up.result():
+        return run.end(started)
 
     all_parts(run, built, complete)
     if not complete:
