@@ -28,7 +28,8 @@ HUGE_PAGES = {'GLIBC_TUNABLES': 'glibc.malloc.hugetlb=1'}
 
 
 def say(line: str) -> None:
-    print(line, flush=True)
+    # One write keeps the line whole while other threads print.
+    print(f'{line}\n', end='', flush=True)
 
 
 def shell(command: list[str]) -> str:

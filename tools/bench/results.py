@@ -16,9 +16,10 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 BEGIN, END = '<!-- {}: begin -->\n', '<!-- {}: end -->\n'
 
 
-def measured_by(command):
+def measured_by(run):
     """What a run measured, with the options that say how, not where things lie."""
-    words = command.split()[1:]
+    # The text of --commit can have several words.
+    words = run['command'].replace(f'--commit {run["commit"]}', '--commit -').split()[1:]
     out = []
     while words:
         word = words.pop(0)
@@ -181,7 +182,6 @@ SIZING = (
     ('Import of 1 million prefixes', 'import', 'the whole command', ' s'),
     ('Restart with 10 million allocations', 'memory', 'from the start of the process to ready',
      ' s'),
-    ('Transfer of a snapshot with 10 million allocations', 'snapshot', 'while it moved', ' MB/s'),
     ('Failover after the leader is killed', 'failover', 'kill -9', ' ms'),
     ('Leadership transfer when the leader is stopped with SIGTERM', 'failover', 'SIGTERM', ' ms'),
 )
@@ -274,9 +274,6 @@ def goals_of(results):
         goals.value(f'A leadership transfer by {work} always takes less than 50 ms',
                     'failover', work,
                     lambda values: max(values) < 50, ' ms')
-    goals.value('A snapshot of 10 million allocations transfers at 100 MB/s or more',
-                'snapshot', 'while it moved',
-                median_at_least(100), ' MB/s')
     goals.value('An idle node uses at most 1 % of a core',
                 'idle', 'the busiest node', median_at_most(1), ' %')
     goals.value('An idle node uses at most 30 MB of memory', 'idle', 'the largest node',
@@ -291,7 +288,7 @@ def goals_of(results):
     return table(('Goal', 'Measured'), goals.rows)
 
 
-LONG_MEASUREMENTS = {'retries', 'steady', 'catchup', 'growth'}
+LONG_MEASUREMENTS = {'retries', 'steady', 'catchup', 'growth', 'snapshot'}
 
 
 def long_goals_of(results):
@@ -310,6 +307,9 @@ def long_goals_of(results):
         goals.value(f'Throughput stays at 80 % or more while a follower catches up from {way}',
                     'catchup',
                     f'throughput meanwhile, by {way}', median_at_least(80), ' %')
+    goals.value('A snapshot of 10 million allocations transfers at 100 MB/s or more',
+                'snapshot', 'while it moved',
+                median_at_least(100), ' MB/s')
     for what in ('allocations', 'networks'):
         goals.value(f'Median latency rises by at most 20 % as {what} are added', 'growth',
                     f'p50 above the reference, {what}', median_at_most(20), ' %')
@@ -359,7 +359,7 @@ def runs_of(all_runs):
         places.setdefault(f'{run["commit"] or "(unknown)"} on {hardware_of(run)}', []).append(run)
     paragraphs = []
     for name, runs in places.items():
-        commands = dict.fromkeys(f'`{measured_by(run["command"])}`' for run in runs)
+        commands = dict.fromkeys(f'`{measured_by(run)}`' for run in runs)
         paragraphs.append(f'The run measured commit {name}.\n{disk_sync_of(runs)}'
                           'The benchmark tool was run with these arguments:\n'
                           + ',\n'.join(commands) + '.\n')

@@ -102,11 +102,12 @@ def performance_document(env):
     commands = [command.partition('#')[0].strip() for command in commands_in(DOCUMENT)]
     check_equal(commands, list(ELSEWHERE), f'commands of {DOCUMENT}')
     env.run([BENCH, 'writes', '--ipam', env.binary, '--etcd', 'none', '--folder', env.directory,
-             '--clients', '1,64', '--seconds', '1', '--rounds', '2', '--commit', 'abc123',
+             '--clients', '1,64', '--seconds', '1', '--rounds', '2',
+             '--commit', 'abc123 (ordinary build)',
              '--json', env.path('results.json')], seconds_max=150)
     with open(env.path('results.json'), encoding='utf-8') as file:
         results = json.load(file)
-    check_equal(results['commit'], 'abc123', 'commit')
+    check_equal(results['commit'], 'abc123 (ordinary build)', 'commit')
     check(results['machine']['fdatasync']['growing']['p50_us'] > 0, 'no time of an fdatasync')
     check_equal([result['system'] for result in results['results']],
                 ['ipam', 'ipam', 'bare'] * 4, 'results of two places and two numbers of clients')
