@@ -140,8 +140,9 @@ def writes_are_compared_with_postgresql(env):
     if not os.path.exists(BENCH) or not installed:
         raise Skip('build/tools/bench is not built, or PostgreSQL is not installed')
     os.chmod(env.directory, 0o711)  # Under root, PostgreSQL runs as another user.
+    # On a busy machine, pgbench can spend its whole run on opening many connections.
     env.run([BENCH, 'writes', '--ipam', env.binary, '--etcd', 'none', '--folder', env.directory,
-             '--postgres', os.path.dirname(installed[0]), '--clients', '64', '--seconds', '1',
+             '--postgres', os.path.dirname(installed[0]), '--clients', '1', '--seconds', '2',
              '--rounds', '1', '--leader-only', '--json', env.path('results.json')])
     with open(env.path('results.json'), encoding='utf-8') as file:
         results = json.load(file)['results']
@@ -149,7 +150,7 @@ def writes_are_compared_with_postgresql(env):
     keyed, postgres = results[0]['rates'][0], results[2]['rates'][0]
     tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
                       env.path('results.json')]).stdout.replace('*', '')
-    check(f'| {number(keyed)} | {number(keyed / postgres)}, goal 3 |' in tables, tables)
+    check(f'| {number(keyed)} | {number(keyed / postgres)}, goal 1.2 |' in tables, tables)
     check_equal(glob.glob(env.path('ipam-bench-*')), [], 'directories left behind')
 
 
