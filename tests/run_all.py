@@ -330,8 +330,9 @@ def all_parts(run, built, complete):
         if complete and (run.only is None or re.search(pattern, run.only.pattern))]
     with concurrent.futures.ThreadPoolExecutor(1) as background:
         checks = background.submit(checks_of_the_tree, run, complete)
-        builds = [background.submit(build, run) for _, build, _ in sanitizers]
+        # These use one core for minutes. At the end of the run, the other core would be idle.
         last_checks = background.submit(slow_checks, run) if complete else checks
+        builds = [background.submit(build, run) for _, build, _ in sanitizers]
         if built:
             with_the_release_build(run, complete)
         with run.part('style, linters: what is left'):
