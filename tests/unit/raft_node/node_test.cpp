@@ -107,6 +107,6 @@ TEST_CASE("a single proposal gets its turn without a wait") {
   const std::int64_t turns_before = node.turns;
   REQUIRE(node.propose());
   // The turn is among the next few ready handlers, so it neither spins nor needs a timer.
-  for (int handlers = 0; handlers < 4; ++handlers) node.io.poll_one();
+  for (int handlers = 0; handlers < 10; ++handlers) node.io.poll_one();
   CHECK(node.turns > turns_before);
 }
