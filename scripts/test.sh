@@ -10,5 +10,5 @@ esac
 # The packages for the tests take minutes to install, so run_all.py installs them during the build.
 # That is only possible for root, because sudo may have to ask for a password.
 [ "$(id -u)" != 0 ] || profile=build
-scripts/setup.sh $profile
+scripts/setup.sh "$profile"
 exec python3 tests/run_all.py "$@"

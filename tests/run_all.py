@@ -34,8 +34,8 @@ KILLING_SEEDS = 'tests/simulation/killing_seeds.txt'
 # The routes and errors that the tests have received.
 RECORD = os.path.join(LOGS, 'api-record.txt')
 
-# The simulation level, the simulated minutes and the number of seeds whose traces must not depend on
-# the compiler.
+# The simulation level, the simulated minutes and the number of seeds whose traces must not depend
+# on the compiler.
 HASHED_TRACES = (('core', 5, 10), ('node', 1, 4))
 
 

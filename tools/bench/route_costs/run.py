@@ -88,6 +88,9 @@ def compare(small: MeasuredServer, large: MeasuredServer, typical: Typical, call
     result, spent = Result(math.inf, math.inf, 1, turn), 0.0
     for count in range(1, SAMPLES_MAX + 1):
         low, high = (each.measure(typical, caller, each.meter.cost) for each in (small, large))
+        # In a virtual machine, the kernel sometimes accounts no time at all for a short request.
+        if low.seconds == 0 or high.seconds == 0:
+            continue
         size_ratio = high.response_bytes / max(low.response_bytes, 1)
         result = Result(min(result.small_seconds, low.seconds),
                         min(result.large_seconds, high.seconds),
@@ -96,6 +99,7 @@ def compare(small: MeasuredServer, large: MeasuredServer, typical: Typical, call
         is_settled = not result.grows() or spent > SAMPLED_SECONDS_MAX
         if is_listed or (count >= SAMPLES_MIN and is_settled):
             break
+    assert result.small_seconds < math.inf, f'no processor time was measured for {typical}'
     return result
 
 
