@@ -54,7 +54,8 @@ export class Sheet {
     if (!ip) this.setOpen(false);
     if (isNew) {
       this.isEdited = false;
-      this.element.querySelector('[role=menu]')?.remove(); // Its actions are for the last address.
+      // The actions of an open menu belong to the previous address.
+      this.element.querySelector('[role=menu]')?.remove();
     }
     if (!ip || this.isEdited) return; // A live update must not replace what the user is typing.
     /** @type {{data: Api.AddressInfo}} */
