@@ -74,7 +74,6 @@ def lay_out(binary: str, directory: str, bindir: str) -> None:
     documents = os.path.join(directory, 'share/doc/ipam')
     for folder in ('docs', 'examples'):
         shutil.copytree(os.path.join(ROOT, folder), os.path.join(documents, folder), ignore=BUILT)
-    # The README serves as the index of the installed manual.
     shutil.copy(os.path.join(ROOT, 'README.md'), documents)
     for path in files_below(documents):
         if path.endswith('.md'):

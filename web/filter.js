@@ -1,5 +1,5 @@
 // Finds and sorts the objects of a table. The server narrows the list with its indexes, and the
-// browser applies the exact rules, which docs/web-ui.md describes.
+// browser applies the exact rules, which docs/use/web-ui.md describes.
 import {parseAddress, parsePrefix} from './addresses.js';
 import {Refusal, read, readNext} from './api.js';
 import {metadataColumn, textOf} from './table-layout.js';

@@ -21,7 +21,7 @@ x-environment: &environment
   IPAM_CLUSTER_SECRET: "${IPAM_CLUSTER_SECRET:-this-one-is-for-trying-it-and-everybody-knows-it}"
   IPAM_PEER_AUTH: required
   # The ports below are open on all addresses of this machine, and anyone who reaches them can change
-  # all data. Set this to "required" to require tokens (docs/security.md), or publish the ports only
+  # all data. Set this to "required" to require tokens (docs/run/security.md), or publish the ports only
   # on loopback, as in "127.0.0.1:8081:8080".
   IPAM_AUTH: "off"
 

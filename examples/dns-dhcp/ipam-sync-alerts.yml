@@ -1,4 +1,4 @@
-# Prometheus alert rules for `ipam dns sync` and `ipam dhcp sync`. docs/monitoring.md says how to collect
+# Prometheus alert rules for `ipam dns sync` and `ipam dhcp sync`. docs/run/monitoring.md says how to collect
 # the metrics and what to do about each alert.
 # Test the rules with `promtool test rules ipam-sync-alerts-test.yml`.
 #

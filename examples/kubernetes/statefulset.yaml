@@ -15,12 +15,12 @@
 #   kubectl delete pvc data-ipam-3
 # Do not let Kubernetes delete volumes automatically with `whenScaled: Delete`, because scaling to 0
 # would then delete all data.
-# If more than one pod has lost its volume, see docs/recovery.md. Before the empty pods start, change
+# If more than one pod has lost its volume, see docs/run/recovery.md. Before the empty pods start, change
 # IPAM_INITIAL_MEMBERS to list only the nodes that still have data.
 #
 # Token authentication is off, so anyone who can reach the service can change all data. Do not expose
 # the service, and add a NetworkPolicy that lets only ipam's pods reach port 5000. To require tokens
-# (docs/security.md), set IPAM_AUTH below to "required" and create the first token:
+# (docs/run/security.md), set IPAM_AUTH below to "required" and create the first token:
 #   kubectl exec ipam-0 -- ipam token create root --role admin --cluster --db /data
 # For external clients, either terminate TLS at an Ingress, or mount a certificate from a Secret and
 # set IPAM_TLS_CERT and IPAM_TLS_KEY. If ipam serves TLS, add `scheme: HTTPS` to the probes below. If

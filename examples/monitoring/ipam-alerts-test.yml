@@ -46,14 +46,14 @@ tests:
           - exp_labels: {severity: warning, job: ipam, instance: b}
             exp_annotations:
               summary: "b reports a warning"
-              description: "Run `ipam cluster status` against the node to read the warning, and look it up in docs/troubleshooting.md."
+              description: "Run `ipam cluster status` against the node to read the warning, and look it up in docs/run/troubleshooting.md."
       - eval_time: 3m
         alertname: IpamCertificateEnds
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: a, port: http}
             exp_annotations:
               summary: "The certificate of a (port http) expires in 23h 57m 0s"
-              description: "Replace the certificate and key, and reload or restart the node. See docs/security.md."
+              description: "Replace the certificate and key, and reload or restart the node. See docs/run/tls.md."
       - eval_time: 1m
         alertname: IpamNoLeader
       - eval_time: 3m
@@ -62,7 +62,7 @@ tests:
           - exp_labels: {severity: critical, job: ipam}
             exp_annotations:
               summary: "The cluster has no leader and cannot accept writes"
-              description: "Start the missing nodes or repair the network. If a majority of the nodes is permanently lost, see docs/recovery.md."
+              description: "Start the missing nodes or repair the network. If a majority of the nodes is permanently lost, see docs/run/recovery.md."
       - eval_time: 3m
         alertname: IpamNodeNotReady
         exp_alerts:
@@ -115,7 +115,7 @@ tests:
           - exp_labels: {severity: critical, instance: b}
             exp_annotations:
               summary: "The history of b has diverged from that of 2 of the other nodes"
-              description: "Some nodes were rolled back to old disk snapshots. Do not delete any data directory before you have read docs/recovery.md."
+              description: "Some nodes were rolled back to old disk snapshots. Do not delete any data directory before you have read docs/run/recovery.md."
       - eval_time: 3m
         alertname: IpamNetworkNearlyFull
         exp_alerts:
@@ -166,7 +166,7 @@ tests:
           - exp_labels: {severity: warning, job: ipam}
             exp_annotations:
               summary: "No node has sent a backup for more than 26 hours"
-              description: "Check `journalctl -u ipam-backup` on the backup machine, or schedule backups as docs/backup.md describes."
+              description: "Check `journalctl -u ipam-backup` on the backup machine, or schedule backups as docs/run/backup.md describes."
 
   - name: one service is silent, one is pending, and one node misses the reports of a third
     interval: 5m

@@ -1,4 +1,4 @@
-# Prometheus alert rules for an ipam cluster. docs/monitoring.md says what to do about each alert.
+# Prometheus alert rules for an ipam cluster. docs/run/monitoring.md says what to do about each alert.
 # Test the rules with `promtool test rules ipam-alerts-test.yml`.
 groups:
   - name: ipam
@@ -17,7 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The cluster has no leader and cannot accept writes"
-          description: "Start the missing nodes or repair the network. If a majority of the nodes is permanently lost, see docs/recovery.md."
+          description: "Start the missing nodes or repair the network. If a majority of the nodes is permanently lost, see docs/run/recovery.md."
 
       - alert: IpamNodeNotReady
         expr: ipam_ready == 0
@@ -33,17 +33,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} reports a warning"
-          description: "Run `ipam cluster status` against the node to read the warning, and look it up in docs/troubleshooting.md."
+          description: "Run `ipam cluster status` against the node to read the warning, and look it up in docs/run/troubleshooting.md."
 
       # The next rules cover every condition that /health can report. The label `condition` names
-      # the entry in docs/troubleshooting.md.
+      # the entry in docs/run/troubleshooting.md.
       - alert: IpamDiskHung
         expr: ipam_condition{condition=~"raft_log_stalled|state_stalled"} == 1
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot serve requests because its disk does not respond"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamStorageBehind
         expr: ipam_condition{condition=~"raft_log_slow|state_slow|state_backlog"} == 1
@@ -51,7 +51,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} does not keep up"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamStorageDamaged
         expr: ipam_condition{condition=~"storage_failed|state_damaged|raft_log_damaged|raft_log_incomplete"} == 1
@@ -59,7 +59,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The files of {{ $labels.instance }} are damaged or incomplete"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamDiskLacksRoom
         expr: ipam_condition{condition=~"disk_low|snapshot_not_stored|snapshot_not_created"} == 1
@@ -67,7 +67,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has too little disk space for its reserve or for a snapshot"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamCannotCommit
         expr: ipam_condition{condition="commit_stalled"} == 1
@@ -75,7 +75,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Writes through {{ $labels.instance }} time out because the leader cannot commit"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamNodeCutOff
         expr: ipam_condition{condition=~"no_leader|leader_silent|peer_unreachable|not_a_member|logs_diverged|shutting_down"} == 1
@@ -83,7 +83,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is not in contact with the whole cluster"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamCatchingUpSlowly
         expr: ipam_condition{condition=~"catching_up|snapshot_in_progress"} == 1
@@ -91,7 +91,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has been catching up for 30 minutes"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamSettingsDiffer
         expr: ipam_condition{condition=~"settings_differ|setting_ignored"} == 1
@@ -99,7 +99,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The settings of {{ $labels.instance }} differ from those of another node or from its data directory"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       - alert: IpamCertificateUnusable
         expr: ipam_condition{condition=~"certificate_invalid|certificate_refused|certificate_not_reloaded"} == 1
@@ -107,7 +107,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has a certificate or CA that cannot be used"
-          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/troubleshooting.md."
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
       # IpamCertificateEnds covers the node's own certificate.
       - alert: IpamCaEnds
@@ -116,7 +116,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A CA that {{ $labels.instance }} relies on expires within 14 days"
-          description: "Request /api/v1/health from the node to see which CA it is, and change to a new CA as docs/security.md describes."
+          description: "Request /api/v1/health from the node to see which CA it is, and change to a new CA as docs/run/tls.md describes."
 
       - alert: IpamNoRoomForBackup
         expr: ipam_disk_free_bytes < on (job, instance) ipam_file_bytes{file="state.db"} + 256 * 1024 * 1024
@@ -190,7 +190,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The history of {{ $labels.instance }} has diverged from that of {{ $value }} of the other nodes"
-          description: "Some nodes were rolled back to old disk snapshots. Do not delete any data directory before you have read docs/recovery.md."
+          description: "Some nodes were rolled back to old disk snapshots. Do not delete any data directory before you have read docs/run/recovery.md."
 
       - alert: IpamNetworkNearlyFull
         expr: max by (network, cidr, vrf) (ipam_network_used_ratio) > 0.9 or max by (network, cidr, vrf) (ipam_network_threshold_reached) == 1
@@ -244,7 +244,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "No node has sent a backup for more than 26 hours"
-          description: "Check `journalctl -u ipam-backup` on the backup machine, or schedule backups as docs/backup.md describes."
+          description: "Check `journalctl -u ipam-backup` on the backup machine, or schedule backups as docs/run/backup.md describes."
 
       - alert: IpamCertificateEnds
         expr: ipam_tls_certificate_expiry_seconds - time() < 14 * 86400
@@ -252,7 +252,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.instance }} (port {{ $labels.port }}) expires in {{ $value | humanizeDuration }}"
-          description: "Replace the certificate and key, and reload or restart the node. See docs/security.md."
+          description: "Replace the certificate and key, and reload or restart the node. See docs/run/tls.md."
 
       - alert: IpamErrors
         expr: sum by (instance) (rate(ipam_http_requests_total{status=~"5.."}[5m])) > 1

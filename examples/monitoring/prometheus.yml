@@ -1,5 +1,5 @@
 # A Prometheus configuration for a cluster of three nodes. If the nodes require tokens or use TLS, add
-# the settings from docs/monitoring.md to the scrape job.
+# the settings from docs/run/monitoring.md to the scrape job.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,4 +1,4 @@
-# Prometheus alert rules for `ipam notify`. docs/notifications.md says how to collect the metrics.
+# Prometheus alert rules for `ipam notify`. docs/connect/notifications.md says how to collect the metrics.
 # Test the rules with `promtool test rules ipam-notify-alerts-test.yml`.
 groups:
   - name: ipam-notify

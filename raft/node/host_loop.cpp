@@ -164,7 +164,7 @@ void HostLoop::perform(Output output) {
     fail(fmt::format("log entry {} is committed on this node, but the leader has a different entry "
                      "at that index, because some nodes were rolled back to old disk snapshots. "
                      "This node has not accepted the leader's entry. Keep this data directory and "
-                     "see docs/recovery.md",
+                     "see docs/run/recovery.md",
                      index.value()));
 }
 

@@ -154,7 +154,7 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
                     "to separate clusters. Each cluster may have data that the other lacks. Choose "
                     "the cluster to keep, and save the data of the other cluster with `ipam "
                     "export`. Then add the nodes of the other cluster again with empty data "
-                    "directories (see docs/recovery.md)",
+                    "directories (see docs/run/recovery.md)",
                     other.cluster_epoch, self.cluster_epoch));
   if (other.node_id == self.node_id)
     return refusal(wrong_node,

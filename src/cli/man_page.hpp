@@ -15,7 +15,7 @@ std::string man_page(const std::vector<CommandSpec>& commands);
 // ipam-network-add(1)
 std::string man_page_of(const CommandSpec& command);
 
-// All commands as JSON: {"commands":[…],"global_options":[…]}, from which docs/cli.md is made.
+// All commands as JSON: {"commands":[…],"global_options":[…]}, for docs/reference/cli.md.
 std::string commands_json(const std::vector<CommandSpec>& commands);
 
 }  // namespace cli

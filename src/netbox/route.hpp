@@ -18,7 +18,8 @@ bool has_path(std::string_view path);
 bool is_open(const http::Request& request);
 
 // Returns the action for a request. If `bookmarks` is nullptr, each page scans its whole list.
-// Otherwise the bookmarks must outlive the action. docs/netbox.md describes the strict mode.
+// Otherwise the bookmarks must outlive the action. docs/reference/netbox-api.md describes the
+// strict mode.
 // REQUIRES: has_path(request.path).
 api::Action route(const http::Request& request, const api::Identity& identity,
                   Bookmarks* bookmarks = nullptr, bool is_strict = false);

@@ -192,8 +192,8 @@ class Process {
       if (!net::is_loopback(options_.host))
         logger_.warning("server",
                         "authentication is off, so whoever can reach {} can read and change all "
-                        "data. Start the server with --auth required (docs/security.md), or listen "
-                        "only on 127.0.0.1",
+                        "data. Start the server with --auth required (docs/run/security.md), or "
+                        "listen only on 127.0.0.1",
                         client::to_string(client::Endpoint{options_.host, http_->port()}));
     }
     warn_of_strangers();
@@ -221,7 +221,7 @@ class Process {
     if (has_warned_of_disk_ || !instance_->status().waits_for_disk()) return;
     has_warned_of_disk_ = true;
     logger_.warning("server", "the process cannot exit until the disk responds, because a database "
-                              "is waiting for it (see docs/recovery.md)");
+                              "is waiting for it (see docs/run/recovery.md)");
   }
 
   base::Result<base::Ok, std::string> set_data_aside() {
@@ -281,7 +281,7 @@ class Process {
     const bool has_secret = !options_.cluster_secret.empty();
     logger_.warning("server",
                     "whoever can reach {} can act as a node of the cluster and change all data. To "
-                    "prevent that, {}start all nodes with --peer-auth required (docs/security.md)",
+                    "prevent that, {}start all nodes with --peer-auth required (docs/run/tls.md)",
                     address,
                     has_secret ? "" : "give each node the same cluster.secret file, and then ");
   }
@@ -294,7 +294,7 @@ class Process {
       const std::error_code error(errno, std::generic_category());
       logger_.warning("server",
                       "cannot read {} ({}): {}. Nobody can sign in until the server's account can "
-                      "read this file (docs/sign-in.md)",
+                      "read this file (docs/run/sign-in.md)",
                       file, option, error.message());
     }
   }

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Checks that the CLI reference and the API reference match the binary.
 
-`tests/e2e/reference.py --write [BINARY]` generates docs/cli.md, docs/api.md and the pages in
-docs/api/ again. The explanations of the API come from src/api/reference.md.
+`tests/e2e/reference.py --write [BINARY]` generates these pages of docs/reference again.
+The explanations of the API come from src/api/reference.md.
 """
 import glob
 import json
@@ -124,7 +124,7 @@ node then responds with its local data, which may lack recent writes.
 applying it twice. This also holds for a single URL. If a response is lost or the server is
 temporarily unavailable, the command retries for 15 seconds. Creating tokens, reporting observations,
 `service forget` and the `cluster` commands are the exceptions, and use no key. See
-[retries of the CLI](command-line.md#retries).
+[retries of the CLI](../use/command-line.md#retries).
 
 **Exit codes.** Exit code 0 means success, and exit code 1 means failure. Exit code 2 means that the
 command line was invalid and no request was sent. Exit code 3 means that the command could not
@@ -242,10 +242,10 @@ def read(path):
 
 
 def texts_by_hand():
-    """The head of docs/api.md, and {heading: text} of what it says of single routes and shapes."""
+    """The head of api.md, and {heading: text} of what it says of single routes and shapes."""
     text = read('src/api/reference.md')
-    text = re.sub(r'\]\(\.\./\.\./docs/api(?:/[\w-]+)?\.md#', '](#', text)
-    text = text.replace('](../../docs/', '](')
+    text = re.sub(r'\]\(\.\./\.\./docs/reference/api(?:/[\w-]+)?\.md#', '](#', text)
+    text = text.replace('](../../docs/reference/', '](').replace('](../../docs/', '](../')
     head, _, rest = text.partition('\n# Routes and shapes\n')
     sections = [part.partition('\n') for part in rest.split('\n## ')[1:]]
     return (head[head.index('\n## ') + 1:].strip() + '\n',
@@ -319,7 +319,7 @@ def anchor_of(heading):
 
 
 def with_links_resolved(pages):
-    """Takes {path below docs: text} in which links are written as if all were one page in docs."""
+    """Takes {relative path: text} in which links are written as if all were one page."""
     homes = {anchor_of(heading): path for path, text in pages.items()
              for heading in re.findall(r'^##? (.*)', text, re.M)}
     # An anchor such as `health` is both a schema and a page's title. Links mean the schema.
@@ -336,7 +336,7 @@ def with_links_resolved(pages):
 
 
 def api(document):
-    """Returns {path below docs: text}: the introduction, a page per subject, and the schemas."""
+    """Returns {relative path: text}: the introduction, a page per subject, and the schemas."""
     head, by_hand = texts_by_hand()
     index = f"""# The HTTP API
 
@@ -393,19 +393,21 @@ def made(env):
     check_equal(server.stop(), 0, 'exit code on SIGTERM')
     settings = json.loads(env.ipam('server', '--explain-config', '--output', 'json').stdout)
     commands = json.loads(env.ipam('man', '--output', 'json').stdout)
-    return {os.path.join(ROOT, 'docs/cli.md'): command_line(commands, settings['settings']),
-            **{os.path.join(ROOT, 'docs', page): text for page, text in api(document).items()}}
+    return {os.path.join(ROOT, 'docs/reference/cli.md'):
+            command_line(commands, settings['settings']),
+            **{os.path.join(ROOT, 'docs/reference', page): text
+               for page, text in api(document).items()}}
 
 
 def api_pages():
-    return sorted(glob.glob(os.path.join(ROOT, 'docs/api/*.md')))
+    return sorted(glob.glob(os.path.join(ROOT, 'docs/reference/api/*.md')))
 
 
 @test()
 def reference_is_what_the_binary_says(env):
     pages = made(env)
-    check_equal(api_pages(), sorted(path for path in pages if '/docs/api/' in path),
-                'the pages in docs/api, which tests/e2e/reference.py --write generates')
+    check_equal(api_pages(), sorted(path for path in pages if '/docs/reference/api/' in path),
+                'the pages in docs/reference/api, which tests/e2e/reference.py --write generates')
     for path, text in pages.items():
         with open(path, encoding='utf-8') as file:
             written = file.read()

@@ -11,7 +11,7 @@ import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 DOCUMENT = 'src/limits.md'
-MANUAL = 'docs/limits.md'
+MANUAL = 'docs/reference/limits.md'
 # Files that hold limits, and which of their constants are some: each needs a row.
 FILES = {
     'src/http/limits.hpp': r'\w+(?:_max|_min|_timeout)',
@@ -105,10 +105,8 @@ def limits():
 
 
 def check_manual():
-    complete = read(DOCUMENT).replace('](../docs/', '](')
-    # The rows of this section are requests, which tools/bench/route_costs checks.
-    manual = re.sub(r'(?s)\n## Requests that take longer.*?(?=\n## )', '', read(MANUAL))
-    rows = [line for line in manual.split('\n') if line.startswith('| ')]
+    complete = read(DOCUMENT).replace('](../docs/reference/', '](').replace('](../docs/', '](../')
+    rows = [line for line in read(MANUAL).split('\n') if line.startswith('| ')]
     if len(rows) < 30:
         yield f'{MANUAL} has only {len(rows)} rows'
     for row in rows:

@@ -44,13 +44,14 @@ def anchors_of(path):
 
 def is_there(path, name):
     """Returns whether the file `name` exists. It searches the folder of the referring file `path`,
-    its parent folders, src and docs."""
+    its parent folders, src and docs/reference."""
     folder = os.path.dirname(path)
     while folder:
         if os.path.exists(os.path.join(ROOT, folder, name)):
             return True
         folder = os.path.dirname(folder)
-    return any(os.path.exists(os.path.join(ROOT, top, name)) for top in ('', 'src', 'docs'))
+    return any(os.path.exists(os.path.join(ROOT, top, name))
+               for top in ('', 'src', 'docs/reference'))
 
 
 def dead_links(path, text):
@@ -74,8 +75,8 @@ def lost_names(path, text):
 
 CANARIES = [
     (dead_links, 'README.md', '[a](docs/n' 'o.md)', 1),
-    (dead_links, 'docs/limits.md', '[a](../README.md#no-such-heading)', 1),
-    (dead_links, 'docs/limits.md', '[a](../README.md#start) [b](https://a.b/c) [](#a)\n## A', 0),
+    (dead_links, 'docs/README.md', '[a](../README.md#no-such-heading)', 1),
+    (dead_links, 'docs/README.md', '[a](../README.md#start) [b](https://a.b/c) [](#a)\n## A', 0),
     (lost_names, 'src/README.md',
      '`ipam/n' 'o.cpp` `ipam/model/model.hpp` `tests/README.md` `a.cpp`', 1),
     (lost_names, 'src/ipam/model/model.hpp', '// README.md, docs/n' 'o.md, raft/n' 'o.cpp', 2),

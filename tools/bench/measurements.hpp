@@ -1,5 +1,5 @@
-// The measurements of docs/performance.md, one function each. They print as they go, and give all
-// to the report.
+// The measurements of docs/design/performance.md, one function each. They print as they go, and
+// give all to the report.
 #pragma once
 
 #include <time.h>

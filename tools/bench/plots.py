@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Plots for docs/performance.md from files that `bench --json` has written, as SVG.
+"""Plots for docs/design/performance.md from files that `bench --json` has written, as SVG.
 
-    tools/bench/plots.py FILE... [--into DIR]      (default docs/performance)
+    tools/bench/plots.py FILE... [--into DIR]      (default docs/design/performance)
 """
 import argparse
 import math
@@ -141,7 +141,7 @@ def main():
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument('files', nargs='+', metavar='FILE')
     parser.add_argument('--into', metavar='DIR',
-                        default=os.path.join(ROOT, 'docs', 'performance'))
+                        default=os.path.join(ROOT, 'docs', 'design', 'performance'))
     arguments = parser.parse_args()
     os.makedirs(arguments.into, exist_ok=True)
     for name, text in plots_of(Results(arguments.files)).items():

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The tables of docs/performance.md and tools/bench/README.md, from files of `bench --json`.
+"""The tables of docs/design/performance.md and tools/bench/README.md, from files of `bench --json`.
 
     tools/bench/results.py FILE...                       prints them
     tools/bench/results.py FILE... --write DOCUMENT...   puts them there, between the marks

@@ -159,7 +159,7 @@ void warn_of_localhost(Context& context) {
   for (const boost::json::object* member : hidden)
     context.io.err << fmt::format(
         "Warning: node {} has the address {}, which other machines cannot reach. Change it with "
-        "`ipam cluster set-address` (see docs/membership.md)\n",
+        "`ipam cluster set-address` (see docs/run/membership.md)\n",
         text_of(*member, "node_id"), printable(text_of(*member, "addr")));
 }
 

@@ -30,7 +30,7 @@ std::vector<std::string> ignored_variables(const ClusterConfig& config, const st
         equals(config.cluster_id), "to run a different cluster, use a new data directory");
   check("IPAM_RAFT_ADDR", fmt::format("at {}", config.raft_addr),
         [&config](const std::string& text) { return text == config.raft_addr; },
-        "to change the node's address, see docs/membership.md");
+        "to change the node's address, see docs/run/membership.md");
   return ignored;
 }
 

@@ -141,7 +141,7 @@ Kind log_level_kind() {
 // ---- The table ----
 //
 // How to add a setting: give ServerOptions a member with its default, and add a row here. That is
-// all; the parser, --help, --explain-config, completions, man page and docs/cli.md have
+// all; the parser, --help, --explain-config, completions, man page and docs/reference/cli.md have
 // it then (the last with --write of its test). Kinds, by example:
 //
 //   a number   {.option = "body-bytes-max", .value_name = "N", .variable = "IPAM_BODY_BYTES_MAX",

@@ -1,6 +1,6 @@
 // The table of the server's settings: what `ipam server` can be told, by which option, variable and
 // key of cluster.json, what is a valid value and where in ServerOptions it goes. The parser, the
-// help, --explain-config, completions, man page and docs/cli.md are all made from it, so
+// help, --explain-config, completions, man page and docs/reference/cli.md are all made from it, so
 // a row is all that a new setting takes: see server_settings() in settings.cpp.
 #pragma once
 

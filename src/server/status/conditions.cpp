@@ -9,12 +9,12 @@ namespace {
 
 constexpr std::string_view hung_disk_advice =
     "Check the disk of this node. The node continues automatically when the disk responds (see "
-    "docs/recovery.md)";
+    "docs/run/recovery.md)";
 constexpr std::string_view slow_disk_advice =
     "Check the disk of this node for errors and for other load, or move the data directory to a "
     "faster disk";
 constexpr std::string_view renewal_advice =
-    "Replace the file, and reload or restart the node (see docs/security.md)";
+    "Replace the file, and reload or restart the node (see docs/run/tls.md)";
 
 constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::storage_failed, "storage_failed", Effect::not_ready},
@@ -29,7 +29,7 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::duplicate_refused, "duplicate_refused", Effect::not_ready},
     {Condition::certificate_refused, "certificate_refused", Effect::not_ready,
      "Replace the file, and reload or restart the node. If the certificates of a majority of the "
-     "nodes have expired, renew them without waiting for /health (see docs/security.md)"},
+     "nodes have expired, renew them without waiting for /health (see docs/run/tls.md)"},
     {Condition::no_leader, "no_leader", Effect::not_ready},
     {Condition::commit_stalled, "commit_stalled", Effect::not_ready,
      "A majority of the nodes must store each write, so check their disks and the network between "
@@ -46,7 +46,7 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::duplicate_node, "duplicate_node", Effect::warning},
     {Condition::setting_ignored, "setting_ignored", Effect::warning},
     {Condition::settings_differ, "settings_differ", Effect::warning,
-     "Restart the nodes one at a time with the same values (see docs/configuration.md)"},
+     "Restart the nodes one at a time with the same values (see docs/reference/configuration.md)"},
     {Condition::state_damaged, "state_damaged", Effect::known_warning},
     {Condition::raft_log_damaged, "raft_log_damaged", Effect::known_warning},
     {Condition::snapshot_not_created, "snapshot_not_created", Effect::warning},

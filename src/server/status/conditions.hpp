@@ -3,7 +3,7 @@
 //
 // To add a condition, add an enumerator and a row, and report it in diagnosis.cpp. The end-to-end
 // test `every_condition_has_an_alert_and_a_guide_entry` then asks for its alert rule and its entry
-// in docs/troubleshooting.md.
+// in docs/run/troubleshooting.md.
 #pragma once
 
 #include <cstdint>

@@ -15,10 +15,10 @@ bool is_loopback(const std::string& address) {
 
 // The advice for a node that has an address which other machines cannot reach.
 constexpr const char* change_it =
-    "give the node an address that other machines can reach (see docs/membership.md)";
+    "give the node an address that other machines can reach (see docs/run/membership.md)";
 
 constexpr const char* recover_advice =
-    "`ipam cluster recover` on a node that has the data (see docs/recovery.md)";
+    "`ipam cluster recover` on a node that has the data (see docs/run/recovery.md)";
 
 // Returns the voters whose data directory was replaced, as a string such as "node 2 and node 3".
 // Returns an empty string if there are none.
@@ -34,7 +34,7 @@ std::string why_not_founded(const std::string& missing) {
   const std::string rule = "the first leader is elected once all initial members are running";
   if (missing.empty())
     return rule + "; all initial members are running now, so try again in a moment";
-  return fmt::format("{}, and {}. Start the missing nodes, or see docs/membership.md", rule,
+  return fmt::format("{}, and {}. Start the missing nodes, or see docs/run/membership.md", rule,
                      missing);
 }
 

@@ -99,7 +99,7 @@ std::string StatusReporter::two_histories() const {
            "snapshot. ";
   if (text.empty()) return {};
   return text + "No writes are accepted until a majority of the nodes have matching Raft logs. To "
-                "choose which node's data to keep, see docs/recovery.md";
+                "choose which node's data to keep, see docs/run/recovery.md";
 }
 
 Surroundings StatusReporter::surroundings() const {

@@ -1,6 +1,6 @@
 // Defines the rules by which Inventory imports a file. Unix DHCP servers and other devices have
 // different rules. The differences are kept so that importing a file again gives the same objects
-// as before. docs/import-formats.md describes them. This code does no I/O.
+// as before. docs/reference/import-formats.md describes them. This code does no I/O.
 #pragma once
 
 #include <cstddef>

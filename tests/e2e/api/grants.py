@@ -66,7 +66,7 @@ def start_example(env: Any) -> tuple[Any, int, dict[str, str]]:
     env.variables.update(AUTHENTICATION)
     server, client = start_server(env)
     secrets = {'root': create_token(env, 'root', '--role', 'admin')}
-    for command in commands_in('docs/security.md', 'Give a team access'):
+    for command in commands_in('docs/run/security.md', 'Give a team access'):
         output = env.run(['bash', '-c', command]).stdout
         if command.startswith('ipam token create'):
             [secrets[command.split()[3]]] = [

@@ -253,7 +253,7 @@ def session_is_refused_to_a_reserved_name(env):
 def session_commands_of_the_manual_work(env):
     with_ipam_in_the_path(env)
     site = Site(env)
-    grant, serve = commands_in('docs/sign-in.md', 'Turn on sign-in')
+    grant, serve = commands_in('docs/run/sign-in.md', 'Turn on sign-in')
     env.run(['bash', '-c', grant])
     options = serve.replace('\\\n', '').replace('https://login.example.com', site.provider.issuer)
     options = options.replace('client.secret', site.provider.secret_file).split()[2:]
@@ -263,10 +263,10 @@ def session_commands_of_the_manual_work(env):
     alice = site.sign_in()
     alice.get('/tokens')
     secret = alice.post('/whoami/tokens', {'name': 'laptop'}).json()['secret']
-    script = '\n'.join(commands_in('docs/sign-in.md', 'Personal tokens'))
+    script = '\n'.join(commands_in('docs/run/sign-in.md', 'Personal tokens'))
     script = script.replace(ORIGIN, f'http://127.0.0.1:{site.port}').replace('ipam_SECRET', secret)
     says(env.run(['bash', '-ec', script]), 'alice')
-    listing, revocation = commands_in('docs/sign-in.md', 'When someone leaves')
+    listing, revocation = commands_in('docs/run/sign-in.md', 'When someone leaves')
     says(env.run(['bash', '-c', listing]), 'laptop')
     env.run(['bash', '-c', revocation])
     check_ended(alice)

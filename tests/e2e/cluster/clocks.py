@@ -1,4 +1,4 @@
-"""Tests that a wrong clock affects no data and is reported as docs/troubleshooting.md describes."""
+"""Tests that a wrong clock affects no data and is reported as the manual describes."""
 import datetime
 import os
 

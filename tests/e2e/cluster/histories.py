@@ -1,4 +1,4 @@
-"""Tests the messages and the recovery procedures (docs/recovery.md) for nodes that hold another
+"""Tests the messages and the recovery procedures (docs/run/recovery.md) for nodes that hold another
 cluster's data or were rolled back to an old disk snapshot."""
 import json
 import os

@@ -53,7 +53,7 @@ def zone_files_as_documented(env):
     with_ipam_in_the_path(env)
     env.ipam('network', 'add', '192.0.2.0/24')
     env.ipam('allocate', '-c', '192.0.2.0/24', '-H', 'web')
-    commands = [command for command in commands_in('docs/cli.md', 'ipam export')
+    commands = [command for command in commands_in('docs/reference/cli.md', 'ipam export')
                 if '--format zone' in command]
     check_equal(len(commands), 2, f'commands with zones: {commands}')
     for command in commands:

@@ -1,4 +1,4 @@
-"""Tests the routes, filters and rules of the NetBox-compatible API (docs/netbox.md)."""
+"""Tests the routes, filters and rules of the NetBox API (docs/reference/netbox-api.md)."""
 import collections
 import concurrent.futures
 import ipaddress

@@ -1,4 +1,4 @@
-"""Runs docs/dns.md and examples/dns-dhcp/ with the packaged units of the sync processes."""
+"""Runs docs/connect/dns.md and examples/dns-dhcp/ with the packaged units of the sync processes."""
 import os
 import re
 
@@ -15,8 +15,8 @@ METRICS_FILES = ('/run/ipam-dns-sync/ipam-dns.prom', '/run/ipam-dhcp-sync/ipam-d
 @test()
 def dns_guide_leads_to_a_resolving_name(env):
     # dns_servers.py runs the blocks for the other DNS servers.
-    guide = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '', read_document('docs/dns.md'),
-                   flags=re.S)
+    guide = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '',
+                   read_document('docs/connect/dns.md'), flags=re.S)
     machine = Machine(env)
     check_equal(machine.follow(guide), 6, 'outputs that were compared')
     check_equal(machine.services['ipam-dns-sync'].stop(), 0, 'exit code on SIGTERM')
@@ -71,7 +71,7 @@ def dns_and_dhcp_example_serves_a_new_host(env):
 @test()
 def dns_and_dhcp_alerts_pass_their_tests(env):
     promtool(env, 'test', 'rules', os.path.join(EXAMPLE, 'ipam-sync-alerts-test.yml'))
-    documented = read_document('docs/monitoring.md')
+    documented = read_document('docs/run/monitoring.md')
     for alert in re.findall(r'alert: (\w+)',
                             read_document('examples/dns-dhcp/ipam-sync-alerts.yml')):
-        check(f'`{alert}`' in documented, f'docs/monitoring.md does not explain {alert}')
+        check(f'`{alert}`' in documented, f'docs/run/monitoring.md does not explain {alert}')

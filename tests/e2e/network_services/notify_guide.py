@@ -1,4 +1,4 @@
-"""Runs the commands of docs/notifications.md, and the packaged unit, with local receivers."""
+"""Runs docs/connect/notifications.md, and the packaged unit, with local receivers."""
 import os
 import re
 import shutil
@@ -14,7 +14,7 @@ from operations.documents import commands_in, read_document, with_ipam_in_the_pa
 from operations.monitoring import named_metrics, promtool
 from operations.services import Machine
 
-GUIDE = 'docs/notifications.md'
+GUIDE = 'docs/connect/notifications.md'
 EXAMPLE = 'examples/notifications'
 
 

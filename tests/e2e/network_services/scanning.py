@@ -278,7 +278,7 @@ def tutorial_records_an_existing_network(env):
         lab.add_host(mac(last), f'192.168.1.{last}/24')
     with_ipam_in_the_path(env)
     commands, expected = re.search(r'```shell\n(.*?)```.*?```text\n(.*?)```',
-                                   read_document('docs/tutorial.md'), re.S).groups()
+                                   read_document('docs/start/tutorial.md'), re.S).groups()
     says(env.run(['bash', '-e', '-c', commands]), expected)
     allocations = json.loads(env.ipam('list', '--output', 'json').stdout)
     check_equal({row['ip']: row['mac'] for row in allocations},

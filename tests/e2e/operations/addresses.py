@@ -1,4 +1,4 @@
-"""Tests host names, network addresses and the related messages in docs/troubleshooting.md. Each
+"""Tests host names, network addresses and the related messages in docs/run/troubleshooting.md. Each
 machine has its own hosts file."""
 import os
 import re

@@ -1,4 +1,4 @@
-"""Runs docs/deployment-guide.md, and the restore of its cluster, on three network namespaces."""
+"""Runs docs/run/deployment.md, and the restore of its cluster, on three network namespaces."""
 import json
 import os
 import re
@@ -9,7 +9,7 @@ from operations.guide import blocks_of, start_server
 from operations.guide_hosts import make_machines
 from operations.services import Unit
 
-GUIDE = os.path.join(ROOT, 'docs/deployment-guide.md')
+GUIDE = os.path.join(ROOT, 'docs/run/deployment.md')
 UNIT = os.path.join(ROOT, 'examples/systemd/ipam-cluster@.service')
 
 

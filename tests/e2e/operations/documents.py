@@ -1,5 +1,5 @@
-"""Runs the commands of README.md, docs/api-tour.md, docs/security.md, docs/configuration.md,
-docs/installation.md and docs/api.md verbatim. Pages that show their output are in tutorial.py.
+"""Runs the commands of the README, the API tour, the API reference and the pages on security,
+configuration and installation verbatim. Pages that show their output are in tutorial.py.
 Those of the guide are in guide.py, and those of the operations guides are in drills.py."""
 import json
 import os
@@ -79,8 +79,9 @@ def readme_on_one_machine(env):
 @test()
 def readme_tour(env):
     drill_cluster(env, 3)
-    commands = commands_in('docs/api-tour.md')
-    sample = json.loads(re.search(r'```json\n(.*?)```', read_document('docs/api-tour.md'), re.S)[1])
+    commands = commands_in('docs/connect/api-tour.md')
+    page = read_document('docs/connect/api-tour.md')
+    sample = json.loads(re.search(r'```json\n(.*?)```', page, re.S)[1])
     for command in commands:
         status = answered(env, command)
         check(200 <= status < 300, f'{status} for {command}')
@@ -97,7 +98,7 @@ def readme_tour(env):
 def security_document(env):
     with_ipam_in_the_path(env)
     need_ports(8080)
-    first, cluster, *rest = commands_in('docs/security.md', 'The first token')
+    first, cluster, *rest = commands_in('docs/run/security.md', 'The first token')
     check('--cluster' in cluster, cluster)
     env.run(['ipam', 'vrf', 'add', 'blue'])
     env.run(['bash', '-c', first])
@@ -120,7 +121,7 @@ def security_document(env):
 def configuration_document(env):
     with_ipam_in_the_path(env)
     need_ports(8080, 9000)
-    commands = commands_in('docs/configuration.md')
+    commands = commands_in('docs/reference/configuration.md')
     servers = 0
     for command in commands:
         # The one path that a test may not touch.
@@ -137,7 +138,7 @@ def configuration_document(env):
     check(servers >= 2, 'no server is started')
 
 
-# Which test runs the commands of docs/installation.md that cannot be run here.
+# Which test runs the commands of docs/start/installation.md that cannot be run here.
 ELSEWHERE = {
     'scripts/setup.sh': 'scripts/test.sh, to begin with',
     'scripts/build.sh': 'scripts/test.sh, to begin with',
@@ -156,7 +157,7 @@ ELSEWHERE = {
 def installation_document(env):
     with_ipam_in_the_path(env)
     run = 0
-    for command in commands_in('docs/installation.md'):
+    for command in commands_in('docs/start/installation.md'):
         if any(command.startswith(begin) for begin in ELSEWHERE):
             continue
         run += 1
@@ -166,7 +167,7 @@ def installation_document(env):
 
 
 def prepare(env):
-    """What the examples of docs/api.md speak of."""
+    """What the examples of docs/reference/api.md speak of."""
     client = Client(8080)
     client.post('/vrfs', {'name': 'red'})
     for cidr in ('192.168.1.0/24', '10.0.0.0/25', '10.0.0.128/25'):
@@ -186,7 +187,7 @@ def prepare(env):
 def api_examples(env):
     """Each on a server of its own, so that none depends on another."""
     need_ports(8080)
-    commands = [command for page in ['docs/api.md', *api_pages()]
+    commands = [command for page in ['docs/reference/api.md', *api_pages()]
                 if '```sh' in read_document(page) for command in commands_in(page)]
     refused = []
     for number, command in enumerate(commands):

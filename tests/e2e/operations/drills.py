@@ -11,7 +11,7 @@ from harness.retrying import RetryingLoad, verify_exactly_once
 from operations.guide import blocks_of, commands_of, need_ports, start_server
 
 BACKUP, MEMBERSHIP, MONITORING, RECOVERY, TROUBLESHOOTING, UPGRADE = (
-    os.path.join(ROOT, 'docs', f'{page}.md')
+    os.path.join(ROOT, 'docs/run', f'{page}.md')
     for page in ('backup', 'membership', 'monitoring', 'recovery', 'troubleshooting', 'upgrade'))
 
 

@@ -33,7 +33,7 @@ def meson_installs_what_the_package_has(env):
     wanted = {'bin/ipam', 'lib/cni/ipam-cni',
               'share/man/man1/ipam.1', 'share/man/man1/ipam-network-add.1',
               'share/bash-completion/completions/ipam', 'share/zsh/site-functions/_ipam',
-              'share/fish/vendor_completions.d/ipam.fish', 'share/doc/ipam/docs/tutorial.md',
+              'share/fish/vendor_completions.d/ipam.fish', 'share/doc/ipam/docs/start/tutorial.md',
               'lib/systemd/system/ipam.service', 'lib/systemd/system/ipam-cluster@.service'}
     check_equal(wanted - set(found), set(), 'missing in the installation')
     with open(os.path.join(prefix, 'lib/systemd/system/ipam.service'), encoding='ascii') as unit:

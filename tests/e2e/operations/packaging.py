@@ -69,7 +69,7 @@ def debian_package(env):
     wanted = {f'usr/share/man/man1/{page}.1.gz'
               for page in ['ipam', *(command['page'] for command in commands)]}
     wanted |= {'usr/bin/ipam', 'etc/ipam/ipam.env', 'usr/share/doc/ipam/copyright',
-               'usr/share/doc/ipam/changelog.gz', 'usr/share/doc/ipam/docs/tutorial.md',
+               'usr/share/doc/ipam/changelog.gz', 'usr/share/doc/ipam/docs/start/tutorial.md',
                'usr/share/doc/ipam/README.md',
                'usr/share/doc/ipam/examples/haproxy/haproxy.cfg',
                'usr/share/doc/ipam/examples/discovery/scan.env',

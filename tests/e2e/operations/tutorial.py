@@ -55,24 +55,24 @@ def tutorial_prints_what_it_shows(env):
     check(not matches('a\n...\nd', 'a\nc\ne\n'), 'a wrong line is accepted')
     check(not matches('a', 'a\nb\n'), 'an additional line is accepted')
     need_ports(8080, 8081, 8082, 8083, 5001, 5002, 5003)
-    check_equal(follow(env, 'docs/tutorial.md'), 15, 'outputs that were compared')
+    check_equal(follow(env, 'docs/start/tutorial.md'), 15, 'outputs that were compared')
 
 
 @test()
 def address_plan_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/address-plan.md'), 5, 'outputs that were compared')
+    check_equal(follow(env, 'docs/reference/address-plan.md'), 5, 'outputs that were compared')
 
 
 @test()
 def import_and_export_examples_print_what_they_show(env):
-    check_equal(follow(env, 'docs/import-export.md'), 6, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/import-export.md'), 6, 'outputs that were compared')
 
 
 @test()
 def phpipam_guide_prints_what_it_shows(env):
-    check_equal(follow(env, 'docs/phpipam.md'), 3, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/phpipam.md'), 3, 'outputs that were compared')
 
 
 @test()
 def site_and_vlan_examples_build_on_each_other(env):
-    check_equal(follow(env, 'docs/vlans.md'), 1, 'outputs that were compared')
+    check_equal(follow(env, 'docs/use/vlans.md'), 1, 'outputs that were compared')

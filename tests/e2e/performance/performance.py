@@ -14,7 +14,7 @@ sys.path.insert(0, os.path.join(ROOT, 'tools', 'bench'))
 from results import number  # noqa: E402
 
 DOCUMENT = 'tools/bench/README.md'
-USER_PAGE = 'docs/performance.md'
+USER_PAGE = 'docs/design/performance.md'
 BENCH = os.path.join(ROOT, 'build', 'tools', 'bench')
 
 # Which test runs them; hours of measurement run nowhere, and a part of them below.

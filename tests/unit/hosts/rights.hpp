@@ -1,6 +1,6 @@
 // Computes a caller's permissions in each part of the address plan, by the rules of
-// docs/security.md. This code searches plain lists and is independent of the server's permission
-// checks.
+// docs/reference/permissions.md. This code searches plain lists and is independent of the server's
+// permission checks.
 #pragma once
 
 #include <string>

@@ -1,14 +1,14 @@
-"""Reads from docs/limits.md which requests may cost more on a larger address plan."""
+"""Reads from slow-requests.md which requests may cost more on a larger address plan."""
 import re
 from typing import NamedTuple
 
 from typical import Typical
 
-HEADING = '## Requests that take longer on a larger address plan'
+HEADING = '# Requests that take longer on a larger address plan'
 
 
 class Listed(NamedTuple):
-    """One request that docs/limits.md lists.
+    """One request that slow-requests.md lists.
 
     An entry such as `GET /networks?q` applies only to requests with that query parameter.
     """
@@ -27,13 +27,13 @@ class Listed(NamedTuple):
 
 
 def listed_requests(page: str) -> list[Listed]:
-    """Returns the requests that are listed in the first column of the table in docs/limits.md. Each
-    row of the table must give a reason."""
+    """Returns the requests in the first column of the table in slow-requests.md. Each row must
+    give a reason."""
     section = page.partition(HEADING + '\n')[2].partition('\n## ')[0]
     listed = []
     for requests, reason in re.findall(r'^\|(.*?)\|(.*)\|$', section, re.MULTILINE):
         for text, method, path, query in re.findall(r'`(([A-Z]+) ([^?`]+)\??([^`]*))`', requests):
-            assert reason.strip(), f'docs/limits.md gives no reason for {text}'
+            assert reason.strip(), f'slow-requests.md gives no reason for {text}'
             route = f'{method} {path if path.startswith("/api/") else "/api/v1" + path}'
             listed.append(Listed(text, route, query.split('&') if query else [],
                                  'by a limited caller' in requests))

@@ -3,8 +3,8 @@
 
 It sends a typical request to every route of both APIs, on two servers. It fails if a route has no
 typical request, if a request takes more than three times the processor time on the large plan
-without being listed in docs/limits.md, or if a request blocks the io thread for more than 250 ms of
-processor time. tools/bench/README.md describes the method. Use a release build.
+without being listed in slow-requests.md, or if a request blocks the io thread for more than 250 ms
+of processor time. tools/bench/README.md describes the method. Use a release build.
 """
 import argparse
 import contextlib
@@ -76,7 +76,7 @@ def route_of(typical: Typical, routes: set[str]) -> str:
 def without_request(routes: set[str], listed: list[Listed]) -> list[str]:
     requests = [(route_of(typical, routes), typical) for typical in typical_requests()]
     return [*sorted(routes - {route for route, _ in requests}),
-            *(f'{entry.text}, which docs/limits.md lists' for entry in listed
+            *(f'{entry.text}, which slow-requests.md lists' for entry in listed
               if not any(entry.covers(*request) for request in requests))]
 
 
@@ -159,7 +159,8 @@ def main() -> int:
     options = parser.parse_args()
     if not os.access(options.binary, os.X_OK):
         parser.error(f'{options.binary} is not a program')
-    with open(os.path.join(ROOT, 'docs', 'limits.md'), encoding='utf-8') as file:
+    with open(os.path.join(ROOT, 'tools/bench/route_costs/slow-requests.md'),
+              encoding='utf-8') as file:
         listed = listed_requests(file.read())
     with contextlib.ExitStack() as cleanup:
         servers = []

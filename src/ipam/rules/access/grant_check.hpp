@@ -1,6 +1,6 @@
 // Checks a command against the grants of its caller. These functions run only if
 // Decision::permissions is set. They run after check_scope(), which hides the VRFs that the caller
-// cannot read. docs/security.md describes the rules for users. This code does no I/O.
+// cannot read. docs/reference/permissions.md describes the rules for users. This code does no I/O.
 #pragma once
 
 #include <optional>
