@@ -310,6 +310,10 @@ inline std::uint16_t protocol_since(const MessageBody& body) {
   constexpr std::size_t last_of_fourth = 24;
   static_assert(
       std::is_same_v<std::variant_alternative_t<last_of_fourth, MessageBody>, CommitStalled>);
+  constexpr std::size_t last_of_fifth = 26;
+  static_assert(
+      std::is_same_v<std::variant_alternative_t<last_of_fifth, MessageBody>, HostMessage>);
+  if (body.index() > last_of_fifth) return 6;
   if (body.index() > last_of_fourth) return 5;
   if (body.index() > last_of_third) return 4;
   return body.index() <= last_of_first ? 1 : 3;

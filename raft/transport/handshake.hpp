@@ -27,10 +27,10 @@ enum class Proof : std::uint8_t {
 // Random bytes of one connection: what was proved on another is worth nothing on this one.
 using Nonce = std::array<char, 32>;
 
-// Version 2 knows proofs, and versions 3 to 5 further messages (protocol_since()).
+// Version 2 knows proofs, and later versions further messages (protocol_since()).
 inline constexpr std::uint16_t protocol_with_proof = 2;
 inline constexpr std::uint16_t protocol_with_runs = 3;
-inline constexpr std::uint16_t protocol_latest = 5;
+inline constexpr std::uint16_t protocol_latest = 6;
 
 // What a connection says first; the other side checks it and answers with its own.
 struct Handshake {

@@ -42,6 +42,8 @@ bool is_known_in(unsigned version, const CommandBody& body) {
     return version >= version_with_more_roles;
   static const std::uint8_t first_of_version_3 = kind_of(CreateVlan());
   static const std::uint8_t first_of_version_4 = kind_of(CutAudit());
+  static const std::uint8_t last_of_version_4 = kind_of(RevokePerson());
+  if (kind_of(body) > last_of_version_4) return version >= command_version_of_1_3;
   return version >= command_version_with_address_rules ||
          kind_of(body) < (version >= command_version_with_vlans ? first_of_version_4
                                                                 : first_of_version_3);

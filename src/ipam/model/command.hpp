@@ -752,8 +752,10 @@ inline constexpr CommandVersion command_version_with_observations = 3;
 inline constexpr CommandVersion command_version_with_key_index = 3;
 // The first version in which every way to take or free an address follows the same rules.
 inline constexpr CommandVersion command_version_with_address_rules = 4;
+// The version of release 1.3.0. All earlier versions are frozen.
+inline constexpr CommandVersion command_version_of_1_3 = 5;
 // The latest that this program knows.
-inline constexpr CommandVersion command_version_latest = 4;
+inline constexpr CommandVersion command_version_latest = command_version_of_1_3;
 
 struct VersionedCommand {
   Command command;

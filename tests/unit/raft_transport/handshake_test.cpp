@@ -132,17 +132,17 @@ TEST_CASE("check names what keeps two nodes apart") {
   other.cluster_epoch = 0;  // waits to be added
   CHECK_FALSE(check(self, other).has_value());
   other = node(2);
-  other.protocol_min = other.protocol_max = 6;
+  other.protocol_min = other.protocol_max = 7;
   CHECK(check(self, other)->text ==
-        "the other node supports peer protocol versions 6 to 6, but this node "
-        "supports 1 to 5. Upgrade the older node");
+        "the other node supports peer protocol versions 7 to 7, but this node "
+        "supports 1 to 6. Upgrade the older node");
   CHECK(check(self, other)->reason == other_protocol);
   CHECK(check(self, node(1))->text ==
         "the other node has the same node id as this node (1). Each node needs its own id and its "
         "own Raft address");
   CHECK(check(self, node(1))->reason == wrong_node);
   other = node(2);
-  other.protocol_max = 6;  // the ranges overlap
+  other.protocol_max = 7;  // the ranges overlap
   CHECK_FALSE(check(self, other).has_value());
 }
 
