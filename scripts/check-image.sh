@@ -40,14 +40,9 @@ done
 say() { printf '%s %4d s  %s\n' "$(date +%T)" "$SECONDS" "$*"; }
 fail() { echo "check-image: $*" >&2; exit 1; }
 
-packages=(buildah podman podman-compose runc debootstrap iptables containernetworking-plugins
-  golang-github-containernetworking-plugin-dnsname curl python3)
-if ! dpkg-query -W "${packages[@]}" >/dev/null 2>&1; then
-  say "installing the required packages"
-  apt-get -qq update || true
-  DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install "${packages[@]}" \
-    >/dev/null || fail "apt-get failed"
-fi
+for program in buildah podman podman-compose runc debootstrap iptables; do
+  command -v $program >/dev/null || fail "$program is missing; run scripts/setup.sh all"
+done
 
 [ -n "$work" ] || work=$(mktemp -d /tmp/ipam-image-XXXXXX)
 mkdir -p "$work"
@@ -65,7 +60,9 @@ driver = "vfs"
 graphroot = "$work/storage"
 runroot = "$work/run"
 TEXT
-cat >"$work/containers.conf" <<'TEXT'
+cat >"$work/containers.conf" <<TEXT
+[network]
+network_config_dir = "$work/networks"
 [containers]
 default_ulimits = ["nofile=1024:1024", "nproc=1024:1024"]
 [engine]

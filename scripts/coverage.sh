@@ -17,7 +17,8 @@ mkdir -p build-logs
 tests=(tests/unit/raft_core/test_raft_core tests/unit/raft_node/test_raft_node
   tests/simulation/test_scenarios tests/simulation/test_simulation)
 
-command -v llvm-cov-19 > /dev/null || scripts/setup.sh test
+command -v llvm-cov-19 > /dev/null ||
+  { echo "coverage: llvm-cov-19 is missing; run scripts/setup.sh ci" >&2; exit 1; }
 if [[ ! -e $build/build.ninja ]]; then
   CC=clang-19 CXX=clang++-19 CXX_LD=${CXX_LD:-mold} meson setup "$build" \
     -Dtests=true -Dportable=false -Dbuildtype=plain -Doptimization=1 > build-logs/coverage.log \

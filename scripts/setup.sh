@@ -1,30 +1,34 @@
 #!/usr/bin/env bash
-# Installs what is missing to build (and test) ipam, on Debian 12 and Ubuntu 24.04.
-# Does nothing, in a moment, when all is there.
+# Installs the packages that are missing to build and test ipam.
 set -euo pipefail
 
 usage() {
   cat <<'TEXT'
-Usage: scripts/setup.sh [build|short|test]
+Usage: scripts/setup.sh [--list] [build|test|ci|all]
 
-Installs the packages that are needed to build and test ipam.
+Installs the missing packages on Debian 12, Debian 13 or Ubuntu 24.04, which requires root or sudo.
+The services in these packages are neither started nor left enabled.
 
-  build   packages to build ipam (the default)
-  short   also the packages for scripts/test.sh, such as linters, nginx and faketime
-  test    also the packages for scripts/test.sh --all, such as sanitizers, Chromium and haproxy
+  build    the compiler and the libraries (the default)
+  test     also a few small tools for scripts/test.sh
+  ci       also the linters, servers and browser for scripts/test.sh --ci
+  all      also the tools for scripts/test.sh --all
+  --list   print the names of the packages and install nothing
 
-The script installs only missing packages. It uses apt-get, which requires root or sudo.
-If you installed the packages in another way, set IPAM_SKIP_SETUP=1 to skip the check.
+On other systems, the script only checks for the build tools. IPAM_SKIP_SETUP=1 turns it off.
 TEXT
 }
 
-profile=${1:-build}
-case $profile in
-  build | short | test) ;;
-  -h | --help) usage; exit 0 ;;
-  *) echo "setup: unknown profile '$profile'; use build, short or test" >&2; exit 2 ;;
-esac
-[ "${IPAM_SKIP_SETUP:-}" != 1 ] || exit 0
+profile=build
+list=
+for argument in "$@"; do
+  case $argument in
+    build | test | ci | all) profile=$argument ;;
+    --list) list=1 ;;
+    -h | --help) usage; exit 0 ;;
+    *) echo "setup: unknown profile '$argument'; use build, test, ci or all" >&2; exit 2 ;;
+  esac
+done
 
 system=unknown
 if [ -r /etc/os-release ]; then
@@ -32,100 +36,134 @@ if [ -r /etc/os-release ]; then
   system=$(. /etc/os-release && echo "${ID:-unknown} ${VERSION_ID:-}")
 fi
 
-boost=1.81
-[ "$system" != "ubuntu 24.04" ] || boost=1.83
-packages=(g++ meson ninja-build pkg-config ccache mold libasio-dev "libboost$boost-dev"
-  "libboost-json$boost-dev" "libboost-program-options$boost-dev" libsqlite3-dev libssl-dev
-  libgoogle-perftools-dev zlib1g-dev libexpat1-dev libfreexl-dev libldns-dev libminizip-dev
-  libfmt-dev doctest-dev curl python3)
-if [ "$profile" != build ]; then
-  packages+=(clang-19 clang-tidy-19 shellcheck flake8 mypy nginx sqlite3 iproute2 faketime prometheus
-    openssl)
-fi
-if [ "$profile" = test ]; then
-  packages+=(libclang-rt-19-dev llvm-19 haproxy bind9-utils wrk zsh fish groff man-db systemd dpkg-dev
-    lintian chromium python3-pynetbox ansible bind9 bind9-dnsutils knot pdns-server
-    pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
-    containernetworking-plugins podman crun libreoffice-calc)
-  # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
-  packages+=(slapd liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl
-    libcrypt-openssl-bignum-perl libio-socket-timeout-perl libunicode-string-perl
-    libgd-securityimage-perl libimage-magick-perl libmime-tools-perl libstring-random-perl
-    libcookie-baker-perl libio-string-perl libconvert-base32-perl libio-socket-ssl-perl)
-  command -v npm >/dev/null || packages+=(nodejs npm)
-fi
+boost=1.83
+[ "$system" != "debian 12" ] || boost=1.81
+packages=()
+# Each profile includes those below it.
+case $profile in
+  all)
+    packages+=(postgresql wrk buildah podman-compose runc debootstrap iptables)
+    [ "$system" != "debian 12" ] || packages+=(golang-github-containernetworking-plugin-dnsname)
+    ;&
+  ci)
+    packages+=(clang-19 clang-tidy-19 libclang-rt-19-dev llvm-19 shellcheck flake8 mypy git
+      ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev lintian chromium
+      python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
+      pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
+      containernetworking-plugins podman crun libreoffice-calc)
+    # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
+    packages+=(slapd liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl
+      libcrypt-openssl-bignum-perl libio-socket-timeout-perl libunicode-string-perl
+      libgd-securityimage-perl libimage-magick-perl libmime-tools-perl libstring-random-perl
+      libcookie-baker-perl libio-string-perl libconvert-base32-perl libio-socket-ssl-perl)
+    command -v npm >/dev/null || packages+=(nodejs npm)
+    ;&
+  test)
+    packages+=(sqlite3 iproute2 faketime openssl)
+    ;&
+  build)
+    packages+=(g++ meson ninja-build pkg-config ccache mold libasio-dev "libboost$boost-dev"
+      "libboost-json$boost-dev" "libboost-program-options$boost-dev" libsqlite3-dev libssl-dev
+      libgoogle-perftools-dev zlib1g-dev libexpat1-dev libfreexl-dev libldns-dev libminizip-dev
+      libfmt-dev doctest-dev curl python3)
+    # The static OpenSSL of Debian 13 refers to these libraries.
+    [ "$system" != "debian 13" ] || packages+=(libzstd-dev libjitterentropy3-dev)
+    ;;
+esac
 
-if [ "$system" != "debian 12" ] && [ "$system" != "ubuntu 24.04" ]; then
-  cat >&2 <<TEXT
-setup: this script supports only Debian 12 and Ubuntu 24.04, but this system is '$system'.
-Install the following packages, whose names may differ on your system:
-  a C++20 compiler (g++ 12 or newer), meson, ninja, pkg-config, curl, python3
-  asio 1.22 (the standalone one), boost 1.81 with json and program_options (static libraries),
-  sqlite 3.40 and OpenSSL 3 (static libraries), fmt 9, doctest 2.4,
-  Expat, FreeXL, ldns, minizip and zlib (static libraries); optional: ccache, mold
+# Meson looks for the libraries, and each test for its own tools.
+check_build_tools() {
+  local tool compiler=${CXX:-c++}
+  for tool in "${compiler%% *}" meson ninja pkg-config curl python3; do
+    command -v "$tool" >/dev/null && continue
+    cat >&2 <<TEXT
+setup: $tool is missing, and this script cannot install packages on '$system'.
+Install the equivalents of these Debian packages, and run the command again:
+$(fold -s -w 100 <<<"${packages[*]}")
+The build needs at least g++ 12, Asio 1.22, Boost 1.81, SQLite 3.40, OpenSSL 3 and fmt 9.
+It links the libraries statically. ccache and mold are optional. The tests need Python 3.11.
 TEXT
-  [ "$profile" = build ] || echo "  and for the tests: clang 19 with its sanitizer runtimes, nginx," \
-    "haproxy, named-checkzone, wrk, sqlite3, iproute2, faketime, prometheus (promtool), openssl, zsh, fish, groff," \
-    "man, systemd-analyze, dpkg-dev, lintian, clang-tidy 19, shellcheck, flake8, mypy, chromium," \
-    "pynetbox, ansible, BIND, Knot, PowerDNS with SQLite, Kea, dnsmasq, ISC dhcpd, busybox," \
-    "the CNI reference plugins, Podman 4, crun, LibreOffice Calc, OpenLDAP, LemonLDAP::NG, Plack" >&2
-  echo "Then set IPAM_SKIP_SETUP=1 and run the command again." >&2
-  exit 1
-fi
-
-# Kea 3 is unpacked next to the installed Kea 2. The tests that need it are skipped without it.
-fetch_kea3() {
-  [ "$profile" = test ] && [ "$system" = "debian 12" ] || return 0
-  "$(dirname "$0")/fetch-kea3.sh" "$(dirname "$0")/../.cache/kea3" ||
-    echo "setup: Kea 3 could not be fetched, so its tests will be skipped" >&2
+    exit 1
+  done
 }
 
-# One call for all of them: the names that are not fully installed.
-installed=$(dpkg-query -W -f '${binary:Package} ${db:Status-Status}\n' "${packages[@]}" 2>/dev/null |
-  awk '$2 == "installed" { sub(/:.*/, "", $1); print $1 }' || true)
-missing=()
-for package in "${packages[@]}"; do
-  grep -qxF -- "$package" <<<"$installed" || missing+=("$package")
-done
-if [ ${#missing[@]} = 0 ]; then
-  fetch_kea3
-  exit 0
-fi
+as_root() {
+  if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+}
 
-sudo=()
-if [ "$(id -u)" != 0 ]; then
-  if ! command -v sudo >/dev/null; then
-    echo "setup: packages are missing and sudo is not available." \
-      "Run as root: apt-get install ${missing[*]}" >&2
-    exit 1
-  fi
-  sudo=(sudo)
-fi
-echo "setup: installing ${missing[*]}"
+# Prints the files through which systemd, SysV init or cron starts a service.
+service_links() {
+  {
+    find /etc/systemd/{system,user} /etc/rc[2S].d -type l ! -name 'K[0-9]*' ! -lname /dev/null || :
+    find /etc/cron.d -type f ! -name '*.*' || :
+  } 2>/dev/null | sort
+}
 
-log=$(mktemp)
+# Debian enables a service when it installs it. The tests start their own copies instead.
+disable_new_services() {
+  local link
+  comm -13 <(echo "$links_before") <(service_links) | while read -r link; do
+    case $link in
+      /etc/rc*) as_root update-rc.d "${link##*/S??}" disable >/dev/null 2>&1 </dev/null ||
+        as_root rm -f "$link" ;;
+      /etc/cron*) as_root mv "$link" "$link.disabled" ;;
+      *) as_root rm -f "$link" ;;
+    esac
+  done
+}
+
 policy=/usr/sbin/policy-rc.d
 made_policy=
-cleanup() {
+clean_up() {
   rm -f "$log"
-  [ -z "$made_policy" ] || "${sudo[@]}" rm -f "$policy"
+  [ -z "$made_policy" ] || as_root rm -f "$policy"
+  disable_new_services
 }
-trap cleanup EXIT
-# The tests run nginx and haproxy themselves: the packages shall not start them as services now.
-if [ "$profile" != build ] && [ ! -e "$policy" ]; then
-  printf '#!/bin/sh\nexit 101\n' | "${sudo[@]}" tee "$policy" >/dev/null
-  "${sudo[@]}" chmod 755 "$policy"
-  made_policy=1
-fi
 
-apt() {
-  "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Dpkg::Use-Pty=0 "$@" >"$log" 2>&1
+apt_get() {
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Dpkg::Use-Pty=0 "$@" >"$log" 2>&1
 }
-fail() {
-  echo "setup: apt-get $1 failed:" >&2
-  tail -n 15 "$log" >&2
-  exit 1
+
+install_missing_packages() {
+  local installed missing
+  installed=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n' "${packages[@]}" 2>/dev/null |
+    awk '$2 == "installed" { print $1 }' || true)
+  mapfile -t missing < <(printf '%s\n' "${packages[@]}" | grep -vxF -- "$installed")
+  [ ${#missing[@]} != 0 ] || return 0
+  if [ "$(id -u)" != 0 ] && ! command -v sudo >/dev/null; then
+    echo "setup: packages are missing and sudo is not available." \
+      "Run as root: scripts/setup.sh $profile" >&2
+    exit 1
+  fi
+  echo "setup: installing ${missing[*]}"
+
+  log=$(mktemp)
+  links_before=$(service_links)
+  trap clean_up EXIT
+  # This policy keeps the servers from starting during their installation.
+  if [[ $profile =~ ci|all && ! -e $policy ]]; then
+    made_policy=1
+    printf '#!/bin/sh\nexit 101\n' | as_root tee "$policy" >/dev/null
+    as_root chmod 755 "$policy"
+  fi
+  apt_get update || echo "setup: apt-get update failed; using the existing package lists" >&2
+  if ! apt_get install -y --no-install-recommends "${missing[@]}"; then
+    echo "setup: apt-get install failed:" >&2
+    tail -n 15 "$log" >&2
+    exit 1
+  fi
 }
-apt update || echo "setup: apt-get update failed; continuing with the existing package lists" >&2
-apt install -y --no-install-recommends "${missing[@]}" || fail "install ${missing[*]}"
-fetch_kea3
+
+if [ -n "$list" ]; then
+  printf '%s\n' "${packages[@]}"
+  exit 0
+fi
+[ "${IPAM_SKIP_SETUP:-}" != 1 ] || exit 0
+case $system in
+  "debian 12" | "debian 13" | "ubuntu 24.04") install_missing_packages ;;
+  *) check_build_tools ;;
+esac
+if [[ $profile =~ ci|all && $system = "debian 1"[23] ]]; then
+  "$(dirname "$0")/fetch-kea3.sh" "$(dirname "$0")/../.cache/kea3" ||
+    echo "setup: Kea 3 could not be fetched, so its tests cannot run" >&2
+fi

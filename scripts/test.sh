@@ -1,14 +1,18 @@
 #!/usr/bin/env bash
-# Sets up, builds and runs all tests; the last line is "N passed, N failed". See --help.
+# Installs the missing packages, builds ipam and runs its tests. See --help.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+
+# A wrong option or an empty selection is reported before anything is installed.
+if command -v python3 >/dev/null && ! python3 tests/runner "$@" --list >/dev/null 2>&1; then
+  exec python3 tests/runner "$@"
+fi
 case " $* " in
-  *" --help "* | *" -h "*) exec python3 tests/run_all.py "$@" ;;
-  "  ") profile=short ;;
-  *) profile="test" ;;
+  *" --help "* | *" -h "* | *" --list "*) ;;
+  *" --all"*) scripts/setup.sh all ;;
+  # For root, the runner installs the other packages during the build. It cannot do that for other
+  # users, because sudo may have to ask for a password.
+  *" --ci "*) if [ "$(id -u)" = 0 ]; then scripts/setup.sh test; else scripts/setup.sh ci; fi ;;
+  *) scripts/setup.sh test ;;
 esac
-# The packages for the tests take minutes to install, so run_all.py installs them during the build.
-# That is only possible for root, because sudo may have to ask for a password.
-[ "$(id -u)" != 0 ] || profile=build
-scripts/setup.sh "$profile"
-exec python3 tests/run_all.py "$@"
+exec python3 tests/runner "$@"

@@ -1,4 +1,4 @@
-// Contains a deliberate data race. tests/run_all.py runs this program and fails unless
+// Contains a deliberate data race. scripts/test.sh runs this program and fails unless
 // ThreadSanitizer reports the race.
 #include <thread>
 

@@ -124,13 +124,42 @@ std::string wait_for(const RunningSeed& run) {
   return size > 0 ? std::string(buffer, static_cast<std::size_t>(size)) : "assertion";
 }
 
-Verdict judge(const std::string& mutant, const Arguments& arguments) {
+double seconds_since(std::chrono::steady_clock::time_point begin) {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+}
+
+// Runs the known seeds, `jobs` at a time, and returns the verdicts on the mutants that they kill.
+std::map<std::string, Verdict> try_known_seeds(const Arguments& arguments) {
+  struct Trial {
+    std::string mutant;
+    RunningSeed run;
+    std::chrono::steady_clock::time_point begin;
+  };
+  std::map<pid_t, Trial> running;
+  std::map<std::string, Verdict> verdicts;
+  const auto finish_one = [&] {
+    siginfo_t ended{};
+    if (waitid(P_ALL, 0, &ended, WEXITED | WNOWAIT) != 0) std::abort();
+    const Trial trial = running.at(ended.si_pid);
+    running.erase(ended.si_pid);
+    const std::string invariant = wait_for(trial.run);
+    if (invariant == "-") return;
+    verdicts[trial.mutant] = {invariant, arguments.known.at(trial.mutant),
+                              seconds_since(trial.begin)};
+  };
+  for (const std::string& mutant : arguments.mutants) {
+    if (!arguments.known.contains(mutant)) continue;
+    if (running.size() == arguments.jobs) finish_one();
+    const RunningSeed run = start(mutant, arguments.known.at(mutant), arguments);
+    running[run.process] = {mutant, run, std::chrono::steady_clock::now()};
+  }
+  while (!running.empty()) finish_one();
+  return verdicts;
+}
+
+Verdict search_seeds(const std::string& mutant, const Arguments& arguments) {
   const auto begin = std::chrono::steady_clock::now();
   Verdict verdict;
-  if (const auto known = arguments.known.find(mutant); known != arguments.known.end()) {
-    const std::string invariant = wait_for(start(mutant, known->second, arguments));
-    if (invariant != "-") verdict = {invariant, known->second};
-  }
   while (verdict.invariant.empty() && verdict.seeds < arguments.seeds) {
     std::vector<RunningSeed> runs;
     for (std::uint64_t job = 1; job <= arguments.jobs; ++job)
@@ -142,7 +171,7 @@ Verdict judge(const std::string& mutant, const Arguments& arguments) {
       if (invariant != "-") verdict.invariant = invariant;
     }
   }
-  verdict.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+  verdict.wall_s = seconds_since(begin);
   return verdict;
 }
 
@@ -152,9 +181,11 @@ int main(int count, char** words) {
   const Arguments arguments = parse(count, words);
   std::vector<std::uint64_t> seeds;
   int failures = 0;
+  const auto known = try_known_seeds(arguments);
   fmt::print("{:34} {:32} {:>6} {:>8}\n", "mutant", "killed by", "seeds", "wall s");
   for (const std::string& mutant : arguments.mutants) {
-    const Verdict verdict = judge(mutant, arguments);
+    const Verdict verdict =
+        known.contains(mutant) ? known.at(mutant) : search_seeds(mutant, arguments);
     const bool killed = !verdict.invariant.empty() && verdict.invariant != "assertion";
     if (!killed) ++failures;
     seeds.push_back(verdict.seeds);

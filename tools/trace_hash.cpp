@@ -1,6 +1,6 @@
 // trace_hash: what each seed of the simulation comes to, of the code as it is in the binary.
 //   trace_hash core|node MINUTES FIRST LAST
-// tests/run_all.py compares the lines of two compilers. Not a part of tools/simulate, which has the
+// scripts/test.sh compares the lines of two compilers. Not a part of tools/simulate, which has the
 // code of the nodes a second time, with the mutants in it.
 #include <fmt/format.h>
 

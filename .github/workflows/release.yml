@@ -45,7 +45,7 @@ jobs:
       - name: Run the short end-to-end tests against the optimized binary
         run: |
           docker run --rm --privileged ipam-build sh -ec '
-            scripts/setup.sh short
+            scripts/setup.sh test
             tests/e2e/run.py --selection short --binary build/src/server/ipam'
       - name: Make the package and the archives
         run: |

@@ -1,5 +1,5 @@
 // Must fail: shows that the fuzzers as they are built, coverage and sanitizers included, find a bug
-// behind a few comparisons within seconds. tests/run_all.py runs it and wants a finding.
+// behind a few comparisons within seconds. scripts/test.sh runs it and wants a finding.
 #include <cstdint>
 #include <cstring>
 

@@ -3,20 +3,20 @@
 
 Types and schemas come from the npm registry into a temporary folder, at fixed versions: the
 TypeScript compiler finds fields that Kubernetes does not know, the schemas values that it does not
-take. Where the registry cannot be reached the last line says "skipped: " and why; nothing has been
-checked then.
+take.
 """
 import glob
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
+from harness.programs import install_from_npm  # noqa: E402
+
 PACKAGES = ('kubernetes-models@4.5.1', 'js-yaml@4.3.2', 'typescript@5.9.3')
-INSTALL_SECONDS_MAX = 120
 COMPLAINT = re.compile(r'^(objects\d+)\.(.*\n(?: .*\n)*)', re.MULTILINE)
 # Each makes a file that must be refused: what is replaced, and by what.
 CANARIES = (('maxUnavailable: 1', 'maxUnavailble: 1'), ('containerPort: 8080', 'containerPort: x'),
@@ -43,19 +43,6 @@ for (const name of process.argv.slice(2)) {
 '''
 
 
-def install(folder):
-    """Empty, or why there is no validator."""
-    if not shutil.which('npm'):
-        sys.exit('npm is missing: scripts/setup.sh test installs it')
-    try:
-        done = subprocess.run(['npm', 'install', '--no-save', '--no-package-lock', '--no-audit',
-                               '--no-fund', '--ignore-scripts', '--prefix', folder, *PACKAGES],
-                              capture_output=True, text=True, timeout=INSTALL_SECONDS_MAX)
-    except subprocess.TimeoutExpired:
-        return f'the npm registry did not answer within {INSTALL_SECONDS_MAX} s'
-    return '' if done.returncode == 0 else f'npm cannot install it: {done.stderr.strip()[-300:]}'
-
-
 def complaints(folder, texts):
     """What the two say of each text; empty where it is right. All at once: most of their time goes
     into reading the types."""
@@ -79,10 +66,7 @@ def complaints(folder, texts):
 
 def main():
     with tempfile.TemporaryDirectory(prefix='ipam-kubernetes-') as folder:
-        missing = install(folder)
-        if missing:
-            print(f'skipped: {missing}')
-            return
+        install_from_npm(folder, PACKAGES)
         with open(os.path.join(folder, 'check.js'), 'w', encoding='utf-8') as file:
             file.write(SCRIPT)
         paths = sorted(glob.glob(os.path.join(ROOT, 'examples/kubernetes/*.yaml')))

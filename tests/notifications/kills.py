@@ -2,7 +2,7 @@
 """Tests that `ipam notify` delivers 10,000 changes while the leader, the receiver and the notifier
 are each killed three times. The receiver uses the npm package standardwebhooks.
 
-Usage: kills.py [BINARY]. If the npm registry is unreachable, the last line begins with "skipped: ".
+Usage: kills.py [BINARY]
 """
 import json
 import os
@@ -11,13 +11,13 @@ import socket
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.join(HERE, '..', folder) for folder in ('e2e', 'openapi')]
+sys.path.insert(0, os.path.join(HERE, '..', 'e2e'))
 import harness  # noqa: E402
 from harness import Cluster, check, check_equal, free_port, wait_until  # noqa: E402
+from harness.programs import copy_of_binary, install_from_npm  # noqa: E402
 from harness.retrying import RetryingLoad  # noqa: E402
 from network_services.notify_lab import (follow, history, new_secret, once, read,  # noqa: E402
                                          write)
-from validate import install  # noqa: E402
 
 VERIFIER = 'standardwebhooks@1.4.2'
 CHANGES = 10_000
@@ -102,13 +102,10 @@ def run(env):
 
 
 def main():
-    binary = sys.argv[1] if len(sys.argv) > 1 else os.path.join(harness.ROOT, 'ipam')
-    env = harness.Environment('notifications', os.path.realpath(binary))
+    env = harness.Environment('notifications', copy_of_binary(*sys.argv[1:]))
     try:
-        if missing := install(env, (VERIFIER,)):
-            print(f'skipped: {missing}')
-        else:
-            run(env)
+        install_from_npm(env.directory, [VERIFIER])
+        run(env)
     except AssertionError:
         env.print_logs(print)
         raise

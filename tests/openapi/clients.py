@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """Generates two clients from /openapi.json, then strictly compiles and runs a program with each.
 
-The generators come from npm. Like validate.py, the test is skipped if they are unavailable.
+The generators come from npm.
 """
 import os
 import re
 import shutil
 import sys
 
-from validate import ROOT, harness, install, start_server
+from validate import ROOT, copy_of_binary, harness, install_from_npm, start_server
 
 # Versions that run on Node.js 18, which Debian 12 has.
 PACKAGES = ('openapi-typescript@7.13.0', 'openapi-fetch@0.17.0', '@hey-api/openapi-ts@0.85.2',
@@ -38,13 +38,10 @@ def generate_and_run(env):
 
 
 def main():
-    binary = sys.argv[1] if len(sys.argv) > 1 else os.path.join(ROOT, 'ipam')
-    env = harness.Environment('clients', os.path.realpath(binary))
+    env = harness.Environment('clients', copy_of_binary(*sys.argv[1:]))
     try:
-        if missing := install(env, PACKAGES):
-            print(f'skipped: {missing}')
-        else:
-            generate_and_run(env)
+        install_from_npm(env.directory, PACKAGES)
+        generate_and_run(env)
     finally:
         env.end_processes()
         env.remove()

@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 """Checks that each source file compiles separately, as it must in a subproject and with
 `scripts/build.sh --single`. A unity build can hide a missing include or declaration.
-
-`alone.py PATH…` checks the files whose paths begin with PATH. Without arguments, it checks all.
 """
+import argparse
 import concurrent.futures
 import json
 import os
@@ -28,10 +27,17 @@ def commands_in(build):
 
 
 def main():
-    beginnings = tuple(sys.argv[1:]) or ('raft/', 'src/', 'tests/', 'tools/')
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('paths', nargs='*', default=['raft/', 'src/', 'tests/', 'tools/'],
+                        help='check only the files whose paths begin with one of these')
+    parser.add_argument('--share', default='1/1', metavar='K/N',
+                        help='check only the Kth of N equal shares of the files')
+    arguments = parser.parse_args()
+    beginnings = tuple(arguments.paths)
+    share, shares = map(int, arguments.share.split('/'))
     with tempfile.TemporaryDirectory() as build:
         commands = commands_in(build)
-        paths = sorted(path for path in commands if path.startswith(beginnings))
+        paths = sorted(path for path in commands if path.startswith(beginnings))[share - 1::shares]
 
         def fails(path):
             return subprocess.run(f'{commands[path]} -fsyntax-only -fdiagnostics-color=never',

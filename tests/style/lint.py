@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
 """Runs the linters on all files except the older ones in files-without-lint.txt.
 
-Without arguments, the script also checks that each linter finds a deliberate mistake (its canary).
-`lint.py FILE…` checks only the given files, even if they are on that list. With `--changed`, the
-slow clang-tidy checks only files that differ from the upstream branch, or all files if there is no
-upstream. Each finding is printed on one line.
+Unless files are named, the script also checks that each linter finds a deliberate mistake (its
+canary). Each finding is printed on one line.
 """
+import argparse
 import concurrent.futures
 import contextlib
 import io
@@ -79,7 +78,7 @@ def findings(root, files, flags_of_cpp):
         running = []
         for program, run in linters(root, files, flags_of_cpp):
             if shutil.which(program) is None:
-                found[program] = {f'{program} is missing; scripts/setup.sh test installs it': None}
+                found[program] = {f'{program} is missing; scripts/setup.sh ci installs it': None}
             else:
                 running.append((program, pool.submit(run)))
         for program, result in running:
@@ -131,31 +130,25 @@ def broken_canaries():
         yield f'canary {path}: expected {expected}, found {own or lines}'
 
 
-def as_upstream_has_them():
-    """Returns the files that no commit or edit in this clone has changed."""
-    def names(*command):
-        return set(subprocess.run(['git', *command], cwd=ROOT, capture_output=True, text=True,
-                                  check=True).stdout.split('\0'))
-    try:
-        return (names('ls-tree', '-rz', '--name-only', '@{upstream}')
-                - names('diff', '-z', '--name-only', '@{upstream}'))
-    except (OSError, subprocess.CalledProcessError):
-        # git is missing, this is not a clone, or the branch has no upstream.
-        return set()
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('files', nargs='*', help='check only these files, even if they are older')
+    parser.add_argument('--scripts', dest='languages', action='store_const',
+                        const=('python', 'shell'), default=('python', 'shell', 'c++'),
+                        help='check only Python and shell scripts, which is quick')
+    parser.add_argument('--c++', dest='languages', action='store_const', const=('c++',),
+                        help='check only C++')
+    return parser.parse_args()
 
 
 def main():
     started = time.monotonic()
-    only_changed = sys.argv[1:] == ['--changed']
-    named = [] if only_changed else [os.path.relpath(path, ROOT) for path in sys.argv[1:]]
+    arguments = parse_arguments()
+    named = [os.path.relpath(path, ROOT) for path in arguments.files]
     with open(os.path.join(ROOT, LISTED), encoding='utf-8') as file:
         listed = set(file.read().split('\n'))
     files = named or [path for path in files_of_tree()
-                      if path not in listed and language_of(ROOT, path)]
-    if only_changed:
-        same = as_upstream_has_them()
-        if '.clang-tidy' in same:
-            files = [path for path in files if path not in same or language_of(ROOT, path) != 'c++']
+                      if path not in listed and language_of(ROOT, path) in arguments.languages]
     found = findings(ROOT, files, lambda: (BUILD, clang_tidy.compile_flags(ROOT, BUILD)))
     broken = [] if named else list(broken_canaries())
     for line in broken:

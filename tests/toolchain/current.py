@@ -4,20 +4,24 @@
 Debian 12 has older versions, so the ordinary build misses what newer ones reject. The CI workflow
 is checked here too, with actionlint.
 
-The sources are only parsed and type-checked. The check is skipped, and says so, if micromamba is
-missing or cannot install the packages.
+The sources are only parsed and type-checked. The versions are pinned, so that the check fails only
+after a change. Raise them before a release.
 """
 import glob
+import hashlib
 import os
 import re
-import shutil
 import subprocess
 import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
+from harness.programs import install_from_conda_forge  # noqa: E402
+
 BUILD = os.path.join(ROOT, 'build-current')
-PREFIX = os.path.join(BUILD, 'environment')
-PACKAGES = ('gxx', 'fmt>=12', 'asio', 'libboost-headers', 'libsqlite', 'openssl', 'actionlint')
+PACKAGES = ('gxx=16.2.0', 'fmt=12.2.0', 'asio=1.36.0', 'libboost-headers=1.91.0',
+            'libsqlite=3.54.1', 'openssl=4.0.1', 'actionlint=1.7.12')
+PREFIX = os.path.join(BUILD, hashlib.sha256(repr(PACKAGES).encode()).hexdigest()[:12])
 FLAGS = ['-std=c++20', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-subobject-linkage',
          '-DIPAM_VERSION="0"', '-DFMT_HEADER_ONLY', '-DASIO_STANDALONE', '-DASIO_NO_DEPRECATED',
          '-I.', '-Isrc', '-isystem', f'{PREFIX}/include',
@@ -32,17 +36,6 @@ CANARY = '#include <fmt/format.h>\nint list[] = {1};\nauto joined = fmt::join(li
 
 def run(*command):
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
-
-
-def install():
-    """Installs the toolchain if it is missing. Returns the reason for skipping the check, or an
-    empty string on success."""
-    if os.path.exists(f'{PREFIX}/bin/actionlint'):
-        return ''
-    if shutil.which('micromamba') is None:
-        return 'micromamba is not installed'
-    done = run('micromamba', 'create', '-y', '-q', '-p', PREFIX, '-c', 'conda-forge', *PACKAGES)
-    return f'micromamba failed: {done.stderr.strip()[-200:]}' if done.returncode != 0 else ''
 
 
 def errors_of(name, text):
@@ -63,9 +56,8 @@ def version_of(header, macro):
 def main():
     os.chdir(ROOT)
     os.makedirs(BUILD, exist_ok=True)
-    if reason := install():
-        print(f'skipped: {reason}')
-        return 0
+    if not os.path.exists(f'{PREFIX}/bin/actionlint'):
+        install_from_conda_forge(PREFIX, PACKAGES)
     errors = [] if errors_of('canary', CANARY) else ['the canary compiles, so fmt is too old']
     for folder in sorted(glob.glob('src/*/') + glob.glob('raft/*/')):
         sources = sorted(set(glob.glob(f'{folder}**/*.cpp', recursive=True)) - set(LEFT_OUT))

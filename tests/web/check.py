@@ -2,7 +2,7 @@
 """Checks the web UI with TypeScript and ESLint, and tests user workflows in Chromium.
 
 Pinned versions of the tools are installed from npm into a temporary folder, and Chromium comes from
-Debian. If a tool is unavailable, the first line of output is "skipped: " and the reason.
+Debian.
 
 `check.py keyboard,mouse` runs only those parts of parts.json, and `check.py lint` runs none.
 `--sign-in token` runs all parts with a token.
@@ -24,12 +24,12 @@ import harness  # noqa: E402
 from api import sign_in  # noqa: E402
 from cli import demo, standalone  # noqa: E402
 from cluster import leases  # noqa: E402
+from harness.programs import copy_of_binary, install_from_npm, need  # noqa: E402
 from imports import workbook_files  # noqa: E402
 
 # Versions that run on Node.js 18, which Debian 12 has.
 PACKAGES = ('typescript@5.9.3', 'eslint@9.39.5', '@eslint/js@9.39.5', 'playwright-core@1.61.0',
             'axe-core@4.14.1')
-INSTALL_SECONDS_MAX = 90
 TYPES = {'compilerOptions': {
     'strict': True, 'checkJs': True, 'allowJs': True, 'noEmit': True, 'target': 'es2023',
     'module': 'es2022', 'moduleResolution': 'bundler', 'lib': ['es2023', 'dom', 'dom.iterable'],
@@ -45,20 +45,6 @@ GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSe
            'PerformanceObserver KeyboardEvent TextDecoder clearTimeout history HTMLButtonElement '
            'BroadcastChannel HTMLInputElement HTMLSelectElement HTMLTextAreaElement '
            'HTMLAnchorElement TextEncoder CustomEvent requestAnimationFrame navigator Response')
-
-
-def install(env, packages=PACKAGES):
-    """Installs the npm tools. Returns an empty string, or the reason why a tool is missing."""
-    for program in ('npm', 'chromium'):
-        if not shutil.which(program):
-            return f'{program} is not installed; run scripts/setup.sh test'
-    try:
-        done = env.run(['npm', 'install', '--no-save', '--no-package-lock', '--no-audit',
-                        '--no-fund', '--prefix', env.directory, *packages], expect=None,
-                       seconds_max=INSTALL_SECONDS_MAX)
-    except subprocess.TimeoutExpired:
-        return f'the npm registry did not answer within {INSTALL_SECONDS_MAX} s'
-    return '' if done.returncode == 0 else f'npm cannot install them: {done.stderr.strip()[-300:]}'
 
 
 def way(node, nodes, pages, **signed_in):
@@ -86,21 +72,13 @@ def start_disposable(env):
 
 
 def grow_network(env, directory):
-    """Allocates ten addresses on each of the past five days.
-
-    Returns False if libfaketime is not installed.
-    """
-    try:
-        preload = leases.preload_of_faketime()
-    except harness.Skip as reason:
-        print(f'the forecast is not tested: {reason}', flush=True)
-        return False
+    """Allocates ten addresses on each of the past five days."""
+    preload = leases.preload_of_faketime()
     allocate = ['allocate', '-c', '10.200.0.0/25', '--count', '10']
     for days, command in [(6, ['network', 'add', '10.200.0.0/25']),
                           *((days, allocate) for days in range(5, 0, -1))]:
         env.run(['env', f'LD_PRELOAD={preload}', f'FAKETIME=-{days}d',
                  'FAKETIME_DONT_FAKE_MONOTONIC=1', './ipam', *command, '--db', directory])
-    return True
 
 
 def start_standalone(env):
@@ -109,11 +87,11 @@ def start_standalone(env):
     The second server has a week of history. The picture in the README shows the demo server.
     """
     ways = {}
-    has_growth = grow_network(env, env.path('migration'))
+    grow_network(env, env.path('migration'))
     for name in ('alone', 'migration'):
         _, client = standalone.start_server(env, '--db', env.path(name))
         url = f'http://127.0.0.1:{client.port}'
-        ways[name] = {'url': url, 'api': url, 'hasGrowth': has_growth}
+        ways[name] = {'url': url, 'api': url}
     url = f'http://127.0.0.1:{demo.start_demo(env)[1].port}'
     ways['demo'] = {'url': url, 'api': url}
     return ways
@@ -134,12 +112,9 @@ def start_guarded(env):
     pages = {node.id: f'http://127.0.0.1:{node.http_port}' for node in cluster.nodes}
     ways = {'token': way(follower, cluster.nodes, pages, token=tokens['admin'],
                          viewer=tokens['viewer'])}
-    try:
-        pages = {node.id: f'http://127.0.0.1:{sign_in.start_nginx(env, node.http_port, "/ipam/")}'
-                          '/ipam' for node in cluster.nodes}
-        ways['proxy'] = way(follower, cluster.nodes, pages, token=tokens['admin'], user='alice')
-    except harness.Skip as reason:
-        print(f'nothing is signed in by a proxy: {reason}', flush=True)
+    pages = {node.id: f'http://127.0.0.1:{sign_in.start_nginx(env, node.http_port, "/ipam/")}/ipam'
+             for node in cluster.nodes}
+    ways['proxy'] = way(follower, cluster.nodes, pages, token=tokens['admin'], user='alice')
     return ways
 
 
@@ -180,7 +155,8 @@ def main():
     parser.add_argument('--no-lint', action='store_true', help='skip TypeScript and ESLint')
     arguments = parser.parse_args()
     parts = choose_parts(arguments)
-    environments = [harness.Environment(name, os.path.join(ROOT, 'ipam'))
+    binary = copy_of_binary()
+    environments = [harness.Environment(name, binary)
                     for name in ('web', 'web-guarded', 'web-disposable')]
     env, guarded_env, disposable_env = environments
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
@@ -190,10 +166,8 @@ def main():
         with concurrent.futures.ThreadPoolExecutor() as threads:
             clusters = [threads.submit(start, where) for start, where, ways in starters
                         if ways & set(parts.values())]  # They start while npm downloads.
-            missing = '' if arguments.tools else install(env)
-        if missing:
-            print(f'skipped: {missing}')
-            return
+            if not arguments.tools:
+                install_from_npm(env.directory, PACKAGES)
         if arguments.tools:
             os.symlink(os.path.abspath(os.path.join(arguments.tools, 'node_modules')),
                        env.path('node_modules'))
@@ -206,7 +180,7 @@ def main():
                                 in ways.result().items()},
                        'parts': parts, 'sources': os.path.join(ROOT, 'web'),
                        'picture': os.path.join(ROOT, 'docs/page.png'),
-                       'chromium': shutil.which('chromium'),
+                       'chromium': need('chromium'),
                        'axe': 'node_modules/axe-core/axe.min.js'}, file)
         processes = [] if arguments.no_lint else start_lint(env, scripts)
         if parts:

@@ -10,7 +10,7 @@ import shutil
 import socket
 
 from harness import ROOT, Environment, Process, Skip, check, free_port, wait_until
-from operations.balancers import need
+from harness.programs import need
 
 CLIENT_ID = 'ipam'
 CLIENT_SECRET = 'a+secret/with%41signs='  # These characters must survive the form encoding.

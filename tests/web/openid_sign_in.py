@@ -2,8 +2,7 @@
 """Signs in with Chromium at two real OpenID providers. openid.mjs contains the steps.
 
 Each provider serves a cluster of three nodes. HAProxy adds TLS and sends each request to the next
-node. Every server listens on loopback. If a tool is unavailable, the first line of output is
-"skipped: " and the reason.
+node. Every server listens on loopback.
 """
 import argparse
 import concurrent.futures
@@ -17,9 +16,9 @@ from typing import Any
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import openid_providers as providers  # noqa: E402
-from check import PACKAGES, install  # noqa: E402
-from harness import Cluster, Environment, Skip, free_port  # noqa: E402
-from operations.balancers import need  # noqa: E402
+from check import PACKAGES  # noqa: E402
+from harness import Cluster, Environment, free_port  # noqa: E402
+from harness.programs import BINARY, copy_of_binary, install_from_npm, need  # noqa: E402
 from single_sign_on import NPM_PACKAGES  # noqa: E402
 
 BROWSER_SECONDS_MAX = 300
@@ -109,8 +108,7 @@ def start_servers(env: Environment, sites: list[Site]) -> None:
         portal = threads.submit(providers.start_lemonldap, env, portal_port, ldap_site.issuer,
                                 f'{ldap_site.url}/')
         axe = next(name for name in PACKAGES if name.startswith('axe-core@'))
-        if missing := install(env, (*NPM_PACKAGES, axe)):
-            raise Skip(missing)
+        install_from_npm(env.directory, (*NPM_PACKAGES, axe))
         providers.start_oidc_provider(env, npm_site.provider_port, f'{npm_site.url}/')
         start_haproxy(env, sites, other_port, portal_port)
         portal.result()
@@ -122,9 +120,8 @@ def start_servers(env: Environment, sites: list[Site]) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('--binary', default=os.path.join(ROOT, 'ipam'), type=os.path.abspath,
-                        help='the ipam binary to test')
-    binary = parser.parse_args().binary
+    parser.add_argument('--binary', default=BINARY, help='the ipam binary to test')
+    binary = copy_of_binary(parser.parse_args().binary)
     env = Environment('openid', binary)
     sites = [Site(Environment(name, binary), name) for name in ('oidc-provider', 'lemonldap')]
     environments = [env, *(site.env for site in sites)]
@@ -134,8 +131,6 @@ def main() -> None:
             shutil.copy(os.path.join(ROOT, 'tests/web', name), env.directory)
         subprocess.run(['node', 'openid.mjs'], cwd=env.directory, check=True,
                        timeout=BROWSER_SECONDS_MAX)
-    except Skip as reason:
-        print(f'skipped: {reason}')
     except Exception:
         for one in environments:
             one.print_logs(print)

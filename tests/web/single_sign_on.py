@@ -2,8 +2,7 @@
 """Follows examples/sign-in/README.md with real servers, and signs in with Chromium.
 
 oauth2-proxy comes from conda-forge, and the OpenID provider from npm. Only addresses and paths are
-changed in the example, and every server listens on loopback. If a tool is unavailable, the first
-line of output is "skipped: " and the reason.
+changed in the example, and every server listens on loopback.
 """
 import argparse
 import json
@@ -11,40 +10,27 @@ import os
 import re
 import shutil
 import socket
-import subprocess
 import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
-from harness import Environment, Skip, check, free_port, wait_until  # noqa: E402
-from operations.balancers import adapted, need  # noqa: E402
+from harness import Environment, check, free_port, wait_until  # noqa: E402
+from harness.programs import (BINARY, copy_of_binary, install_from_conda_forge,  # noqa: E402
+                              install_from_npm, need)
+from operations.balancers import adapted, private_nginx_folders  # noqa: E402
 
 # Version 9 of oidc-provider does not run on Node.js 18, which Debian 12 has.
 NPM_PACKAGES = ('oidc-provider@8.8.1', 'playwright-core@1.61.0')
 OAUTH2_PROXY = 'oauth2-proxy=7.15.1'
-INSTALL_SECONDS_MAX = 180
 BROWSER_SECONDS_MAX = 240
 CLIENT_SECRET = 'known-to-the-provider-and-to-oauth2-proxy'
 
 
 def install(env):
-    if not shutil.which('micromamba'):
-        raise Skip('micromamba is not installed; it is needed to get oauth2-proxy from conda-forge')
-    programs = [need(program) for program in ('nginx', 'npm', 'chromium', 'openssl')]
-    if os.geteuid() != 0:
-        raise Skip("Debian's nginx needs root to create its temporary folders")
-    for command in (['micromamba', 'create', '-y', '-q', '-p', env.path('conda'),
-                     '--override-channels', '-c', 'conda-forge', OAUTH2_PROXY],
-                    ['npm', 'install', '--no-save', '--no-package-lock', '--no-audit', '--no-fund',
-                     '--prefix', env.directory, *NPM_PACKAGES]):
-        try:
-            done = env.run(command, expect=None, seconds_max=INSTALL_SECONDS_MAX)
-        except subprocess.TimeoutExpired:
-            raise Skip(f'{command[0]} did not finish within {INSTALL_SECONDS_MAX} s') from None
-        if done.returncode != 0:
-            raise Skip(f'{command[0]} cannot install the tools: {done.stderr.strip()[-300:]}')
+    install_from_conda_forge(env.path('conda'), [OAUTH2_PROXY])
+    install_from_npm(env.directory, NPM_PACKAGES)
     env.variables['PATH'] = ':'.join([env.directory, env.path('conda/bin'),
-                                      os.path.dirname(programs[0]), env.variables['PATH']])
+                                      os.path.dirname(need('nginx')), env.variables['PATH']])
 
 
 def start(env, name, command, port):
@@ -90,7 +76,7 @@ def follow_readme(env):
         *common, proxy_address, ('ipam.example.com', host), ('https://login.example.com', issuer)])
     adapted(env, 'sign-in/nginx.conf', [
         *common, proxy_address, ('listen 443 ', f'listen {host} '),
-        ('127.0.0.1:8080', f'127.0.0.1:{ipam}')])
+        ('127.0.0.1:8080', f'127.0.0.1:{ipam}'), private_nginx_folders(env)])
     # Without a master process, nginx leaves no worker behind when it is killed.
     readme = adapted(env, 'sign-in/README.md', [
         *common, ('--port 8080', f'--port {ipam}'),
@@ -106,15 +92,12 @@ def follow_readme(env):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument('--binary', default=os.path.join(ROOT, 'ipam'), type=os.path.abspath,
-                        help='the ipam binary to test')
-    env = Environment('single-sign-on', parser.parse_args().binary)
+    parser.add_argument('--binary', default=BINARY, help='the ipam binary to test')
+    env = Environment('single-sign-on', copy_of_binary(parser.parse_args().binary))
     try:
         install(env)
         follow_readme(env)
         print(env.run(['node', 'flows.mjs'], seconds_max=BROWSER_SECONDS_MAX).stdout, end='')
-    except Skip as reason:
-        print(f'skipped: {reason}')
     except Exception:
         env.print_logs(print)
         raise

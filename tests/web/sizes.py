@@ -12,6 +12,7 @@ import sys
 import check
 import harness
 from cli.standalone import start_server
+from harness.programs import copy_of_binary, install_from_npm, need
 from performance import scale
 
 RECORDS = 10_000_000
@@ -31,10 +32,9 @@ def blocks(first_octet, count, length):
 def main():
     part = int(sys.argv[1]) if len(sys.argv) > 1 else 1
     wide = WIDE_NETWORKS // part
-    env = harness.Environment('sizes', os.path.join(check.ROOT, 'ipam'))
+    env = harness.Environment('sizes', copy_of_binary())
     try:
-        if missing := check.install(env):
-            sys.exit(f'sizes: {missing}')
+        install_from_npm(env.directory, check.PACKAGES)
         _, client = start_server(env)
         with open(env.path('prefixes'), 'w', encoding='ascii') as file:
             file.write(f'10.0.0.0/8\n{WIDE}\n13.0.0.0/8\n')
@@ -49,7 +49,7 @@ def main():
         with open(env.path('servers.json'), 'w', encoding='utf-8') as file:
             url = f'http://127.0.0.1:{client.port}'
             json.dump({'ways': {'none': {'url': url, 'api': url}}, 'parts': {'sizes': 'none'},
-                       'chromium': shutil.which('chromium'),
+                       'chromium': need('chromium'),
                        'sizes': {'records': RECORDS // part, 'wide': WIDE, 'networks': wide}}, file)
         sys.exit(subprocess.run(['node', 'flows.mjs'], cwd=env.directory).returncode)
     finally:

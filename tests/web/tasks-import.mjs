@@ -1,6 +1,6 @@
 // Everyday tasks with the import and the overview. Each result is checked through the API.
 import {readFileSync} from 'node:fs';
-import {api, check, flow, way} from './browser.mjs';
+import {api, check, flow} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, pane, press, submit} from './steps.mjs';
 
 const holder = async (ip) => (await api(`addresses/${ip}`)).allocation;
@@ -23,13 +23,12 @@ async function upload(page, name, content) {
     buffer: Buffer.from(content)});
 }
 
-if (way.hasGrowth)
-  await flow('task: see when networks will run out', async (page) => {
-    const [{cidr, exhaustion_date: date}] = await api('stats/fullest');
-    check(date, 'the API has no forecast');
-    await page.getByRole('row', {name: cidr}).getByTitle(`Full around ${date}`)
-        .getByText(/^Full in \d+ days$/).waitFor();
-  });
+await flow('task: see when networks will run out', async (page) => {
+  const [{cidr, exhaustion_date: date}] = await api('stats/fullest');
+  check(date, 'the API has no forecast');
+  await page.getByRole('row', {name: cidr}).getByTitle(`Full around ${date}`)
+      .getByText(/^Full in \d+ days$/).waitFor();
+});
 
 await flow('task: import subnets from CSV', async (page) => {
   await upload(page, 'subnets.csv', `Site,VLAN,Subnet,Gateway,Remark 2

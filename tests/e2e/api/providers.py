@@ -10,7 +10,7 @@ from api.browsers import ALICE, NETWORK, Site, at, check_refused
 from api.tls import make_certificates
 from harness import Broken, Client, check, check_equal, free_port, metric, test, wait_until
 from harness.openid import CLIENT_ID, CLIENT_SECRET, DISCOVERY, Key, person
-from operations.balancers import need
+from harness.programs import need
 
 REFUSED, FAILED = (401, 'UNAUTHENTICATED'), (502, 'PROVIDER_FAILED')
 THREADS_MAX, WAITING_MAX = 8, 64
@@ -267,8 +267,9 @@ def provider_that_hangs_delays_neither_allocations_nor_the_stop(env):
                     ['OVERLOADED'] * surplus, 'the responses so far')
         check_equal(provider.requests['/token'], THREADS_MAX, 'the calls of the provider')
         began = time.monotonic()
-        check_equal(site.server.stop(STOP_SECONDS_MAX), 0, 'the exit code')
-        env.notes.append(f'stopped in {time.monotonic() - began:.2f} s')
+        check_equal(site.server.stop(), 0, 'the exit code')
+        seconds = time.monotonic() - began
+        env.check_time(seconds < STOP_SECONDS_MAX, f'the stop took {seconds:.1f} s')
     for one in futures:
         check(isinstance(one.exception(), Broken) or one.result().status in (502, 503), 'a result')
 

@@ -3,12 +3,12 @@ the addresses and the secret are changed and TLS is turned off. A stub replaces 
 tests/web/single_sign_on.py tests the example with TLS and the real oauth2-proxy."""
 import http.server
 import json
-import os
 import threading
 from http.cookies import SimpleCookie
 
-from harness import Client, Cluster, Skip, check, check_equal, free_port, test, wait_until
-from operations.balancers import adapted, need
+from harness import Client, Cluster, check, check_equal, free_port, test, wait_until
+from harness.programs import need
+from operations.balancers import adapted, private_nginx_folders
 from operations.documents import commands_in, with_ipam_in_the_path
 from operations.guide import need_ports, start_server, wait_healthy
 
@@ -35,12 +35,11 @@ class Authenticator(http.server.BaseHTTPRequestHandler):
 def start_nginx(env, port_behind, below='/'):
     """Starts nginx and returns its port. `below` is the path under which it serves ipam."""
     program = need('nginx')
-    if os.geteuid() != 0:
-        raise Skip("Debian's nginx wants root for its folders")
     server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Authenticator)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     port = free_port()
     path = adapted(env, 'sign-in/nginx.conf', [
+        private_nginx_folders(env),
         ('listen 443 ssl;', f'listen 127.0.0.1:{port};'),
         ('ssl_certificate', '# ssl_certificate'),
         ('location / {', f'location {below} {{'),

@@ -235,12 +235,13 @@ def one_team_leaves_the_other_its_share(env):
             'POST', '/allocations', {'network_id': 'net-1'}).status == 201)
         slower = max(now / before for now, before in zip(medians, quiet))
         env.notes.append(f'{name}: {slower:.1f} times, {longest * 1000:.0f} ms, red got {told}')
-        if slower > SLOWER_MAX or longest > longest_max or {'400', '500'} & set(told):
+        check(not {'400', '500'} & set(told), env.notes[-1])
+        if slower > SLOWER_MAX or longest > longest_max:
             missed.append(name)
     with open(f'/proc/{server.popen.pid}/status', encoding='ascii') as file:
         most = int(re.search(r'VmHWM:\s*(\d+)', file.read())[1]) >> 10
     env.notes.append(f'{most} MiB at most')
-    check(not missed, '\n'.join([f'blue suffered from {missed}', *env.notes]))
+    env.check_time(not missed, '; '.join([f'blue suffered from {missed}', *env.notes]))
     check(most < stated(r'stays under ([\d,]+) MiB'), '\n'.join(env.notes))
 
 

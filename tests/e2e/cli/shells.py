@@ -148,11 +148,9 @@ def man_pages_are_without_warnings(env):
     whole = env.ipam('man').stdout
     for command in every:
         check(f'.BR {command["page"]} (1)'.replace('-', '\\-') in whole, command['page'])
-    man = shutil.which('man')
-    if man and os.path.exists('/usr/bin/nroff'):
-        with open(env.path('ipam.1'), 'w', encoding='utf-8') as file:
-            file.write(whole)
-        done = env.run([man, '-l', env.path('ipam.1')],
-                       env={**env.variables, 'MANPAGER': 'cat', 'LC_ALL': 'C.UTF-8'})
-        check('IP address manager' in done.stdout, done.stdout[:300])
+    with open(env.path('ipam.1'), 'w', encoding='utf-8') as file:
+        file.write(whole)
+    done = env.run([program('man'), '-l', env.path('ipam.1')],
+                   env={**env.variables, 'MANPAGER': 'cat', 'LC_ALL': 'C.UTF-8'})
+    check('IP address manager' in done.stdout, done.stdout[:300])
     env.notes.append(f'{len(every) + 1} pages')

@@ -86,7 +86,7 @@ def disk_full_on_the_leader_and_on_a_follower(env):
         fill(node)
         reason = expect_failed(node, load, 'full')
         gap = load.longest_gap(began)[0]
-        check(gap < GAP_SECONDS_MAX, f'clients waited for {gap:.1f} s')
+        env.check_time(gap < GAP_SECONDS_MAX, f'clients waited for {gap:.1f} s')
         gaps.append(f'{role}: {gap * 1000:.0f} ms')
         # Started again without room it may serve or end, but says nothing that is not so.
         os.remove(filler(node))
@@ -107,9 +107,6 @@ def build_preload(env, name):
     if compiler is None:
         raise Skip('no C compiler')
     env.run([compiler, '-shared', '-fPIC', '-o', library, source, '-ldl'])
-    with open(env.binary, 'rb') as file:
-        if b'__asan_init' in file.read():
-            raise Skip('a sanitizer wants to be the first library')
     return library
 
 
@@ -144,7 +141,7 @@ def io_error_ends_a_node_and_loses_nothing(env):
             fail(node, name)
             expect_failed(node, load, name.split('-')[0])
             gap = load.longest_gap(began)[0]
-            check(gap < GAP_SECONDS_MAX, f'clients waited for {gap:.1f} s')
+            env.check_time(gap < GAP_SECONDS_MAX, f'clients waited for {gap:.1f} s')
             gaps.append(f'{name}, {role}: {gap * 1000:.0f} ms')
             os.remove(node.trigger)
             node.start().wait_healthy()

@@ -149,7 +149,7 @@ def judge(tenant, env):
         early = min(early, lease.ended_at - lease.answered - lease.ttl)
         due = lease.answered + lease.ttl
         late = max(late, seconds_with_a_leader(due, lease.held_at, tenant.outages))
-    check(late <= SECONDS_LATE_MAX, f'a lease was held {late:.2f} s too long')
+    env.check_time(late <= SECONDS_LATE_MAX, f'a lease was held {late:.2f} s too long')
     env.notes.append(f'{len(tenant.leases)} leases, the latest {late:.2f} s late, the earliest '
                      f'{-early:.3f} s before its TTL after the answer')
 

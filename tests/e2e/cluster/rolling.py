@@ -57,8 +57,8 @@ def rolling_restart_fails_no_request(env):
                      f'slowest request {load.slowest_seconds * 1000:.0f} ms; '
                      f'stops up to {max(stops):.2f} s, starts up to {max(starts):.2f} s; '
                      f'retries {dict(load.retries)}; gaps {[text for _, text in gaps]}')
-    check(gap < GAP_SECONDS_MAX, f'the longest gap was {what}')
-    check(max(starts) < READY_SECONDS_MAX, f'starts took {starts}')
+    env.check_time(gap < GAP_SECONDS_MAX, f'the longest gap was {what}')
+    env.check_time(max(starts) < READY_SECONDS_MAX, f'starts took {starts}')
 
 
 @test()
@@ -175,8 +175,9 @@ def start_is_ready_in_a_second(env):
         singles.append(time.monotonic() - began)
     env.notes.append(f'a cluster {whole:.2f} s, one node '
                      f'{", ".join(f"{seconds:.2f}" for seconds in singles)} s')
-    check(min(singles) < 1, f'starts took {singles}')
-    check(max([whole, *singles]) < READY_SECONDS_MAX, f'starts took {whole} and {singles}')
+    env.check_time(min(singles) < 1, f'starts took {singles}')
+    env.check_time(max([whole, *singles]) < READY_SECONDS_MAX,
+                   f'starts took {whole} and {singles}')
 
 
 @test()

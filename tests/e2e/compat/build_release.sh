@@ -8,7 +8,8 @@ if [ $# -ne 1 ] || [ "$1" = -h ] || [ "$1" = --help ]; then
 Usage: tests/e2e/compat/build_release.sh COMMIT
 
 Builds ipam as of COMMIT, one of those in tests/e2e/compat/releases, in build-released/COMMIT/,
-where tests/e2e/run.py looks for it. The clone must have that commit.
+where tests/e2e/run.py looks for it. The clone must have that commit. A binary that is already
+there is kept.
 TEXT
   [ $# -eq 1 ] && exit 0 || exit 2
 fi
@@ -18,6 +19,7 @@ if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
   exit 1
 fi
 folder=build-released/$commit
+[ ! -x "$folder/ipam" ] || exit 0
 rm -rf "$folder"
 mkdir -p "$folder/source"
 git archive "$commit" | tar -x -C "$folder/source"

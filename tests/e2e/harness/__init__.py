@@ -11,6 +11,7 @@ import http.client
 import json
 import os
 import random
+import re
 import shutil
 import signal
 import socket
@@ -29,6 +30,7 @@ REAL_DATA = os.environ.get('IPAM_TEST_DATA', os.path.join(ROOT, 'tests/e2e/data'
 START_SECONDS_MAX = 30
 REQUEST_SECONDS_MAX = 30
 LOG_TAIL_LINES = 25
+SANITIZER_REPORT = re.compile(r'(?:ERROR|WARNING): \w+Sanitizer: |:\d+: runtime error: ')
 
 
 class Skip(Exception):
@@ -264,6 +266,8 @@ class Environment:
     def __init__(self, name, binary, full=False):
         self.name = name
         self.binary = binary
+        self.built_binary = binary  # The original, if `binary` is a copy.
+        self.timed = False
         self.full = full  # the real sizes rather than CI's
         self.seconds = self.nodes = None  # what torture is asked for on the command line
         self.directory = tempfile.mkdtemp(prefix=f'ipam-{name}-')
@@ -300,6 +304,19 @@ class Environment:
 
     def ipam(self, *arguments, expect=0, **options):
         return self.run(['./ipam', *arguments], expect=expect, **options)
+
+    def check_time(self, is_in_time, message):
+        """Checks a limit on time. A busy machine can miss it, so only --timed enforces it."""
+        check(is_in_time or not self.timed, message)
+        if not is_in_time:
+            self.notes.append(f'over a limit that --timed enforces: {message}')
+
+    def check_sanitizers(self):
+        """A cluster survives a node that a sanitizer ends, so the test may not have noticed."""
+        for process in {process.log_path: process for process in self.processes}.values():
+            log = process.log() if os.path.isfile(process.log_path) else ''
+            if report := SANITIZER_REPORT.search(log):
+                raise AssertionError(f'{process.name}: {log[report.start():][:4000]}')
 
     def end_processes(self):
         for process in reversed(self.processes):

@@ -17,6 +17,8 @@ from harness import Test, private_network
 
 # The exit code of a test's process is an index into this tuple.
 OUTCOMES = ('ok', 'FAILED', 'skipped')
+# The processor time of a test is printed if it reaches this value.
+COSTLY_SECONDS = 5
 CLONE_NEWNS, CLONE_NEWNET = 0x00020000, 0x40000000
 TIMES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'times.txt')
 TIMES_HEAD = '# The seconds and the name of each test. run.py --times writes this file.\n'
@@ -83,9 +85,9 @@ class Jobs:
 
     def run_all(self, tests: list[Test]) -> None:
         known = read_times()
-        # Start the longest tests first. A test without a recorded time is assumed to be the
-        # longest.
-        tests = sorted(tests, key=lambda test: -known.get(test.name, float('inf')))
+        # Start the longest tests first. A test without a recorded time is assumed to be average.
+        average = sum(known.values()) / max(len(known), 1)
+        tests = sorted(tests, key=lambda test: -known.get(test.name, average))
         try:
             self._run_some([test for test in tests if not test.alone], self.count)
             self._run_some([test for test in tests if test.alone], 1)
@@ -103,7 +105,7 @@ class Jobs:
 
     def _wait(self) -> None:
         """Waits until one test has ended."""
-        pid, status = os.wait()
+        pid, status, usage = os.wait4(-1, 0)
         job = self.running.pop(pid)
         job.print_output()
         code = os.waitstatus_to_exitcode(status)
@@ -112,6 +114,8 @@ class Jobs:
             print(f'FAILED {job.test.name} ({seconds:.1f} s): its process ended with {code}',
                   flush=True)
             code = OUTCOMES.index('FAILED')
+        if (used := usage.ru_utime + usage.ru_stime) >= COSTLY_SECONDS:
+            print(f'  {used:.0f} s of processor time in {job.test.name}', flush=True)
         self.outcomes[job.test.name] = OUTCOMES[code]
         if self.outcomes[job.test.name] == 'ok':
             self.times[job.test.name] = seconds

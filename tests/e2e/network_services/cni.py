@@ -10,8 +10,9 @@ import threading
 
 from api.tls import Server, make_certificates
 from cli.standalone import complains, start_server
-from harness import (Client, Cluster, Skip, check, check_equal, free_port, private_network,
+from harness import (Client, Cluster, Skip, check, check_equal, free_port,
                      same_on_all, test, wait_until)
+from harness.programs import need_root
 from network_services.cni_runtime import REFERENCE_PLUGINS, VERSIONS, Runtime, addresses_of, url
 from operations.documents import commands_in, read_document, with_ipam_in_the_path
 
@@ -239,8 +240,7 @@ def cni_500_concurrent_adds_survive_a_killed_leader(env):
 
 
 def need_namespaces(env):
-    if not private_network() or os.geteuid() != 0:
-        raise Skip('it needs root and a private network namespace')
+    need_root()
     env.variables['PATH'] += ':/usr/sbin:/sbin'
 
 
@@ -248,7 +248,7 @@ def need_namespaces(env):
 def cni_guide_connects_namespaces_with_bridge_and_macvlan(env):
     need_namespaces(env)
     if not os.path.exists(f'{REFERENCE_PLUGINS}/bridge'):
-        raise Skip('containernetworking-plugins is missing: scripts/setup.sh test installs it')
+        raise Skip('containernetworking-plugins is missing: scripts/setup.sh ci installs it')
     _, client = start_server(env)
     with_ipam_in_the_path(env)
     for command in commands_in('docs/connect/containers.md', 'Prepare ipam'):

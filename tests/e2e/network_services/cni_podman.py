@@ -107,7 +107,7 @@ def podman_node(env, port, section):
     need_namespaces(env)
     for program in ('podman', 'crun', 'busybox', 'nsenter', f'{REFERENCE_PLUGINS}/bridge'):
         if not shutil.which(program, path=env.variables['PATH']):
-            raise Skip(f'{program} is missing: scripts/setup.sh test installs it')
+            raise Skip(f'{program} is missing: scripts/setup.sh ci installs it')
     node = PodmanNode(env, port, section)
     # This probe container does not use the plugin, so a bug in the plugin can never cause the test
     # to be skipped.

@@ -7,14 +7,14 @@ import os
 import shutil
 import socket
 
-from harness import Skip, private_network, wait_until
+from harness import Skip, wait_until
+from harness.programs import need_root
 
 KEA_SOCKET = '/run/kea/kea4-ctrl-socket'
 
 
 def need_programs(env, *names):
-    if not private_network() or os.geteuid() != 0:
-        raise Skip('it needs root and a private network namespace')
+    need_root()
     env.variables['PATH'] += ':/usr/sbin:/sbin'
     for name in (*names, 'busybox'):
         if not shutil.which(name, path=env.variables['PATH']):

@@ -27,7 +27,7 @@ def need_programs(env, *programs):
     env.variables['PATH'] += ':/usr/sbin:/sbin'
     for program in programs:
         if not shutil.which(program, path=env.variables['PATH']):
-            raise Skip(f'{program} is not installed; run scripts/setup.sh test')
+            raise Skip(f'{program} is not installed; run scripts/setup.sh ci')
 
 
 def write_file(path, text):
@@ -172,7 +172,7 @@ class PowerDns(DnsServer):
 
     def configure(self):
         if not os.path.exists(POWERDNS_SCHEMA):
-            raise Skip('pdns-backend-sqlite3 is not installed; run scripts/setup.sh test')
+            raise Skip('pdns-backend-sqlite3 is not installed; run scripts/setup.sh ci')
         database = sqlite3.connect(os.path.join(self.directory, 'pdns.db'))
         with open(POWERDNS_SCHEMA, encoding='utf-8') as file:
             database.executescript(file.read())

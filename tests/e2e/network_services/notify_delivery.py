@@ -95,7 +95,7 @@ def notify_reports_a_threshold_a_conflict_and_an_unknown_host_once(env):
         began = time.monotonic()
         cause()
         seconds = receiver.wait_for(count).time - began
-        check(seconds < ARRIVAL_SECONDS_MAX, f'{actions[count - 1]} took {seconds:.1f} s')
+        env.check_time(seconds < ARRIVAL_SECONDS_MAX, f'{actions[count - 1]} took {seconds:.1f} s')
     for cause in causes:
         cause()
     client.post('/vrfs', {'name': 'last'})

@@ -3,9 +3,9 @@
 Every host is in a network namespace that the lab creates. The caller must be root in empty network
 and mount namespaces of its own, so that no probe can reach another network.
 """
-import os
 
-from harness import Skip, check_equal, private_network
+from harness import check_equal
+from harness.programs import need_root
 
 OWN_MAC = '02:00:00:00:ff:01'
 PROXY_MAC = '02:00:00:00:ff:fe'
@@ -15,8 +15,7 @@ class Lab:
     """A bridge named `lan`, on which the scanning machine has the address `own`."""
 
     def __init__(self, env, own='10.77.0.1/24'):
-        if not private_network() or os.geteuid() != 0:
-            raise Skip('it needs root and a private network namespace')
+        need_root()
         env.variables['PATH'] += ':/usr/sbin:/sbin'
         self.env, self.own, self.ports = env, own, 0
         check_equal(env.run(['ip', '-4', 'route']).stdout, '', 'routes in the namespace')

@@ -73,7 +73,7 @@ def service_failure_and_silence_appear_on_every_node(env: Any) -> None:
     add_host(env, 2, *admin)
     wait_for_states(nodes, token, {'slow': 'failing'})
     seconds = time.monotonic() - began
-    check(seconds < FAILURE_SECONDS_MAX, f'the failure appeared after {seconds:.1f} s')
+    env.check_time(seconds < FAILURE_SECONDS_MAX, f'the failure appeared after {seconds:.1f} s')
     env.notes.append(f'the failure appeared on every node after {seconds:.1f} s')
     [entry] = send(follower, token, 'GET', '/services').json()
     check_equal((entry['kind'], entry['token']), ('dhcp', 'sync'), 'the kind and the token')

@@ -9,8 +9,9 @@ import struct
 import threading
 
 from cluster.cluster import make_networks
-from harness import (ROOT, Client, Cluster, Load, Skip, check, check_equal, free_port, test,
+from harness import (ROOT, Client, Cluster, Load, check, check_equal, free_port, test,
                      verify_nothing_lost, wait_until, yaml_shape)
+from harness.programs import need
 from harness.retrying import RetryingLoad, verify_exactly_once
 from netbox.netbox import ADDRESSES, PREFIXES, Netbox
 
@@ -25,13 +26,6 @@ class Balanced:
         return Client(self.port, **options)
 
 
-def need(program):
-    path = shutil.which(program, path=os.environ.get('PATH', '') + ':/usr/sbin:/sbin')
-    if not path:
-        raise Skip(f'{program} is not installed')
-    return path
-
-
 def adapted(env, source, replacements):
     with open(os.path.join(ROOT, 'examples', source), encoding='utf-8') as file:
         text = file.read()
@@ -42,6 +36,16 @@ def adapted(env, source, replacements):
     with open(path, 'w', encoding='utf-8') as file:
         file.write(text)
     return path
+
+
+def private_nginx_folders(env):
+    """Returns the replacement that keeps nginx away from the machine's own temporary folders.
+
+    As root, nginx gives these folders to its `user`. Only root exists in a user namespace.
+    """
+    paths = ''.join(f'    {kind}_temp_path {env.path("nginx-" + kind)};\n'
+                    for kind in ('client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'))
+    return '\nhttp {\n', '\nuser root;\nhttp {\n' + paths
 
 
 class Names:
@@ -90,10 +94,9 @@ def one_port(env):
 def start_nginx(env, cluster, names):
     """(process, port)"""
     program = need('nginx')
-    if os.geteuid() != 0:
-        raise Skip("Debian's nginx wants root for its folders")
     port = free_port()
     path = adapted(env, 'cluster/nginx.conf', [
+        private_nginx_folders(env),
         ('listen 80;', f'listen 127.0.0.1:{port};'),
         ('resolver 127.0.0.11 ', f'resolver {names.address} '),
         ('nodes:8080;', f'nodes:{cluster.nodes[0].http_port};')])

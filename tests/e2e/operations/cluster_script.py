@@ -1,35 +1,35 @@
 """scripts/3-node-cluster.sh, as a person uses it."""
-import fcntl
 import os
+import shutil
 import signal
 import socket
 import subprocess
 
-from harness import ROOT, Client, Skip, check, check_equal, test, wait_until
+from harness import ROOT, Client, check, check_equal, test, wait_until
 from operations.guide import commands_of, curl, expected_status, need_ports, run_curl_commands
 
-SCRIPT = os.path.join(ROOT, 'scripts/3-node-cluster.sh')
+SCRIPT = 'scripts/3-node-cluster.sh'
 PORTS = (8081, 8082, 8083, 5001, 5002, 5003)
 
 
 def settings(env):
-    """A data folder of the test's own: the repository's may hold a person's data."""
-    if os.path.realpath(env.binary) != os.path.realpath(
-            os.path.join(ROOT, 'build/src/server/ipam')):
-        raise Skip('the script runs the binary of build/ only')
+    """Copies the script next to the binary under test. Its set-up and build are replaced, because
+    they would change the repository's binary. scripts/test.sh runs the real ones."""
     need_ports(*PORTS)
-    # The script builds first, and one folder bears one build at a time.
-    built = open(env.binary, 'rb')
-    fcntl.flock(built, fcntl.LOCK_EX)
-    env.closers.append(built.close)
-    variables = {**env.variables, 'IPAM_CLUSTER_DATA': env.path('data'), 'IPAM_SKIP_SETUP': '1'}
-    env.closers.append(lambda: subprocess.run([SCRIPT, 'stop'], env=variables,
+    os.mkdir(env.path('scripts'))
+    shutil.copy(os.path.join(ROOT, SCRIPT), env.path(SCRIPT))
+    for name in ('setup', 'build'):
+        with open(env.path(f'scripts/{name}.sh'), 'w', encoding='ascii') as file:
+            file.write(f'#!/bin/sh\necho {name} "$@" >>calls\n')
+        os.chmod(file.name, 0o755)
+    variables = {**env.variables, 'IPAM_CLUSTER_DATA': env.path('data')}
+    env.closers.append(lambda: subprocess.run([env.path(SCRIPT), 'stop'], env=variables,
                                               capture_output=True))
     return variables
 
 
 def script(env, variables, *arguments, expect=0):
-    return env.run([SCRIPT, *arguments], expect=expect, env=variables, seconds_max=900)
+    return env.run([SCRIPT, *arguments], expect=expect, env=variables, seconds_max=120)
 
 
 def networks(port):
@@ -40,12 +40,14 @@ def networks(port):
         client.close()
 
 
-@test(1200)
+@test(300)
 def cluster_script_detached(env):
     """Start, the guide's curl commands at each node, stop; the data stays."""
     variables = settings(env)
     started = script(env, variables, '--detach')
     check('curl' in started.stdout and 'stop' in started.stdout, started.stdout)
+    with open(env.path('calls'), encoding='ascii') as file:
+        check_equal(file.read(), 'setup build\nbuild\n', 'the scripts that it calls')
     check('already running' in script(env, variables, '--detach').stdout.lower(),
           'a second start does not say that it runs')
     for port in (8081, 8082, 8083):
@@ -77,13 +79,13 @@ def cluster_script_detached(env):
     check(not os.path.exists(env.path('data')), 'clean left data')
 
 
-@test(1200)
+@test(300)
 def cluster_script_in_the_foreground(env):
     variables = settings(env)
     # Whoever runs the tests in the background has SIGINT ignored, and a shell inherits that.
     process = env.start('script', ['env', '--default-signal=INT', SCRIPT], env=variables,
                         start_new_session=True)
-    wait_until('the cluster is up', lambda: 'Ctrl-C' in process.log() or not process.alive(), 900)
+    wait_until('the cluster is up', lambda: 'Ctrl-C' in process.log() or not process.alive(), 120)
     check(process.alive(), process.log())
     os.killpg(process.popen.pid, signal.SIGINT)  # Ctrl-C reaches the whole group
     check_equal(process.wait(30), 0, f'exit code after Ctrl-C: {process.log()}')

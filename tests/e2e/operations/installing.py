@@ -7,8 +7,8 @@ import shutil
 import signal
 
 from api.tls import make_certificates
-from harness import (ROOT, Client, Skip, check, check_equal, free_port, private_network, test,
-                     wait_until)
+from harness import ROOT, Client, Skip, check, check_equal, free_port, test, wait_until
+from harness.programs import need_root
 from operations.packaging import files_below, links_lead_somewhere
 
 NOBODY = '65534'
@@ -105,8 +105,7 @@ def service(env, *options):
 @test()
 def machine_server(env):
     """Every user's commands find the service from any directory, with or without tokens and TLS."""
-    if not private_network() or not shutil.which('setpriv'):
-        raise Skip('needs a /run of its own, and setpriv')
+    need_root()
     os.chmod(env.directory, 0o755)
     os.mkdir(env.path('elsewhere'))
     os.chmod(env.path('elsewhere'), 0o777)

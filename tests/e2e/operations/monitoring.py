@@ -2,12 +2,12 @@
 import json
 import os
 import re
-import shutil
 import subprocess
 import urllib.request
 
 from cluster.cluster import make_networks
 from harness import ROOT, Cluster, check, check_equal, test, wait_until
+from harness.programs import need
 
 EXAMPLES = os.path.join(ROOT, 'examples', 'monitoring')
 # Made by Prometheus itself, there only while something is under way, or only with TLS or services.
@@ -34,13 +34,9 @@ def named_metrics(text):
     return set(re.findall(r'\b(?:ipam|process)_[a-z_]+\b', text))
 
 
-def promtool(env, *arguments, stdin=None):
-    """Runs it where it is installed (scripts/setup.sh test does that); its complaints fail."""
-    if not shutil.which('promtool'):
-        env.notes.append('no promtool here')
-        return
-    done = subprocess.run(['promtool', *arguments], input=stdin, capture_output=True, text=True,
-                          cwd=EXAMPLES)
+def promtool(*arguments, stdin=None):
+    done = subprocess.run([need('promtool'), *arguments], input=stdin, capture_output=True,
+                          text=True, cwd=EXAMPLES)
     check(done.returncode == 0, f'promtool {arguments}: {done.stdout} {done.stderr}')
     check(not done.stderr.strip(), f'promtool {arguments}: {done.stderr}')
 
@@ -72,7 +68,6 @@ def metrics_count_what_happened_and_the_examples_fit_them(env):
         check_equal(value(page, 'ipam_ready'), 1, 'ready')
         check(value(page, 'ipam_raft_log_write_duration_seconds_count') > 0, 'no write was timed')
         check(value(page, 'ipam_file_bytes{file="raft.db"}') > 0, 'raft.db has no size')
-        promtool(env, 'check', 'metrics', stdin=page)
     check(value(pages[leader], 'ipam_raft_commit_duration_seconds_count') > 0, 'no commit was timed')
     check(f'ipam_raft_member_lag_entries{{member="{follower.id}"}}' in pages[leader], 'no lag')
     check('# TYPE ipam_raft_term gauge' in scrape(follower, '/metrics'), '/metrics is another page')
@@ -87,8 +82,18 @@ def metrics_count_what_happened_and_the_examples_fit_them(env):
     with open(os.path.join(EXAMPLES, 'grafana-dashboard.json'), encoding='utf-8') as file:
         panels = json.load(file)['panels']
     check_equal(len({panel['id'] for panel in panels}), len(panels), 'panels with an id of their own')
-    promtool(env, 'check', 'config', 'prometheus.yml')
-    promtool(env, 'test', 'rules', 'ipam-alerts-test.yml')
+
+
+@test()
+def promtool_accepts_the_metrics_and_the_examples(env):
+    cluster = Cluster(env).form().start()
+    network, = make_networks(cluster.leader(), ['10.0.0.0/24'])
+    for node in cluster.nodes:
+        node.post('/allocations', {'network_id': network})
+        node.get('/networks/net-99', expect=404)
+        promtool('check', 'metrics', stdin=scrape(node))
+    promtool('check', 'config', 'prometheus.yml')
+    promtool('test', 'rules', 'ipam-alerts-test.yml')
 
 
 @test()

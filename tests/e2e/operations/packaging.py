@@ -9,6 +9,7 @@ import subprocess
 
 from cli.demo import start_demo
 from harness import ROOT, Skip, check, check_equal, free_port, test, wait_until
+from harness.programs import need
 
 EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
 ROOT_EXPOSURE_MAX = '22'  # The DHCP synchronization must run as root to reload the DHCP server.
@@ -99,12 +100,11 @@ def debian_package(env):
     demo, client = start_demo(env, binary=os.path.join(tree, 'usr/bin/ipam'))
     check(client.get('/networks').json(), 'the demo of the package has no networks')
     check_equal(demo.stop(), 0, 'exit code of the demo')
-    if shutil.which('lintian'):
-        # The maintainer's address is whoever's builds it, in IPAM_MAINTAINER.
-        tags = 'bogus-mail-host,bogus-mail-host-in-debian-changelog'
-        complaints = env.run(['lintian', '--allow-root', '--suppress-tags', tags, package],
-                             seconds_max=300, expect=None).stdout
-        check_equal(complaints, '', 'what lintian says')
+    # The maintainer's address is whoever's builds it, in IPAM_MAINTAINER.
+    tags = 'bogus-mail-host,bogus-mail-host-in-debian-changelog'
+    complaints = env.run([need('lintian'), '--allow-root', '--suppress-tags', tags, package],
+                         seconds_max=300).stdout
+    check_equal(complaints, '', 'what lintian says')
     env.notes.append(f'{len(found)} files, {os.path.getsize(package)} bytes')
 
 
@@ -197,14 +197,14 @@ def systemd_units_are_valid_and_confined(env):
 @test()
 def own_code_is_hardened(env):
     """Debian's static libraries make any finished binary look hardened, so this reads ours."""
-    binary = os.path.realpath(env.path('ipam'))
+    binary = os.path.realpath(env.built_binary)
     build = binary.removesuffix('/src/server/ipam')
     try:
         with open(os.path.join(build, 'meson-info/intro-buildoptions.json'), 'rb') as file:
             options = {option['name']: option['value'] for option in json.load(file)}
     except OSError:
         raise Skip('the binary is not in its build directory') from None
-    if options['optimization'] != '2' or options['b_sanitize'] not in ('none', []):
+    if options['optimization'] in ('0', 'plain') or options['b_sanitize'] not in ('none', []):
         raise Skip('this is not a release build')
     with open(os.path.join(build, 'compile_commands.json'), 'rb') as file:
         for unit in json.load(file):

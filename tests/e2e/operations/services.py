@@ -10,7 +10,8 @@ import shlex
 import shutil
 import socket
 
-from harness import ROOT, Client, Skip, check, private_network, wait_until
+from harness import ROOT, Client, Skip, check, wait_until
+from harness.programs import need_root
 from network_services.dns_servers import need_programs, write_file
 from operations.tutorial import STEP, matches
 
@@ -95,10 +96,7 @@ class Machine:
 
     def __init__(self, env, *programs):
         need_programs(env, 'named', 'rndc', 'dig', 'setpriv', *programs)
-        with open('/proc/self/uid_map', encoding='ascii') as file:
-            has_all_users = int(file.read().split()[2]) > 1
-        if not private_network() or os.geteuid() != 0 or not has_all_users:
-            raise Skip('needs root, to run services as their own users in private namespaces')
+        need_root()
         self.env, self.services = env, {}
         for path in OVERLAYS:
             upper, work = f'/run/overlays{path}/upper', f'/run/overlays{path}/work'

@@ -1,0 +1,57 @@
+"""Provides the programs and privileges that tests need."""
+import atexit
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from typing import Iterable
+
+from harness import ROOT, Skip, check, private_network
+
+BINARY = os.path.join(ROOT, 'build/src/server/ipam')
+INSTALL_SECONDS_MAX = 600
+
+
+def copy_of_binary(binary: str = BINARY) -> str:
+    """Returns a copy that lasts until this process exits, so that a build cannot replace the
+    binary during a test."""
+    if not os.access(binary, os.X_OK):
+        sys.exit(f'{binary} is missing; build it with scripts/build.sh')
+    folder = tempfile.mkdtemp(prefix='ipam-binary-')
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    os.chmod(folder, 0o755)
+    return shutil.copy(binary, os.path.join(folder, 'ipam'))
+
+
+def need(program: str) -> str:
+    """Returns the path of a program, or skips the test."""
+    path = shutil.which(program, path=os.environ.get('PATH', '') + ':/usr/sbin:/sbin')
+    if not path:
+        raise Skip(f'{program} is not installed')
+    return path
+
+
+def need_root() -> None:
+    """Skips the test unless it runs as root in private namespaces. An ordinary user also has the
+    user ID 0 in the namespace that run.py creates, but no other user exists there."""
+    with open('/proc/self/uid_map', encoding='ascii') as file:
+        users = sum(int(line.split()[2]) for line in file)
+    if not private_network() or os.geteuid() != 0 or users == 1:
+        raise Skip('it needs root and private namespaces')
+
+
+def install(command: list[str]) -> None:
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                          timeout=INSTALL_SECONDS_MAX)
+    check(done.returncode == 0, f'{" ".join(command)} failed: {done.stderr[-2000:]}')
+
+
+def install_from_npm(folder: str, packages: Iterable[str]) -> None:
+    install([need('npm'), 'install', '--no-save', '--no-package-lock', '--no-audit', '--no-fund',
+             '--ignore-scripts', '--prefix', folder, *packages])
+
+
+def install_from_conda_forge(folder: str, packages: Iterable[str]) -> None:
+    install([need('micromamba'), 'create', '-y', '-q', '-p', folder, '--override-channels',
+             '-c', 'conda-forge', *packages])

@@ -1,0 +1,88 @@
+"""Defines the selections of run.py, which scripts/test.sh runs in its three modes.
+
+Most selections follow from what a test's code uses, so a new test needs no entry here.
+"""
+import inspect
+from types import CodeType
+from typing import Any, Callable
+
+from harness import ROOT, Test
+
+# These tests need no root and no third-party server.
+SHORT = (
+    # The guide and the documents, word for word.
+    'guide_single_node', 'guide_three_machines', 'guide_single_machine_in_any_order',
+    'deployment_guide_secures_a_cluster_and_restores_it',
+    'cluster_script_detached', 'readme_on_one_machine', 'readme_tour', 'configuration_document',
+    'security_document', 'reference_is_what_the_binary_says', 'docker_entrypoint_forms_a_node',
+    'tutorial_prints_what_it_shows', 'cni_calls_behave_as_specified_in_every_version',
+    # No address twice, nothing acknowledged lost: whoever is killed, full or cut off.
+    'cluster_survives_a_killed_leader', 'cluster_survives_the_death_of_all',
+    'cluster_survives_an_unplugged_leader', 'writes_without_a_quorum_are_not_acknowledged',
+    'last_addresses_go_to_64_clients_exactly_once', 'io_error_ends_a_node_and_loses_nothing',
+    'answers_outlive_restarts_and_are_those_of_all_nodes',
+    'fourth_node_joins_under_load_and_the_leader_leaves',
+    'leases_end_in_time_whoever_leads_and_whatever_the_clocks_say',
+    'watch_goes_on_at_another_node_and_sees_every_revision_once',
+    # What operators do.
+    'rolling_restart_fails_no_request', 'backup_under_load_is_restored_on_an_empty_machine',
+    'dead_node_is_replaced', 'metrics_count_what_happened_and_the_examples_fit_them',
+    # The command line, import and export.
+    'standalone_cli_without_a_server', 'standalone_cli_with_a_server',
+    'standalone_server_keeps_all_when_killed', 'netbox_import_accounts_for_every_object',
+    'export_is_imported_again',
+    # Clients: libraries, and those of NetBox.
+    'libraries_are_understood_or_told_why_not', 'libraries_find_their_conventions',
+    'netbox_objects_and_their_rules', 'netbox_filters', 'netbox_tokens_and_their_vrfs',
+    'netbox_replays_a_terraform_configuration_with_sites_and_vlans', 'netbox_replays_proxmox',
+    'netbox_replays_netbox_operator',
+    # Who may do what, and what is refused.
+    'tokens_on_a_cluster', 'grants_work_for_tokens_as_documented',
+    'session_begins_and_ends_as_the_api_document_says',
+    'provider_with_a_wrong_id_token_creates_no_session',
+    'peers_prove_the_secret', 'the_cli_speaks_tls_and_says_what_to_do',
+    'bad_requests', 'bad_cluster_json', 'bad_flags', 'random_requests_find_no_500',
+    'smuggled_requests_are_not_answered',
+    'runner_keeps_tests_apart_and_passes_over_none')
+
+
+def names_in(code: CodeType) -> set[str]:
+    return set(code.co_names).union(*map(names_in, filter(inspect.iscode, code.co_consts)))
+
+
+def uses(test: Test, name: str) -> bool:
+    """Returns whether the test, or a function that it refers to, uses this global or attribute."""
+    seen = set()
+
+    def search(function: Any) -> bool:
+        if (not inspect.isfunction(function) or function in seen
+                or not function.__code__.co_filename.startswith(ROOT)):
+            return False
+        seen.add(function)
+        names = names_in(function.__code__)
+        return name in names or any(map(search, (
+            *map(function.__globals__.get, names),
+            *(cell.cell_contents for cell in function.__closure__ or ()))))
+    return search(test.function)
+
+
+SELECTIONS: dict[str, Callable[[Test], bool]] = {
+    # Together, the first four selections contain every test.
+    'ci': lambda test: not any(SELECTIONS[name](test)
+                               for name in ('alone', 'released', 'benchmarks')),
+    'alone': lambda test: test.alone,
+    'released': lambda test: uses(test, 'released_program'),
+    'benchmarks': lambda test: uses(test, 'BENCH'),
+    'short': lambda test: test.name in SHORT,
+    # libfaketime crashes at its start, when the allocator of AddressSanitizer reads the clock.
+    'sanitized': lambda test: test.name in SHORT and not uses(test, 'FAKETIME'),
+    'package': lambda test: test.name in (*SHORT, 'debian_package'),
+    'timed': lambda test: uses(test, 'check_time'),
+    'sized': lambda test: uses(test, 'full') and not SELECTIONS['released'](test),
+}
+
+
+def select(tests: list[Test], selection: str) -> list[Test]:
+    if unknown := set(SHORT) - {test.name for test in tests}:
+        raise LookupError(f'SHORT names tests that do not exist: {sorted(unknown)}')
+    return list(filter(SELECTIONS[selection], tests))

@@ -1,0 +1,188 @@
+"""Lists the checks of the short run, of --ci and of each part of --all.
+
+To add a check, add a Check to one of the lists. Earlier checks start first.
+"""
+import dataclasses
+import pathlib
+import random
+import re
+from typing import Any
+
+from checks import CORES, LOGS, ROOT, Check
+
+TREE = pathlib.Path(ROOT)
+BINARY = 'src/server/ipam'
+KILLING_SEEDS = 'tests/simulation/killing_seeds.txt'
+FUZZ_SECONDS = 60
+# Huge pages make clang and clang-tidy about a seventh faster.
+HUGE_PAGES = 'GLIBC_TUNABLES=glibc.malloc.hugetlb=1'
+FRESH_SEED = random.SystemRandom().randrange(10**6, 10**9)
+
+
+def unit_tests(name: str, folder: str, build: Check, variables: str = '', slower: int = 5) -> Check:
+    return Check(name, f'{variables} meson test -C {folder} --no-rebuild --print-errorlogs '
+                       f'--num-processes {CORES} --timeout-multiplier {slower}'.lstrip(),
+                 (build,), cores=CORES, is_suite=True)
+
+
+def end_to_end(name: str, options: str, *after: Check, jobs: int = 3 * CORES,
+               variables: str = '', **more: Any) -> Check:
+    """These tests wait more than they compute, so several share a core by default."""
+    return Check(name, f'{variables} tests/e2e/run.py --jobs {jobs} {options}'.lstrip(), after,
+                 cores=CORES, is_suite=True, **more)
+
+
+def sanitized_build(name: str, arguments: str) -> Check:
+    return Check(name, f'{HUGE_PAGES} scripts/build-sanitized.sh {arguments}', (SET_UP,),
+                 in_background=True)
+
+
+def sanitized_end_to_end(name: str, folder: str, build: Check) -> Check:
+    return end_to_end(name, f'--selection sanitized --slower 5 --binary {folder}/{BINARY}', build,
+                      jobs=CORES + 1)
+
+
+def simulator(name: str, command: str) -> Check:
+    return Check(name, f'build/tools/{command} --jobs {CORES}', (BUILD,), in_background=True)
+
+
+def node_mutants() -> list[Check]:
+    """A mutant without a recorded killing seed is skipped, because a search can take hours."""
+    recorded = (TREE / KILLING_SEEDS).read_text('utf-8')
+    names = re.findall(r'^  X\((\w+)\)', (TREE / 'src/base/mutant.hpp').read_text('utf-8'), re.M)
+    known = [name for name in names if re.search(rf'^{name}\s', recorded, re.M)]
+    return [simulator('mutants nodes', f'mutants --known {KILLING_SEEDS} --level node --seeds 300 '
+                                       + ' '.join(known)),
+            *(Check(f'mutant {name}', '', skip_reason=f'it is not in {KILLING_SEEDS}')
+              for name in names if name not in known)]
+
+
+def fuzzer(name: str) -> Check:
+    """New inputs are kept in .cache, so each run continues where the last one stopped."""
+    command = (f'build-fuzz/tests/fuzz/fuzz_{name} -max_total_time={FUZZ_SECONDS} '
+               f'-rss_limit_mb=4096 -artifact_prefix={LOGS}/{name}-')
+    if name == 'canary':
+        return Check('fuzz canary', command, (FUZZ_BUILD,), must_fail_with='heap-use-after-free')
+    kept = f'.cache/fuzz/{name}'
+    return Check(f'fuzz {name}', f'mkdir -p {kept} && {command} {kept} tests/fuzz/corpus/{name}',
+                 (FUZZ_BUILD,))
+
+
+def trace_hashes(level: str, minutes: int, seeds: int) -> Check:
+    """Each seed must give the same trace in the g++ build and in a clang build."""
+    command, kept = f'tools/trace_hash {level} {minutes} 1 {seeds}', f'{LOGS}/hashes-{level}'
+    return Check(f'trace hashes {level}',
+                 f'build/{command} >{kept} && grep -c trace_hash= {kept} | grep -x {seeds} && '
+                 f'build-asan/{command} | diff {kept} -', (HASH_BUILD, ASAN_BUILD))
+
+
+def build(name: str, targets: str) -> Check:
+    return Check(name, f'scripts/build.sh {targets}', cores=CORES)
+
+
+FUZZERS = sorted(path.stem.removeprefix('fuzz_') for path in TREE.glob('tests/fuzz/fuzz_*.cpp'))
+RELEASES = sorted(path.name for path in TREE.glob('tests/e2e/compat/releases/*'))
+
+SET_UP = Check('set-up', 'scripts/setup.sh ci', cores=0)
+BUILD = build('build', 'build all')
+SHORT_BUILD = build('build the tests', f'build {BINARY} meson-test-prereq')
+SERVER_BUILD = build('build the server', '')
+BENCH_BUILD = build('build the benchmarks', f'build {BINARY} tools/bench')
+HASH_BUILD = build('build trace_hash', 'build tools/trace_hash')
+OPTIMIZED_BUILD = build('build optimized', '--optimized build-optimized')
+ASAN_SERVER_BUILD = sanitized_build('build the asan server', f'asan {BINARY}')
+ASAN_BUILD = sanitized_build('build the asan tests', 'asan meson-test-prereq tools/trace_hash')
+TSAN_BUILD = sanitized_build('build tsan', f'tsan {BINARY} meson-test-prereq tests/race_canary')
+FUZZ_BUILD = sanitized_build('build the fuzzers',
+                             'fuzz ' + ' '.join(f'tests/fuzz/fuzz_{name}' for name in FUZZERS))
+RELEASE_BUILDS = [Check(f'build release {commit}', f'tests/e2e/compat/build_release.sh {commit}',
+                        cores=CORES) for commit in RELEASES]
+
+# The two suites run side by side, so that no core idles while the last simulation ends.
+SHORT = [dataclasses.replace(suite, cores=0) for suite in (
+    unit_tests('unit', 'build', SHORT_BUILD, 'IPAM_TEST_SHORT=1'),
+    end_to_end('e2e', '--selection short', SHORT_BUILD, jobs=2 * CORES))]
+
+
+def recording(name: str) -> str:
+    """Returns the start of a command that records the routes and errors that its tests receive."""
+    return f': >{LOGS}/{name}.record && IPAM_TEST_RECORD=$PWD/{LOGS}/{name}.record'
+
+
+UNIT = unit_tests('unit', 'build', BUILD, recording('unit'))
+END_TO_END = end_to_end('e2e', '--selection ci', SET_UP, BUILD, variables=recording('e2e'))
+ALONE = end_to_end('e2e alone', '--selection alone', SET_UP, BUILD, variables=recording('alone'),
+                   is_alone=True)
+
+CI = [
+    Check('style', 'python3 tests/style/test_style.py', cores=0),
+    Check('table of limits', 'python3 tests/style/test_limits.py', cores=0),
+    Check('links', 'python3 tests/style/test_links.py', cores=0),
+    Check('names', 'python3 tests/style/test_names.py', cores=0),
+    Check('test runner', 'python3 tests/runner/test_runner.py', cores=0),
+    Check('script linters', 'python3 tests/style/lint.py --scripts', (SET_UP,), cores=0),
+    BUILD,
+    SERVER_BUILD,
+    UNIT,
+    END_TO_END,
+    Check('web UI', 'python3 tests/web/check.py', (SET_UP, BUILD)),
+    Check('kubernetes types', 'python3 tests/kubernetes/validate.py', (SET_UP, BUILD)),
+    Check('openapi validator', 'python3 tests/openapi/validate.py', (SET_UP, BUILD)),
+    Check('generated clients', 'python3 tests/openapi/clients.py', (SET_UP, BUILD)),
+    Check('webhook receiver', 'python3 tests/notifications/kills.py', (SET_UP, BUILD)),
+    Check('single sign-on', 'python3 tests/web/single_sign_on.py', (SET_UP, BUILD)),
+    Check('openid sign-in', 'python3 tests/web/openid_sign_in.py', (SET_UP, BUILD)),
+    Check('history checker', 'python3 tests/e2e/torture/test_checker.py'),
+    sanitized_end_to_end('asan e2e', 'build-asan', ASAN_SERVER_BUILD),
+    Check('clang-tidy', f'{HUGE_PAGES} python3 tests/style/lint.py --c++', (SET_UP,),
+          in_background=True),
+    # The unit tests run the seeds below these.
+    simulator('simulate core', 'simulate --seeds 301-500 --coverage'),
+    simulator('simulate nodes', 'simulate --level node --seeds 21-80 --coverage'),
+    simulator('mutants core', f'mutants --known {KILLING_SEEDS} --seeds 500'),
+    *node_mutants(),
+    ALONE,
+    Check('coverage of the API',
+          f'python3 tests/api_coverage.py <(cat {LOGS}/{{unit,e2e,alone}}.record)',
+          (UNIT, END_TO_END, ALONE)),
+]
+
+GUARD = f'build/tools/bench guard --ipam build/{BINARY}'
+
+PARTS = {
+    'ci': CI,
+    'asan': [unit_tests('asan unit', 'build-asan', ASAN_BUILD, slower=15),
+             trace_hashes('core', minutes=5, seeds=10),
+             trace_hashes('node', minutes=1, seeds=4)],
+    'tsan': [Check('tsan canary', 'build-tsan/tests/race_canary', (TSAN_BUILD,),
+                   must_fail_with='data race'),
+             unit_tests('tsan unit', 'build-tsan', TSAN_BUILD, slower=30),
+             end_to_end('tsan e2e', f'--slower 5 --binary build-tsan/{BINARY} '
+                        'standalone_cli_with_a_server cluster_survives_a_killed_leader',
+                        TSAN_BUILD)],
+    'fuzz': [fuzzer(name) for name in FUZZERS],
+    'seeds': [unit_tests('fresh unit', 'build', BUILD, f'IPAM_TEST_SEED={FRESH_SEED}'),
+              simulator('fresh core', f'simulate --seeds {FRESH_SEED}-{FRESH_SEED + 1999}'),
+              simulator('fresh nodes',
+                        f'simulate --level node --seeds {FRESH_SEED}-{FRESH_SEED + 299}')],
+    'upgrades': [end_to_end('upgrades', '--selection released', SERVER_BUILD, *RELEASE_BUILDS)],
+    'speed': [Check('speed guard', GUARD, (BENCH_BUILD,), is_alone=True),
+              Check('speed canary', f'{GUARD} --burden 200', (BENCH_BUILD,), is_alone=True,
+                    must_fail_with='ABOVE ITS BOUND.*ABOVE ITS BOUND'),
+              Check('speed of each route',
+                    f'python3 tools/bench/route_costs/run.py build/{BINARY} --networks 10000',
+                    (BENCH_BUILD,), is_alone=True),
+              end_to_end('time limits', '--selection timed --timed', BENCH_BUILD, jobs=1,
+                         is_alone=True),
+              end_to_end('benchmark tool', '--selection benchmarks', BENCH_BUILD, jobs=CORES),
+              Check('web UI sizes', 'python3 tests/web/sizes.py', (BENCH_BUILD,), is_alone=True)],
+    'sizes': [end_to_end('full size', '--selection sized --full', SERVER_BUILD, jobs=CORES + 1)],
+    'toolchain': [Check('current toolchain', 'python3 tests/toolchain/current.py'),
+                  Check('branch coverage', 'scripts/coverage.sh')],
+    **{f'includes-{share}': [Check(f'separate compilation {share}',
+                                   f'python3 tests/style/alone.py --share {share}/3', cores=CORES)]
+       for share in (1, 2, 3)},
+    'package': [end_to_end('optimized', f'--selection package --binary build-optimized/{BINARY}',
+                           OPTIMIZED_BUILD)],
+    'image': [Check('container image', 'scripts/check-image.sh', cores=CORES)],
+}
