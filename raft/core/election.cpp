@@ -41,6 +41,7 @@ void RaftCore::on_committed_elsewhere(const LogPosition& position) {
 
 // Stickiness (thesis §4.2.3): a node that hears from a leader helps nobody to replace it.
 bool RaftCore::hears_leader() const {
+  if (MUTANT(votes_despite_leader)) return false;
   if (is_leader()) return true;
   return leader_ && !leader_connection_broken_ &&
          election_elapsed_ticks_ < options_.election_timeout_ticks;
@@ -136,6 +137,23 @@ void RaftCore::request_votes(Term term, bool pre_vote, bool transfer) {
   }
 }
 
+bool RaftCore::is_bootstrapping() const {
+  return options_.founders_all_vote && log_.last_index() == Index();
+}
+
+// The first entry of a new cluster records the data directories that elected its leader. A node
+// whose log is not empty needs only a majority, so it must be able to recognize a wiped voter. The
+// voters do not change, so this configuration need not wait for a commit in the leader's term.
+// REQUIRES: this node is a candidate that has won.
+std::optional<Configuration> RaftCore::first_configuration() const {
+  if (!is_bootstrapping() || MUTANT(first_entry_is_empty)) return std::nullopt;
+  Configuration first = membership_.current();
+  if (first.voter_count() == 1) return std::nullopt;
+  for (const auto& [voter, incarnation] : std::get<Candidate>(role_).incarnations)
+    first.members.at(voter).incarnation = incarnation;
+  return first;
+}
+
 void RaftCore::count_votes() {
   auto* pre_candidate = std::get_if<PreCandidate>(&role_);
   auto* candidate = std::get_if<Candidate>(&role_);
@@ -146,7 +164,7 @@ void RaftCore::count_votes() {
   };
   Configuration configuration = membership_.current();
   if (MUTANT(joint_needs_one_half)) configuration.joint = false;
-  const bool founds = options_.founders_all_vote && log_.last_index() == Index();
+  const bool founds = is_bootstrapping() && !MUTANT(majority_bootstraps);
   const auto wins = [&](bool unknown) {
     const auto granted = [&](NodeId voter) { return answer(voter, unknown); };
     if (!founds) return has_quorum(configuration, granted);
@@ -196,6 +214,7 @@ void RaftCore::handle(NodeId from, const ProcessInfo& voter,
   if (response.pre_vote ? pre_candidate == nullptr : candidate == nullptr) return;
   auto& votes = response.pre_vote ? pre_candidate->votes : candidate->votes;
   votes.emplace(from, response.granted);
+  if (!response.pre_vote) candidate->incarnations.emplace(from, voter.incarnation);
   count_votes();
 }
 
@@ -246,6 +265,7 @@ void RaftCore::heard_from_leader(NodeId leader) {
 
 void RaftCore::become_leader() {
   ASSERT(std::holds_alternative<Candidate>(role_));
+  const auto first = first_configuration();
   leader_ = id();
   if (MUTANT(term_raised_after_winning)) ++term_;
   Leader leader;
@@ -254,7 +274,10 @@ void RaftCore::become_leader() {
     leader.uncommitted_bytes += log_.at(index).data->size();
   role_ = std::move(leader);
   on_configuration_changed();  // a record for each member
-  append_as_leader(EntryKind::noop, base::share({}));
+  if (first)
+    append_configuration(*first);
+  else
+    append_as_leader(EntryKind::noop, base::share({}));
   const RoleChange why = std::exchange(campaign_reason_, std::nullopt).value_or(RoleChange());
   heard_a_leader_ = true;
   settled_term_ = term_;

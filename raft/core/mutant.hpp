@@ -45,6 +45,12 @@
   X(new_member_lowers_version)        /* of commands, until it has answered */         \
   X(learner_counts_for_commit)        /* thesis 4.2.1 */
 
+// The exhaustive search kills these (tests/search/README.md). The simulator does not run them.
+#define RAFT_SEARCH_MUTANT_LIST(X)                                                   \
+  X(first_entry_is_empty) /* The initial members' incarnations are recorded later. */ \
+  X(majority_bootstraps)  /* CoreOptions::founders_all_vote is ignored. */           \
+  X(votes_despite_leader) /* thesis 4.2.3 */
+
 #ifdef RAFT_MUTANTS
 
 #include <array>
@@ -56,6 +62,7 @@ enum class Mutant {
   none,
 #define X(name) name,
   RAFT_MUTANT_LIST(X)
+  RAFT_SEARCH_MUTANT_LIST(X)
 #undef X
 };
 

@@ -206,6 +206,7 @@ class RaftCore {
   struct Candidate {
     std::map<NodeId, bool> votes;
     bool transfer = false;
+    std::map<NodeId, std::uint64_t> incarnations;  // The data directory that gave each vote.
   };
   struct Leader {
     std::map<NodeId, Progress> progress;  // of all members but this node
@@ -235,6 +236,8 @@ class RaftCore {
   void begin_pre_vote();
   void begin_vote(bool transfer);
   void request_votes(Term term, bool pre_vote, bool transfer);
+  bool is_bootstrapping() const;
+  std::optional<Configuration> first_configuration() const;
   void count_votes();
   void handle(NodeId from, Term term, const RequestVote& request);
   void handle(NodeId from, const ProcessInfo& voter, const RequestVoteResponse& response);

@@ -234,6 +234,12 @@ void Invariants::check_configuration(const RaftCore& core, const raft::Entry& en
                                 decoded->command_version()));
   if (!is_new || !core.is_leader() || core.term() != entry.term || entry.index <= core.commit())
     return;
+  // The first entry of a cluster may record incarnations if it changes nothing else.
+  if (entry.index == Index(1)) {
+    raft::Configuration anonymous = *decoded;
+    for (auto& [id, member] : anonymous.members) member.incarnation = 0;
+    if (anonymous == core.configuration_at(before)) return;
+  }
   if (core.log().term_at(core.commit()) != core.term())
     throw Violation("configuration_safety",
                     fmt::format("node {} changes members before an entry of term {} is committed",

@@ -120,6 +120,7 @@ TEST_CASE("all founders elect the first leader, a majority the later ones") {
     CoreOptions options;
     options.id = NodeId(1);
     options.founders_all_vote = true;
+    options.process = {11, 1};
     RaftCore core(options, is_new ? with_log(3, {}) : with_log(3, {1}));
     const auto turn = [&] {
       while (core.has_ready()) {
@@ -131,7 +132,8 @@ TEST_CASE("all founders elect the first leader, a majority the later ones") {
     };
     const auto answer = [&](std::uint64_t from, bool pre_vote) {
       const Term term = pre_vote ? core.term() + 1 : core.term();
-      core.step({NodeId(from), NodeId(1), term, RequestVoteResponse{pre_vote, true}});
+      core.step({NodeId(from), NodeId(1), term, RequestVoteResponse{pre_vote, true},
+                 {from * 11, 1}});
       turn();
     };
     while (core.role() == Role::follower) core.tick();
@@ -144,6 +146,10 @@ TEST_CASE("all founders elect the first leader, a majority the later ones") {
     CHECK(core.role() == (is_new ? Role::candidate : Role::leader));
     if (is_new) answer(3, false);
     CHECK(core.role() == Role::leader);
+    // The first entry of a cluster records the data directories that voted.
+    CHECK(core.configuration_index() == Index(is_new ? 1 : 0));
+    for (const auto& [id, member] : core.configuration().members)
+      CHECK(member.incarnation == (is_new ? id.value() * 11 : 0));
   }
 }
 
