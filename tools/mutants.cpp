@@ -2,7 +2,8 @@
 // invariant notices it. Prints a row for each; fails where one survives or dies of anything else.
 //   build/tools/mutants [--level core|node] [--seeds N] [--minutes N] [--jobs N] [--known FILE]
 //                       [NAME…]
-// FILE has the name of a mutant and a seed in each line: that one is tried before the others.
+// Each line of FILE names a mutant and its killer: a seed, a script or a scenario file. A seed is
+// tried before the others, whereas a script or a scenario has to kill the mutant.
 #include <fmt/format.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -20,6 +21,8 @@
 
 #include "mutants.hpp"
 #include "node/node_simulation.hpp"
+#include "node/scripts/scripts.hpp"
+#include "scenario.hpp"
 #include "simulation.hpp"
 
 namespace {
@@ -32,26 +35,26 @@ struct Arguments {
   std::uint64_t jobs = 1;  // so many seeds at a time
   bool nodes = false;  // --level node
   std::vector<std::string> mutants;
-  std::map<std::string, std::uint64_t> known;  // seeds, by mutant
+  std::map<std::string, std::string> known;  // killers, by mutant
 };
 
 struct Verdict {
   std::string invariant;  // empty: it survived
-  std::uint64_t seeds = 0;
+  std::string killer;
   double wall_s = 0;
 };
 
-std::map<std::string, std::uint64_t> read_known(const char* path) {
+std::map<std::string, std::string> read_known(const char* path) {
   std::ifstream file(path);
   if (!file) {
     fmt::print(stderr, "cannot read {}\n", path);
     std::exit(2);
   }
-  std::map<std::string, std::uint64_t> known;
+  std::map<std::string, std::string> known;
   for (std::string line; std::getline(file, line);) {
     std::string mutant;
-    std::uint64_t seed = 0;
-    if (std::istringstream(line) >> mutant >> seed) known[mutant] = seed;
+    std::string killer;
+    if (std::istringstream(line) >> mutant >> killer) known[mutant] = killer;
   }
   return known;
 }
@@ -87,13 +90,43 @@ Arguments parse(int count, char** words) {
   return arguments;
 }
 
+bool is_seed(const std::string& killer) {
+  return killer.find_first_not_of("0123456789") == std::string::npos;
+}
+
+// Returns the invariant that the mutant violates, or "-".
+std::string try_killer(const std::string& mutant, const std::string& killer,
+                       const Arguments& arguments) {
+  SimulationOptions options;
+  options.duration = arguments.minutes * 60 * second;
+  put_in(mutant, options);
+  if (is_seed(killer)) {
+    options.seed = std::stoull(killer);
+    const Outcome outcome = arguments.nodes ? simulate_nodes(options) : simulate(options);
+    return outcome.failure ? outcome.failure->invariant : "-";
+  }
+  if (killer.ends_with(".txt")) {
+    std::stringstream text;
+    text << std::ifstream(killer).rdbuf();
+    const auto result = run_scenario(parse_scenario(killer, text.str()), options.mutant, nullptr);
+    return result.broke.empty() ? "-" : result.broke;
+  }
+  for (const NodeScript& script : scripts_named(killer))
+    for (options.seed = 1; options.seed <= script.variants; ++options.seed) {
+      const auto failure = run_script(script, options).failure;
+      if (failure && failure->invariant != script_is_stuck) return failure->invariant;
+    }
+  return "-";
+}
+
 // In a process of its own, for an assertion ends it.
 struct RunningSeed {
   pid_t process;
   int answer;  // a file descriptor
 };
 
-RunningSeed start(const std::string& mutant, std::uint64_t seed, const Arguments& arguments) {
+RunningSeed start(const std::string& mutant, const std::string& killer,
+                  const Arguments& arguments) {
   int ends[2];
   if (pipe(ends) != 0) std::abort();
   std::fflush(nullptr);
@@ -102,12 +135,7 @@ RunningSeed start(const std::string& mutant, std::uint64_t seed, const Arguments
   if (child == 0) {
     close(ends[0]);
     if (std::freopen("/dev/null", "w", stderr) == nullptr) std::abort();
-    SimulationOptions options;
-    options.seed = seed;
-    options.duration = arguments.minutes * 60 * second;
-    put_in(mutant, options);
-    const Outcome outcome = arguments.nodes ? simulate_nodes(options) : simulate(options);
-    const std::string name = outcome.failure ? outcome.failure->invariant : "-";
+    const std::string name = try_killer(mutant, killer, arguments);
     _exit(write(ends[1], name.data(), name.size()) > 0 ? 0 : 1);
   }
   close(ends[1]);
@@ -128,8 +156,8 @@ double seconds_since(std::chrono::steady_clock::time_point begin) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
 }
 
-// Runs the known seeds, `jobs` at a time, and returns the verdicts on the mutants that they kill.
-std::map<std::string, Verdict> try_known_seeds(const Arguments& arguments) {
+// Runs the known killers, `jobs` at a time. A mutant that survives its seed gets no verdict yet.
+std::map<std::string, Verdict> try_known_killers(const Arguments& arguments) {
   struct Trial {
     std::string mutant;
     RunningSeed run;
@@ -143,8 +171,9 @@ std::map<std::string, Verdict> try_known_seeds(const Arguments& arguments) {
     const Trial trial = running.at(ended.si_pid);
     running.erase(ended.si_pid);
     const std::string invariant = wait_for(trial.run);
-    if (invariant == "-") return;
-    verdicts[trial.mutant] = {invariant, arguments.known.at(trial.mutant),
+    const std::string& killer = arguments.known.at(trial.mutant);
+    if (invariant == "-" && is_seed(killer)) return;
+    verdicts[trial.mutant] = {invariant == "-" ? "" : invariant, killer,
                               seconds_since(trial.begin)};
   };
   for (const std::string& mutant : arguments.mutants) {
@@ -160,14 +189,15 @@ std::map<std::string, Verdict> try_known_seeds(const Arguments& arguments) {
 Verdict search_seeds(const std::string& mutant, const Arguments& arguments) {
   const auto begin = std::chrono::steady_clock::now();
   Verdict verdict;
-  while (verdict.invariant.empty() && verdict.seeds < arguments.seeds) {
+  std::uint64_t seeds = 0;
+  while (verdict.invariant.empty() && seeds < arguments.seeds) {
     std::vector<RunningSeed> runs;
     for (std::uint64_t job = 1; job <= arguments.jobs; ++job)
-      runs.push_back(start(mutant, verdict.seeds + job, arguments));
+      runs.push_back(start(mutant, std::to_string(seeds + job), arguments));
     for (const RunningSeed& run : runs) {  // the lowest seed decides, however many run at a time
       const std::string invariant = wait_for(run);
       if (!verdict.invariant.empty()) continue;
-      ++verdict.seeds;
+      verdict.killer = std::to_string(++seeds);
       if (invariant != "-") verdict.invariant = invariant;
     }
   }
@@ -179,24 +209,20 @@ Verdict search_seeds(const std::string& mutant, const Arguments& arguments) {
 
 int main(int count, char** words) {
   const Arguments arguments = parse(count, words);
-  std::vector<std::uint64_t> seeds;
-  int failures = 0;
-  const auto known = try_known_seeds(arguments);
-  fmt::print("{:34} {:32} {:>6} {:>8}\n", "mutant", "killed by", "seeds", "wall s");
+  std::size_t failures = 0;
+  const auto known = try_known_killers(arguments);
+  fmt::print("{:34} {:32} {:32} {:>8}\n", "mutant", "invariant", "killer", "wall s");
   for (const std::string& mutant : arguments.mutants) {
     const Verdict verdict =
         known.contains(mutant) ? known.at(mutant) : search_seeds(mutant, arguments);
     const bool killed = !verdict.invariant.empty() && verdict.invariant != "assertion";
     if (!killed) ++failures;
-    seeds.push_back(verdict.seeds);
-    fmt::print("{:34} {:32} {:>6} {:>8.1f}\n", mutant,
-               verdict.invariant.empty() ? "SURVIVED" : verdict.invariant, verdict.seeds,
+    fmt::print("{:34} {:32} {:32} {:>8.1f}\n", mutant,
+               verdict.invariant.empty() ? "SURVIVED" : verdict.invariant, verdict.killer,
                verdict.wall_s);
     std::fflush(stdout);
   }
-  std::sort(seeds.begin(), seeds.end());
-  fmt::print("mutants={} killed={} median_seeds={} worst_seeds={}\n", seeds.size(),
-             seeds.size() - static_cast<std::size_t>(failures), seeds[seeds.size() / 2],
-             seeds.back());
+  fmt::print("mutants={} killed={}\n", arguments.mutants.size(),
+             arguments.mutants.size() - failures);
   return failures == 0 ? 0 : 1;
 }

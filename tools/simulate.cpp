@@ -18,6 +18,7 @@
 #include "coverage_report.hpp"
 #include "mutants.hpp"
 #include "node/node_simulation.hpp"
+#include "node/scripts/scripts.hpp"
 #include "scenario.hpp"
 #include "simulation.hpp"
 
@@ -37,6 +38,8 @@ struct Arguments {
   unsigned minutes = 0;  // 0: 10, and 2 of whole nodes
   std::string mutant;  // empty: none
   std::string scenario;  // a file; empty: seeds
+  std::vector<NodeScript> scripts;
+  bool has_seeds = false;
   bool update = false;  // its traces are written into it
   std::vector<std::size_t> only_faults;
   bool only = false;
@@ -57,6 +60,8 @@ struct Totals {
              "{}\nusage: simulate --seed N | --seeds A-B [--level core|node] [--jobs N] [--trace]\n"
              "                [--minutes N] [--mutant NAME] [--list-mutants] [--faults 1,2,...]\n"
              "                [--coverage]\n"
+             "       simulate --script NAME|all [--seed N | --seeds A-B] [--trace] "
+             "[--mutant NAME]\n"
              "       simulate --scenario FILE [--update] [--mutant NAME]\n",
              problem);
   std::exit(2);
@@ -85,7 +90,6 @@ void list_mutants() {
 Arguments parse(int count, char** words) {
   Arguments arguments;
   const char* end = nullptr;
-  bool seeds = false;
   for (int i = 1; i < count; ++i) {
     const std::string word = words[i];
     if (word == "--trace") {
@@ -109,12 +113,12 @@ Arguments parse(int count, char** words) {
     const char* value = words[++i];
     if (word == "--seed") {
       arguments.first = arguments.last = number(value);
-      arguments.single = seeds = true;
+      arguments.single = arguments.has_seeds = true;
     } else if (word == "--seeds") {
       arguments.first = number(value, &end);
       if (*end != '-') usage("--seeds A-B");
       arguments.last = number(end + 1);
-      seeds = true;
+      arguments.has_seeds = true;
     } else if (word == "--jobs") {
       arguments.jobs = static_cast<unsigned>(std::max<std::uint64_t>(1, number(value)));
     } else if (word == "--minutes") {
@@ -129,7 +133,9 @@ Arguments parse(int count, char** words) {
       arguments.nodes = arguments.nodes || is_node_mutant(value);
     } else if (word == "--scenario") {
       arguments.scenario = value;
-      seeds = true;
+    } else if (word == "--script") {
+      arguments.scripts = scripts_named(value);
+      if (arguments.scripts.empty()) usage("no such script; see tests/simulation/node/scripts");
     } else if (word == "--faults") {
       arguments.only = true;
       for (const char* at = value; *at != '\0';) {
@@ -142,7 +148,9 @@ Arguments parse(int count, char** words) {
     }
   }
   if (arguments.minutes == 0) arguments.minutes = arguments.nodes ? 2 : 10;
-  if (!seeds || arguments.first > arguments.last) usage("--seed or --seeds is missing");
+  const bool has_work =
+      arguments.has_seeds || !arguments.scenario.empty() || !arguments.scripts.empty();
+  if (!has_work || arguments.first > arguments.last) usage("--seed or --seeds is missing");
   return arguments;
 }
 
@@ -376,11 +384,31 @@ int run_scenario_file(const Arguments& arguments) {
   }
 }
 
+// Runs every variant of each script, unless the arguments name seeds.
+int run_scripts(const Arguments& arguments) {
+  std::uint64_t violations = 0;
+  for (const NodeScript& script : arguments.scripts) {
+    const std::uint64_t last = arguments.has_seeds ? arguments.last : script.variants;
+    fmt::print(stderr, "--script {} --seeds {}-{}\n", script.name, arguments.first, last);
+    for (std::uint64_t seed = arguments.first; seed <= last; ++seed) {
+      const auto failure = run_script(script, options_of(arguments, seed)).failure;
+      if (!failure) continue;
+      ++violations;
+      fmt::print(stderr, "\nVIOLATION of {}: {}\n{}replay: {} --script {} --trace\n",
+                 failure->invariant, failure->text, failure->trace_tail,
+                 replay_command(arguments, seed), script.name);
+    }
+  }
+  fmt::print("scripts={} violations={}\n", arguments.scripts.size(), violations);
+  return violations == 0 ? 0 : 1;
+}
+
 }  // namespace
 
 int main(int count, char** words) {
   const Arguments arguments = parse(count, words);
   if (!arguments.scenario.empty()) return run_scenario_file(arguments);
+  if (!arguments.scripts.empty()) return run_scripts(arguments);
   const auto begin = std::chrono::steady_clock::now();
   const Totals totals = run(arguments);
   const double wall =

@@ -25,8 +25,6 @@ class Check:
     is_suite: bool = False
     # A canary passes only if its command fails and prints a match for this regular expression.
     must_fail_with: str = ''
-    # If there is a reason here, the check is reported as skipped and does not run.
-    skip_reason: str = ''
     # This limit only ends a command that hangs.
     seconds_max: float = 3600
 

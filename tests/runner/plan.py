@@ -5,7 +5,6 @@ To add a check, add a Check to one of the lists. Earlier checks start first.
 import dataclasses
 import pathlib
 import random
-import re
 from typing import Any
 
 from checks import CORES, LOGS, ROOT, Check
@@ -44,17 +43,6 @@ def sanitized_end_to_end(name: str, folder: str, build: Check) -> Check:
 
 def simulator(name: str, command: str) -> Check:
     return Check(name, f'build/tools/{command} --jobs {CORES}', (BUILD,), in_background=True)
-
-
-def node_mutants() -> list[Check]:
-    """A mutant without a recorded killing seed is skipped, because a search can take hours."""
-    recorded = (TREE / KILLING_SEEDS).read_text('utf-8')
-    names = re.findall(r'^  X\((\w+)\)', (TREE / 'src/base/mutant.hpp').read_text('utf-8'), re.M)
-    known = [name for name in names if re.search(rf'^{name}\s', recorded, re.M)]
-    return [simulator('mutants nodes', f'mutants --known {KILLING_SEEDS} --level node --seeds 300 '
-                                       + ' '.join(known)),
-            *(Check(f'mutant {name}', '', skip_reason=f'it is not in {KILLING_SEEDS}')
-              for name in names if name not in known)]
 
 
 def fuzzer(name: str) -> Check:
@@ -139,8 +127,9 @@ CI = [
     # The unit tests run the seeds below these.
     simulator('simulate core', 'simulate --seeds 301-500 --coverage'),
     simulator('simulate nodes', 'simulate --level node --seeds 21-80 --coverage'),
+    simulator('simulate scripts', 'simulate --script all'),
     simulator('mutants core', f'mutants --known {KILLING_SEEDS} --seeds 500'),
-    *node_mutants(),
+    simulator('mutants nodes', f'mutants --known {KILLING_SEEDS} --level node --seeds 300'),
     ALONE,
     Check('coverage of the API',
           f'python3 tests/api_coverage.py <(cat {LOGS}/{{unit,e2e,alone}}.record)',

@@ -28,9 +28,6 @@ def run_checks(checks: list[Check], report: Report, finished: dict[str, bool]) -
         if failed := [one.name for one in check.after if not finished[one.name]]:
             report.result(check.name, 'FAILED', 0, f'it did not run, because "{failed[0]}" failed')
             finished[check.name] = False
-        elif check.skip_reason:
-            report.result(check.name, 'skipped', 0, check.skip_reason)
-            finished[check.name] = False
         elif has_room(check, [one.check for one in running.values()]):
             say(f'== {check.name} …')
             execution = Execution(check, report)

@@ -12,7 +12,6 @@ import plan
 from checks import CORES, ROOT, Check, with_prerequisites
 from report import Report
 from schedule import has_room, run_checks
-from skips import ALLOWED_SKIPS
 
 ONE_FAILURE = (1, '0 passed, 1 failed')
 EVERY_CHECK = with_prerequisites(check for part in plan.PARTS.values() for check in part)
@@ -43,7 +42,7 @@ class Runner(unittest.TestCase):
         self.assertEqual(run(skipping, allowed={'suite c': 'A reason.'}), (1, '1 passed, 1 failed'))
 
     def test_a_run_that_only_skips_fails(self):
-        self.assertEqual(run(Check('a', 'true', skip_reason='no seed')),
+        self.assertEqual(run(suite('skipped b (0.0 s): no tool')),
                          (1, '0 passed, 0 failed, 1 skipped'))
 
     def test_a_missing_program_fails_even_as_a_canary(self):
@@ -86,10 +85,8 @@ class Runner(unittest.TestCase):
                               capture_output=True, text=True)
         self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), ONE_FAILURE)
 
-    def test_the_plan_has_unique_names_and_lists_its_own_skips(self):
+    def test_the_plan_has_unique_names(self):
         self.assertEqual(len({check.name for check in EVERY_CHECK}), len(EVERY_CHECK))
-        self.assertLessEqual({check.name for check in EVERY_CHECK if check.skip_reason},
-                             set(ALLOWED_SKIPS))
 
 
 if __name__ == '__main__':

@@ -33,6 +33,7 @@ enum class EventKind : std::uint8_t {
   operate,     // the operator looks after broken nodes
   snapshot_script,  // the next step of node/snapshot_faults.hpp
   drill,            // the next step of node/drills.hpp
+  bytes_arrive,     // a part of a frame arrives over a thin link; a: the sender
 };
 
 struct Event {
@@ -50,6 +51,7 @@ class EventQueue {
     queue_.push({at, next_order_++, kind, node, a, b});
   }
   bool empty() const { return queue_.empty(); }
+  Time next_at() const { return queue_.top().at; }
   Event pop() {
     const Event event = queue_.top();
     queue_.pop();

@@ -28,9 +28,10 @@ std::vector<Fault> plan_faults(std::uint64_t seed, Time until) {
   return draw_fault_plan(seed ^ 0x6661756c74, mix, until);
 }
 
-FaultInjector::FaultInjector(World& world, Cluster& cluster, std::vector<Fault> plan)
+FaultInjector::FaultInjector(World& world, Cluster& cluster, std::vector<Fault> plan,
+                             bool is_reckless)
     : world_(world), cluster_(cluster), plan_(std::move(plan)),
-      usual_quality_(world.network.quality), founders_(cluster.size()) {}
+      usual_quality_(world.network.quality), founders_(cluster.size()), is_reckless_(is_reckless) {}
 
 void FaultInjector::start(const std::vector<bool>& skipped) {
   for (std::size_t number = 0; number < plan_.size(); ++number)
@@ -67,7 +68,7 @@ void FaultInjector::change_members(FaultKind kind, base::Random& random) {
     return;
   }
   // Who remains could be too few, where one of them has lost its disk.
-  if (any_wiped()) return;
+  if (!allows(!any_wiped())) return;
   // The smaller the cluster, the less often it shrinks.
   if (members.size() <= 1 || (members.size() <= 3 && random.chance(60))) return;
   auto it = members.begin();
@@ -90,7 +91,7 @@ void FaultInjector::rejoin_or_add(base::Random& random, Host& leader) {
       Host& host = cluster_.host(id);
       host.allow_restart();
       if (host.running()) return;
-      if (random.chance(50) && !counted) host.wipe(false);
+      if (random.chance(50) && allows(!counted)) host.wipe(false);
       host.start();
     }
     return;
@@ -99,6 +100,20 @@ void FaultInjector::rejoin_or_add(base::Random& random, Host& leader) {
   if (host == nullptr) return;
   leader.add_member(host->id());
   host->start();
+}
+
+bool FaultInjector::allows(bool keeps_quorum) {
+  if (is_reckless_ && !keeps_quorum) has_risked_quorum_ = true;
+  return keeps_quorum || is_reckless_;
+}
+
+// If all initial members start empty with their first settings, they bootstrap a new cluster.
+bool FaultInjector::has_other_founder_with_data(NodeId id) {
+  for (std::size_t i = 0; i < founders_; ++i) {
+    const Host& founder = cluster_.host(cluster_.id_at(i));
+    if (founder.id() != id && founder.disk().last_index() > raft::Index()) return true;
+  }
+  return false;
 }
 
 // A node that lost entries does not vote for a while: the others must be able to go on without it.
@@ -197,15 +212,15 @@ void FaultInjector::begin(std::size_t number) {
         if (random.chance(60)) cluster_.host(other).on_disconnected(id);
       break;
     case FaultKind::lose_tail:
-      if (!may_lose_tail(id)) break;
+      if (!allows(may_lose_tail(id))) break;
       tail_loser_ = id;
       host.lose_tail_entries = 1 + random.below(5);
       crash(id, fault.duration);
       break;
     case FaultKind::wipe:
-      if (!may_wipe(id)) break;
+      if (!allows(may_wipe(id))) break;
       crash(id, fault.duration);
-      host.wipe(founders_ >= 3 && !any_wiped());
+      host.wipe(has_other_founder_with_data(id));
       break;
   }
 }

@@ -39,7 +39,8 @@ std::vector<Fault> plan_faults(std::uint64_t seed, Time until);
 
 class FaultInjector {
  public:
-  FaultInjector(World& world, Cluster& cluster, std::vector<Fault> plan);
+  // A reckless injector also destroys data that the cluster needs for a quorum.
+  FaultInjector(World& world, Cluster& cluster, std::vector<Fault> plan, bool is_reckless);
 
   // Those named in `skipped` do not happen.
   void start(const std::vector<bool>& skipped);
@@ -50,11 +51,15 @@ class FaultInjector {
   // The time from which that is true: pauses take their time.
   Time end_all();
   const std::vector<Fault>& plan() const { return plan_; }
+  // If this is true, the cluster must still be safe, but it may need an operator to make progress.
+  bool has_risked_quorum() const { return has_risked_quorum_; }
 
  private:
   void crash(raft::NodeId id, Time down);
   void partition(FaultKind kind, base::Random& random);
   void change_members(FaultKind kind, base::Random& random);
+  bool allows(bool keeps_quorum);
+  bool has_other_founder_with_data(raft::NodeId id);
   bool may_lose_tail(raft::NodeId id);
   bool may_wipe(raft::NodeId id);
   bool any_wiped();
@@ -66,6 +71,8 @@ class FaultInjector {
   std::vector<Fault> plan_;
   LinkQuality usual_quality_;
   std::size_t founders_;
+  const bool is_reckless_;
+  bool has_risked_quorum_ = false;
   raft::NodeId tail_loser_;  // at most one node loses acknowledged entries
   bool over_ = false;
 };

@@ -1,5 +1,7 @@
 #include "network.hpp"
 
+#include <algorithm>
+
 namespace simulation {
 
 void Network::send(Time now, raft::Message message, std::shared_ptr<const State> snapshot,
@@ -22,8 +24,22 @@ bool Network::lost_by_chance(const raft::Message& message) {
   return random_.below(1000) < quality.loss_permille;
 }
 
+// Returns the time at which the last byte of the frame leaves its sender.
+Time Network::transmit(Time now, const InFlight& in_flight) {
+  if (quality.bytes_per_second == 0 || !in_flight.frame) return now;
+  constexpr Time read_interval = 50 * millisecond;
+  const raft::Message& message = in_flight.message;
+  Time& busy_until = busy_until_[{message.from, message.to}];
+  const Time begin = std::max(now, busy_until);
+  busy_until = begin + in_flight.frame->size() * second / quality.bytes_per_second;
+  for (Time at = begin + read_interval; at < busy_until; at += read_interval)
+    events_.push(at + quality.delay_min, EventKind::bytes_arrive, message.to, message.from.value());
+  return busy_until;
+}
+
 void Network::schedule(Time now, InFlight in_flight) {
   const raft::NodeId to = in_flight.message.to;
+  const Time sent = transmit(now, in_flight);
   std::uint32_t slot;
   if (free_.empty()) {
     slot = static_cast<std::uint32_t>(slots_.size());
@@ -33,7 +49,7 @@ void Network::schedule(Time now, InFlight in_flight) {
     free_.pop_back();
     slots_[slot] = std::move(in_flight);
   }
-  events_.push(now + delay(), EventKind::deliver, to, slot);
+  events_.push(sent + delay(), EventKind::deliver, to, slot);
 }
 
 InFlight Network::take(std::uint64_t slot) {

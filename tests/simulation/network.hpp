@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -14,11 +15,16 @@ namespace simulation {
 
 inline constexpr std::size_t nodes_max = 24;  // ids 1 to 24 in one simulation
 
+// This is the slowest link that the transport supports (raft/transport/limits.hpp).
+inline constexpr std::uint64_t thin_link_bytes_per_second = 100'000;
+
 struct LinkQuality {
   unsigned loss_permille = 0;
   unsigned duplicate_permille = 0;
   Time delay_min = 500;
   Time delay_max = 5 * millisecond;
+  // Frames queue up in each direction of each link and leave at this rate. 0 means no limit.
+  std::uint64_t bytes_per_second = 0;
 };
 
 struct InFlight {
@@ -54,11 +60,13 @@ class Network {
  private:
   bool lost_by_chance(const raft::Message& message);
   void schedule(Time now, InFlight in_flight);
+  Time transmit(Time now, const InFlight& in_flight);
 
   EventQueue& events_;
   base::Random& random_;
   Trace& trace_;
   std::array<std::uint64_t, nodes_max + 1> cut_{};
+  std::map<std::pair<raft::NodeId, raft::NodeId>, Time> busy_until_;
   std::vector<InFlight> slots_;
   std::vector<std::uint32_t> free_;
 };

@@ -19,26 +19,26 @@ inline LinkQuality draw_quality(std::uint64_t seed, Time jitter_max) {
   return quality;
 }
 
-// Runs the event loop. It calls begin(), and then dispatch(event) for each event until dispatch()
-// returns false or an invariant is violated. A paused machine gets its delayed events in order when
-// it resumes. Delayed messages are dropped if its process has restarted.
-Outcome run_events(auto& world, auto begin, auto machine_of, auto dispatch) {
+// Advances the time to the next event and returns it, or postpones it if its machine is paused. A
+// paused machine gets its delayed events in order when it resumes. Delayed messages are dropped if
+// its process has restarted.
+std::optional<Event> next_event(auto& world, auto machine_of) {
+  ASSERT(!world.events.empty());
+  const Event event = world.events.pop();
+  world.now = event.at;
+  const auto* const machine =
+      event.node && event.kind != EventKind::restart ? machine_of(event.node) : nullptr;
+  if (machine == nullptr || machine->paused_until <= world.now) return event;
+  world.events.push(machine->paused_until, event.kind, event.node, event.a,
+                    event.kind == EventKind::deliver ? machine->generation() : event.b);
+  return std::nullopt;
+}
+
+// Calls run(), which ends early if an invariant is violated.
+Outcome outcome_of(auto& world, auto run) {
   Outcome outcome;
   try {
-    begin();
-    for (bool goes_on = true; goes_on;) {
-      ASSERT(!world.events.empty());
-      const Event event = world.events.pop();
-      world.now = event.at;
-      ++outcome.events;
-      const auto* const machine =
-          event.node && event.kind != EventKind::restart ? machine_of(event.node) : nullptr;
-      if (machine == nullptr || machine->paused_until <= world.now)
-        goes_on = dispatch(event);
-      else
-        world.events.push(machine->paused_until, event.kind, event.node, event.a,
-                          event.kind == EventKind::deliver ? machine->generation() : event.b);
-    }
+    run();
   } catch (const Violation& violation) {
     outcome.failure = {violation.invariant, violation.what(), world.trace.tail(40), world.now};
   }
@@ -46,6 +46,18 @@ Outcome run_events(auto& world, auto begin, auto machine_of, auto dispatch) {
   outcome.statistics.membership_changes = world.invariants.configurations_committed();
   outcome.simulated = world.now;
   outcome.trace_hash = world.trace.hash();
+  return outcome;
+}
+
+// Calls begin(), and then dispatch(event) for each event until dispatch() returns false.
+Outcome run_events(auto& world, auto begin, auto machine_of, auto dispatch) {
+  std::uint64_t events = 0;
+  Outcome outcome = outcome_of(world, [&] {
+    begin();
+    for (bool goes_on = true; goes_on; ++events)
+      if (const auto event = next_event(world, machine_of)) goes_on = dispatch(*event);
+  });
+  outcome.events = events;
   return outcome;
 }
 

@@ -23,6 +23,7 @@ HostOptions draw_options(const SimulationOptions& options) {
   host.mutant = options.mutant;
   host.group_commit = random.chance(50);
   host.restarts_update = true;
+  host.core.founders_all_vote = true;
   host.lazy_turns = random.chance(50);
   host.state_write_percent = static_cast<unsigned>(random.chance(50) ? 90 : 20);
   if (random.chance(50)) host.core.message_bytes_max = 1 + random.below(400);
@@ -40,6 +41,8 @@ HostOptions draw_options(const SimulationOptions& options) {
   return host;
 }
 
+bool draw_is_reckless(std::uint64_t seed) { return base::Random(seed ^ 0x7269736b).chance(10); }
+
 std::size_t draw_size(std::uint64_t seed) {
   constexpr std::size_t sizes[] = {1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7};
   return sizes[base::Random(seed ^ 0x73697a65).below(std::size(sizes))];
@@ -52,7 +55,8 @@ Simulation::Simulation(const SimulationOptions& options)
       world_(options.seed),
       workload_(world_, cluster_, options.seed),
       cluster_(world_, workload_, draw_options(options), draw_size(options.seed)),
-      faults_(world_, cluster_, plan_faults(options.seed, faults_until(options.duration))) {
+      faults_(world_, cluster_, plan_faults(options.seed, faults_until(options.duration)),
+              draw_is_reckless(options.seed)) {
   world_.network.quality = draw_quality(options.seed, 60 * millisecond);
   world_.trace.echo_to(options.trace_out);
 }
@@ -175,7 +179,8 @@ void Simulation::begin_quiet() {
 // Any quorum has to be able to go on, not only all members together: which of them has the longest
 // log and which the latest term is then decisive.
 void Simulation::stop_minority() {
-  if (cluster_.recovering()) return;
+  // The first election needs every initial member.
+  if (cluster_.recovering() || !world_.invariants.committed_last()) return;
   auto candidates = cluster_.running();
   if (dying_leader_ && std::erase(candidates, dying_leader_) > 0) {
     absent_.push_back(dying_leader_);
@@ -256,7 +261,9 @@ void Simulation::check_liveness() {
   }
   if (stage_ == Stage::settling && cluster_.converged() && cluster_.removed_have_stopped())
     stage_ = Stage::done;
-  if (world_.now > stage_deadline_ && stage_ == Stage::settling && cluster_.converged())
+  if (world_.now > stage_deadline_ && faults_.has_risked_quorum())
+    stage_ = Stage::done;
+  else if (world_.now > stage_deadline_ && stage_ == Stage::settling && cluster_.converged())
     throw Violation("removed_nodes_stop",
                     fmt::format("a node that was removed goes on{}", cluster_.describe()));
   else if (world_.now > stage_deadline_)

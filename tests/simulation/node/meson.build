@@ -3,6 +3,9 @@ node_simulation_lib = static_library('node_simulation', 'drills.cpp', 'opening_d
   'node_faults.cpp', 'node_shell.cpp', 'node_simulation.cpp', 'node_workload.cpp', 'oracle.cpp',
   'recovery.cpp', 'set_back.cpp', 'wrong_boot.cpp', 'simulated_disk.cpp', 'simulated_files.cpp', 'simulated_node.cpp',
   'simulated_vfs.cpp', 'snapshot_faults.cpp', 'watched_host.cpp', 'wire.cpp',
+  'scripts/clock_scripts.cpp', 'scripts/disk_scripts.cpp', 'scripts/history_scripts.cpp',
+  'scripts/progress_scripts.cpp', 'scripts/scripted_run.cpp', 'scripts/scripts.cpp',
+  'scripts/snapshot_scripts.cpp',
   dependencies: [busy, simulator, sqlite, threads], cpp_args: not_fuzzed)
 node_simulator = declare_dependency(link_with: node_simulation_lib,
   dependencies: [simulator, sqlite, threads])

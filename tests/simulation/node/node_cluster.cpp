@@ -108,7 +108,8 @@ void NodeCluster::change_members(bool add, NodeId id) {
   const auto action = add ? raft::MemberAction::add : raft::MemberAction::remove;
   if (!add) {
     RemovalRequest& removal = removals_[id];
-    if (world_.now > removal.last + request_lasts_max) removal.first = world_.now;
+    if (removal.last == 0 || world_.now > removal.last + request_lasts_max)
+      removal.first = world_.now;
     removal.last = world_.now;
   }
   asked.change_members({action, id, add ? address_of(id) : ""}, [](raft::MemberChangeReply) {});

@@ -66,6 +66,15 @@ void SimulatedNode::set_back(const DiskCopy& copy, OtherHistory& other) {
   clock_was_set_ = clock_was_set_ || !has_clock_of(copy);
 }
 
+void SimulatedNode::wipe() {
+  ASSERT(!process_);
+  invariants().lost_tail(id_, model_.last_index());
+  disk_.wipe();
+  model_ = Disk(State());
+  in_flight_.reset();
+  lost_ = {};
+}
+
 // Moves this node's diverged data aside, because the other nodes have continued without it. The
 // node then starts empty and catches up.
 void SimulatedNode::begin_anew() {
@@ -76,12 +85,9 @@ void SimulatedNode::begin_anew() {
                                 "is known to replace it",
                                 id_.value()));
   stop(Stop::gracefully);
-  disk_.wipe();
+  wipe();
   files_.open(directory() + "/set-aside-1", sqlite::FileMode::create)->sync();
   files_.sync_directory(directory());
-  model_ = Disk(State());
-  in_flight_.reset();
-  lost_ = {};
   answered_at = 0;
   invariants_ = &world_.invariants;
   oracle_ = &world_.oracle;

@@ -248,6 +248,7 @@ void NodeFaultInjector::begin(std::size_t number) {
     case NodeFaultKind::stranded_leader: strand_leader(random); break;
     case NodeFaultKind::bad_network:
       degrade_links(world_.network.quality, 400 * millisecond, random);
+      if (random.chance(50)) world_.network.quality.bytes_per_second = thin_link_bytes_per_second;
       break;
     case NodeFaultKind::disconnect:
       for (const NodeId other : cluster_.running())

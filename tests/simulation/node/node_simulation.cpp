@@ -27,13 +27,8 @@ std::size_t draw_size(std::uint64_t seed) {
 // Limits are drawn too: small ones make rare paths common.
 NodeSettings draw_settings(std::uint64_t seed) {
   base::Random random(seed ^ 0x73657474696e6773);
-  NodeSettings settings;
+  NodeSettings settings = production_settings();
   raft::DriverOptions& driver = settings.driver;
-  driver.core.election_timeout_ticks = 20;
-  driver.core.heartbeat_ticks = 2;
-  driver.core.founders_all_vote = true;
-  driver.disk_stall_ticks = 20;
-  driver.state_stall_ticks = 100;
   driver.proposal_timeout_ticks = 20 + random.below(80);
   driver.read_timeout_ticks = 20 + random.below(80);
   driver.read_retry_ticks = 10;
@@ -75,15 +70,31 @@ NodeSettings draw_settings(std::uint64_t seed) {
 
 }  // namespace
 
+NodeSettings production_settings() {
+  NodeSettings settings;
+  raft::DriverOptions& driver = settings.driver;
+  driver.core.election_timeout_ticks = 20;
+  driver.core.heartbeat_ticks = 2;
+  driver.core.founders_all_vote = true;
+  driver.disk_stall_ticks = 20;
+  driver.state_stall_ticks = 100;
+  return settings;
+}
+
 NodeSimulation::NodeSimulation(const SimulationOptions& options)
+    : NodeSimulation(options, draw_settings(options.seed), draw_size(options.seed)) {
+  world_.network.quality = draw_quality(options.seed, 40 * millisecond);
+}
+
+NodeSimulation::NodeSimulation(const SimulationOptions& options, const NodeSettings& settings,
+                               std::size_t size)
     : options_(options),
-      world_(options.seed, founding_configuration(draw_size(options.seed))),
-      cluster_(world_, draw_settings(options.seed), draw_size(options.seed)),
+      world_(options.seed, founding_configuration(size)),
+      cluster_(world_, settings, size),
       workload_(world_, cluster_, options.seed, options.has_node_mutant),
       faults_(world_, cluster_, plan_node_faults(options.seed, faults_until(options.duration))),
       set_back_(world_, cluster_, workload_, options.seed),
       wrong_boot_(world_, cluster_, workload_, options.seed) {
-  world_.network.quality = draw_quality(options.seed, 40 * millisecond);
   world_.trace.echo_to(options.trace_out);
   // The salts of write-ahead logs are SQLite's own random numbers.
   sqlite3_initialize();
@@ -116,6 +127,7 @@ Outcome NodeSimulation::run() {
 void NodeSimulation::dispatch(const Event& event) {
   switch (event.kind) {
     case EventKind::deliver: return deliver(event);
+    case EventKind::bytes_arrive: return deliver_bytes(event);
     case EventKind::fault: return faults_.begin(event.a);
     case EventKind::fault_ended: return faults_.end(event.a);
     case EventKind::client: return workload_.step(event.a);
@@ -157,7 +169,7 @@ void NodeSimulation::deliver(const Event& event) {
   const bool waited_elsewhere = event.b != 0 && event.b != node.generation();
   if (!node.running() || waited_elsewhere ||
       !world_.network.connected(in_flight.message.from, event.node) ||
-      faults_.snapshot_faults().drops(in_flight)) {
+      faults_.snapshot_faults().drops(in_flight) || (drops_ && drops_(in_flight.message))) {
     world_.trace.message(world_.now, TraceKind::lost, in_flight.message);
     return;
   }
@@ -169,6 +181,16 @@ void NodeSimulation::deliver(const Event& event) {
   }
   drills_.observe(in_flight);
   node.receive(in_flight);
+  node.after_event();
+}
+
+void NodeSimulation::deliver_bytes(const Event& event) {
+  SimulatedNode& node = cluster_.node(event.node);
+  const SimulatedNode& sender = cluster_.node(NodeId(event.a));
+  if (!node.running() || !sender.running() || !world_.network.connected(sender.id(), node.id()) ||
+      raft::check_again(node.handshake(), sender.handshake()))
+    return;
+  node.receive_bytes(sender);
   node.after_event();
 }
 

@@ -17,7 +17,10 @@ class NodeSimulation {
   explicit NodeSimulation(const SimulationOptions& options);
   Outcome run();
 
- private:
+ protected:
+  // ScriptedRun chooses the cluster and dispatches the events itself.
+  NodeSimulation(const SimulationOptions& options, const NodeSettings& settings, std::size_t size);
+
   enum class Stage : std::uint8_t {
     faults, electing, converging, snapshot_scripts, catching_up, serving, settling, set_back,
     coming_back, wrong_boot, drills, done
@@ -26,6 +29,7 @@ class NodeSimulation {
   void dispatch(const Event& event);
   void dispatch(SimulatedNode& node, const Event& event);
   void deliver(const Event& event);
+  void deliver_bytes(const Event& event);
   void begin_quiet();
   void begin_closing_drills();
   void check_liveness();
@@ -41,7 +45,11 @@ class NodeSimulation {
   Drills drills_{world_, cluster_, faults_};
   Stage stage_ = Stage::faults;
   Time stage_deadline_ = 0;
+  std::function<bool(const raft::Message&)> drops_;  // A script loses the messages that match.
 };
+
+// Returns the timeouts and limits of a server with default settings.
+NodeSettings production_settings();
 
 // The last tenth of the duration is without faults. SimulationOptions::mutant is not used.
 Outcome simulate_nodes(const SimulationOptions& options);

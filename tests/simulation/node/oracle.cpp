@@ -123,6 +123,8 @@ void Oracle::apply_command(Index index, base::BytesView data) {
     applied.outcome = outcomes_.at(Index(applied.first_revision.value()));
   follow_keys(idempotency.key, applied, before_ms);
   note(index, applied.changes);
+  if (std::holds_alternative<ipam::CutAudit>(logged->command.body))
+    audit_cuts_[index] = machine_->counters().audit_cut.id.value();
   follow_observations(logged->command, applied.changes);
   // What a limit refuses is not kept for the key: a node that is behind may write the command again
   // in an earlier version, whose limits are others.
@@ -232,6 +234,11 @@ ipam::Undo Oracle::undo_of_last_change(ipam::AllocationId id) const {
   if (last.status == ipam::AllocationStatus::allocated) reversal.if_revision = last.revision;
   if (versions.size() > 1) reversal.earlier = versions[versions.size() - 2];
   return {last.revision, last.released_at.value_or(last.allocated_at), {std::move(reversal)}};
+}
+
+ipam::Command Oracle::cut_of_audit_log() const {
+  const ipam::AuditEntry& newest = audit_.back();
+  return {"system", ipam::CutAudit{{newest.id, newest.revision, newest.timestamp, newest.hash}}};
 }
 
 void Oracle::record(Index index, const char* action, NodeId node, std::string details) {
@@ -455,8 +462,11 @@ void Oracle::check_audit(NodeId node, Index index,
   std::size_t expected = 0;
   while (expected < audit_.size() && audit_[expected].revision.value() <= index.value())
     ++expected;
+  const std::size_t deleted = std::prev(audit_cuts_.upper_bound(index))->second;
+  expected -= deleted;
   const bool same = entries.size() == expected &&
-                    std::equal(entries.rbegin(), entries.rend(), audit_.begin());
+                    std::equal(entries.rbegin(), entries.rend(),
+                               audit_.begin() + static_cast<std::ptrdiff_t>(deleted));
   if (!same)
     throw Violation("history_matches_oracle",
                     fmt::format("node {} has {} audit entries as of {}, of {}", node.value(),

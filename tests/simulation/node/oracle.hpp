@@ -80,6 +80,9 @@ class Oracle {
   ipam::CommandVersion version_in_force() const;  // of commands
   // The command that reverses the last change of an allocation. REQUIRES: the id was assigned.
   ipam::Undo undo_of_last_change(ipam::AllocationId id) const;
+  // The command that deletes all audit entries so far. REQUIRES: records() > 0.
+  ipam::Command cut_of_audit_log() const;
+  bool is_committed(const raft::ProposalId& id) const { return proposals_.contains(id); }
 
   // ---- checks; they throw Violation ----
   void check_digest(raft::NodeId node, raft::Index index, std::uint64_t digest) const;
@@ -141,6 +144,8 @@ class Oracle {
   std::map<std::string, KeyedOutcome> keyed_outcomes_;           // by idempotency key, the first
   std::map<std::string, ipam::AllocationId> keyed_allocations_;  // by hostname that is a key
   std::set<raft::ProposalId> refused_;
+  // The number of audit entries that are deleted from each index on.
+  std::map<raft::Index, std::size_t> audit_cuts_{{raft::Index(), 0}};
   std::map<std::pair<raft::Index, raft::Term>, Time> appended_;
   Time appending_ = 0;  // when the entry that is being applied was appended
   raft::Term led_in_;

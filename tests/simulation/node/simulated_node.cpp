@@ -294,6 +294,11 @@ void SimulatedNode::receive(const InFlight& in_flight) {
   if (acknowledges) check_match(from);
 }
 
+void SimulatedNode::receive_bytes(const SimulatedNode& sender) {
+  process_->heard_at_tick[sender.id()] = process_->ticks;
+  process_->loop->on_bytes_arriving(sender.id());
+}
+
 void SimulatedNode::on_leases() {
   world_.events.push(world_.now + lease_interval, EventKind::leases, place_, generation_);
   process_->work_wanted = true;
@@ -355,7 +360,8 @@ void SimulatedNode::after_event() {
 
 void SimulatedNode::post(std::function<void()> work) {
   process_->posted.push_back(std::move(work));
-  world_.events.push(world_.now + world_.random.below(200), EventKind::posted, place_, generation_);
+  world_.events.push(world_.now + callback_delay + world_.random.below(200), EventKind::posted,
+                     place_, generation_);
 }
 
 void SimulatedNode::schedule_work(Time at) {

@@ -121,6 +121,8 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   void set_back(const DiskCopy& copy);
   // ...or it is to go on from there among those that were set back with it.
   void set_back(const DiskCopy& copy, OtherHistory& other);
+  // Replaces its disk with an empty one. REQUIRES: not running.
+  void wipe();
   // The clock tells what it told when the copy was made.
   bool has_clock_of(const DiskCopy& copy) const {
     return copy.clock_is_written && clock_sets_ == copy.clock_sets;
@@ -132,6 +134,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   void tick();
   void on_turn();
   void receive(const InFlight& in_flight);
+  void receive_bytes(const SimulatedNode& sender);  // A frame is still arriving.
   void on_write_done();
   void on_posted();
   void on_state_work();
@@ -179,6 +182,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   Time state_stalled_until = 0;  // until then, the thread of state.db does nothing
   Time write_delay_max = 3 * millisecond;
   Time slow_until = 0;  // until then, writes of the log take seconds
+  Time callback_delay = 0;  // Results from the thread of state.db arrive this much later.
   Time tick_period;
   // `is_promised`: the product promises to cope, so the oracle keeps checking the leases.
   void set_wall_clock(std::int64_t offset_ms, bool is_promised = false);
