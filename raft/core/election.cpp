@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/mutant.hpp"
 #include "raft/core/mutant.hpp"
 #include "raft/core/node.hpp"
 
@@ -57,11 +58,23 @@ void RaftCore::on_peer_disconnected(NodeId peer) {
   if (auto* progress = progress_of(peer)) progress->disconnected = true;
   if (is_leader() || !peer || peer != leader_) return;
   leader_connection_broken_ = true;
-  // A few ticks of spread, so that the followers do not all ask at once.
-  const auto wait = static_cast<unsigned>(random_.between(1, 3));
   if (reluctant_) return;
-  if (election_deadline_ticks_ > election_elapsed_ticks_ + wait)
-    election_deadline_ticks_ = election_elapsed_ticks_ + wait;
+  // All followers notice this at once, so they take turns in the order of their ids. A turn leaves
+  // time for a pre-vote and a vote request to reach the next follower.
+  unsigned wait = 1;
+  for (const auto& [other, member] : membership_.current().members)
+    if (other < id() && other != peer && !member.learner()) wait += 2 * options_.heartbeat_ticks;
+  election_deadline_ticks_ = std::min(election_deadline_ticks_, election_elapsed_ticks_ + wait);
+}
+
+void RaftCore::on_bytes_arriving(NodeId peer) {
+  if (auto* progress = progress_of(peer)) {
+    progress->recently_active = true;
+    progress->ticks_since_heard = 0;
+  } else if (!is_leader() && peer && peer == leader_) {
+    heard_from_leader(peer);
+    send(peer, HeartbeatResponse{});
+  }
 }
 
 // REQUIRES: before the timer is reset.
@@ -109,6 +122,8 @@ void RaftCore::begin_pre_vote() {
   if (!MUTANT(deposed_leader_is_shunned)) leader_ = NodeId();
   PreCandidate candidate;
   candidate.votes[id()] = true;
+  if (const auto* timed_out = std::get_if<Candidate>(&role_)) candidate.candidacy = *timed_out;
+  if (const auto* same = std::get_if<PreCandidate>(&role_)) candidate.candidacy = same->candidacy;
   role_ = std::move(candidate);
   request_votes(term_ + 1, true, false);
   count_votes();
@@ -205,6 +220,7 @@ void RaftCore::handle(NodeId from, const ProcessInfo& voter,
                       const RequestVoteResponse& response) {
   const auto member = membership_.current().members.find(from);
   if (member == membership_.current().members.end() || !is_of(member->second, voter)) return;
+  if (!continue_candidacy(from, response)) return;
   auto* pre_candidate = std::get_if<PreCandidate>(&role_);
   auto* candidate = std::get_if<Candidate>(&role_);
   if (MUTANT(pre_vote_counts_as_vote) && candidate != nullptr && response.pre_vote) {
@@ -216,6 +232,27 @@ void RaftCore::handle(NodeId from, const ProcessInfo& voter,
   votes.emplace(from, response.granted);
   if (!response.pre_vote) candidate->incarnations.emplace(from, voter.incarnation);
   count_votes();
+}
+
+// A new term would discard the votes that are still being written, and on slow disks no election
+// would ever end. A timed-out election therefore resumes when a vote arrives, and a voter that owes
+// its response is asked again before its pre-vote counts. Returns true if `response` is to be
+// counted. (Rejected: doubling the timeout. It wastes several terms, needs a limit, and delays the
+// election after a network failure.)
+bool RaftCore::continue_candidacy(NodeId voter, const RequestVoteResponse& response) {
+  auto* waiting = std::get_if<PreCandidate>(&role_);
+  if (waiting == nullptr || !waiting->candidacy || waiting->candidacy->votes.contains(voter) ||
+      NODE_MUTANT(election_ignores_slow_disks))
+    return true;
+  if (response.pre_vote) {
+    if (response.granted) send_after_persist(voter, RequestVote{log_.last(), false, false});
+    return !response.granted;
+  }
+  if (response.granted && !lacks_entries())
+    role_ = Candidate(*waiting->candidacy);
+  else
+    waiting->candidacy->votes.emplace(voter, false);
+  return true;
 }
 
 void RaftCore::handle(NodeId from, const TimeoutNow&) {

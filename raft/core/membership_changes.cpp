@@ -187,15 +187,12 @@ void RaftCore::promote_learners(Leader& leader) {
 // take over at once, rather than after an election timeout.
 void RaftCore::step_down_removed(Leader& leader) {
   NodeId successor;
-  Index best;
   for (auto& [peer, progress] : leader.progress) {
     if (progress.state() == Progress::State::snapshot) continue;
     // What is committed is to be known there: nobody will send it for us afterwards.
     send_append(leader, peer, progress);
     if (!membership_.current().is_voter(peer) || !counts(leader, peer)) continue;
-    if (progress.match() < best) continue;
-    best = progress.match();
-    successor = peer;
+    if (!successor || !leader.progress.at(successor).is_ahead_of(progress)) successor = peer;
   }
   if (successor) send(successor, TimeoutNow{});
   removed_ = true;

@@ -203,11 +203,14 @@ CoreStatus RaftCore::status() const {
   CoreStatus status{role(),          term_, leader_, commit_, log_.last_index(),
                     log_.compacted().index, applied_, {}};
   if (const auto* leader = leader_role())
-    for (const auto& [peer, progress] : leader->progress)
+    for (const auto& [peer, progress] : leader->progress) {
+      std::size_t rank = 0;
+      for (const auto& other : leader->progress) rank += other.second.is_ahead_of(progress);
       status.progress.push_back(
           {peer, progress.state(), progress.match(),
            progress.heard ? std::optional(progress.ticks_since_heard) : std::nullopt,
-           progress.ticks_since_heard, progress.disconnected});
+           progress.ticks_since_heard, progress.disconnected, rank});
+    }
   return status;
 }
 

@@ -90,6 +90,7 @@ struct ProgressStatus {
   std::optional<std::uint64_t> ticks_since_heard;
   std::uint64_t ticks_silent;  // the same, or since this node leads where it never heard
   bool disconnected;  // its process has ended, probably
+  std::size_t rank = 0;  // The number of members that are ahead of it (Progress::is_ahead_of).
 };
 
 struct CoreStatus {
@@ -130,6 +131,9 @@ class RaftCore {
   // The connection from `peer` broke: if it led, an election may start early (pre-vote keeps that
   // safe).
   void on_peer_disconnected(NodeId peer);
+  // Data from `peer` is arriving, and heartbeats or their responses may be waiting behind it. This
+  // counts as contact, but confirms no read. A follower responds, so call it at most once per tick.
+  void on_bytes_arriving(NodeId peer);
   // The node neither votes nor leads until take_part(), because its history has diverged from that
   // of another node.
   void stand_aside();
@@ -140,8 +144,8 @@ class RaftCore {
   // Campaigns only when nobody else has for two more election timeouts: a cluster whose disks are
   // all full still has a leader to say so.
   void set_reluctant(bool reluctant) { reluctant_ = reluctant; }
-  // Votes take this long to write. In a term that has had no leader yet, the node waits that much
-  // longer before it campaigns, because it would otherwise interrupt every election.
+  // In a term that has had no leader yet, the node waits this much longer before it campaigns. It
+  // is for hosts with slow disks that use the core without Driver.
   void set_election_delay(unsigned ticks) { election_delay_ticks_ = ticks; }
 
   // ---- completions ----
@@ -200,13 +204,15 @@ class RaftCore {
 
  private:
   struct Follower {};
-  struct PreCandidate {
-    std::map<NodeId, bool> votes;
-  };
   struct Candidate {
     std::map<NodeId, bool> votes;
     bool transfer = false;
     std::map<NodeId, std::uint64_t> incarnations;  // The data directory that gave each vote.
+  };
+  struct PreCandidate {
+    std::map<NodeId, bool> votes;
+    // This node's election in the current term, which has timed out. Late votes can still win it.
+    std::optional<Candidate> candidacy;
   };
   struct Leader {
     std::map<NodeId, Progress> progress;  // of all members but this node
@@ -239,6 +245,7 @@ class RaftCore {
   bool is_bootstrapping() const;
   std::optional<Configuration> first_configuration() const;
   void count_votes();
+  bool continue_candidacy(NodeId voter, const RequestVoteResponse& response);
   void handle(NodeId from, Term term, const RequestVote& request);
   void handle(NodeId from, const ProcessInfo& voter, const RequestVoteResponse& response);
   void handle(NodeId from, const TimeoutNow& request);

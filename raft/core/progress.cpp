@@ -1,6 +1,7 @@
 #include "raft/core/progress.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/assert.hpp"
 #include "raft/core/mutant.hpp"
@@ -18,9 +19,15 @@ bool Progress::paused() const {
   UNREACHABLE();
 }
 
+bool Progress::is_ahead_of(const Progress& other) const {
+  if (match_ != other.match_) return match_ > other.match_;
+  if (read_round != other.read_round) return read_round > other.read_round;
+  return round_place < other.round_place;
+}
+
 void Progress::become(State state) {
   state_ = state;
-  probe_sent_ = false;
+  probe_sent_ = probe_repeats_ = false;
   inflight_.clear();
   inflight_bytes_ = 0;
 }
@@ -62,11 +69,11 @@ bool Progress::on_rejected(Index rejected, Index agreement) {
   }
   if (rejected != next_ - 1 && !MUTANT(rejection_is_never_stale)) return false;
   next_ = std::max(std::min(rejected, agreement + 1), match_ + 1);
-  probe_sent_ = false;
+  probe_sent_ = probe_repeats_ = false;
   return true;
 }
 
-void Progress::on_heartbeat_answered() { probe_sent_ = false; }
+void Progress::on_heartbeat_answered() { probe_repeats_ |= std::exchange(probe_sent_, false); }
 
 void Progress::begin_snapshot() { become(State::snapshot); }
 

@@ -30,6 +30,9 @@ class Progress {
   Index next() const { return next_; }    // the next entry to send; always above match()
 
   bool paused() const;
+  // Behind a full window or an earlier probe, the leader only asks whether those entries arrived.
+  // Sending them again at each heartbeat would flood a slow link.
+  bool takes_entries() const { return !paused() && !probe_repeats_; }
   bool has_inflight() const { return !inflight_.empty(); }
   // `bytes` of entries up to `last` were sent (last == next - 1 where the message had none).
   void on_sent(Index last, std::size_t bytes);
@@ -44,9 +47,13 @@ class Progress {
   void begin_snapshot();
   // Go on after `index` where the snapshot got there, else try anew once it answers a heartbeat.
   void end_snapshot(Index index, bool arrived);
+  // Returns true if this member would be the better successor: it has more of the log, or it has as
+  // much and responds sooner.
+  bool is_ahead_of(const Progress& other) const;
 
   bool recently_active = false;  // heard from since the last check of the quorum
   std::uint64_t read_round = 0;  // the latest one that it confirmed
+  std::size_t round_place = 0;   // The number of members that confirmed that round earlier.
   Index commit_sent;
   std::uint64_t ticks_since_heard = 0;
   bool heard = false;
@@ -66,6 +73,7 @@ class Progress {
   ProgressLimits limits_;
   State state_ = State::probe;
   bool probe_sent_ = false;
+  bool probe_repeats_ = false;
   std::deque<Inflight> inflight_;
   std::size_t inflight_bytes_ = 0;
 };

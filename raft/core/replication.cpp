@@ -95,9 +95,7 @@ void RaftCore::send_append(Leader& leader, NodeId to, Progress& progress) {
   request.previous = {previous, *previous_term};
   request.commit = commit_;
   request.progress_id = progress.id();
-  // Beyond the window there is only the question whether what was sent has arrived.
-  const bool is_full = progress.state() == Progress::State::replicate && progress.paused();
-  const std::size_t bytes_max = is_full ? 0 : bytes_to_send(leader, progress);
+  const std::size_t bytes_max = progress.takes_entries() ? bytes_to_send(leader, progress) : 0;
   if (bytes_max > 0)
     request.entries = log_.slice(progress.next(), log_.last_index(), bytes_max);
   std::size_t bytes = 0;
@@ -214,7 +212,10 @@ void RaftCore::handle(NodeId from, const AppendEntriesResponse& response) {
 
 void RaftCore::handle(NodeId from, const HeartbeatResponse& response) {
   auto* progress = progress_of(from);
-  if (progress == nullptr || progress->id() != response.progress_id) return;
+  if (progress == nullptr) return;
+  // The follower is receiving a long message, and the heartbeats are still behind it.
+  if (response.progress_id == 0) return on_bytes_arriving(from);
+  if (progress->id() != response.progress_id) return;
   progress->recently_active = progress->heard = true;
   progress->disconnected = false;
   progress->ticks_since_heard = 0;
@@ -226,6 +227,9 @@ void RaftCore::handle(NodeId from, const HeartbeatResponse& response) {
       is_all_sent)
     send_append(*leader_role(), from, *progress);
   if (response.read_round > progress->read_round) {
+    progress->round_place = 0;
+    for (const auto& [peer, other] : leader_role()->progress)
+      progress->round_place += other.read_round >= response.read_round;
     progress->read_round = response.read_round;
     answer_reads(*leader_role());
   }

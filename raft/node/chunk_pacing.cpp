@@ -6,7 +6,7 @@
 namespace raft {
 namespace {
 
-// Limits how long one chunk may occupy the link. The limit is timeout_ticks_min /
+// Limits how long the window may occupy the link. The limit is timeout_ticks_min /
 // link_time_divisor, which is 300 ms with the default settings.
 constexpr std::uint64_t link_time_divisor = 6;
 // The resend timeout, measured in round trips. It allows two round trips because the next chunk may
@@ -25,7 +25,8 @@ ChunkPacing::ChunkPacing(std::size_t chunk_bytes_max, std::uint64_t timeout_tick
 }
 
 void ChunkPacing::restart() {
-  chunk_bytes_ = chunk_bytes_min_;
+  window_bytes_ = chunk_bytes_min_;
+  window_bytes_max_ = window_chunks_max * chunk_bytes_max_;
   resend_ticks_ = timeout_ticks_ = timeout_ticks_min_;
   was_resent_ = false;
 }
@@ -36,20 +37,22 @@ void ChunkPacing::on_acknowledged(std::uint64_t ticks) {
   if (std::exchange(was_resent_, false)) return;
   resend_ticks_ = timeout_ticks_ =
       std::clamp(round_trips_per_timeout * ticks, timeout_ticks_min_, timeout_ticks_max_);
-  latency_ticks_ = chunk_bytes_ == chunk_bytes_min_ ? ticks : std::min(latency_ticks_, ticks);
+  latency_ticks_ = window_bytes_ == chunk_bytes_min_ ? ticks : std::min(latency_ticks_, ticks);
   const std::uint64_t link_ticks = ticks - latency_ticks_;
   const std::uint64_t link_ticks_max = timeout_ticks_min_ / link_time_divisor;
   if (2 * link_ticks <= link_ticks_max)
-    chunk_bytes_ = std::min(2 * chunk_bytes_, chunk_bytes_max_);
+    window_bytes_ = std::min(window_bytes_ + chunk_bytes(), window_bytes_max_);
   else if (link_ticks > link_ticks_max)
-    chunk_bytes_ = std::max(chunk_bytes_ / 2, chunk_bytes_min_);
+    window_bytes_ = std::max(window_bytes_ - chunk_bytes() / 2, chunk_bytes_min_);
 }
 
 // Returns to the smallest chunk size and doubles the resend timeout. The chunk that timed out may
-// still occupy the link.
+// still occupy the link. If several chunks were in flight, the rest of the transfer sends one at a
+// time, because a receiver before protocol 6 drops the chunks that arrive while it is writing.
 void ChunkPacing::on_timeout() {
   was_resent_ = true;
-  chunk_bytes_ = chunk_bytes_min_;
+  if (window_chunks() > 1) window_bytes_max_ = chunk_bytes_max_;
+  window_bytes_ = chunk_bytes_min_;
   resend_ticks_ = std::min(2 * resend_ticks_, timeout_ticks_max_);
 }
 

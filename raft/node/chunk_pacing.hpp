@@ -1,13 +1,14 @@
-// Adapts the chunk size and the resend timeout of one snapshot transfer to the speed of the link.
-// SnapshotSender owns this object. This code does no I/O.
+// Adapts the window, which is the number of bytes in flight, and the resend timeout of one snapshot
+// transfer to the speed of the link. SnapshotSender owns this object. This code does no I/O.
 //
-// A chunk must occupy the link for much less than an election timeout, because heartbeats wait
-// behind it on the same connection. A transfer starts with small chunks and doubles their size
-// while their link time stays short. The link time of a chunk is its round trip minus the round
-// trip of the smallest chunk. Using the full round trip would keep chunks small on a fast link with
-// high latency.
+// Other messages wait behind the chunks on the same connection, so the queue must stay short. The
+// window starts as one small chunk and doubles with each round trip while the link time stays
+// short. Beyond the largest chunk size, it holds several chunks. The link time of a chunk is its
+// round trip minus the round trip of the smallest chunk. Using the full round trip would keep the
+// window small on a fast link with high latency.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -18,11 +19,14 @@ class ChunkPacing {
   // The size of the first chunk of a transfer. Sending it takes a quarter of a second at 128
   // kbit/s.
   static constexpr std::size_t first_chunk_bytes = 4096;
+  // Bounds the memory that a transfer takes on each side, to 8 MiB with the default chunk size.
+  static constexpr std::size_t window_chunks_max = 32;
 
   ChunkPacing(std::size_t chunk_bytes_max, std::uint64_t timeout_ticks_min,
               std::uint64_t timeout_ticks_max);
 
-  std::size_t chunk_bytes() const { return chunk_bytes_; }
+  std::size_t chunk_bytes() const { return std::min(window_bytes_, chunk_bytes_max_); }
+  std::size_t window_chunks() const { return window_bytes_ / chunk_bytes(); }
   // Returns how long an acknowledgement may take, based on the latest round trip.
   std::uint64_t timeout_ticks() const { return timeout_ticks_; }
   // Returns the time after which a chunk is sent again. This is the timeout, doubled for each
@@ -31,7 +35,7 @@ class ChunkPacing {
 
   // Forgets all measurements, for a transfer that starts at its first byte.
   void restart();
-  // Adjusts the chunk size and the timeout when a chunk is acknowledged. `ticks` is the time since
+  // Adjusts the window and the timeout when a chunk is acknowledged. `ticks` is the time since
   // that chunk was last sent.
   void on_acknowledged(std::uint64_t ticks);
   void on_timeout();
@@ -45,7 +49,8 @@ class ChunkPacing {
   const std::size_t chunk_bytes_max_;
   const std::uint64_t timeout_ticks_min_;
   const std::uint64_t timeout_ticks_max_;
-  std::size_t chunk_bytes_ = 0;
+  std::size_t window_bytes_ = 0;
+  std::size_t window_bytes_max_ = 0;
   std::uint64_t timeout_ticks_ = 0;
   std::uint64_t resend_ticks_ = 0;
   std::uint64_t latency_ticks_ = 0;  // the round trip of the smallest chunk

@@ -51,8 +51,7 @@ void Driver::tick(const ClockReading& now) {
   time_.tick();
   time_.advance(now, output_.messages);
   storage_watch_.tick({applied_, state_durable_, host_behind_, sender_.active()}, output_.messages);
-  core_.set_election_delay(storage_watch_.election_delay_ticks());
-  core_.tick();
+  tick_core();
   histories_.tick(core_.configuration());
   follow_verdicts();
   commit_watch_.tick(core_, output_.messages);
@@ -69,6 +68,26 @@ void Driver::tick(const ClockReading& now) {
     output_.reads.push_back({known.second.id, false});
     return true;
   });
+}
+
+void Driver::tick_core() {
+  for (const NodeId peer : std::exchange(arriving_from_, {}))
+    if (histories_.is_open(peer) && !NODE_MUTANT(arriving_bytes_are_ignored))
+      core_.on_bytes_arriving(peer);
+  if (!is_writing_vote()) core_.tick();
+  // The order of the responses shows an idle leader which successor is the quickest.
+  if (now_ticks_ % std::max(1u, options_.core.election_timeout_ticks / 2) == 0) core_.ask_members();
+}
+
+// Returns true while an undecided election waits for this node's disk. The node then neither times
+// out nor responds to pre-votes, so only a quorum that does not need it can start another term.
+bool Driver::is_writing_vote() const {
+  if (core_.leader() || NODE_MUTANT(election_ignores_slow_disks)) return false;
+  const auto is_vote = [](const Message& message) {
+    return std::holds_alternative<RequestVoteResponse>(message.body);
+  };
+  return std::ranges::any_of(writing_messages_, is_vote) ||
+         std::ranges::any_of(gathered_messages_, is_vote);
 }
 
 bool Driver::propose(const ProposalId& id, base::SharedBytes command) {
@@ -109,6 +128,15 @@ void Driver::leave_stalled_storage(HandOverCause cause) {
     return peer.state == Progress::State::replicate && storage_watch_.is_better_off(peer.id);
   });
   COVER_IF(stalled_leader_stays, !target && successor(core_, patience_ticks));
+  // If every quorum includes a slow log, the election and all later commits would wait for it too.
+  const auto is_fast = [&](NodeId voter) {
+    return voter == successor(core_, patience_ticks, [&](const ProgressStatus& peer) {
+             return peer.id == voter && storage_watch_.is_better_off(voter);
+           });
+  };
+  if (cause == HandOverCause::disk_stalled && !NODE_MUTANT(needed_leader_hands_over) &&
+      !(core_.can_do_without(core_.id()) && has_quorum(core_.configuration(), is_fast)))
+    return;
   if (!transfer_to(target, cause)) return;
   COVER_IF(stalled_state_moves_leader, cause == HandOverCause::state_stalled);
   stall_retry_tick_ = now_ticks_ + stall_patience_elections * patience_ticks;
@@ -154,7 +182,10 @@ void Driver::check_digest(const StateDiverged& verdict) {
   if (own && *own != verdict.expected) output_.diverged = verdict.index;
 }
 
-void Driver::on_peer_disconnected(NodeId peer) { core_.on_peer_disconnected(peer); }
+void Driver::on_peer_disconnected(NodeId peer) {
+  arriving_from_.erase(peer);
+  core_.on_peer_disconnected(peer);
+}
 
 void Driver::fail_pending() {
   proposals_.fail_all();
@@ -270,6 +301,8 @@ void Driver::handle_driver_message(Message& message) {
     storage_watch_.hear(message.from, *delay);
   } else if (std::holds_alternative<CommitStalled>(message.body)) {
     if (message.from == core_.leader()) commit_watch_.on_leader_stalled();
+  } else if (const auto* vote = std::get_if<RequestVote>(&message.body)) {
+    if (!vote->pre_vote || !is_writing_vote()) core_.step(message);
   } else {
     if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
       if (host_behind_ && !append->entries.empty()) return;  // as if it were lost: it comes again
@@ -606,6 +639,7 @@ Index Driver::needed_by_followers() const {
 
 void Driver::receive_chunk(const Message& message, const SnapshotChunk& chunk) {
   if (message.term < core_.term()) return;  // from a leader that was deposed
+  on_bytes_arriving(message.from);
   const bool is_new = chunk.meta.last.index > core_.commit();
   COVER_IF(second_snapshot_during_install, is_new && installing_);
   COVER_IF(chunk_of_committed_snapshot, !is_new);

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -139,10 +140,12 @@ class Driver {
   bool propose(const ProposalId& id, base::SharedBytes command);
   void read(std::uint64_t read_id);
   void change_members(std::uint64_t change_id, const MemberChange& change);
-  // Transfers leadership to the voter that has most of the log; 0: there is none, or no need.
+  // Transfers leadership to the quickest up-to-date voter; 0: there is none, or no need.
   // A voter whose storage is stalled is the last choice.
   NodeId hand_over(HandOverCause cause);
   void on_peer_disconnected(NodeId peer);
+  // A part of a message from `peer` has arrived. It counts as contact at the next tick.
+  void on_bytes_arriving(NodeId peer) { arriving_from_.insert(peer); }
   // The disk of this node is nearly full (or not any more): it should not lead.
   void on_disk_low(bool low);
   // A node with damaged state avoids leading in the same way.
@@ -220,6 +223,8 @@ class Driver {
     std::uint64_t retry_tick = 0;
   };
 
+  void tick_core();
+  bool is_writing_vote() const;
   void route_proposals(const ClockReading& now);
   bool append_own(std::vector<Proposal> proposals, const ClockReading& now);
   void forward_own(std::vector<Proposal> proposals);
@@ -264,6 +269,7 @@ class Driver {
   std::uint64_t now_ticks_ = 0;
   bool was_leader_ = false;
   std::uint64_t leader_since_tick_ = 0;
+  std::set<NodeId> arriving_from_;  // See on_bytes_arriving().
 
   // Writing: what has gathered since the write under way began.
   bool writing_ = false;

@@ -156,12 +156,12 @@ NodeId successor(const RaftCore& core, unsigned election_timeout_ticks) {
 NodeId successor(const RaftCore& core, unsigned election_timeout_ticks,
                  const std::function<bool(const ProgressStatus&)>& is_suitable) {
   NodeId found;
-  Index best;
+  std::size_t best = members_max;
   for (const ProgressStatus& peer : core.status().progress) {
-    if (!core.configuration().is_voter(peer.id) || peer.match < best) continue;
+    if (!core.configuration().is_voter(peer.id) || peer.rank > best) continue;
     if (peer.disconnected || !is_suitable(peer)) continue;
     if (peer.ticks_since_heard.value_or(~0ull) > election_timeout_ticks) continue;
-    best = peer.match;
+    best = peer.rank;
     found = peer.id;
   }
   return found;

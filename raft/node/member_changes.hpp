@@ -76,7 +76,7 @@ class MemberChanges {
 void change_members(RaftCore& core, RemovalCheck& removals, unsigned election_timeout_ticks,
                     NodeId from, const ChangeMembersRequest& request, std::vector<Message>& out);
 
-// The voter that has most of the log, of those that this leader hears; 0: none.
+// Returns the best voter that this leader hears (Progress::is_ahead_of), or 0 if there is none.
 NodeId successor(const RaftCore& core, unsigned election_timeout_ticks);
 // The same, but only among the voters that are suitable.
 NodeId successor(const RaftCore& core, unsigned election_timeout_ticks,

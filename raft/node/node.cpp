@@ -59,6 +59,7 @@ Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& option
   TransportEvents events;
   events.on_message = [this](Message message) { receive(std::move(message)); };
   events.on_disconnect = [this](NodeId peer) { loop_.on_peer_disconnected(peer); };
+  events.on_bytes_arriving = [this](NodeId peer) { loop_.on_bytes_arriving(peer); };
   transport_ = std::make_unique<Transport>(io_, logger_, self, std::move(events),
                                            TransportLimits{}, options_.credentials);
 }

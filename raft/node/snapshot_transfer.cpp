@@ -41,7 +41,8 @@ void SnapshotSender::advance(Term term, std::uint64_t progress_id) {
     waiting_.erase(next);
     state_ = State::making;
     offset_ = 0;
-    reading_ = false;
+    in_flight_.clear();
+    reading_.reset();
     ticks_since_sent_ = ticks_since_progress_ = 0;
     work_.push_back(MakeSnapshot{});
     return;
@@ -57,6 +58,7 @@ void SnapshotSender::tick() {
   // However long the host takes to make the file, it will say when it is there.
   if (!active() || state_ == State::making) return;
   ++ticks_since_sent_;
+  for (SentChunk& chunk : in_flight_) ++chunk.age_ticks;
   const std::uint64_t patience_ticks =
       next_waiting() == waiting_.end() ? give_up_ticks_
                                        : questions_while_others_wait * pacing_.timeout_ticks();
@@ -64,6 +66,7 @@ void SnapshotSender::tick() {
   if (state_ == State::streaming && !reading_ && ticks_since_sent_ >= pacing_.resend_ticks()) {
     COVER(snapshot_chunk_resent);
     pacing_.on_timeout();
+    in_flight_.clear();
     read_next();
   }
   // This message is small, so it is repeated without a backoff.
@@ -96,20 +99,24 @@ void SnapshotSender::on_made(std::optional<SnapshotMeta> meta, std::uint64_t tot
 }
 
 void SnapshotSender::read_next() {
-  reading_ = true;
-  const auto left = total_bytes_ - offset_;
+  const std::uint64_t offset = in_flight_.empty() ? offset_ : in_flight_.back().end;
+  const auto left = total_bytes_ - offset;
+  if (reading_ == offset || left == 0 || in_flight_.size() >= pacing_.window_chunks()) return;
+  reading_ = offset;
   work_.push_back(ReadSnapshot{
-      offset_, static_cast<std::size_t>(std::min<std::uint64_t>(left, pacing_.chunk_bytes()))});
+      offset, static_cast<std::size_t>(std::min<std::uint64_t>(left, pacing_.chunk_bytes()))});
 }
 
 void SnapshotSender::on_read(std::uint64_t offset, std::optional<base::SharedBytes> data) {
   // A read from before the receiver went back is of no use; another one is under way.
-  if (state_ != State::streaming || !reading_ || offset != offset_) return;
-  reading_ = false;
+  if (state_ != State::streaming || reading_ != offset) return;
+  reading_.reset();
   if (!data) return fail();
   ticks_since_sent_ = 0;
   SnapshotChunk chunk{meta_, progress_id_, offset, total_bytes_, base::crc32c(**data), *data};
   messages_.push_back({self_, peer_, term_, std::move(chunk)});
+  in_flight_.push_back({offset + (*data)->size(), 0});
+  read_next();
 }
 
 void SnapshotSender::on_response(NodeId from, const SnapshotChunkResponse& response) {
@@ -121,14 +128,16 @@ void SnapshotSender::on_response(NodeId from, const SnapshotChunkResponse& respo
   if (state_ == State::installing && response.next_offset == offset_) ticks_since_progress_ = 0;
   // An answer to a repeated chunk says nothing new; one that goes back means the receiver lost it.
   if (response.next_offset == offset_) return;
-  if (response.next_offset > offset_) pacing_.on_acknowledged(ticks_since_sent_);
+  if (response.next_offset < offset_) in_flight_.clear();
   if (response.next_offset == 0) pacing_.restart();
   offset_ = response.next_offset;
+  for (; !in_flight_.empty() && in_flight_.front().end <= offset_; in_flight_.pop_front())
+    if (in_flight_.front().end == offset_) pacing_.on_acknowledged(in_flight_.front().age_ticks);
   state_ = State::streaming;
-  ticks_since_progress_ = 0;
+  ticks_since_sent_ = ticks_since_progress_ = 0;
   if (offset_ < total_bytes_) return read_next();
   state_ = State::installing;
-  ticks_since_sent_ = 0;
+  reading_.reset();
   messages_.push_back({self_, peer_, term_, InstallSnapshot{meta_, progress_id_}});
 }
 
@@ -182,7 +191,12 @@ void SnapshotReceiver::on_chunk(NodeId from, const SnapshotChunk& chunk, bool wa
   // another leader, or of another try, which begins at 0, must not be mixed.
   const bool is_same_transfer =
       is_same_state && from_ == from && progress_id_ == chunk.progress_id;
-  if (is_same_transfer && (state_ == State::beginning || state_ == State::writing)) return;
+  if (is_same_transfer && (state_ == State::beginning || state_ == State::writing)) {
+    const bool is_next = chunk.offset == held_.back().offset + held_.back().data->size();
+    if (is_next && !chunk.data->empty() && held_.size() < ChunkPacing::window_chunks_max)
+      held_.push_back({chunk.offset, chunk.data});
+    return;
+  }
   if (!is_same_transfer || chunk.offset == 0) {
     if (chunk.offset != 0 || chunk.data->empty()) {
       // The sender goes on with a transfer that this process does not know: begin anew.
@@ -195,16 +209,20 @@ void SnapshotReceiver::on_chunk(NodeId from, const SnapshotChunk& chunk, bool wa
     total_bytes_ = chunk.total_bytes;
     next_offset_ = 0;
     state_ = State::beginning;
-    held_ = chunk;
+    held_ = {WriteChunk{chunk.offset, chunk.data}};
     work_.push_back(BeginReceive{total_bytes_});
     return;
   }
   if ((chunk.offset != next_offset_ && !NODE_MUTANT(chunk_offset_unchecked)) ||
       next_offset_ + chunk.data->size() > total_bytes_)
     return answer(false);
+  held_ = {WriteChunk{chunk.offset, chunk.data}};
+  write_next();
+}
+
+void SnapshotReceiver::write_next() {
   state_ = State::writing;
-  held_ = chunk;
-  work_.push_back(WriteChunk{chunk.offset, chunk.data});
+  work_.push_back(held_.front());
 }
 
 void SnapshotReceiver::on_begun(bool ok) {
@@ -213,8 +231,7 @@ void SnapshotReceiver::on_begun(bool ok) {
     state_ = State::idle;
     return answer(true);
   }
-  state_ = State::writing;
-  work_.push_back(WriteChunk{held_->offset, held_->data});
+  write_next();
 }
 
 void SnapshotReceiver::on_written(bool ok) {
@@ -223,9 +240,10 @@ void SnapshotReceiver::on_written(bool ok) {
     state_ = State::idle;
     return answer(true);
   }
-  next_offset_ += held_->data->size();
-  held_.reset();
+  next_offset_ += held_.front().data->size();
+  held_.pop_front();
   state_ = next_offset_ == total_bytes_ ? State::complete : State::receiving;
+  if (!held_.empty()) write_next();
   answer(false);
 }
 
@@ -239,7 +257,7 @@ void SnapshotReceiver::tell_missing(NodeId from, const InstallSnapshot& install)
 void SnapshotReceiver::on_committed(Index commit) {
   if (state_ == State::idle || commit < last_.index) return;
   state_ = State::idle;
-  held_.reset();
+  held_.clear();
   work_.push_back(DropReceived{});
 }
 

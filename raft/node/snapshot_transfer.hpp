@@ -1,9 +1,9 @@
-// Both ends of a snapshot transfer: the bytes of state.db in chunks, each acknowledged before the
-// next is read, so that a transfer is throttled by its receiver and goes on where it was after a
+// Both ends of a snapshot transfer: the bytes of state.db in chunks, of which only a window is
+// in flight, so that a transfer is throttled by its receiver and goes on where it was after a
 // lost message. After a failure the leader pauses, longer each time: every try costs it a copy of
 // its state. Making a snapshot and installing it may take as long as they need. Who died meanwhile
 // holds nobody up: it says what it has when it comes back, and others get their turn before.
-// ChunkPacing adapts the chunk size and the timeouts to the link.
+// ChunkPacing adapts the window and the timeouts to the link.
 // Pure: they say which file work is to be done and are told its results. Owned by the driver.
 #pragma once
 
@@ -91,6 +91,10 @@ class SnapshotSender {
     std::uint64_t ticks_left = 0;
     std::uint64_t next_ticks = 0;  // doubles from one failure to the next
   };
+  struct SentChunk {
+    std::uint64_t end = 0;  // The offset behind its last byte.
+    std::uint64_t age_ticks = 0;
+  };
   void fail();
   void pause(NodeId where);
   std::deque<NodeId>::const_iterator next_waiting() const;
@@ -108,7 +112,8 @@ class SnapshotSender {
   SnapshotMeta meta_;
   std::uint64_t total_bytes_ = 0;
   std::uint64_t offset_ = 0;  // acknowledged by the receiver
-  bool reading_ = false;
+  std::deque<SentChunk> in_flight_;
+  std::optional<std::uint64_t> reading_;  // The offset of the chunk that the host is reading.
   bool abandoned_ = false;  // given up while the host still makes the file
   std::uint64_t ticks_since_sent_ = 0;
   std::uint64_t ticks_since_progress_ = 0;
@@ -151,6 +156,7 @@ class SnapshotReceiver {
 
  private:
   enum class State : std::uint8_t { idle, beginning, receiving, writing, complete };
+  void write_next();
   void answer(bool rejected);
 
   const NodeId self_;
@@ -160,7 +166,8 @@ class SnapshotReceiver {
   LogPosition last_;
   std::uint64_t total_bytes_ = 0;
   std::uint64_t next_offset_ = 0;
-  std::optional<SnapshotChunk> held_;  // the first one waits for the file to be opened
+  // The contiguous chunks from next_offset_ on. The host writes one at a time.
+  std::deque<WriteChunk> held_;
   std::vector<Message> messages_;
   std::vector<SnapshotWork> work_;
 };

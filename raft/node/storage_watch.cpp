@@ -21,9 +21,6 @@ constexpr std::uint64_t noticeable_divisor = 4;
 constexpr std::uint64_t delay_window_stalls = 3;
 constexpr std::uint64_t reports_per_stall = 5;
 constexpr std::uint64_t report_life_stalls = 2;
-// The number of consecutive disk writes that an election may wait for. The candidate finishes its
-// current write and then writes its vote. A voter then does the same.
-constexpr std::uint64_t writes_per_election = 4;
 // Longer reported delays are capped at one day, so that no report can cause an overflow.
 constexpr std::uint64_t storage_delay_ms_max = 86'400'000;
 
@@ -100,23 +97,6 @@ bool StorageWatch::is_stalled(NodeId member) const {
 bool StorageWatch::is_better_off(NodeId member) const {
   return better_off_factor * severity(recent(member)) <= severity(current_) ||
          NODE_MUTANT(slow_successor_is_chosen);
-}
-
-// Returns the extra time to allow for an election. It is based on the write delay of this node or
-// of the fastest majority of the voters, whichever is longer. Other members with hung disks
-// therefore do not delay an election if they are a minority.
-unsigned StorageWatch::election_delay_ticks() const {
-  if (NODE_MUTANT(election_ignores_slow_disks)) return 0;
-  std::uint64_t quorum_ticks = 0;
-  if (!reports_.empty()) {
-    std::vector<std::uint64_t> delays;
-    for (const auto& [id, member] : core_.configuration().members)
-      if (!member.learner()) delays.push_back(recent(id).write_ticks);
-    std::ranges::sort(delays);
-    if (!delays.empty()) quorum_ticks = delays[delays.size() / 2];
-  }
-  return static_cast<unsigned>(writes_per_election *
-                               std::max(recent(core_.id()).write_ticks, quorum_ticks));
 }
 
 }  // namespace raft

@@ -1,7 +1,6 @@
 // Measures how long this node waits for its storage, and collects the same measurements from the
 // other members. A leader with stalled storage uses the measurements to find a successor with
-// faster storage. They also extend the election timeout when votes are slow to reach the disk.
-// Driver owns this object. This code does no I/O.
+// faster storage. Driver owns this object. This code does no I/O.
 //
 // A node reports its delays only while they are long, so a member that reports nothing counts as
 // fast. Nodes older than protocol 5 never report.
@@ -57,8 +56,6 @@ class StorageWatch {
   // Returns true if the member's storage is so much faster than this node's that normal variation
   // cannot explain the difference.
   bool is_better_off(NodeId member) const;
-  // The time that slow disks may add to an election. It is 0 while the disks are fast.
-  unsigned election_delay_ticks() const;
 
  private:
   struct Delay {

@@ -35,6 +35,7 @@ class FrameDecoder {
   // The next whole payload, valid until the next feed(); nullopt where more bytes are needed or
   // the stream has failed.
   std::optional<base::BytesView> next();
+  bool has_unread_bytes() const { return consumed_ < buffer_.size(); }
   // A payload was too long or did not match its checksum. Final: there is no way to find the next.
   bool failed() const { return failed_; }
 

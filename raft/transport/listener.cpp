@@ -314,6 +314,7 @@ std::string Listener::deliver(const Inbound& inbound, FrameDecoder& decoder) {
   while (!closed_ && !inbound.connection->closed()) {
     const std::optional<base::BytesView> payload = decoder.next();
     if (decoder.failed()) return "the other node sent a damaged frame";
+    if (!payload && decoder.has_unread_bytes()) events_.on_bytes_arriving(inbound.other.node_id);
     if (!payload) break;
     if (payload->empty()) continue;  // a sign of life
     std::optional<Message> message = decode(*payload);

@@ -41,6 +41,7 @@ struct ListenerEvents {
     std::string address;
   };
   std::function<Reached(NodeId)> reached;
+  std::function<void(NodeId)> on_bytes_arriving = [](NodeId) {};  // See TransportEvents.
 };
 
 class Listener : public std::enable_shared_from_this<Listener> {

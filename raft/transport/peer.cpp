@@ -12,8 +12,8 @@
 namespace raft {
 namespace {
 
-// What one write deadline covers.
-constexpr std::size_t write_slice_bytes = 1u << 20;
+// What one write deadline covers. At 100 kB/s, it takes about half of the deadline.
+constexpr std::size_t write_slice_bytes = 512u << 10;
 // Beyond it, an emptied buffer is given back.
 constexpr std::size_t idle_link_buffer_bytes_max = 4u << 20;
 

@@ -63,6 +63,11 @@ void Transport::Implementation::make_listener() {
     const auto owner = weak.lock();
     if (owner && !owner->closed) owner->events.on_message(std::move(message));
   };
+  hooks.on_bytes_arriving = [weak = weak_from_this()](NodeId id) {
+    const auto owner = weak.lock();
+    if (owner && !owner->closed && owner->events.on_bytes_arriving)
+      owner->events.on_bytes_arriving(id);
+  };
   hooks.on_disconnect = [weak = weak_from_this()](NodeId id) {
     const auto owner = weak.lock();
     if (!owner || owner->closed) return;

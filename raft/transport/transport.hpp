@@ -26,6 +26,8 @@ struct TransportEvents {
   // The connection that `peer` had dialled broke, and no newer one has taken its place: its process
   // may have died.
   std::function<void(NodeId peer)> on_disconnect;
+  // Bytes from `peer` have arrived and ended in the middle of a message. This callback is optional.
+  std::function<void(NodeId peer)> on_bytes_arriving = {};
 };
 
 // Another node among the peers, and the connections to it and from it.

@@ -63,6 +63,8 @@
   X(removes_without_asking)          /* who remains was there a moment ago */        \
   X(state_stall_is_ignored)          /* a leader with a hung state.db stays */       \
   X(slow_successor_is_chosen)        /* its disk is no faster */                     \
+  X(needed_leader_hands_over)        /* although every quorum needs its disk */      \
+  X(arriving_bytes_are_ignored)      /* only complete messages are contact */        \
   X(election_ignores_slow_disks)     /* candidates time out before a vote */         \
   X(earlier_leader_sets_time)        /* with a message that arrives late */          \
   X(appended_version_is_used)        /* before its configuration commits */          \

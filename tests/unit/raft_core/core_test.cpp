@@ -595,6 +595,33 @@ TEST_CASE("a leader of a later term is known by any of its messages") {
   }
 }
 
+TEST_CASE("a candidate that has timed out starts no new term with a voter that owes its vote") {
+  Node node(1, with_log(3, {}));
+  while (node.core().role() == Role::follower) node.tick();
+  node.receive(2, 1, RequestVoteResponse{true, true});
+  node.tick(50);
+  node.sent.clear();
+  node.receive(2, 2, RequestVoteResponse{true, true});
+  REQUIRE(node.take<RequestVote>(2).size() == 1);
+  CHECK_FALSE(node.take<RequestVote>(2)[0].pre_vote);
+  CHECK(node.core().term() == Term(1));
+  SUBCASE("the late vote wins the election") {
+    node.receive(2, 1, RequestVoteResponse{false, true});
+    CHECK(node.core().is_leader());
+  }
+  SUBCASE("after a refusal, the voter's pre-vote counts") {
+    node.receive(2, 1, RequestVoteResponse{false, false});
+    node.receive(2, 2, RequestVoteResponse{true, true});
+    CHECK(node.core().term() == Term(2));
+  }
+  SUBCASE("the late vote is ignored once another node leads") {
+    node.receive(3, 1, Heartbeat{});
+    node.tick(50);
+    node.receive(2, 1, RequestVoteResponse{false, true});
+    CHECK(node.core().role() == Role::pre_candidate);
+  }
+}
+
 TEST_CASE("a late grant of a pre-vote counts for nothing") {
   Node node(1, with_log(3, {}));
   while (node.core().role() == Role::follower) node.tick();

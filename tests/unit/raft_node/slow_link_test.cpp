@@ -28,7 +28,8 @@ class LinkedTransfer {
       if (now_ms % link_tick_ms == 0) sender.tick();
       send();
       for (; !link_.empty() && link_.front().first <= now_ms; link_.pop_front())
-        deliver(link_.front().second);
+        if (!is_receiver_old || !is_writing_) deliver(link_.front().second);
+      if (now_ms % write_ms == 0) finish_write();
       if (receiver_.complete({})) return true;
     }
     return false;
@@ -37,9 +38,11 @@ class LinkedTransfer {
   SnapshotSender sender{NodeId(1), 40, 1200, snapshot_chunk_bytes};
   std::uint64_t kbit;
   bool is_connected = true;
+  bool is_receiver_old = false;  // It drops the chunks that arrive while it is writing.
+  std::uint64_t write_ms = 1;
   std::uint64_t now_ms = 0;
   std::uint64_t sent_bytes = 0;
-  std::uint64_t longest_chunk_ms = 0;
+  std::uint64_t longest_queue_ms = 0;
 
  private:
   void send() {
@@ -54,8 +57,8 @@ class LinkedTransfer {
       const auto& chunk = std::get<SnapshotChunk>(message.body);
       const std::uint64_t link_ms = chunk.data->size() * 8 / kbit;
       sent_bytes += chunk.data->size();
-      longest_chunk_ms = std::max(longest_chunk_ms, link_ms);
       busy_until_ms_ = std::max(busy_until_ms_, now_ms) + link_ms;
+      longest_queue_ms = std::max(longest_queue_ms, busy_until_ms_ - now_ms);
       link_.emplace_back(busy_until_ms_ + round_trip_ms_, chunk);
     }
   }
@@ -63,8 +66,19 @@ class LinkedTransfer {
   void deliver(const SnapshotChunk& chunk) {
     receiver_.on_chunk(NodeId(1), chunk, true);
     receiver_.on_begun(true);
+    is_writing_ = true;
+  }
+
+  void finish_write() {
+    is_writing_ = false;
     receiver_.on_written(true);
-    (void)receiver_.take_work();
+    for (const SnapshotWork& work : receiver_.take_work()) {
+      if (std::holds_alternative<BeginReceive>(work)) written_bytes_ = 0;
+      if (const auto* write = std::get_if<WriteChunk>(&work)) {
+        REQUIRE(write->offset == written_bytes_);
+        written_bytes_ += write->data->size();
+      }
+    }
     for (const Message& message : receiver_.take_messages())
       sender.on_response(NodeId(2), std::get<SnapshotChunkResponse>(message.body));
   }
@@ -74,6 +88,8 @@ class LinkedTransfer {
   // The chunks in transit, each with its arrival time.
   std::deque<std::pair<std::uint64_t, SnapshotChunk>> link_;
   std::uint64_t busy_until_ms_ = 0;
+  std::uint64_t written_bytes_ = 0;
+  bool is_writing_ = false;
 };
 
 constexpr std::uint64_t one_mebibyte = 1u << 20;
@@ -88,13 +104,34 @@ TEST_CASE("a slow link carries each byte of a snapshot once and stays free for h
     transfer.sender.want(NodeId(3));
     CHECK(transfer.run(2 + one_mebibyte * 8 / kbit * 5 / 4 / 1000));
     CHECK(transfer.sent_bytes == one_mebibyte);
-    CHECK(transfer.longest_chunk_ms < 1000);
+    CHECK(transfer.longest_queue_ms < 1000);
   }
 }
 
 TEST_CASE("a fast link with a long round trip gets the largest chunks") {
   LinkedTransfer transfer(100'000, 600, 8 * one_mebibyte);
   CHECK(transfer.run(25));  // 38 round trips
+}
+
+TEST_CASE("a distant receiver gets several chunks per round trip") {
+  LinkedTransfer transfer(10'000'000, 80, 24 * one_mebibyte);
+  transfer.write_ms = 5;
+  CHECK(transfer.run(2));  // One chunk per round trip would take more than eight seconds.
+  CHECK(transfer.sent_bytes == 24 * one_mebibyte);
+}
+
+TEST_CASE("a window of several chunks keeps the queue of its link short") {
+  LinkedTransfer transfer(30'000, 80, 24 * one_mebibyte);
+  CHECK(transfer.run(8));
+  CHECK(transfer.longest_queue_ms < 600);
+}
+
+TEST_CASE("a receiver that takes one chunk at a time costs a single timeout") {
+  LinkedTransfer transfer(10'000'000, 80, 8 * one_mebibyte);
+  transfer.write_ms = 5;
+  transfer.is_receiver_old = true;
+  CHECK(transfer.run(7));  // 44 round trips and two seconds
+  CHECK(transfer.sent_bytes < 10 * one_mebibyte);
 }
 
 TEST_CASE("the resend timeout grows beyond a round trip that exceeds it") {

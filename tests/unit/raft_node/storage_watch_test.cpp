@@ -119,6 +119,41 @@ TEST_CASE("an election ends although a write takes several election timeouts") {
   }
 }
 
+TEST_CASE("a slow leader stays and commits if the other voters are no fast quorum") {
+  for (const bool is_down : {true, false}) {
+    CAPTURE(is_down);
+    TestCluster cluster({1, 2, 3});
+    cluster.elect(1);
+    const Term term = cluster.nodes.at(1).driver->core().term();
+    cluster.nodes.at(3).down = is_down;
+    cluster.tick(2);
+    cluster.propose(1, "x");
+    run_with_slow_disks(cluster, {1, 3}, 40, 120);
+    CHECK(cluster.nodes.at(2).driver->core().term() == term);
+    CHECK(cluster.nodes.at(2).state.size() == 1);
+  }
+}
+
+TEST_CASE("a bare majority elects a leader in one term, whichever of its disks are slow") {
+  for (const int write_ticks : {13, 60, 200})
+    for (unsigned mask = 1; mask < 8; ++mask) {
+      CAPTURE(write_ticks);
+      CAPTURE(mask);
+      TestCluster cluster({1, 2, 3, 4, 5});
+      cluster.elect(5);
+      const Term term = cluster.nodes.at(5).driver->core().term();
+      cluster.nodes.at(4).down = cluster.nodes.at(5).down = true;
+      std::vector<std::uint64_t> slow;
+      for (const std::uint64_t id : {1, 2, 3}) {
+        if ((mask >> (id - 1) & 1) != 0) slow.push_back(id);
+        cluster.nodes.at(id).driver->on_peer_disconnected(NodeId(5));
+      }
+      run_with_slow_disks(cluster, slow, write_ticks, 4 * write_ticks);
+      CHECK(leader_in(cluster) != 0);
+      CHECK(cluster.nodes.at(1).driver->core().term() == term + 1);
+    }
+}
+
 TEST_CASE("one hung disk does not delay an election") {
   TestCluster cluster({1, 2, 3, 4, 5});
   cluster.elect(1);

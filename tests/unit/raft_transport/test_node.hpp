@@ -88,6 +88,7 @@ struct TestNode {
       lost.push_back(peer);
       if (on_disconnect) on_disconnect(peer);
     };
+    events.on_bytes_arriving = [this](NodeId peer) { arriving_from = peer; };
     transport = std::make_unique<Transport>(io, logger, self, std::move(events), limits,
                                             credentials);
     const auto listening = transport->listen(address);
@@ -118,6 +119,7 @@ struct TestNode {
   std::string address;
   std::vector<Message> received;
   std::vector<NodeId> lost;
+  NodeId arriving_from;
   std::function<void(const Message&)> on_message;
   std::function<void(NodeId)> on_disconnect;
   std::unique_ptr<Transport> transport;

@@ -47,6 +47,16 @@ struct Fixture {
 
 }  // namespace
 
+TEST_CASE_FIXTURE(Fixture, "a long message is reported while it is arriving") {
+  TestNode one(io, logger, 1), two(io, logger, 2);
+  introduce({&one, &two});
+  REQUIRE(connect(io, one, two));
+  CHECK_FALSE(two.arriving_from);
+  REQUIRE(one.send(append(one.id, two.id, 1, base::share(base::Bytes(2u << 20, 'x')))));
+  REQUIRE(run_until(io, [&] { return !two.received.empty(); }));
+  CHECK(two.arriving_from == one.id);
+}
+
 TEST_CASE_FIXTURE(Fixture, "two nodes exchange messages in order and without loss") {
   const std::uint64_t count = unit::rounds(100000u);
   TestNode one(io, logger, 1), two(io, logger, 2);
