@@ -17,9 +17,12 @@ constexpr unsigned clock_check_ticks = 20;
 constexpr std::chrono::milliseconds flush_delay_max{2};
 constexpr std::chrono::milliseconds turn_delay_max{5};
 
-// A node that waits to be added belongs to no epoch yet.
+// A node belongs to no epoch until its log names the members. The initial members do not count,
+// because an emptied node still has them after its cluster was recovered.
 std::uint64_t epoch_of(const RaftCore& core) {
-  return core.configuration().members.empty() ? 0 : core.configuration().epoch;
+  return core.configuration().members.empty() || core.configuration_index() == Index()
+             ? 0
+             : core.configuration().epoch;
 }
 
 // A quarter more than the reserve has to be free before it counts as enough again: a node at the
@@ -270,6 +273,8 @@ void Node::update_peers() {
   for (const auto& [id, member] : core.configuration().members) addresses[id] = member.address;
   addresses.erase(core.id());
   transport_->set_peers(addresses);
+  for (const auto& [id, address] : addresses)
+    transport_->call_as_voter(id, core.configuration().is_voter(id));
 }
 
 // ---- the end ----

@@ -111,6 +111,8 @@ class Node : public Proposer, private HostLoop::Shell {
   }
   // That a node is there twice, this one or another; empty where none is.
   std::string twins() const { return transport_ ? transport_->twins() : std::string(); }
+  // See Transport::claimed_by.
+  std::string claimed_by() const { return transport_ ? transport_->claimed_by() : std::string(); }
   // Connections to the raft port that were not let in; nullptr in standalone mode.
   const RefusalCounts* refusals() const { return transport_ ? &transport_->refusals() : nullptr; }
 

@@ -81,7 +81,9 @@ base::Bytes encode(const Handshake& handshake) {
   writer.string(handshake.twin);
   writer.u64(handshake.first_record.hash);
   writer.i64(handshake.first_record.time_ms);
-  if (!handshake.note.empty()) writer.string(handshake.note);
+  const bool calls_voter = handshake.called_voter && handshake.protocol_max >= protocol_with_claims;
+  if (calls_voter || !handshake.note.empty()) writer.string(handshake.note);
+  if (calls_voter) writer.u64(handshake.called_voter.value());
   return out;
 }
 
@@ -114,6 +116,9 @@ std::optional<Handshake> decode_handshake(base::BytesView bytes) {
     base::ByteReader rest = reader;  // A missing or unusable note is no reason to refuse a node.
     const base::BytesView note = rest.string();
     if (rest.ok() && note.size() <= note_bytes_max && printable(note)) handshake.note = note;
+    const NodeId called{rest.u64()};
+    if (rest.ok() && handshake.protocol_max >= protocol_with_claims)
+      handshake.called_voter = called;
   }
   if (!reader.ok() || !handshake.node_id || handshake.address.size() > address_bytes_max ||
       handshake.twin.size() > address_bytes_max || !printable(handshake.address) ||
@@ -172,6 +177,11 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
                              "this node has none. Copy cluster.secret from another node to this "
                              "node");
   return check_programs(self, other);
+}
+
+bool is_claim(const Handshake& dialer, const Handshake& acceptor) {
+  return dialer.called_voter == acceptor.node_id && dialer.cluster_id == acceptor.cluster_id &&
+         acceptor.protocol_max >= protocol_with_claims && check_founding(dialer, acceptor);
 }
 
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard) {

@@ -3,8 +3,8 @@
 // u64 cluster_id, u64 cluster_epoch, u64 node_id, u64 incarnation, u32 command_version, string
 // address. From protocol_max 2 on: u8 proof, 32 bytes nonce; then, where the sender says it, u32
 // version of commands in force. From 3 on: u64 run, string twin; u64 hash and i64 time in ms of the
-// first record, 0 and 0 where there is none. Then, unless it is empty, string note. A later version
-// may append fields after a note, even an empty one: what follows is ignored.
+// first record, 0 and 0 where there is none. Then string note and, from 6 on, u64 called voter;
+// empty fields at the end are left out. A later version may append fields, which are ignored.
 #pragma once
 
 #include <array>
@@ -30,6 +30,7 @@ using Nonce = std::array<char, 32>;
 // Version 2 knows proofs, and later versions further messages (protocol_since()).
 inline constexpr std::uint16_t protocol_with_proof = 2;
 inline constexpr std::uint16_t protocol_with_runs = 3;
+inline constexpr std::uint16_t protocol_with_claims = 6;
 inline constexpr std::uint16_t protocol_latest = 6;
 
 // What a connection says first; the other side checks it and answers with its own.
@@ -58,6 +59,8 @@ struct Handshake {
   // Printable ASCII without spaces that the application wants its peers to know. Only the dialing
   // side sends it, so that a port scanner does not receive it.
   std::string note = {};
+  // The node that the sender has dialed, if that node is a voter of the sender's cluster.
+  NodeId called_voter = {};
 };
 
 // Room for the fields, the longest addresses and what later versions append.
@@ -75,6 +78,9 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other);
 // The same for what changes while a connection lasts: the version of commands in force, and whose
 // data a node has that had none.
 std::optional<PeerRefusal> check_again(const Handshake& self, const Handshake& other);
+// Returns true if the acceptor is a voter of the dialer's cluster, but has the data of another one.
+// check() refuses such a pair.
+bool is_claim(const Handshake& dialer, const Handshake& acceptor);
 // Which process counts as a node where two say that they are it: the one that its address leads to,
 // else the one that came first, for as long as it is heard. 0: whoever comes.
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard);

@@ -55,7 +55,10 @@ class Introduction {
   // Messages may follow.
   bool done() const { return state_ == State::done; }
   const std::optional<PeerRefusal>& refusal() const { return refusal_; }
-  // REQUIRES: done().
+  // True if the refusal is for a claim (is_claim), and the other side is authenticated as far as
+  // this side requires it.
+  bool has_claim() const { return has_claim_; }
+  // REQUIRES: done() or has_claim().
   const Handshake& other() const { return other_; }
   // What is missing where nothing comes any more: "no handshake came".
   std::string_view missing() const;
@@ -77,6 +80,7 @@ class Introduction {
   base::Bytes other_bytes_;
   Handshake other_;
   State state_ = State::handshake;
+  bool has_claim_ = false;
   std::optional<PeerRefusal> refusal_;
 };
 

@@ -234,6 +234,9 @@ asio::awaitable<std::optional<PeerRefusal>> Listener::introduce(Inbound& inbound
   std::string anybody;
   std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(anybody));
   if (!refusal) refusal = co_await connection.introduce(introduction, decoder);
+  if (introduction.has_claim())
+    claimed_by_ = fmt::format("node {} at {}", introduction.other().node_id.value(),
+                              inbound.address.to_string());
   if (inbound.crowded_out)
     co_return PeerRefusal{RefusalReason::crowded, "too many connections have not completed the "
                                                   "handshake, so the oldest one was closed"};

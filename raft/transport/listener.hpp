@@ -68,6 +68,8 @@ class Listener : public std::enable_shared_from_this<Listener> {
   const RefusalCounts& refusals() const { return refusals_.counts(); }
   // "node 2 is there twice: …", where somebody is refused for that now; else empty.
   std::string twins() const;
+  // See Transport::claimed_by.
+  const std::string& claimed_by() const { return claimed_by_; }
 
  private:
   using Acceptor = std::shared_ptr<asio::ip::tcp::acceptor>;
@@ -117,6 +119,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
   std::list<std::shared_ptr<Inbound>> strangers_;  // those not established; the oldest first
   std::map<NodeId, std::shared_ptr<Inbound>> established_;
   RefusalLog refusals_;
+  std::string claimed_by_;
   std::string twins_;  // the last that were refused, and when
   std::chrono::milliseconds twins_refused_{};
   bool closed_ = false;

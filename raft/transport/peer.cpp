@@ -173,6 +173,7 @@ asio::awaitable<std::optional<PeerRefusal>> Peer::introduce(Connection& connecti
   if (refusal) co_return refusal;
   Handshake own = *self_;
   own.nonce = new_nonce();
+  if (is_voter_) own.called_voter = id_;
   Introduction introduction(Introduction::Role::dialer, own, credentials_, id_);
   FrameDecoder decoder(handshake_bytes_max);
   refusal = co_await connection.introduce(introduction, decoder);

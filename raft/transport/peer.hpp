@@ -45,6 +45,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
 
   // A peer that may retire closes itself when nothing was sent for learned_idle_timeout.
   void may_retire(bool yes) { may_retire_ = yes; }
+  void call_as_voter(bool yes) { is_voter_ = yes; }
 
   // The process that the address leads to (ProcessInfo::run); 0: none that answers, or says so.
   std::uint64_t reached_run();
@@ -104,6 +105,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   std::string last_failure_;  // an equal one is not logged again
   std::string twin_;
   bool may_retire_ = false;
+  bool is_voter_ = false;
   bool closed_ = false;
 };
 

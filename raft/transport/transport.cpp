@@ -182,6 +182,11 @@ void Transport::set_peers(const std::map<NodeId, std::string>& address_of) {
   implementation_->set_peers(address_of);
 }
 
+void Transport::call_as_voter(NodeId peer, bool is_voter) {
+  const auto found = implementation_->known.find(peer);
+  if (found != implementation_->known.end()) found->second.peer->call_as_voter(is_voter);
+}
+
 void Transport::set_cluster(std::uint64_t epoch, std::uint32_t command_version_in_force) {
   implementation_->self->cluster_epoch = epoch;
   implementation_->self->command_version_in_force = command_version_in_force;
@@ -222,6 +227,8 @@ std::string Transport::twins() const {
     if (!entry.peer->twin().empty()) return entry.peer->twin();
   return implementation_->listener->twins();
 }
+
+const std::string& Transport::claimed_by() const { return implementation_->listener->claimed_by(); }
 
 const RefusalCounts& Transport::refusals() const {
   return implementation_->listener->refusals();

@@ -58,6 +58,8 @@ class Transport {
   // Dials those who are new, hangs up on those who are gone. Never contains the node itself.
   // Addresses are resolved anew at each dial. Reconnects with a growing, bounded, jittered delay.
   void set_peers(const std::map<NodeId, std::string>& address_of);
+  // Later handshakes tell the peer whether it is a voter. An unknown peer is ignored.
+  void call_as_voter(NodeId peer, bool is_voter);
 
   // Who leads; none: NodeId(). Where the leader's address leads nowhere, it is answered where it
   // has come from: a log that is behind has an old address of it, and gets no further without an
@@ -84,6 +86,9 @@ class Transport {
 
   // That a node is there twice, this one or another, and where; empty where none is.
   std::string twins() const;
+  // Names the latest node that has called this one as a voter of a cluster with other data, as in
+  // "node 2 at 10.0.0.2". It is empty if none has since the start.
+  const std::string& claimed_by() const;
 
   // Connections that were not let in, since the start.
   const RefusalCounts& refusals() const;

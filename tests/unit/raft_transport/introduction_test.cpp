@@ -225,3 +225,24 @@ TEST_CASE("equal refusals make one line in a window, and what is rare is not los
   for (std::size_t reason = 0; reason < refusal_reasons; ++reason)
     CHECK_FALSE(to_string(static_cast<RefusalReason>(reason)).empty());
 }
+
+TEST_CASE("only a node that would be let in can claim a voter that has other data") {
+  const std::vector<Credentials> kinds{{}, {secret, false}, {secret, true}, {other_secret, true}};
+  for (const Credentials& left : kinds)
+    for (const Credentials& right : kinds)
+      for (const unsigned called : {0U, 2U, 3U}) {
+        INFO(left.secret, left.required, " calls ", called, ": ", right.secret, right.required);
+        Handshake caller = handshake(1, left, 'd');
+        Handshake emptied = handshake(2, right, 'a');
+        caller.called_voter = NodeId{called};
+        caller.first_record = {1, 11, 0};
+        emptied.first_record = {1, 22, 0};
+        Introduction one(Side::dialer, caller, left, NodeId{2});
+        Introduction two(Side::acceptor, emptied, right, NodeId{});
+        talk(one, two);
+        CHECK_FALSE((one.done() || two.done()));
+        const bool needs_secret = right.required || (left.required && !right.secret.empty());
+        CHECK(two.has_claim() == (called == 2 && (!needs_secret || left.secret == right.secret)));
+        if (two.has_claim()) CHECK(refused(one, RefusalReason::other_cluster));
+      }
+}
