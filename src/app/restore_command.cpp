@@ -65,8 +65,7 @@ base::Result<std::optional<ClusterConfig>, CommandError> read_cluster(
     if (const auto endpoint = client::parse_endpoint(address); !endpoint)
       return base::fail(
           usage(fmt::format("{} '{}' {}: it must be host:port", flag, address, endpoint.error())));
-  config.initial_members = {{config.node_id, config.raft_addr}};
-  config.enable_single_node = true;
+  config.join = true;  // The log names the members. Without it, the node must wait for a leader.
   return std::optional(std::move(config));
 }
 

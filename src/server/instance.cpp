@@ -5,6 +5,7 @@
 #include <random>
 #include <utility>
 
+#include "api/core/problems.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/set_aside.hpp"
 #include "server/replica/whole_log.hpp"
@@ -173,9 +174,14 @@ void Instance::schedule_upkeep() {
   upkeep_timer_.async_wait([this](const std::error_code& ec) {
     if (ec || node_->stopping()) return;
     log_problems();
+    if (const std::string why = status_->lasting_outage(); !why.empty())
+      hub_->dismiss(api::problem(api::Problem::not_ready, why));
     give_back_free_memory();
     status_->resume_counting();
     schedule_upkeep();
+    if (status_->is_second_cluster() && replica_->latest_client_record() == 0U)
+      replica_->on_set_back("this node has bootstrapped an empty cluster, and now returns to the "
+                            "cluster of " + node_->claimed_by());
   });
 }
 

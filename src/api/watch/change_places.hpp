@@ -13,6 +13,7 @@ namespace api {
 struct Viewer {
   Caller caller = {};
   std::string client = {};  // The watch counts against this client's quota.
+  bool accepts_stale = false;  // The watch stays open on a node that is not ready.
 };
 
 // Returns the id of the network that the change affects, directly or through one of its addresses.

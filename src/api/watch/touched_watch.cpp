@@ -102,6 +102,9 @@ class TouchedWatches::Watcher : public http::BodySource {
       return end(last_event(denied(*denial)));
     if (waiting_) give({": still here\n\n", After::more});
   }
+  void dismiss(const std::string& text) {
+    if (!viewer_.accepts_stale) end(text);
+  }
   void end(std::string text) {
     if (waiting_)
       give({std::move(text), After::end});
@@ -173,6 +176,10 @@ void TouchedWatches::tick(std::uint32_t ms) {
 
 void TouchedWatches::keep_alive(const DenialOf& denial_of) {
   tell_all(watchers_->all, [&](Watcher& watcher) { watcher.keep_alive(denial_of); });
+}
+
+void TouchedWatches::dismiss(const std::string& event) {
+  tell_all(watchers_->all, [&](Watcher& watcher) { watcher.dismiss(event); });
 }
 
 void TouchedWatches::close() {

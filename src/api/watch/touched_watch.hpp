@@ -37,6 +37,8 @@ class TouchedWatches {
   // Sends a keep-alive comment on waiting streams, and ends the streams whose token is no longer
   // valid.
   void keep_alive(const DenialOf& denial_of);
+  // Ends the streams that do not accept stale data with this event.
+  void dismiss(const std::string& event);
   void close();
 
   // Starts a stream. Past changes are not stored, so if `since` is before `applied`, the first

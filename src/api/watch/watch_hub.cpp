@@ -88,6 +88,12 @@ class WatchHub::Watcher : public http::BodySource {
     }
     if (!piece.empty()) give({std::move(piece), After::more});
     else if (shared_->closed) end(bookmark() + last_event(problem_shutting_down()));
+    else if (!dismissal_.empty()) end(bookmark() + dismissal_);
+  }
+  void dismiss(const std::string& event) {
+    if (viewer_.accepts_stale) return;
+    dismissal_ = event;
+    wake();
   }
   void keep_alive(const DenialOf& denial_of) {
     denial_ = denial_of(viewer_.caller);
@@ -128,6 +134,7 @@ class WatchHub::Watcher : public http::BodySource {
   ipam::Revision told_;    // the last id that it was given
   std::size_t taken_ = 0;  // of the event after it
   std::optional<Denial> denial_;
+  std::string dismissal_;
   bool greeted_ = false;
   std::function<void(Piece)> waiting_;
 };
@@ -159,6 +166,12 @@ void WatchHub::restart(ipam::Revision revision, ipam::Revision last_event) {
 void WatchHub::keep_alive(const DenialOf& denial_of) {
   tell_all(shared_->watchers, [&](Watcher& watcher) { watcher.keep_alive(denial_of); });
   touched_.keep_alive(denial_of);
+}
+
+void WatchHub::dismiss(const http::Response& problem) {
+  const std::string event = last_event(problem);
+  tell_all(shared_->watchers, [&](Watcher& watcher) { watcher.dismiss(event); });
+  touched_.dismiss(event);
 }
 
 void WatchHub::close() {

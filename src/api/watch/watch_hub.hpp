@@ -49,6 +49,8 @@ class WatchHub {
   // Sends a comment to whoever waits, so that proxies and dead clients show. Whoever came with a
   // token that is not valid any more is told so, and its watch ends.
   void keep_alive(const DenialOf& denial_of);
+  // Ends the watches that do not accept stale data, with `problem` as their last event.
+  void dismiss(const http::Response& problem);
   // Ends all watches behind their last events, and refuses new ones.
   void close();
 

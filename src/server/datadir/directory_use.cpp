@@ -18,6 +18,22 @@ namespace {
 // creates this file if its cluster.json is stored outside the data directory.
 constexpr std::string_view cluster_marker_name = "cluster-node";
 
+// This file holds the incarnation with which a sole initial member first ran in the directory.
+constexpr std::string_view bootstrap_marker_name = "bootstrapped";
+
+// Returns false if the directory has had another raft.db before the one of this incarnation.
+bool note_first_incarnation(sqlite::FileSystem& files, const std::filesystem::path& directory,
+                            std::uint64_t incarnation) {
+  const std::string own = fmt::format("{:016x}\n", incarnation);
+  const auto file = files.open(directory / bootstrap_marker_name, sqlite::FileMode::create);
+  if (const std::string first = file->read_at(0, own.size()); first.ends_with('\n'))
+    return first == own;
+  file->write_at(0, own);
+  file->sync();
+  files.sync_directory(directory);
+  return true;
+}
+
 std::string refuse_standalone(sqlite::FileSystem& files, const std::filesystem::path& directory) {
   const std::filesystem::path config = directory / cluster_config_name;
   return fmt::format(
@@ -68,6 +84,12 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
       files.open(directory / cluster_marker_name, sqlite::FileMode::create);
       files.sync_directory(directory);
     }
+    // Several initial members need each other's votes, but nobody would stop a single one.
+    const bool founds_alone = spec.cluster_mode && spec.initial_members.size() == 1 &&
+                              spec.initial_members.contains(spec.node_id);
+    if (founds_alone && !note_first_incarnation(files, directory, opened->identity.incarnation) &&
+        !opened->configuration_stored)
+      opened->durable.applied.configuration = {};
     return opened;
   } catch (const std::system_error& error) {
     return base::fail(std::string(error.what()));

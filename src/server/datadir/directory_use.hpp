@@ -21,6 +21,7 @@ bool is_cluster_directory(sqlite::FileSystem& files, const std::filesystem::path
 // Opens the node's files with open_node_files(). Fails if `ipam cluster recover` was interrupted in
 // the directory, or if a standalone server tries to use the directory of a cluster node. As an
 // exception, an existing standalone database opens even if its directory has a cluster.json.
+// A sole initial member whose databases were removed starts without members, like a joining node.
 base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, const NodeSpec& spec,
                                                   std::uint64_t incarnation, state::Post post,
                                                   state::OnFailure on_failure);

@@ -8,6 +8,8 @@
 #include "base/assert.hpp"
 #include "base/coverage.hpp"
 #include "base/mutant.hpp"
+#include "ipam/index/access/grant_table.hpp"
+#include "ipam/index/catalog.hpp"
 #include "ipam/model/outcome_codec.hpp"
 #include "server/replica/pool_watch.hpp"
 #include "server/replica/storage_advice.hpp"
@@ -28,6 +30,21 @@ raft::Configuration founders(const raft::Configuration& after_first_change) {
 ipam::CommandVersion version_in_force(const raft::Configuration& members) {
   return static_cast<ipam::CommandVersion>(
       std::max<std::uint32_t>(ipam::command_version_first, members.command_version()));
+}
+
+// Keeps the counters, which Raft reads, and the tokens and grants with the objects that they name.
+ipam::StateMachine without_address_plan(const ipam::StateMachine& state) {
+  ipam::StateMachine kept;
+  kept.load_counters(state.counters());
+  state.for_each_vrf([&kept](const ipam::Vrf& vrf) { kept.load_vrf(vrf); });
+  state.for_each_token([&kept](const ipam::Token& token) { kept.load_token(token); });
+  for (const auto& [id, grant] : state.grants().all()) {
+    for (const ipam::LabelId label : {grant.site, grant.tenant})
+      if (label && !kept.catalog().labels().find(label))
+        kept.load_label(state.catalog().labels().find(label).value());
+    kept.load_grant(grant);
+  }
+  return kept;
 }
 
 // Asks for whatever has ended, in all networks: where that is nothing, it is learned.
@@ -572,11 +589,9 @@ void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
     done(true);
     on_applied_batch();
   };
-  // The old state goes first, or the node would need memory for both. Raft reads the counters.
+  // The old state goes first, or the node would need memory for both.
   if (incoming_.total_bytes > snapshot_beside_state_bytes_max) {
-    ipam::StateMachine empty;
-    empty.load_counters(state_machine_.counters());
-    state_machine_ = std::move(empty);
+    state_machine_ = without_address_plan(state_machine_);
     is_replacing_state_ = true;
   }
   store_->install_received(expected, std::move(finished));

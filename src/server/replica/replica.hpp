@@ -105,7 +105,7 @@ class Replica : public raft::Host {
   // Called as often: enforces the time limits of state.db, and lets a leader cut the audit log.
   void advance(std::chrono::milliseconds elapsed);
   StoreWaits& store_waits() { return store_waits_; }
-  // The state machine is empty until a snapshot has been installed, so nothing may be read from it.
+  // Until a snapshot has been installed, only tokens and grants may be read from the state machine.
   bool is_replacing_state() const { return is_replacing_state_; }
   bool has_due_leases() const;
   ipam::ExpiryClock expiry_clock() const { return {node_->time_ms(), boot_guard()}; }

@@ -9,16 +9,9 @@ std::string path_of(const NodeSpec& spec, std::string_view name) {
   return (spec.data_dir / name).string();
 }
 
-std::string refill_advice(const NodeSpec& spec) {
-  // If this node is the only initial member, it would bootstrap a new cluster when it starts
-  // without its data.
-  if (spec.initial_members.size() == 1 && spec.initial_members.contains(spec.node_id))
-    return fmt::format("If the other nodes are running and form a majority, run `ipam cluster "
-                       "remove-node {}` and add a new node with an empty data directory.",
-                       spec.node_id);
-  return "If the other nodes are running and form a majority, stop this node, move its raft.* and "
-         "state.db* files away and start it again. This node then gets all data from the leader.";
-}
+constexpr std::string_view refill_advice =
+    "If the other nodes are running and form a majority, stop this node, move its raft.* and "
+    "state.db* files away and start it again. This node then gets all data from the leader.";
 
 std::string rescue_command(const NodeSpec& spec) {
   return fmt::format("`ipam restore {} --data-dir NEW_DIRECTORY`", path_of(spec, "state.db"));
@@ -29,7 +22,7 @@ std::string rescue_command(const NodeSpec& spec) {
 std::string advice_for_lost_log(const NodeSpec& spec) {
   if (spec.cluster_mode)
     return fmt::format("{} If no other node has the data, recover the data of this node into a new "
-                       "directory with {}.", refill_advice(spec),
+                       "directory with {}.", refill_advice,
                        rescue_command(spec));
   return fmt::format("Run {} to recover the remaining data into a new directory. Then start the "
                      "server on that new directory. The recovered data may lack the latest writes, "
@@ -51,7 +44,7 @@ std::string advice_for_lost_state(const NodeSpec& spec, const Remains& remains) 
     return "Restore a backup into a new directory with `ipam restore BACKUP_FILE --data-dir "
            "NEW_DIRECTORY`, and start the server on that new directory.";
   return fmt::format("{} If no other node has the data, restore a backup into a new directory with "
-                     "`ipam restore BACKUP_FILE --data-dir NEW_DIRECTORY`.", refill_advice(spec));
+                     "`ipam restore BACKUP_FILE --data-dir NEW_DIRECTORY`.", refill_advice);
 }
 
 std::string with_advice(const NodeSpec& spec, std::string error, const Remains& remains) {
@@ -94,7 +87,7 @@ std::string explain_state_damage(const NodeSpec& spec, std::string_view what) {
                          ? " This node avoids being the leader if another node can lead."
                          : "",
                      spec.cluster_mode
-                         ? refill_advice(spec)
+                         ? refill_advice
                          : "Save the current data with `ipam export`. Then restore an intact "
                            "backup into a new directory with `ipam restore BACKUP_FILE --data-dir "
                            "NEW_DIRECTORY`.");
@@ -104,7 +97,7 @@ std::string explain_log_damage(const NodeSpec& spec, std::string_view what) {
   return fmt::format("{} is damaged ({}), so the next start would fail. Check the disk. {}",
                      path_of(spec, "raft.db"), what,
                      spec.cluster_mode
-                         ? refill_advice(spec)
+                         ? refill_advice
                          : fmt::format("Stop the server and recover its data into a new directory "
                                        "with {}. Then start the server on that new directory.",
                                        rescue_command(spec)));

@@ -180,7 +180,7 @@ void Executor::perform_when_applied(api::Action&& action, Reply&& reply) {
 // behind a barrier, before anything is done.
 void Executor::perform_for(api::Action&& action, Reply&& reply) {
   api::Body& body = action.body;
-  // The caller's rights were looked up in a state that is empty for now.
+  // This node could not report the outcome before the installation has ended.
   if (replica_.is_replacing_state() && std::holds_alternative<api::Write>(body))
     return reply(api::problem_installing_snapshot());
   if ((!action.token && !action.grantee) || !is_of_cluster(body))
@@ -211,8 +211,7 @@ void Executor::stop() {
 }
 
 std::optional<api::Denial> Executor::denial_of(ipam::TokenId id) const {
-  // Without a state, no request gets any data, and a token cannot be looked up.
-  if (!id || replica_.is_replacing_state()) return std::nullopt;
+  if (!id) return std::nullopt;
   const ipam::Token* const token = replica_.state_machine().token(id);
   if (token == nullptr) return api::Denial::revoked_token;
   if (replica_.expiry_clock().has_expired(*token)) return api::Denial::expired_token;
@@ -222,7 +221,7 @@ std::optional<api::Denial> Executor::denial_of(ipam::TokenId id) const {
 std::optional<api::Denial> Executor::denial_of(ipam::TokenId token, const api::Caller* grantee,
                                                const api::Route* route) const {
   if (const auto denial = denial_of(token)) return denial;
-  if (grantee == nullptr || replica_.is_replacing_state()) return std::nullopt;
+  if (grantee == nullptr) return std::nullopt;
   // The state machine decides about the roles of those who write to the address plan.
   ipam::Role needed = route->access.role.value_or(ipam::Role::viewer);
   if (ipam::includes(ipam::Role::editor, needed)) needed = ipam::Role::viewer;
@@ -233,8 +232,7 @@ std::optional<api::Denial> Executor::denial_of(ipam::TokenId token, const api::C
 
 std::optional<api::Denial> Executor::denial_of_watch(const api::Caller& caller) const {
   if (const auto denial = denial_of(caller.token)) return denial;
-  if (replica_.is_replacing_state() ||
-      !api::has_changed_grants(caller, ipam::Role::viewer, replica_.state_machine(), true))
+  if (!api::has_changed_grants(caller, ipam::Role::viewer, replica_.state_machine(), true))
     return std::nullopt;
   return api::Denial::changed_grants;
 }
@@ -281,6 +279,8 @@ void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then t
   };
   if (consistency == api::Consistency::stale) return with_state(std::move(reply));
   if (is_over()) return reply(api::problem_shutting_down());
+  if (status_.is_second_cluster())
+    return reply(api::problem(api::Problem::not_ready, status_.two_histories()));
   auto read = [this, reply = std::move(reply), then = std::move(with_state)](bool ok) mutable {
     if (is_over()) return reply(api::problem_shutting_down());
     if (ok) return in_turn(http::Lane::reads, std::move(reply), std::move(then));
@@ -539,7 +539,10 @@ void Executor::perform(api::Watch&& watch, Reply&& reply) {
     const ipam::Revision applied(replica_.applied().value());
     if (consistency != api::Consistency::stale && watch.since > applied)
       return answered(api::problem_revision_lost(*watch.since, applied));
-    const api::Viewer viewer{watch.caller, std::string(answered.client().name())};
+    const api::Viewer viewer{watch.caller, std::string(answered.client().name()),
+                             watch.consistency == api::Consistency::stale};
+    if (const std::string why = status_.lasting_outage(); !why.empty() && !viewer.accepts_stale)
+      return answered(api::problem(api::Problem::not_ready, why));
     answered(watch.touched_interval_ms > 0
                  ? hub_.watch_touched(watch.since, applied, watch.touched_interval_ms, viewer)
                  : hub_.watch(watch.since, applied, viewer));

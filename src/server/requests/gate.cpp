@@ -39,6 +39,10 @@ bool may_lack_new_grant(const http::Request& request, const api::Identity& ident
   return !reads && !caller->has_role(ipam::Role::allocator);
 }
 
+http::Response problem_of_barrier(const raft::Node& node) {
+  return node.stopping() ? api::problem_shutting_down() : api::problem_read_timeout();
+}
+
 }  // namespace
 
 Gate::Gate(asio::io_context& io, const GateOptions& options, Replica& replica, raft::Node& node,
@@ -105,8 +109,8 @@ void Gate::perform(const Visit& visit, Executor::Done done) {
   // The token may have expired or been revoked while the request waited for its body or its turn.
   const api::Identity identity = identify(visit);
   if (may_lack_new_grant(visit.request, identity))
-    return node_.read([this, &visit, done = std::move(done)](bool) mutable {
-      perform_as(visit, identify(visit), std::move(done));
+    return node_.read([this, &visit, done = std::move(done)](bool is_up_to_date) mutable {
+      perform_as(visit, identify(visit), std::move(done), is_up_to_date);
     });
   // The session may be as new as a token, but a wrong cookie never counts as a failed attempt.
   const bool has_unknown_token = identity == api::Identity(api::Denial::unknown_token);
@@ -118,9 +122,7 @@ void Gate::perform(const Visit& visit, Executor::Done done) {
   // their way to a node that does not know it yet. Trying many at once gains nothing against 256
   // bits, and they share the barrier.
   node_.read([this, &visit, done = std::move(done)](bool is_up_to_date) mutable {
-    if (!is_up_to_date)
-      return respond(node_.stopping() ? api::problem_shutting_down() : api::problem_read_timeout(),
-                     std::move(done));
+    if (!is_up_to_date) return respond(problem_of_barrier(node_), std::move(done));
     const api::Identity latest = identify(visit);
     if (latest == api::Identity(api::Denial::unknown_token))
       attempts_.note(visit.authentication.source(), steady_ms());
@@ -128,7 +130,8 @@ void Gate::perform(const Visit& visit, Executor::Done done) {
   });
 }
 
-void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done) {
+void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done,
+                      bool are_grants_current) {
   const http::Request& request = visit.request;
   if (is_too_fast(visit, identity))
     return perform_as(visit, api::Denial::too_many_requests, std::move(done));
@@ -143,6 +146,9 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
   } catch (const std::exception& error) {  // no session is below a turn to catch it
     action.body = api::Answer{api::problem_for_status(500, error.what())};
   }
+  auto* const answer = std::get_if<api::Answer>(&action.body);
+  if (!are_grants_current && answer != nullptr && answer->response.status == 403)
+    answer->response = problem_of_barrier(node_);
   if (sign_ins_ && std::holds_alternative<api::AskProvider>(action.body))
     return sign_ins_->perform(std::move(action), request, visit.authentication.source(),
                               steady_ms(), std::move(done));

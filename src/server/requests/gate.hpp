@@ -55,7 +55,9 @@ class Gate {
 
   void line_up(const Visit& visit, Executor::Done done);
   void perform(const Visit& visit, Executor::Done done);
-  void perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done);
+  // If the grants may be outdated, the response is 503 instead of 403.
+  void perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done,
+                  bool are_grants_current = true);
   void respond(http::Response response, Executor::Done done);
   bool is_too_fast(const Visit& visit, const api::Identity& identity);
   api::Identity identify(const Visit& visit) const;

@@ -100,6 +100,10 @@ Problem why_unresponsive(const Symptoms& now) {
     return {Condition::snapshot_in_progress,
             fmt::format("this node is catching up: it has received {} of {} bytes of a snapshot",
                         now.snapshot.received_bytes, now.snapshot.total_bytes)};
+  if (!now.knows_members)
+    return {Condition::catching_up,
+            fmt::format("this node is catching up: it is waiting for the log or a snapshot from "
+                        "node {}", now.leader_id)};
   if (now.has_backlog) return {Condition::state_backlog, backlog_text(now)};
   if (now.awaited_index > now.applied_index)
     return {Condition::catching_up,
@@ -122,7 +126,7 @@ std::optional<Problem> why_not_ready(const Symptoms& now) {
     return Problem{Condition::snapshot_not_stored, now.storage.receive_failure};
   if (!is_responsive(now) && !now.storage.missing_log.empty())
     return Problem{Condition::raft_log_incomplete, now.storage.missing_log};
-  if (!now.knows_members && now.snapshot.received_bytes == 0)
+  if (!now.knows_members && now.leader_id == 0 && now.snapshot.received_bytes == 0)
     return Problem{Condition::not_a_member, "this node is not a member yet"};
   if (now.leader_id == 0) return why_leaderless(now);
   if (now.is_commit_stalled)
@@ -130,6 +134,9 @@ std::optional<Problem> why_not_ready(const Symptoms& now) {
         Condition::commit_stalled,
         fmt::format("node {} is the leader but cannot commit, so writes time out", now.leader_id)};
   if (!is_responsive(now) || !now.knows_members) return why_unresponsive(now);
+  // Operators take 200 as permission to stop the next node.
+  if (now.awaits_vote)
+    return Problem{Condition::catching_up, "this node is catching up: it does not vote yet"};
   return std::nullopt;
 }
 

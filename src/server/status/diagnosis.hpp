@@ -48,6 +48,7 @@ struct Symptoms {
 
   Surroundings surroundings;
   bool knows_members = true;
+  bool awaits_vote = false;  // The node is new or was emptied, and has not been promoted yet.
   std::uint64_t leader_id = 0;  // 0 if no leader is known.
   bool is_leader = false;
   bool is_commit_stalled = false;

@@ -28,6 +28,8 @@ class ProblemWatch {
   std::vector<Line> look(Time now, const std::vector<Problem>& problems);
   // Returns `problems` after removing the delayed warnings that have not persisted long enough yet.
   std::vector<Problem> confirmed(std::vector<Problem> problems) const;
+  // Returns true if the node had not been ready for five seconds at the latest look().
+  bool has_lasting_outage() const { return unready_ && unready_->is_confirmed; }
 
  private:
   struct Seen {

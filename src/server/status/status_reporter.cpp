@@ -48,6 +48,14 @@ bool is_being_promoted(const raft::RaftCore& core, raft::NodeId id) {
   return committed.joint ? !member->second.outgoing : !member->second.voter;
 }
 
+// Returns true if this node is a member whose vote does not count yet.
+bool awaits_vote(const raft::RaftCore& core) {
+  const raft::Configuration& committed = core.configuration_at(core.commit());
+  const auto self = committed.members.find(core.id());
+  return self != committed.members.end() &&
+         (!raft::is_of(self->second, core.process()) || is_being_promoted(core, core.id()));
+}
+
 }  // namespace
 
 void StatusReporter::start() {
@@ -83,7 +91,23 @@ http::Response StatusReporter::perform(const api::UseServices& use) {
   return use.perform(services_, replica_.state_machine(), ServiceKeeper::now());
 }
 
+// The epoch shows whether the operator has chosen this data with a restore or a recovery.
+bool StatusReporter::is_second_cluster() const {
+  const raft::Configuration& members = node_.core().configuration();
+  return members.members.size() == 1 && members.epoch == raft::Configuration().epoch &&
+         !node_.claimed_by().empty();
+}
+
+std::string StatusReporter::lasting_outage() const {
+  return spec_.cluster_mode && watch_.has_lasting_outage() ? read().not_ready_reason : "";
+}
+
 std::string StatusReporter::two_histories() const {
+  if (is_second_cluster())
+    return fmt::format("this node has bootstrapped a second cluster, although it is a voter in the "
+                       "cluster of {}. It accepts no writes. Save its data with `ipam backup "
+                       "--stale`, and then repair the node (see docs/run/recovery.md)",
+                       node_.claimed_by());
   if (node_.core().leader() && !node_.is_set_back()) return {};
   const std::vector<raft::Fork> forks = node_.forks();
   std::string text;
@@ -147,6 +171,7 @@ Symptoms StatusReporter::symptoms() const {
   now.duplicates = node_.twins();
   now.surroundings = surroundings();
   now.knows_members = !core.configuration().members.empty();
+  now.awaits_vote = spec_.cluster_mode && awaits_vote(core);
   now.leader_id = core.leader().value();
   now.is_leader = core.is_leader();
   now.is_commit_stalled = node_.is_commit_stalled();

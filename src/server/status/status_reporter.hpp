@@ -51,6 +51,11 @@ class StatusReporter {
   // Returns an empty string if the logs have not diverged, or if this node is among the nodes that
   // keep running.
   std::string two_histories() const;
+  // Returns true if this node has bootstrapped a cluster alone, although it is a voter of another.
+  bool is_second_cluster() const;
+  // Returns why this cluster node is not ready, if that has lasted for longer than an election
+  // takes. Otherwise, it returns an empty string.
+  std::string lasting_outage() const;
   // Checks the node's problems and returns the lines to log. Call this once a second, and after any
   // change that should be logged immediately.
   std::vector<ProblemWatch::Line> look_at_problems();

@@ -57,7 +57,7 @@ TEST_CASE("every condition of the table has a cause that produces it") {
         s.storage = {"x", "x", "x", "", "x"};
       },
       [](Symptoms& s) { s.storage.receive_failure = "x"; },
-      [](Symptoms& s) { s.knows_members = false, s.is_disk_low = true; },
+      [](Symptoms& s) { s.knows_members = false, s.leader_id = 0, s.is_disk_low = true; },
       [](Symptoms& s) { s.leader_id = 0, s.ignored_settings = {"x"}; },
       [](Symptoms& s) { s.leader_id = 0, s.duplicates = "x"; },
       [](Symptoms& s) {
@@ -103,6 +103,17 @@ TEST_CASE("a node that is behind names the real cause") {
   CHECK(conditions_of(now) == "snapshot_in_progress");
   now.log_stall = 3s;
   CHECK(conditions_of(now) == "raft_log_stalled");
+}
+
+TEST_CASE("a node that was added is catching up from its first contact until it votes") {
+  Symptoms now = unresponsive_follower();
+  now.knows_members = false;
+  now.awaited_index = 0;
+  CHECK(conditions_of(now) == "catching_up");
+  CHECK(server::diagnose(now).at(0).message().ends_with("a snapshot from node 2"));
+  now = sound_follower();
+  now.awaits_vote = true;
+  CHECK(conditions_of(now) == "catching_up");
 }
 
 TEST_CASE("slow disks leave a node in service for as long as it responds") {
