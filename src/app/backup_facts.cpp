@@ -28,4 +28,9 @@ base::Result<cli::BackupFacts, std::string> check_backup(const std::string& file
   return facts_of(*checked);
 }
 
+std::string cluster_of_backup(const std::string& file) {
+  sqlite::PosixFileSystem files;
+  return state::cluster_of_backup(files, file);
+}
+
 }  // namespace server

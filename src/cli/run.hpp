@@ -104,6 +104,8 @@ struct Hooks {
   std::vector<CommandSpec> foreign_specs = {};
   // Reads and checks all of a backup. The error names the file.
   std::function<base::Result<BackupFacts, std::string>(const std::string& file)> check_backup;
+  // Identifies the cluster of a backup. The result is empty if the file holds no readable data.
+  std::function<std::string(const std::string& file)> cluster_of_backup = {};
   // The error names the file.
   std::function<base::Result<ClusterEndpoint, std::string>(const std::string& file)>
       read_cluster_config;

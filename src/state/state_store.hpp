@@ -136,11 +136,11 @@ class StateStore {
     std::uint64_t bytes = 0;
   };
   struct BackupFailure {
-    enum class Reason : std::uint8_t { too_many, no_room, failed };
+    enum class Reason : std::uint8_t { too_many, no_room, damaged, failed };
     Reason reason = Reason::failed;
     std::string text;
   };
-  // A copy like a snapshot, as of an index that is not before what was appended before the call, in
+  // A verified copy like a snapshot, which includes all that was appended before the call, in
   // a file that the caller deletes with delete_backup(). At most backups_max exist or are being
   // made. Installing a received snapshot fails those that are being made.
   void make_backup(std::function<void(base::Result<Backup, BackupFailure>)> done);

@@ -30,6 +30,8 @@ void Worker::advance(Moment now) {
   });
   if (!copies_.empty()) continue_copy();
   if (unchecked_ && unchecked_->check->can_finish()) finish_snapshot_check();
+  for (BackupSlot& slot : backups_)
+    if (slot.check && slot.check->can_finish()) finish_backup_check(slot);
   or_poison([&] {
     if (verifying_) continue_verification();
     if (!verifying_ && !next_verifiers_.empty()) begin_verification();
@@ -42,6 +44,8 @@ std::optional<Moment> Worker::next_due() const {
   std::optional<Moment> due;
   const auto add = [&due](Moment moment) { due = std::min(due.value_or(moment), moment); };
   if (unchecked_ || verifying_) add(now_ + copy_check_poll_interval);
+  for (const BackupSlot& slot : backups_)
+    if (slot.check) add(now_ + copy_check_poll_interval);
   if (!database_ || !poison_.empty()) return due;
   if (database_->in_transaction()) add(commit_deadline_);
   if (has_upkeep()) add(forget_due_);

@@ -43,7 +43,7 @@ inline constexpr std::string_view verification_file = "verified.db";
 inline constexpr std::chrono::seconds file_check_interval{1};
 // One step of the background verification is short, because appends and queries wait for it.
 inline constexpr std::size_t scan_rows_per_step = 500;
-// How often the worker looks whether the verification of a snapshot has finished.
+// How often the worker looks whether the verification of a copy has finished.
 inline constexpr std::chrono::milliseconds copy_check_poll_interval{10};
 
 // backup-1.db and so on, which a crash may leave.
@@ -196,8 +196,14 @@ class Worker {
   std::unique_ptr<sqlite::File> snapshot_;
   struct BackupSlot {
     std::uint64_t number = 0;  // 0: it is free
-    std::unique_ptr<sqlite::File> file;  // once it is made
+    std::unique_ptr<sqlite::File> file;  // once it is verified
+    std::unique_ptr<CopyCheck> check;    // The fields below are valid while this is set.
+    StateStore::Backup made;
+    BackupDone done;
   };
+  std::filesystem::path path_of(const BackupSlot& slot) const;
+  void finish_backup_check(BackupSlot& slot);
+  void fail_unchecked_backup(BackupSlot& slot, StateStore::BackupFailure failure);
   BackupSlot* slot_of(std::uint64_t number);
   void free_slot(BackupSlot& slot);
   std::array<BackupSlot, backups_max> backups_;

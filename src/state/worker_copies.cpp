@@ -13,6 +13,8 @@ namespace {
 using Failure = StateStore::BackupFailure;
 using Reason = Failure::Reason;
 
+Failure damaged_source() { return {Reason::damaged, "state.db is damaged on this node"}; }
+
 }  // namespace
 
 std::filesystem::path backup_path(const std::filesystem::path& directory, std::size_t slot) {
@@ -58,10 +60,7 @@ void Worker::finish_copy() {
   const std::uint64_t bytes = copy_->finish();
   const std::filesystem::path path = copies_.front().path;
   const bool is_snapshot = copies_.front().number == 0;
-  const bool is_checked = is_snapshot || copies_.front().number == verification_copy;
-  auto check =
-      is_checked ? std::make_unique<CopyCheck>(files_, path, execution_, migrations_) : nullptr;
-  auto file = is_checked ? nullptr : files_.open(path, sqlite::FileMode::read);
+  auto check = std::make_unique<CopyCheck>(files_, path, execution_, migrations_);
   copy_.reset();
   const CopyRequest request = std::move(copies_.front());
   copies_.pop_front();
@@ -74,11 +73,10 @@ void Worker::finish_copy() {
                                    std::move(check)};
     return;
   }
-  slot_of(request.number)->file = std::move(file);
-  deliver(request.backup_done,
-          base::Result<StateStore::Backup, Failure>(
-              StateStore::Backup{request.number, database_->position(),
-                                 database_->counters().digest, bytes}));
+  BackupSlot& slot = *slot_of(request.number);
+  slot.check = std::move(check);
+  slot.made = {request.number, database_->position(), database_->counters().digest, bytes};
+  slot.done = request.backup_done;
 }
 
 void Worker::fail_copy(std::size_t at, Failure failure) {
@@ -99,6 +97,8 @@ void Worker::fail_copy(std::size_t at, Failure failure) {
 
 void Worker::fail_copies(const std::string& reason) {
   while (!copies_.empty()) fail_copy(0, {Reason::failed, reason});
+  for (BackupSlot& slot : backups_)
+    if (slot.check) fail_unchecked_backup(slot, {Reason::failed, reason});
 }
 
 // ---- the snapshot ----
@@ -165,6 +165,9 @@ void Worker::delete_snapshot() {
 // ---- backups ----
 
 void Worker::start_backup(BackupDone done) {
+  if (is_damaged_)
+    return deliver(std::move(done),
+                   base::Result<StateStore::Backup, Failure>(base::fail(damaged_source())));
   BackupSlot* const slot = slot_of(0);
   if (slot == nullptr)
     return deliver(std::move(done),
@@ -173,8 +176,32 @@ void Worker::start_backup(BackupDone done) {
                        fmt::format("the limit of {} backups at a time is reached", backups_max)})));
   commit();  // what fails here poisons: the slot stays free
   slot->number = next_backup_++;
-  const auto index = static_cast<std::size_t>(slot - backups_.data());
-  start_copy({slot->number, backup_path(directory_, index), nullptr, std::move(done)});
+  start_copy({slot->number, path_of(*slot), nullptr, std::move(done)});
+}
+
+void Worker::finish_backup_check(BackupSlot& slot) {
+  try {
+    if (const std::string damage = slot.check->finish().problem; !damage.empty()) {
+      set_damage(damage);
+      return fail_unchecked_backup(slot, damaged_source());
+    }
+    slot.check.reset();
+    slot.file = files_.open(path_of(slot), sqlite::FileMode::read);
+  } catch (const std::exception& error) {
+    return fail_unchecked_backup(slot, {Reason::failed, error.what()});
+  }
+  deliver(std::exchange(slot.done, nullptr), base::Result<StateStore::Backup, Failure>(slot.made));
+}
+
+void Worker::fail_unchecked_backup(BackupSlot& slot, Failure failure) {
+  slot.check.reset();
+  free_slot(slot);
+  deliver(std::exchange(slot.done, nullptr),
+          base::Result<StateStore::Backup, Failure>(base::fail(std::move(failure))));
+}
+
+std::filesystem::path Worker::path_of(const BackupSlot& slot) const {
+  return backup_path(directory_, static_cast<std::size_t>(&slot - backups_.data()));
 }
 
 base::Result<base::Bytes, std::string> Worker::read_backup(std::uint64_t number,
@@ -206,9 +233,7 @@ void Worker::free_slot(BackupSlot& slot) {
   slot.file.reset();
   if (!is_used) return;
   try {
-    sqlite::remove_database(files_,
-                            backup_path(directory_,
-                                        static_cast<std::size_t>(&slot - backups_.data())));
+    sqlite::remove_database(files_, path_of(slot));
   } catch (const std::system_error&) {
     // The next start removes it.
   }

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <filesystem>
+#include <optional>
+#include <set>
 #include <sys/stat.h>
 
 #include "cli/commands.hpp"
@@ -124,7 +126,7 @@ CommandResult check_received(Context& context, const DraftFile& draft,
 }
 
 // Downloads the backup into `draft` and checks it.
-CommandResult receive_backup(Context& context, DraftFile& draft, BackupFacts& facts) {
+CommandResult receive_from_one_node(Context& context, DraftFile& draft, BackupFacts& facts) {
   if (!draft.error().empty()) return base::fail(failed(draft.error()));
   base::Result<http::Response, CommandError> head = http::Response();
   {
@@ -141,6 +143,23 @@ CommandResult receive_backup(Context& context, DraftFile& draft, BackupFacts& fa
   return check_received(context, draft, *head, facts);
 }
 
+// Creates the draft of `file`. If a node sends an unusable backup, the other nodes are tried.
+CommandResult receive_backup(Context& context, const std::string& file,
+                             std::optional<DraftFile>& draft, BackupFacts& facts) {
+  client::Connection& connection = context.client.connection();
+  std::set<std::string> tried{connection.node_in_use()};
+  while (true) {
+    DraftFile& attempt = draft.emplace(file);
+    auto received = receive_from_one_node(context, attempt, facts);
+    std::error_code ec;
+    // If nothing has arrived, the connection has already tried every node.
+    if (received || !attempt.error().empty() || std::filesystem::is_empty(attempt.draft(), ec) ||
+        !connection.leave_streaming_node() || !tried.insert(connection.node_in_use()).second)
+      return received;
+    context.client.warn("another node was used after this failure: " + received.error().message);
+  }
+}
+
 CommandResult back_up_to_file(Context& context, const std::string& file) {
   const std::filesystem::path folder = std::filesystem::absolute(file).parent_path();
   std::error_code unknown;
@@ -148,10 +167,10 @@ CommandResult back_up_to_file(Context& context, const std::string& file) {
     return base::fail(failed(fmt::format("{} is the data directory of a node, and the node deletes "
                                          "unknown files there; choose a file elsewhere",
                                          folder.string())));
-  DraftFile draft(file);
+  std::optional<DraftFile> draft;
   BackupFacts facts;
-  if (auto received = receive_backup(context, draft, facts); !received) return received;
-  if (!draft.finish(context.arguments.has("force"))) return base::fail(failed(draft.error()));
+  if (auto received = receive_backup(context, file, draft, facts); !received) return received;
+  if (!draft->finish(context.arguments.has("force"))) return base::fail(failed(draft->error()));
   print_facts(file, facts, context.format, context.io);
   return base::Ok{};
 }
@@ -166,9 +185,10 @@ CommandResult back_up_to_stream(Context& context, const std::string& name) {
     // The file is deleted while it is open, so that killing a blocked command leaves no copy.
     const auto scratch = ScratchDirectory::make();
     if (!scratch) return base::fail(failed(scratch.error()));
-    DraftFile draft((*scratch)->file());
-    if (auto received = receive_backup(context, draft, facts); !received) return received;
-    checked.open(draft.draft(), std::ios::binary);
+    std::optional<DraftFile> draft;
+    if (auto received = receive_backup(context, (*scratch)->file(), draft, facts); !received)
+      return received;
+    checked.open(draft->draft(), std::ios::binary);
   }
   if (const auto copied = (*output)->copy_from(checked); !copied)
     return base::fail(failed(copied.error()));
@@ -183,8 +203,18 @@ CommandResult back_up_to_series(Context& context, const std::string& directory) 
   if (!series) return base::fail(failed(series.error()));
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
-  if (auto saved = back_up_to_file(context, (*series)->next_file(now.count())); !saved)
-    return saved;
+  const std::string file = (*series)->next_file(now.count());
+  if (auto saved = back_up_to_file(context, file); !saved) return saved;
+  const std::string own = context.hooks.cluster_of_backup(file);
+  const std::size_t foreign = (*series)->exclude([&](const std::string& earlier) {
+    const std::string cluster = context.hooks.cluster_of_backup(earlier);
+    return !cluster.empty() && cluster != own;
+  });
+  if (foreign > 0)
+    context.client.warn(fmt::format(
+        "{} also holds backups of another cluster ({} in all), which were not deleted. Check that "
+        "the server has the right data, and then move those files away",
+        directory, foreign));
   const auto kept = (*series)->keep_earlier(*backups_to_keep(context.arguments) - 1);
   if (!kept) return base::fail(failed(kept.error()));
   return base::Ok{};

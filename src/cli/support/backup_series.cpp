@@ -75,6 +75,10 @@ std::filesystem::path BackupSeries::next_file(ipam::TimeMs now) const {
   return directory_ / fmt::format("ipam-{}-{}.db", time, number);
 }
 
+std::size_t BackupSeries::exclude(const std::function<bool(const std::string&)>& matches) {
+  return std::erase_if(earlier_, [&matches](const File& file) { return matches(file.path); });
+}
+
 base::Result<base::Ok, std::string> BackupSeries::keep_earlier(std::uint64_t count) const {
   std::string failure;
   for (std::size_t i = count; i < earlier_.size(); ++i) {

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -29,6 +30,8 @@ class BackupSeries {
 
   // Returns the path for a backup that begins at `now`.
   std::filesystem::path next_file(ipam::TimeMs now) const;
+  // Makes keep_earlier() ignore the matching backups, and returns their number.
+  std::size_t exclude(const std::function<bool(const std::string& file)>& matches);
   // Deletes all but the newest `count` of the backups that existed when the directory was opened.
   base::Result<base::Ok, std::string> keep_earlier(std::uint64_t count) const;
 

@@ -91,6 +91,11 @@ void BackupPerformer::perform(const api::MakeBackup& action, std::string client,
     if (!self) return;  // its file goes with the store
     const auto waiting = self->waiting.extract(id);
     if (!backup) self->on_ended({client, 0, 0, backup.error().text});
+    if (!backup && backup.error().reason == state::StateStore::BackupFailure::Reason::damaged)
+      return waiting.mapped()(api::problem(
+          api::Problem::not_ready,
+          backup.error().text + ", so no backup was made. Use another node, and see /health for "
+                                "the repair"));
     if (!backup) return waiting.mapped()(render(base::fail(failure_of(backup.error()))));
     const api::Backup given{backup->position.index, backup->digest, backup->bytes,
                             std::make_shared<Stream>(shared, *backup, client)};

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "base/sha256.hpp"
 #include "sqlite/files.hpp"
 #include "state/database/database.hpp"
 #include "state/tables/rows.hpp"
@@ -103,6 +104,16 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                          files.file_size(file)};
   } catch (const std::exception& error) {  // such as a disk that cannot be read
     return base::fail(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
+  }
+}
+
+std::string cluster_of_backup(sqlite::FileSystem& files, const std::filesystem::path& file) {
+  try {
+    const auto database = Database::open_copy(files, file, known_migrations());
+    const auto first = database ? (*database)->first_audit_entry() : std::nullopt;
+    return first ? base::to_hex(first->hash) : std::string();
+  } catch (const std::exception&) {
+    return {};
   }
 }
 

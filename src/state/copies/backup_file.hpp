@@ -26,6 +26,10 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                                                       const std::filesystem::path& file,
                                                       Migrations migrations = known_migrations());
 
+// Returns a string that is the same for all backups of one cluster, also after a restore. It is
+// empty if the file has no data or cannot be read. Only a few pages are read.
+std::string cluster_of_backup(sqlite::FileSystem& files, const std::filesystem::path& file);
+
 // Turns a private copy of a node's state.db, with its write-ahead log if there is one, into a file
 // that check_backup() accepts. A backup is left unchanged.
 base::Result<base::Ok, std::string> fold_write_ahead_log(sqlite::FileSystem& files,

@@ -45,6 +45,8 @@ class Database {
   // The same for a file whose structure was not checked when it was opened: a thread of its own
   // checks that meanwhile.
   base::Result<Loaded, std::string> load_and_check();
+  // This entry identifies the cluster, and survives audit retention.
+  std::optional<ipam::AuditEntry> first_audit_entry();
 
   // Adds to the open transaction; begins one where there is none. REQUIRES: position.index rises.
   void append(const ipam::Counters& counters, Position position,

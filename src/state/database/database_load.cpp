@@ -54,7 +54,19 @@ void for_each_numbered(sqlite::Connection& connection, std::string_view table, s
   }
 }
 
+std::optional<ipam::AuditEntry> audit_entry_with_id(sqlite::Connection& connection,
+                                                    std::uint64_t id) {
+  sqlite::Statement audit = connection.prepare(fmt::format("{} WHERE id=?", select_audit_sql));
+  audit.start(id);
+  if (!audit.step()) return std::nullopt;
+  return read_audit(audit);
+}
+
 }  // namespace
+
+std::optional<ipam::AuditEntry> Database::first_audit_entry() {
+  return counters_.audit_cut.id ? audit_->cut_first_entry() : audit_entry_with_id(connection_, 1);
+}
 
 base::Result<Loaded, std::string> Database::load() {
   try {
@@ -110,16 +122,8 @@ base::Result<Loaded, std::string> Database::load() {
           connection_.prepare(fmt::format("SELECT max(id) FROM {}", table));
       if (last.step() && !last.is_null(0)) NumberCheck(table, next).see(last.number(0));
     }
-    sqlite::Statement audit = connection_.prepare(fmt::format("{} WHERE id=?", select_audit_sql));
-    const auto entry = [&audit](std::uint64_t id) {
-      audit.start(id);
-      std::optional<ipam::AuditEntry> found;
-      if (audit.step()) found = read_audit(audit);
-      audit.reset();
-      return found;
-    };
-    loaded.first_audit_entry = counters_.audit_cut.id ? audit_->cut_first_entry() : entry(1);
-    loaded.last_audit_entry = entry(counters_.next_audit - 1);
+    loaded.first_audit_entry = first_audit_entry();
+    loaded.last_audit_entry = audit_entry_with_id(connection_, counters_.next_audit - 1);
     connection_.checkpoint_on_close(true);
     return loaded;
   } catch (const sqlite::Error& error) {

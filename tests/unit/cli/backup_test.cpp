@@ -100,6 +100,19 @@ TEST_CASE("a backup that does not come, or is not what was promised, leaves no f
   CHECK(nowhere.requests.empty());
 }
 
+TEST_CASE("a backup that fails verification is requested once from each other node") {
+  const TemporaryDirectory folder;
+  World world;
+  for (int i = 0; i < 3; ++i) answer_backup(world, "1111111111111111");
+  answer_backup(world);
+  CHECK(world.run({"backup", folder / "ipam.db", "--server", "http://a:1,http://b:1"}) == 1);
+  CHECK(world.requests.size() == 2);
+  CHECK(files_in(folder) == 0);
+  CHECK(world.run({"backup", folder / "ipam.db", "--server", "http://a:1,http://b:1"}) == 0);
+  CHECK(world.err.find("another node was used") != std::string::npos);
+  CHECK(content(folder / "ipam.db") == "SQLite");
+}
+
 TEST_CASE("backup verify speaks to nobody") {
   World world;
   CHECK(world.run({"backup", "verify", "a.db", "--output", "json"}) == 0);
