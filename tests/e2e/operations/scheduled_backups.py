@@ -50,6 +50,23 @@ def backup_keeps_the_newest_files_and_deletes_nothing_else(env):
 
 
 @test()
+def backup_rotation_spares_the_files_of_another_cluster(env):
+    folder = env.path('backups')
+    os.mkdir(folder)
+    for database, cidr in ('good', '10.0.0.0/24'), ('emptied', '10.1.0.0/24'):
+        env.ipam('network', 'add', cidr, '--db', database)
+
+    def back_up(database):
+        done = env.ipam('backup', 'backups', '--keep', '1', '--db', database)
+        return sorted(name[-4] for name in os.listdir(folder)), 'another cluster' in done.stderr
+    check_equal(back_up('good'), (['1'], False), 'the first backup')
+    env.ipam('restore', os.path.join(folder, os.listdir(folder)[0]), '--data-dir', 'restored')
+    check_equal(back_up('restored'), (['2'], False), 'a backup after a restore')
+    for number in '34':
+        check_equal(back_up('emptied'), (['2', number], True), 'a backup of other data')
+
+
+@test()
 def time_of_the_last_backup_follows_the_node_and_survives_a_restart(env):
     cluster = drill_cluster(env, 3)
     _, second, third = cluster.nodes
