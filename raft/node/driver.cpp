@@ -57,7 +57,7 @@ void Driver::tick(const ClockReading& now) {
   commit_watch_.tick(core_, output_.messages);
   if (const auto cause = storage_watch_.stall()) leave_stalled_storage(*cause);
   if ((disk_low_ || host_damaged_) && now_ticks_ >= low_disk_retry_tick_) leave_low_disk();
-  proposals_.tick();
+  proposals_.tick(core_.leader() && core_.configuration().members.size() > 1 && !is_stopping_);
   forwarded_to_us_.tick();
   member_changes_.tick();
   removals_.tick();
@@ -103,6 +103,7 @@ void Driver::change_members(std::uint64_t change_id, const MemberChange& change)
 }
 
 NodeId Driver::hand_over(HandOverCause cause) {
+  if (cause == HandOverCause::stopping) is_stopping_ = true;
   if (!core_.is_leader()) return NodeId();
   const unsigned patience_ticks = options_.core.election_timeout_ticks;
   const NodeId sound = successor(core_, patience_ticks, [this](const ProgressStatus& peer) {

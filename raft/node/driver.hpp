@@ -267,6 +267,7 @@ class Driver {
   Index applied_;
   Index state_durable_;
   std::uint64_t now_ticks_ = 0;
+  bool is_stopping_ = false;
   bool was_leader_ = false;
   std::uint64_t leader_since_tick_ = 0;
   std::set<NodeId> arriving_from_;  // See on_bytes_arriving().

@@ -8,6 +8,12 @@
 #include "raft/node/envelope.hpp"
 
 namespace raft {
+namespace {
+
+// In the usual timeout of five seconds, this much can travel to the leader and back at 100 kB/s.
+constexpr std::size_t bytes_per_extension = 250'000;
+
+}  // namespace
 
 bool Proposals::add(ProposalId id, base::SharedBytes command) {
   if (command->size() > command_bytes_max) {
@@ -16,7 +22,7 @@ bool Proposals::add(ProposalId id, base::SharedBytes command) {
   }
   if (queued_.size() >= queue_max_) return false;
   pending_.emplace(id, Pending{});
-  deadlines_.push_back({now_ticks_ + timeout_ticks_, id});
+  deadlines_.push_back({now_ticks_ + timeout_ticks_, id, command->size() / bytes_per_extension});
   queued_.push_back({id, std::move(command)});
   return true;
 }
@@ -88,7 +94,7 @@ void Proposals::skipped(Index index) {
   }
 }
 
-void Proposals::tick() {
+void Proposals::tick(bool may_extend) {
   ++now_ticks_;
   for (; !doomed_.empty() && doomed_.front().tick <= now_ticks_; doomed_.pop_front()) {
     const auto it = pending_.find(doomed_.front().id);
@@ -98,7 +104,10 @@ void Proposals::tick() {
   }
   while (!deadlines_.empty() && deadlines_.front().tick <= now_ticks_) {
     const auto it = pending_.find(deadlines_.front().id);
-    if (it != pending_.end())
+    const std::size_t extensions = may_extend ? deadlines_.front().extensions_left : 0;
+    if (it != pending_.end() && it->second.stage != Stage::queued && extensions > 0)
+      deadlines_.push_back({now_ticks_ + timeout_ticks_, it->first, extensions - 1});
+    else if (it != pending_.end())
       fail(it->first,
            it->second.stage == Stage::queued || NODE_MUTANT(unknown_is_called_refused)
                ? ProposalFailure::refused

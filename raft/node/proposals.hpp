@@ -51,8 +51,9 @@ class Proposals {
   // A snapshot took the place of the entries up to `index`: whether it holds the own proposals that
   // were appended there cannot be seen.
   void skipped(Index index);
-  // Time passes; gives up on what is too old.
-  void tick();
+  // Time passes; gives up on what is too old. With `may_extend`, a large command that has been sent
+  // gets further timeouts, because every retry would take as long to cross a slow link.
+  void tick(bool may_extend = false);
   // At the end of the process: nothing will be heard of them here any more.
   void fail_all();
 
@@ -70,6 +71,7 @@ class Proposals {
   struct Deadline {
     std::uint64_t tick;
     ProposalId id;
+    std::size_t extensions_left = 0;
   };
   struct Hash {
     std::size_t operator()(const ProposalId& id) const { return id.sequence; }

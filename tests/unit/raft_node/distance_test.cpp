@@ -81,7 +81,24 @@ TEST_CASE("a command that occupies the links for many election timeouts deposes 
       CHECK(sites.core(1).is_leader());
       CHECK(sites.core(1).term() == sites.first_term);
       CHECK(sites.nodes.at(2).state.size() == 1);
+      CHECK(sites.nodes.at(origin).failed.empty());
     }
+}
+
+TEST_CASE("a long command gets a limited extension, unless its node stops or has no leader") {
+  TestCluster cluster({1, 2, 3});
+  cluster.elect(1);
+  for (auto& [id, node] : cluster.nodes) node.disk_held = true;
+  cluster.propose(2, long_command());
+  cluster.run();
+  int timeout_ticks = 100;
+  SUBCASE("the node has a leader") { timeout_ticks = 200; }
+  SUBCASE("it has none") { cluster.isolate(2); }
+  SUBCASE("it stops") { cluster.nodes.at(2).driver->hand_over(HandOverCause::stopping); }
+  cluster.tick(timeout_ticks - 1);
+  CHECK(cluster.nodes.at(2).failed.empty());
+  cluster.tick();
+  CHECK(cluster.nodes.at(2).failed.size() == 1);
 }
 
 TEST_CASE("a returning follower is sent a long command once") {
