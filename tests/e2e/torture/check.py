@@ -10,7 +10,7 @@ import time
 if __name__ == '__main__':
     sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from torture import history, linearizability, model  # noqa: E402
+from torture import history, leases, linearizability, model  # noqa: E402
 
 LINES_AROUND = 40
 COLUMNS_MAX = 400
@@ -71,6 +71,9 @@ def around(partition, verdict):
              f'  {stuck.describe(start)}',
              f'where the search came furthest, the network is {state.network}, {len(state.ended)} '
              f'allocations have ended, and active are {state.active}']
+    lines += [f'the lease of {expiry.hostname} lasts at least until '
+              f'{(expiry.earliest - start) / 1e9:.4f}' for expiry in partition.expiries
+              if model.holds_any(expiry.hostname, state)]
     for call in verdict.missing:
         lines += ['it must come after this, which does not hold:',
                   f'  {call.operation.describe(start)}']
@@ -114,6 +117,7 @@ def check_history(operations, configurations_max=linearizability.CONFIGURATIONS_
             report.violations.append(
                 f'not decided after {verdict.configurations} configurations: '
                 + around(partition, verdict))
+    report.violations += leases.violations(operations)
     report.violations += history.revision_violations(operations)
     report.seconds = time.monotonic() - started
     return report

@@ -4,6 +4,7 @@ Most of it follows from the history being linearizable; here it is checked in th
 from what the nodes say at the end and from their files.
 """
 import collections
+import contextlib
 import json
 import sqlite3
 import time
@@ -11,6 +12,7 @@ import time
 from harness import check, check_equal, ip_number, same_on_all, wait_until
 
 HEAL_SECONDS_MAX = 300  # a healthy cluster takes one or two, but the machine may be shared
+EXPIRY_SECONDS_MAX = 120  # This covers the longest TTL and the grace period after an outage.
 AUDIT_LIMIT = 10000     # the most that one request may ask for
 
 
@@ -61,6 +63,15 @@ def wait_for_writes(members, client):
                                    '/networks', {'cidr': cidr, 'description': description})
             return operation and operation.answered
         wait_until(f'node {node.id} acknowledges a write', acknowledged, HEAL_SECONDS_MAX)
+
+
+def wait_until_leases_end(node):
+    """Nobody renews them any more."""
+    def have_ended():
+        with contextlib.closing(node.client()) as client:
+            response = client.request('GET', '/allocations')
+        return response.status == 200 and not any(one['expires_at'] for one in response.json())
+    wait_until('all abandoned leases expire', have_ended, EXPIRY_SECONDS_MAX)
 
 
 def read_everything(members, client):
@@ -148,7 +159,8 @@ def check_files(members, operations, listing):
               f'the audit of node {node.id} goes on with {audit[common:][:3]}')
     entries = collections.Counter((row[1], row[2]) for row in audits[0][:common])
     for (action, resource), count in entries.items():
-        if action in ('ip_allocated', 'ip_released', 'network_created', 'network_deleted'):
+        if action in ('ip_allocated', 'ip_released', 'ip_expired', 'network_created',
+                      'network_deleted'):
             check(count == 1, f'{count} times in the audit: {action} {resource}')
     for operation in operations:
         action, resource = audited(operation)
@@ -165,7 +177,7 @@ def check_one_holder_at_a_time(audit, listing):
     by_id = {allocation['id']: allocation for allocation in listing}
     holders = {}
     for _, action, resource, details in audit:
-        if action not in ('ip_allocated', 'ip_released'):
+        if action not in ('ip_allocated', 'ip_released', 'ip_expired'):
             continue
         allocation = by_id[resource]
         first, last = ip_number(allocation['ip']), ip_number(allocation['end_ip']

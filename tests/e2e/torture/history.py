@@ -10,10 +10,12 @@ import json
 
 # An allocation as answers show it; the same tuple stands for the same text.
 Allocation = collections.namedtuple(
-    'Allocation', 'id network_id ip end_ip hostname allocated_at status')
+    'Allocation', 'id network_id ip end_ip hostname allocated_at status fence revision',
+    defaults=(None, None))
 Network = collections.namedtuple('Network', 'id cidr description')
 Stats = collections.namedtuple('Stats', 'total allocated available first_available last_allocated')
 
+# A renewal changes nothing in the model, which only observes that the lease is active.
 WRITES = ('create', 'delete', 'allocate', 'release')
 
 # The answers that each kind may get beside 503 and 504. Any other one is a violation.
@@ -22,6 +24,7 @@ EXPECTED = {
     'delete': {(204, ''), (404, 'NETWORK_NOT_FOUND'), (409, 'NETWORK_HAS_ALLOCATIONS')},
     'allocate': {(201, ''), (404, 'NETWORK_NOT_FOUND'), (409, 'NETWORK_FULL')},
     'release': {(204, ''), (404, 'ALLOCATION_NOT_FOUND'), (409, 'ALREADY_RELEASED')},
+    'renew': {(200, ''), (404, 'ALLOCATION_NOT_FOUND'), (409, 'ALREADY_RELEASED')},
     'get_network': {(200, ''), (404, 'NETWORK_NOT_FOUND')},
     'find_network': {(200, '')},
     'stats': {(200, ''), (404, 'NETWORK_NOT_FOUND')},
@@ -40,7 +43,8 @@ class Operation:
 
     `arguments` by kind: create: description; delete, get_network, stats, list, list_all:
     network_id; allocate: hostname, count, and network_id or nothing (then by CIDR); release,
-    get_allocation: allocation_id; find_address: ip.
+    get_allocation: allocation_id; find_address: ip; renew: allocation_id and ttl. The allocation of
+    a lease also has a ttl.
     """
     client: int
     node: int
@@ -71,6 +75,9 @@ class Operation:
 
     def is_write(self):
         return self.kind in WRITES
+
+    def entries(self):
+        return self.answer if type(self.answer) is tuple else (self.answer,)
 
     def expected(self):
         return not self.answered or (self.status, self.reason) in EXPECTED[self.kind]
@@ -106,6 +113,7 @@ class Answers:
         self._known = {}
 
     def allocation(self, body):
+        body = Allocation._field_defaults | body  # Early releases lack these fields.
         found = Allocation(*(body[field] for field in Allocation._fields))
         return self._known.setdefault(found, found)
 
@@ -122,7 +130,7 @@ class Answers:
         """The answer of a 200 or 201 to an operation of this kind."""
         if kind in ('create', 'get_network'):
             return self.network(body)
-        if kind in ('allocate', 'get_allocation'):
+        if kind in ('allocate', 'renew', 'get_allocation'):
             return self.allocation(body)
         if kind == 'stats':
             return self.stats(body)
@@ -157,7 +165,7 @@ def _restored(kind, answer):
         return Stats(*answer)
     shape = Network if kind in ('create', 'get_network', 'find_network',
                                 'all_networks') else Allocation
-    if kind in ('create', 'get_network', 'allocate', 'get_allocation'):
+    if kind in ('create', 'get_network', 'allocate', 'renew', 'get_allocation'):
         return shape(*answer)
     return tuple(shape(*entry) for entry in answer)
 
@@ -179,15 +187,14 @@ class Names:
         return self.allocation_of.get(self._allocation_ids.get(hostname))
 
     def learn(self, operation):
-        answer = operation.answer
-        for entry in answer if type(answer) is tuple else (answer,):
+        for entry in operation.entries():
             if isinstance(entry, Network):
                 self._learn(entry, self.network_of, self._network_ids, entry.description,
                             lambda one: one, operation)
             elif isinstance(entry, Allocation):
-                # Only the status of an allocation ever changes.
+                # Only the fields from the status on can differ between responses.
                 self._learn(entry, self.allocation_of, self._allocation_ids, entry.hostname,
-                            lambda one: one[:-1], operation)
+                            lambda one: one[:Allocation._fields.index('status')], operation)
 
     def _learn(self, entry, of, ids, name, fixed, operation):
         before = of.setdefault(entry.id, entry)

@@ -11,6 +11,7 @@ import collections
 import functools
 import ipaddress
 
+from torture import leases
 from torture.linearizability import Call
 
 # `network`: the description of the one that has the CIDR now, or None. `active`: (first, last,
@@ -140,6 +141,19 @@ class Partition:
         self.calls = [self._call(number, one) for number, one in enumerate(self.operations)]
         self._order_by_content()
         self._order_stale_reads()
+        self.expiries = leases.possible_expiries(self.operations, names)
+        self._add_expiries()
+
+    def _add_expiries(self):
+        """Those with a revision happen in that order, or the search would try every subset."""
+        previous = 0
+        for expiry in self.expiries:
+            call = Call(expiry.earliest, None, effect=functools.partial(release, expiry.hostname),
+                        needs=self._shows_active[expiry.hostname])
+            if expiry.revision is not None:
+                call.needs |= previous
+                previous = 1 << len(self.calls)
+            self.calls.append(call)
 
     def _offset(self, ip):
         return None if ip is None else int(ipaddress.ip_address(ip)) - self.base
@@ -202,6 +216,13 @@ class Partition:
                                      self._name_of_network(allocation.network_id))
         return functools.partial(release, allocation.hostname)
 
+    def _renew(self, operation, bit):
+        if operation.status != 200:
+            return self._release(operation, bit)
+        if operation.answer.status != 'allocated':
+            return lambda state: False
+        return self._get_allocation(operation, bit)
+
     def _get_network(self, operation, _):
         name = self._name_of_network(operation.arguments['network_id'])
         if operation.status == 404:
@@ -249,9 +270,9 @@ class Partition:
             return lambda state: False
         active = tuple(sorted(self._entry(one) for one in answer if one.status == 'allocated'))
         ended = frozenset((one.hostname, self._name_of_network(one.network_id))
-                          for one in answer if one.status == 'released')
+                          for one in answer if one.status in ('released', 'expired'))
         if len(active) + len(ended) < len(answer):
-            return lambda state: False  # nothing expires in these runs
+            return lambda state: False
         return functools.partial(ever_were, None if name is None else {name}, active, ended)
 
     def _list_all(self, operation, bit):

@@ -5,7 +5,7 @@ import time
 
 from harness import check, test
 from torture import check as checker
-from torture import faults, final_checks, history
+from torture import faults, final_checks, history, leases
 from torture.machines import TortureCluster
 from torture.workload import TortureClient, Workload
 
@@ -13,6 +13,7 @@ SECONDS = 60
 SECONDS_FULL = 600
 SECONDS_MAX = 3000  # the holders of the namespaces end after an hour
 CLIENTS = 16
+LEASE_SHARE = 1 / 3  # of allocations
 WRITES_PER_SECOND_MIN = 2  # acknowledged; tens are common, fewer than this say nothing
 AFTERMATH_SECONDS = 3  # clients go on for so long when the faults are over
 WATCH_SECONDS = 0.1
@@ -43,7 +44,7 @@ class Run:
     def __init__(self, env, cluster, plan):
         self.env, self.cluster = env, cluster
         self.faults = faults.Faults(cluster, plan, env.path('faults.log'))
-        self.workload = Workload(cluster, CLIENTS, env.seed)
+        self.workload = Workload(cluster, CLIENTS, env.seed, LEASE_SHARE)
         # Patient, and not one of the threads: for what is asked when they have ended.
         self.final = TortureClient(FINAL_CLIENT, cluster, self.workload.networks, env.seed,
                                    self.workload.ending)
@@ -78,6 +79,7 @@ class Run:
         members = final_checks.members_of(self.cluster)
         final_checks.wait_until_removed_nodes_end(self.cluster, members)
         self._check_failures()
+        final_checks.wait_until_leases_end(members[0])
         final_checks.read_everything(members, self.final)
         return members
 
@@ -111,7 +113,15 @@ class Run:
         return sorted(one.end for one in self.operations() if one.is_write()
                       and one.status in (201, 204))
 
+    def lease_counts(self):
+        ended = leases.ended_allocations(self.operations()).values()
+        return {'renewals': sum(one.kind == 'renew' and one.status == 200
+                                for one in self.operations()),
+                'expiries': sum(one.status == 'expired' for one in ended)}
+
     def check_enough_happened(self, seconds):
+        for what, count in self.lease_counts().items():
+            check(count > 0, f'there were no {what} of leases')
         count = len(self.acknowledged())
         check(count >= WRITES_PER_SECOND_MIN * seconds, f'only {count} writes in {seconds} s')
         quiet = [lane for lane, planned in self.faults.plan.items() if planned
@@ -128,6 +138,7 @@ class Run:
         self.env.notes += [
             ', '.join(f'{count} {what}' for what, count in sorted(outcomes.items())),
             f'{len(writes)} writes acknowledged, {stale} stale reads',
+            ', '.join(f'{count} {what}' for what, count in self.lease_counts().items()),
             f'longest time without an acknowledged write {longest / 1e9:.1f} s',
             f'{leaders} leaders elected, {self._snapshots()} snapshots installed',
             'faults ' + ', '.join(f'{kind} {count}' for kind, count

@@ -260,6 +260,90 @@ class Legal(Expectations):
             self.assertEqual(history.read_history(path), recorded.operations)
 
 
+def second(number):
+    """Returns the times of an operation that takes a millisecond."""
+    return int(number * 1e9), int(number * 1e9) + 10**6
+
+
+class LeaseHistory(History):
+    """h1 requests a lease of five seconds at second 1."""
+
+    def __init__(self, at=second(1), status=201):
+        super().__init__()
+        self.lease(1, status=status, at=at)
+
+    def lease(self, number, **options):
+        self.allocate(number, **options).operations[-1].arguments['ttl'] = 5
+        return self
+
+    def renew(self, at, status=200):
+        return self.add('renew', {'allocation_id': 'alloc-1', 'ttl': 5}, status,
+                        allocation(1) if status == 200 else None,
+                        'ALREADY_RELEASED' if status == 409 else '', second(at))
+
+    def reuse(self, at):
+        return self.allocate(2, offset=1, at=second(at))
+
+
+class Leases(Expectations):
+    def test_every_sign_of_expiry_is_rejected_before_the_end_and_accepted_after_it(self):
+        expired = allocation(1, 'expired')._replace(revision=9)
+        signs = [LeaseHistory.reuse,
+                 lambda recorded, at: recorded.list(at=second(at)),
+                 lambda recorded, at: recorded.list_all(expired, at=second(at)),
+                 lambda recorded, at: recorded.list_all(expired, at=second(at), stale=True, node=2),
+                 lambda recorded, at: recorded.stats(0, '10.0.0.1', None, at=second(at)),
+                 lambda recorded, at: recorded.delete(at=second(at)),
+                 lambda recorded, at: recorded.renew(at, 409)]
+        for number, sign in enumerate(signs):
+            with self.subTest(sign=number):
+                self.reject(sign(LeaseHistory(), 5.99), 'the lease of h1 lasts at least until')
+                self.accept(sign(LeaseHistory(), 6))
+                self.reject(sign(LeaseHistory().renew(4), 8.99))
+                self.accept(sign(LeaseHistory().renew(4), 9))
+
+    def test_the_ttl_counts_from_the_request(self):
+        self.accept(LeaseHistory(at=(10**9, 5 * 10**9)).reuse(6))
+
+    def test_a_lease_with_an_unknown_outcome_has_its_full_ttl(self):
+        self.reject(LeaseHistory(status=504).list(allocation(1), at=second(2)).reuse(5))
+
+    def test_an_unacknowledged_renewal_promises_nothing(self):
+        for status in (503, 504, None):
+            self.accept(LeaseHistory().renew(4, status).reuse(6))
+
+    def test_a_release_ends_a_lease_at_once(self):
+        self.accept(LeaseHistory().release(1, at=second(2)).reuse(3))
+
+    def test_a_grace_period_allows_a_late_renewal(self):
+        self.accept(LeaseHistory().renew(30).reuse(35))
+        self.reject(LeaseHistory().renew(30).reuse(34))
+
+    def test_an_expired_lease_does_not_return(self):
+        self.reject(LeaseHistory().list(at=second(7)).renew(8))
+        self.reject(LeaseHistory().list(at=second(7)).list(allocation(1), at=second(8)))
+
+    def test_leases_expire_in_the_order_of_their_revisions(self):
+        for revision, expect in ((8, self.accept), (10, self.reject)):
+            recorded = LeaseHistory().lease(2, at=second(2)).list(allocation(2), at=second(8))
+            expect(recorded.list_all(allocation(1, 'expired')._replace(revision=revision),
+                                     allocation(2, 'expired')._replace(revision=9), at=second(9)))
+
+    def test_only_leases_expire(self):
+        recorded = History().allocate(1).release(1, 504).list_all(allocation(1, 'expired'))
+        self.reject(recorded, 'without a TTL has expired')
+
+    def test_fencing_tokens_rise(self):
+        def with_fences(*fences):
+            recorded = LeaseHistory().reuse(6)
+            for revision, (operation, fence) in enumerate(zip(recorded.operations[1:], fences)):
+                operation.answer = operation.answer._replace(fence=fence, revision=revision)
+            return recorded
+        self.accept(with_fences(7, 8))
+        self.reject(with_fences(7, 7), 'does not rise')
+        self.reject(with_fences(7, 6), 'does not rise')
+
+
 # ---- random histories ----
 class NaiveNetwork:
     """One network as a dictionary of addresses; written apart from the model."""

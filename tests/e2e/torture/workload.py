@@ -29,13 +29,17 @@ ROAMING_ONE_IN = 4
 
 # Kind and weight. Those that need something which is not there are drawn again.
 KINDS = {'allocate': 30, 'release': 24, 'list': 16, 'list_all': 3, 'stats': 8, 'get_allocation': 5,
-         'find_address': 5, 'get_network': 3, 'find_network': 3, 'delete': 3, 'create': 3}
+         'find_address': 5, 'get_network': 3, 'find_network': 3, 'delete': 3, 'create': 3,
+         'renew': 4}
 READS = ('list', 'list_all', 'stats', 'get_allocation', 'find_address', 'get_network',
          'find_network')
 STALE_SHARE = 0.3     # of reads
 SESSION_SHARE = 0.3   # of stale reads: with X-Ipam-Min-Revision
 BY_CIDR_SHARE = 0.05  # of allocations
 BLOCKS_SHARE = 0.15   # of allocations: several addresses in a row
+TTL_SECONDS = (2, 10)
+ABANDONED_SHARE = 0.15  # Nobody releases these leases. More would keep the small networks full.
+ABANDONED_RENEWAL_SECONDS = 1  # They are renewed only at first, so that they expire while in view.
 
 
 class NetworkInUse:
@@ -47,6 +51,8 @@ class NetworkInUse:
         self.known_ids = []  # all that it ever had
         self.active = {}     # allocation id -> ip
         self.known = []      # allocation ids, active or not
+        self.leases = {}     # allocation id -> the operation that allocated it
+        self.abandoned = set()  # allocation ids
         self.operations = 0
         self.unknown = 0
 
@@ -69,7 +75,8 @@ class NetworkInUse:
 class Networks:
     """Those in use; shared by all clients, under one lock."""
 
-    def __init__(self, seed):
+    def __init__(self, seed, lease_share):
+        self.lease_share = lease_share
         self.lock = threading.Lock()
         self.choice = random.Random(seed)
         self.taken = 0
@@ -114,7 +121,11 @@ class Networks:
             network.id = None
         elif kind == 'list' and operation.status == 200 and arguments['network_id'] == network.id:
             network.active = {}
-        if kind == 'release' and operation.status in (204, 409):
+        if kind == 'allocate' and answer and 'ttl' in arguments:
+            network.leases[answer.id] = operation
+            if self.choice.random() < ABANDONED_SHARE:
+                network.abandoned.add(answer.id)
+        if kind in ('release', 'renew') and operation.status in (204, 409):
             network.active.pop(arguments['allocation_id'], None)
         elif kind in ('allocate', 'get_allocation') and answer:
             network.shown(answer)
@@ -186,8 +197,11 @@ class TortureClient:
                 continue
             if kind == 'delete' and active and self.choice.random() < 0.7:
                 continue
-            made = self._request(kind, network.cidr, network_id, known_ids, active, known)
-            if made:
+            if kind == 'renew':
+                made = self._renewal(network, active if self.choice.random() < 0.9 else known)
+            else:
+                made = self._request(kind, network.cidr, network_id, known_ids, active, known)
+            if made and not (kind == 'release' and made[0]['allocation_id'] in network.abandoned):
                 break
         if kind in READS:
             stale = self.choice.random() < STALE_SHARE
@@ -218,9 +232,22 @@ class TortureClient:
             return self._allocation(cidr, network_id)
         return self._on_network(kind, network_id, known_ids)
 
+    def _renewal(self, network, allocation_ids):
+        recently = time.monotonic_ns() - ABANDONED_RENEWAL_SECONDS * 10**9
+        leases = [network.leases[one] for one in allocation_ids if one in network.leases
+                  and (one not in network.abandoned or network.leases[one].end > recently)]
+        if not leases:
+            return None
+        lease = self.choice.choice(leases)
+        made, ttl = lease.answer, lease.arguments['ttl']
+        return ({'allocation_id': made.id, 'ttl': ttl}, 'POST', f'/allocations/{made.id}/renew',
+                {'ttl': ttl, 'fence': made.fence})
+
     def _allocation(self, cidr, network_id):
         count = self.choice.randrange(2, 5) if self.choice.random() < BLOCKS_SHARE else 1
         arguments = {'hostname': self._name(), 'count': count}
+        if self.choice.random() < self.networks.lease_share:
+            arguments['ttl'] = self.choice.randint(*TTL_SECONDS)
         body = dict(arguments)
         if self.choice.random() < BY_CIDR_SHARE:
             body['cidr'] = cidr
@@ -289,9 +316,9 @@ class TortureClient:
 
 
 class Workload:
-    def __init__(self, cluster, clients, seed):
+    def __init__(self, cluster, clients, seed, lease_share=0):
         self.ending = threading.Event()
-        self.networks = Networks(seed)
+        self.networks = Networks(seed, lease_share)
         self.clients = [TortureClient(number, cluster, self.networks, seed, self.ending)
                         for number in range(clients)]
 
