@@ -57,6 +57,8 @@ class Log {
   Index persisted() const { return persisted_; }
 
  private:
+  friend struct Inspector;  // The exhaustive search in tests/search defines it.
+
   LogPosition compacted_;
   std::deque<Entry> entries_;
   std::uint64_t bytes_ = 0;

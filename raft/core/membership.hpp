@@ -30,6 +30,8 @@ class Membership {
   void reset(const LogPosition& position, Configuration configuration);
 
  private:
+  friend struct Inspector;  // The exhaustive search in tests/search defines it.
+
   struct Appended {
     LogPosition position;
     Configuration configuration;

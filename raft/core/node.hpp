@@ -203,6 +203,8 @@ class RaftCore {
   CoreStatus status() const;
 
  private:
+  friend struct Inspector;  // The exhaustive search in tests/search defines it.
+
   struct Follower {};
   struct Candidate {
     std::map<NodeId, bool> votes;

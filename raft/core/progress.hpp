@@ -61,6 +61,8 @@ class Progress {
   ProcessInfo process;  // who it was heard from
 
  private:
+  friend struct Inspector;  // The exhaustive search in tests/search defines it.
+
   struct Inflight {
     Index last;
     std::size_t bytes = 0;

@@ -36,6 +36,8 @@ class ReadQueue {
   std::vector<Read> take_all();
 
  private:
+  friend struct Inspector;  // The exhaustive search in tests/search defines it.
+
   std::vector<Read> open_;
   std::deque<Read> sent_;
   std::uint64_t latest_round_ = 0;
