@@ -76,8 +76,8 @@ struct Record {
   std::uint64_t hash = 0;
   std::int64_t time_ms = 0;  // replicated time
 
-  // A host that has deleted an old record answers with this hash, which matches any other. A node
-  // that was away for longer than records are kept could otherwise never return.
+  // A host that has deleted an old record answers with this hash. It neither matches nor
+  // contradicts another one (see Histories::is_outdated).
   static constexpr std::uint64_t hash_of_deleted = ~std::uint64_t{0};
 
   static void fields(auto& it, auto visit) { visit(it.number, base::fixed(it.hash), it.time_ms); }

@@ -21,6 +21,15 @@ bool only_announces_commit(const Message& message) {
   return append != nullptr && append->entries.empty() && append->previous.index <= append->commit;
 }
 
+// Returns true for the messages of a leader or a candidate.
+bool claims_leadership(const MessageBody& body) {
+  const auto is_one_of = [&body]<class... Bodies>() {
+    return (std::holds_alternative<Bodies>(body) || ...);
+  };
+  return is_one_of.operator()<RequestVote, AppendEntries, Heartbeat, InstallSnapshot, SnapshotChunk,
+                              TimeoutNow, NotMember, StateDiverged, LeaderTime>();
+}
+
 }  // namespace
 
 Driver::Driver(const DriverOptions& options, DurableState durable)
@@ -208,6 +217,7 @@ void Driver::receive(Message message) {
     histories_.receive(message.from, message.sender.run, *evidence);
     return follow_verdicts();
   }
+  if (histories_.is_outdated(message.from) && claims_leadership(message.body)) return;
   if (histories_.is_open(message.from, message.sender.run))
     handle_driver_message(message);
   else
@@ -216,9 +226,15 @@ void Driver::receive(Message message) {
 
 // ---- histories ----
 
+void Driver::on_latest_record(const Record& latest) {
+  histories_.on_latest(latest);
+  histories_.on_applied({applied_, core_.log().term_at(applied_).value_or(Term())});
+}
+
 void Driver::hear_history(const Message& message, const HistoryNews& news) {
   histories_.receive(message.from, message.sender.run, news, message.sender.incarnation);
-  if (histories_.is_open(message.from, message.sender.run) && !NODE_MUTANT(less_does_not_wait))
+  if (histories_.is_open(message.from, message.sender.run) &&
+      !histories_.is_outdated(message.from) && !NODE_MUTANT(less_does_not_wait))
     core_.on_committed_elsewhere(news.committed);
   follow_verdicts();
   const bool is_taken_back = news.takes_back || NODE_MUTANT(sets_aside_without_quorum);
@@ -226,7 +242,24 @@ void Driver::hear_history(const Message& message, const HistoryNews& news) {
     output_.taken_back_by = message.from;
 }
 
+// Raft takes entries with the same index and term to be equal, so it could append to a diverged
+// log. Once the leader has compacted its own log, the outdated member gets a snapshot instead.
+void Driver::compact_for_outdated() {
+  const auto is_outdated = [this](const auto& member) {
+    return member.first != core_.id() && histories_.is_outdated(member.first);
+  };
+  if (!core_.is_leader() || std::ranges::none_of(core_.configuration().members, is_outdated)) {
+    outdated_up_to_ = Index();
+    return;
+  }
+  if (!outdated_up_to_) outdated_up_to_ = applied_;
+  if (state_durable_ >= outdated_up_to_) core_.compact(outdated_up_to_);
+}
+
 void Driver::follow_verdicts() {
+  // An outdated leader steps down. It does not campaign again while it lacks entries.
+  if (core_.is_leader() && core_.lacks_entries() && histories_.is_outdated(core_.id()))
+    core_.stand_aside();
   if (histories_.stands_aside())
     core_.stand_aside();
   else
@@ -249,6 +282,9 @@ void Driver::tell_history() {
 }
 
 bool Driver::may_send(const Message& message) const {
+  const auto* const append = std::get_if<AppendEntries>(&message.body);
+  if (append && append->previous.index < outdated_up_to_ && histories_.is_outdated(message.to))
+    return false;
   return std::holds_alternative<HistoryNews>(message.body) ||
          std::holds_alternative<ForkEvidence>(message.body) || histories_.is_open(message.to);
 }
@@ -464,6 +500,7 @@ Output Driver::take_output(const ClockReading& now) {
   member_changes_.advance(core_, removals_, output_.messages);
   ask_reads();
   compact_log();
+  compact_for_outdated();
   while (!installing_ && core_.has_ready()) take_ready();
   advance_snapshots();
   // With the entries of this turn, where there are some: who holds a lease's entry knows its time.

@@ -159,7 +159,7 @@ class Driver {
   }
   void on_digest(Index index, std::uint64_t digest);
   // The latest record of the host's state machine, and one that Output::lookups asked for.
-  void on_latest_record(const Record& latest) { histories_.on_latest(latest); }
+  void on_latest_record(const Record& latest);
   void on_record(const Record& record) { histories_.on_record(record); }
   // See Host::latest_client_record. It is needed only while Histories::has_diverged().
   void on_client_record(std::optional<std::uint64_t> number) {
@@ -167,6 +167,8 @@ class Driver {
   }
   // The time of the host's state, also after it was loaded from files or from a snapshot.
   void on_state_time(std::int64_t timestamp_ms);
+  // See Host::time_set_back_ms.
+  void on_time_set_back(std::int64_t total_ms) { time_.on_set_back(total_ms); }
   // See Host::time_step_command. step_time() appends the command ahead of all waiting proposals,
   // and returns false if the log refused it.
   std::optional<TimeStep> wanted_time_step(const ClockReading& now);
@@ -248,6 +250,7 @@ class Driver {
   void hear_history(const Message& message, const HistoryNews& news);
   void follow_verdicts();
   void tell_history();
+  void compact_for_outdated();
   void judge_digests();
   void check_digest(const StateDiverged& verdict);
 
@@ -266,6 +269,8 @@ class Driver {
   StorageWatch storage_watch_;
   Index applied_;
   Index state_durable_;
+  // While a member is outdated, it receives no entries up to this index. 0: none is outdated.
+  Index outdated_up_to_;
   std::uint64_t now_ticks_ = 0;
   bool is_stopping_ = false;
   bool was_leader_ = false;

@@ -24,8 +24,12 @@ std::string Fork::describe() const {
                        time_text(last.time_ms));
   };
   const std::string both =
-      fmt::format("Records that only this node has: {}. Records that only node {} has: {}.",
-                  range(own_first, own_last), other.value(), range(other_first, other_last));
+      is_hidden
+          ? fmt::format("The records at which they diverged were deleted. The last record of this "
+                        "node is from {}, and that of node {} is from {}.",
+                        time_text(own_last.time_ms), other.value(), time_text(other_last.time_ms))
+          : fmt::format("Records that only this node has: {}. Records that only node {} has: {}.",
+                        range(own_first, own_last), other.value(), range(other_first, other_last));
   if (is_undecided)
     return fmt::format(
         "the Raft logs of this node and node {} have diverged. One of the two nodes "
@@ -73,6 +77,7 @@ void Histories::receive(NodeId from, std::uint64_t run, const HistoryNews& news,
   other.was_seen = news.seen;
   other.heard = {news.latest, news.answer};
   other.question = news.question;
+  other.committed = news.committed;
   other.agrees = news.agrees;
   review(from, other);
 }
@@ -95,7 +100,8 @@ void Histories::tick(const Configuration& members) {
   for (const auto& [id, member] : members.members) {
     if (id == self_) continue;
     Other& other = others_[id];
-    const bool is_settled = (other.same && other.agrees) || other.verdict != Verdict::none;
+    const bool is_settled =
+        (other.same && other.agrees && !other.lacks_proof()) || other.verdict != Verdict::none;
     if (is_settled && ticks_ % interval_ != 0) continue;
     other.is_due = other.looks_again = true;
   }
@@ -121,31 +127,48 @@ const Record* Histories::own(std::uint64_t number) {
 std::uint64_t Histories::next_question(const Other& other) const {
   if (!other.different) return other.same ? 0 : latest_.number;
   const std::uint64_t earliest = other.different->second.number;
-  return earliest == other.same_up_to + 1 ? 0 : (earliest + other.same_up_to) / 2;
+  const std::uint64_t searched = std::max(other.same_up_to, other.deleted_up_to);
+  return earliest <= searched + 1 ? 0 : (earliest + searched) / 2;
 }
 
-void Histories::review(NodeId id, Other& other) {
-  // True if the comparison needs a record of this node that has not been looked up yet.
+// Compares the records of the other node's last message. Returns true if that needs a record of
+// this node that has not been looked up yet.
+bool Histories::compare(Other& other) {
   bool waits = false;
   for (const Record& theirs : other.heard) {
     if (theirs.number == 0 || theirs.number > latest_.number) continue;
     const Record* const ours = own(theirs.number);
     if (ours == nullptr)
       waits = true;
-    else if (ours->hash == theirs.hash || ours->hash == Record::hash_of_deleted ||
-             theirs.hash == Record::hash_of_deleted)
+    else if (ours->hash == Record::hash_of_deleted || theirs.hash == Record::hash_of_deleted)
+      other.deleted_up_to = std::max(other.deleted_up_to, theirs.number);
+    else if (ours->hash == theirs.hash)
       other.same_up_to = std::max(other.same_up_to, theirs.number);
     else if (!other.different || theirs.number < other.different->second.number)
       other.different = {*ours, theirs};
   }
+  // Within one history, a node that has fewer records is at an earlier position of the log.
+  const bool has_gone_past =
+      applied_.term > other.committed.term || applied_.index > other.committed.index;
+  if (!other.different && other.lacks_proof() && latest_.number < other.heard[0].number &&
+      has_gone_past) {
+    other.deleted_up_to = latest_.number;
+    other.different = {latest_, {latest_.number, Record::hash_of_deleted, 0}};
+  }
+  return waits;
+}
+
+void Histories::review(NodeId id, Other& other) {
+  const bool waits = compare(other);
   other.seen = std::max(other.seen, other.same_up_to);
   const bool was_same = other.same;
   const bool no_data = latest_.number == 0 || other.heard[0].number == 0;
-  other.same = !other.different && (other.same || no_data || other.same_up_to > 0);
+  other.same =
+      !other.different && (other.same || no_data || other.same_up_to > 0 || other.lacks_proof());
   if (other.same != was_same) other.is_due = true;
   // A match resolves an undecided fork only if this node knows its own latest record. Until then,
   // every history appears to match.
-  if (other.same && latest_.number != 0) undecided_.erase(id);
+  if (other.same && latest_.number != 0 && !other.lacks_proof()) undecided_.erase(id);
   if (other.question > latest_.number) {
     // This node does not have the requested record, so it responds only with its latest record.
     // Every message includes the latest record.
@@ -174,6 +197,11 @@ void Histories::note_fork(NodeId id, Other& other) {
 
 // ---- deciding ----
 
+// The search for a fork ends without a match just before it only if that record was deleted.
+bool Histories::is_hidden(const Other& other) {
+  return other.lacks_proof() && other.same_up_to + 1 < other.different->second.number;
+}
+
 // Returns the verdict on which side of a fork was rolled back. Both nodes use the same facts, so
 // they reach the same conclusion.
 //
@@ -191,7 +219,8 @@ Verdict Histories::weigh(const Other& other) const {
   bool is_here = set_back_ || other.was_seen >= ours.number;
   bool is_there = other.seen >= ours.number || (other.evidence && other.evidence->is_rolled_back);
   COVER_IF(fork_decided_by_lost_record, other.was_seen >= ours.number);
-  if (has_evidence) {
+  // If the fork lies among deleted records, either side may have had client writes since then.
+  if (has_evidence && !is_hidden(other)) {
     const bool writes_here = *client_record_ >= ours.number;
     const bool writes_there = other.evidence->client_record >= ours.number;
     COVER_IF(fork_decided_by_client_writes, !is_here && !is_there && writes_here != writes_there);
@@ -226,7 +255,8 @@ Fork Histories::fork_with(NodeId id, const Other& other) const {
           latest_,
           other.heard[0],
           other.verdict == Verdict::rolled_back_here,
-          other.verdict == Verdict::undecided};
+          other.verdict == Verdict::undecided,
+          is_hidden(other)};
 }
 
 // ---- output ----
@@ -276,6 +306,15 @@ bool Histories::is_open(NodeId id, std::uint64_t run) const {
 bool Histories::is_open(NodeId id) const {
   const auto other = others_.find(id);
   return is_open(id, other == others_.end() ? 0 : other->second.run);
+}
+
+bool Histories::is_outdated(NodeId id) const {
+  return std::ranges::any_of(others_, [&](const auto& entry) {
+    const auto& [peer, other] = entry;
+    if (!other.lacks_proof() || other.different) return false;
+    const std::uint64_t theirs = other.heard[0].number;
+    return id == self_ ? latest_.number < theirs : id == peer && theirs < latest_.number;
+  });
 }
 
 bool Histories::stands_aside() const {

@@ -11,6 +11,10 @@
 // earlier, or only the other side has client writes since the fork. If both sides or neither side
 // count as rolled back, the fork is undecided and both sides stop. Timestamps are not used, because
 // a machine that boots from an old disk image can have any clock.
+//
+// A node is outdated if the other node has deleted the record with which its history ends. The two
+// cannot be compared, so the outdated node may only catch up from a snapshot. If its Raft log has
+// gone past that of the other node although it has fewer records, the histories have diverged.
 #pragma once
 
 #include <array>
@@ -43,6 +47,8 @@ struct Fork {
   bool is_here = false;
   // True if the evidence does not show which of the two nodes was rolled back.
   bool is_undecided = false;
+  // True if the records before own_first were deleted, so the fork may be earlier.
+  bool is_hidden = false;
 
   // Describes the fork for the log and for clients whose writes are refused.
   std::string describe() const;
@@ -56,6 +62,8 @@ class Histories {
   // ---- inputs ----
   // Sets the latest record of this node's state machine.
   void on_latest(const Record& latest) { latest_ = latest; }
+  // Sets the position in the Raft log up to which that state machine has applied the entries.
+  void on_applied(const LogPosition& applied) { applied_ = applied; }
   // Supplies a record of this node that take_lookups() has requested.
   void on_record(const Record& own);
   // Sets the number of the latest record that a client's write created on this node. The value is 0
@@ -95,6 +103,9 @@ class Histories {
   // Like the overload above, for the latest known process of `other`. A node that has not reported
   // a history yet is treated as having `run` 0.
   bool is_open(NodeId other) const;
+  // Returns true if the node, which may be this one, is outdated (see above). Nobody may follow it
+  // or vote for it.
+  bool is_outdated(NodeId id) const;
   // Returns true if this node was rolled back to an old disk snapshot, and has since accepted
   // writes or followed a leader.
   bool is_set_back() const { return set_back_; }
@@ -123,6 +134,9 @@ class Histories {
     Record answer;               // The requested record, which the next message sends.
     bool agrees = false;         // The other node has found that the histories match.
     std::uint64_t same_up_to = 0;
+    // The highest number that could not be compared, because either node has deleted the record.
+    std::uint64_t deleted_up_to = 0;
+    LogPosition committed;  // from the other node's last message
     // `seen` is the highest record number that the other node is known to have held. It is kept
     // when the other node restarts. `was_seen` is the other node's `seen` value for this node.
     std::uint64_t seen = 0, was_seen = 0;
@@ -137,11 +151,15 @@ class Histories {
     bool is_due = false;       // A message must be sent to the other node.
     // True if the comparison must be repeated, even if the histories matched before.
     bool looks_again = false;
+
+    bool lacks_proof() const { return deleted_up_to > same_up_to; }
   };
 
   const Record* own(std::uint64_t number);
+  bool compare(Other& other);
   void review(NodeId id, Other& other);
   void note_fork(NodeId id, Other& other);
+  static bool is_hidden(const Other& other);
   Verdict weigh(const Other& other) const;
   void judge(NodeId id, Other& other);
   Fork fork_with(NodeId id, const Other& other) const;
@@ -151,6 +169,7 @@ class Histories {
   const std::uint64_t interval_;
   std::uint64_t ticks_ = 0;
   Record latest_;
+  LogPosition applied_;
   std::map<std::uint64_t, Record> records_;  // the records of this node that were looked up
   std::set<std::uint64_t> lookups_;
   std::map<NodeId, Other> others_;

@@ -37,6 +37,11 @@ class Host {
   // at once, and later entries are stamped with the new time. With nullptr, time is corrected as in
   // a cluster.
   virtual base::SharedBytes time_step_command(const TimeStep&) { return nullptr; }
+  // A host that returns a value is also asked for steps when the time of a cluster is ahead of a
+  // majority of its clocks (TimeStep::keeps_stamps). The value is the sum of these steps in its
+  // state, as a positive number. The host subtracts it from the timestamps of entries to get dates,
+  // and includes it in time_ms(). With nullopt, time that is ahead is only slewed.
+  virtual std::optional<std::int64_t> time_set_back_ms() const { return std::nullopt; }
   // So much that was applied is not written yet that nothing more should come for the moment.
   virtual bool is_behind() const { return false; }
   // The stored state is damaged and cannot be sent as a snapshot, so another node should lead.
@@ -87,7 +92,7 @@ class Proposer {
   virtual void on_state_durable(Index index) = 0;
   virtual const RaftCore& core() const = 0;
   virtual bool stopping() const = 0;
-  // Replicated time: what a command would be stamped with now, as far as this node knows.
+  // Replicated time: the date that a command would get now, as far as this node knows.
   virtual std::int64_t time_ms() = 0;
   // On a leader whose time is behind that of a majority of the nodes' clocks: how late it is. The
   // host may propose to move the time on, and with it the ends of whatever runs.

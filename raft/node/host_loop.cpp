@@ -24,6 +24,7 @@ void HostLoop::receive(Message message) {
 }
 
 void HostLoop::tick() {
+  read_host_time();
   driver_.tick(shell_.clocks());
   shell_.schedule_turn();
 }
@@ -91,7 +92,7 @@ void HostLoop::answer(const Output& output) {
 
 void HostLoop::turn() {
   if (failed_) return;
-  driver_.on_state_time(host_.time_ms());
+  read_host_time();
   driver_.on_latest_record(host_.latest_record());
   driver_.on_host_behind(host_.is_behind());
   driver_.on_host_damaged(host_.is_damaged());
@@ -101,14 +102,19 @@ void HostLoop::turn() {
   perform(driver_.take_output(now));
 }
 
+void HostLoop::read_host_time() {
+  if (const auto total_ms = host_.time_set_back_ms()) driver_.on_time_set_back(*total_ms);
+  driver_.on_state_time(host_.time_ms());
+}
+
 void HostLoop::follow_wall_clock(const ClockReading& now) {
   const auto step = driver_.wanted_time_step(now);
   base::SharedBytes command = step ? host_.time_step_command(*step) : nullptr;
   if (!command) return;
   if (!driver_.step_time({{origin_, next_sequence_++}, std::move(command)}, step->by_ms, now))
     return;
-  logger_.info("raft", "the clock of this machine was set {} by {:.1f} s; new records use the new "
-                       "time",
+  logger_.info("raft", "the {} set {} by {:.1f} s; new records use the new time",
+               step->keeps_stamps ? "clocks of most nodes were" : "clock of this machine was",
                step->by_ms > 0 ? "forward" : "back",
                static_cast<double>(std::abs(step->by_ms)) / 1000);
 }
@@ -134,7 +140,7 @@ void HostLoop::perform(Output output) {
     if (const auto digest = host_.digest()) driver_.on_digest(entry.position.index, *digest);
   }
   if (!output.applied.empty()) {
-    driver_.on_state_time(host_.time_ms());
+    read_host_time();
     // A new leader may have been waiting for these entries before it stamps its own.
     if (core().is_leader() && !driver_.timekeeping().can_stamp()) shell_.schedule_turn();
     host_.on_applied_batch();

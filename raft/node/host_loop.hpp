@@ -74,7 +74,9 @@ class HostLoop {
   const std::set<NodeId>& undecided_forks() const { return driver_.histories().undecided(); }
   bool is_commit_stalled() const { return driver_.is_commit_stalled(); }
   bool knows_time() const { return driver_.timekeeping().knows(); }
-  std::int64_t time_ms() { return driver_.time_ms(shell_.clocks()); }
+  std::int64_t time_ms() {
+    return driver_.time_ms(shell_.clocks()) - host_.time_set_back_ms().value_or(0);
+  }
   std::optional<std::int64_t> time_to_advance_to() {
     return driver_.timekeeping().time_to_advance_to(shell_.clocks());
   }
@@ -84,6 +86,7 @@ class HostLoop {
   }
 
  private:
+  void read_host_time();
   void follow_wall_clock(const ClockReading& now);
   void perform(Output output);
   void perform(SnapshotWork& work);

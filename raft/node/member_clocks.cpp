@@ -42,6 +42,7 @@ void MemberClocks::hear(NodeId from, const MemberClock& clock, std::int64_t mono
   }
   heard.wall_base = std::max(heard.wall_base, wall_base);
   heard.time_base = clock.time_ms - monotonic_ms;
+  heard.ahead_ms = clock.time_ms - clock.wall_ms;
   heard.is_known = clock.is_known;
   heard.at_ms = monotonic_ms;
 }
@@ -60,6 +61,11 @@ std::optional<std::int64_t> MemberClocks::time_base(NodeId id, std::int64_t mono
       (known && !it->second.is_known))
     return std::nullopt;
   return it->second.time_base;
+}
+
+std::optional<std::int64_t> MemberClocks::ahead_ms(NodeId id, std::int64_t monotonic_ms) const {
+  if (!time_base(id, monotonic_ms, true)) return std::nullopt;
+  return heard_.at(id).ahead_ms;
 }
 
 std::optional<std::int64_t> agreed_at_least(const Configuration& members, const ClockBase& says) {

@@ -31,6 +31,9 @@ class MemberClocks {
   // Returns a member's replicated time as a base, or nullopt if the member is silent. If `known` is
   // true, the result is also nullopt if the member has only an estimate of the replicated time.
   std::optional<std::int64_t> time_base(NodeId id, std::int64_t monotonic_ms, bool known) const;
+  // Returns how far a member's replicated time is ahead of its wall clock, or nullopt if the member
+  // is silent or does not know the time. No delay of a message can make this value too high.
+  std::optional<std::int64_t> ahead_ms(NodeId id, std::int64_t monotonic_ms) const;
 
  private:
   struct Heard {
@@ -38,7 +41,7 @@ class MemberClocks {
     // interval, and the end of the current interval. The greatest base is the best estimate,
     // because a network delay can only make the sender's clock look slow.
     std::int64_t wall_base = 0, wall_base_before = 0, span_end_ms = 0;
-    std::int64_t time_base = 0;
+    std::int64_t time_base = 0, ahead_ms = 0;
     bool is_known = false;
     std::int64_t at_ms = 0;
   };

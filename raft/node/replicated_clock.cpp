@@ -4,14 +4,12 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "base/coverage.hpp"
 #include "base/mutant.hpp"
 
 namespace raft {
 namespace {
 
 constexpr std::int64_t million = 1'000'000;
-constexpr std::int64_t half_speed_parts_per_million = million / 2;
 
 }  // namespace
 
@@ -30,7 +28,11 @@ void ReplicatedClock::begin(const ClockReading& now) {
 }
 
 void ReplicatedClock::read_wall_clock(const ClockReading& now) {
-  base_ms_ = now.wall_ms + saved_offset_ms_.value_or(0) - now.monotonic_ms;
+  base_ms_ = now.wall_ms + saved_offset_ms_.value_or(set_back_ms_) - now.monotonic_ms;
+}
+
+void ReplicatedClock::on_set_back(std::int64_t total_ms) {
+  if (std::exchange(set_back_ms_, total_ms) != total_ms) draw_to(std::nullopt, std::nullopt);
 }
 
 void ReplicatedClock::set_floor(std::int64_t state_ms) {
@@ -102,6 +104,8 @@ void ReplicatedClock::draw_to(std::optional<std::int64_t> at_least_base_ms,
                               std::optional<std::int64_t> at_most_base_ms) {
   at_least_base_ms_ = at_least_base_ms;
   at_most_base_ms_ = at_most_base_ms;
+  if (at_least_base_ms_) *at_least_base_ms_ += set_back_ms_;
+  if (at_most_base_ms_) *at_most_base_ms_ += set_back_ms_;
 }
 
 std::int64_t ReplicatedClock::lead(const ClockReading& now) {
@@ -120,12 +124,9 @@ void ReplicatedClock::slew(const ClockReading& now) {
   std::int64_t off_ms = 0;  // what has to be added
   if (at_least_base_ms_ && *at_least_base_ms_ > base_ms_) off_ms = *at_least_base_ms_ - base_ms_;
   if (at_most_base_ms_ && *at_most_base_ms_ < base_ms_) off_ms = *at_most_base_ms_ - base_ms_;
-  is_slow_ = off_ms < -off_ms_max;
-  COVER_IF(time_runs_at_half_speed, is_slow_);
   const std::int64_t elapsed_ms = now.monotonic_ms - slewed_until_ms_;
   slewed_until_ms_ = now.monotonic_ms;
-  slew_credit_ +=
-      elapsed_ms * (is_slow_ ? half_speed_parts_per_million : slew_parts_per_million);
+  slew_credit_ += elapsed_ms * slew_parts_per_million;
   const std::int64_t most_ms = slew_credit_ / million;
   slew_credit_ %= million;
   base_ms_ += std::clamp(off_ms, -most_ms, most_ms);
@@ -134,7 +135,7 @@ void ReplicatedClock::slew(const ClockReading& now) {
 std::optional<std::int64_t> ReplicatedClock::time_to_advance_to(const ClockReading& now) const {
   if (!is_known_ || !at_least_base_ms_ || *at_least_base_ms_ - base_ms_ <= off_ms_max)
     return std::nullopt;
-  return now.monotonic_ms + *at_least_base_ms_;
+  return now.monotonic_ms + *at_least_base_ms_ - set_back_ms_;
 }
 
 std::int64_t ReplicatedClock::now_ms(const ClockReading& now) {

@@ -10,8 +10,10 @@
 //   stored the difference between replicated time and its wall clock. The first leader adopts the
 //   time that a majority confirms before it stamps anything, so downtime counts as elapsed time.
 // - After that, replicated time follows the wall clocks. A small difference is slewed. If it is far
-//   ahead, it runs at half speed, so that leases end late rather than early. If it is far behind,
-//   the host advances it with a log entry that also moves every deadline.
+//   behind, the host advances it with a log entry that also moves every deadline. If it is far
+//   ahead, the host sets its own dates back, and the line continues (Host::time_set_back_ms).
+//   (Rejected: stepping the line back. A node that had missed the step could then lead with the
+//   old time and end every lease.)
 //
 // The only member of a cluster follows its own wall clock in both directions, again with a log
 // entry (Host::time_step_command). Once a leader has stamped an entry, time jumps in no other way.
@@ -57,6 +59,9 @@ class ReplicatedClock {
   // then: set later, before anybody was heard or led, it would take the time with it. (While the
   // machine is young it may be set to the right time, and is read again.)
   void start(const ClockReading& now);
+  // The line is this far ahead of the date (Host::time_set_back_ms).
+  void on_set_back(std::int64_t total_ms);
+  std::int64_t set_back_ms() const { return set_back_ms_; }
   // The applied state has reached this time.
   void rise_to(std::int64_t stamp_ms) { set_floor(std::max(floor_ms_, stamp_ms)); }
   // The same, but the time can be earlier than before, because an applied entry has stepped it.
@@ -65,7 +70,7 @@ class ReplicatedClock {
   // A leader stamped something so and sent it; it arrived by now, and need not be committed.
   void on_stamp(std::int64_t stamp_ms, const ClockReading& now);
   // The leader of this term said that it was so late; that arrived by now. `is_slow`: its time runs
-  // at half speed.
+  // at half speed, as it did before protocol 6 when it was ahead.
   void on_leader_time(std::uint64_t term, std::int64_t leader_ms, bool is_slow,
                       const ClockReading& now);
 
@@ -92,6 +97,9 @@ class ReplicatedClock {
   // How late it is where the line is too far behind; then an entry of the log is to say so.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
 
+  // How far the line is ahead of what a majority says, at least; 0 if that is unknown.
+  std::int64_t ahead_ms() const { return base_ms_ - at_most_base_ms_.value_or(base_ms_); }
+
   // The best guess of a node that may or may not lead.
   std::int64_t now_ms(const ClockReading& now);
   // Where it is known: monotonic time and this.
@@ -109,6 +117,7 @@ class ReplicatedClock {
   // Replicated time is monotonic time plus this, and never less than floor_ms_.
   std::int64_t base_ms_ = 0;
   std::int64_t floor_ms_ = 0;  // committed
+  std::int64_t set_back_ms_ = 0;
   bool begun_ = false;
   bool is_known_ = false;
   bool heard_of_ = false;  // base_ms_ is more than a guess of this process
@@ -125,7 +134,7 @@ class ReplicatedClock {
   std::int64_t heard_at_ms_ = 0;    // monotonic: the last of them
 
   std::optional<std::int64_t> at_least_base_ms_, at_most_base_ms_;  // see draw_to()
-  bool is_slow_ = false;  // also where the leader that was heard is
+  bool is_slow_ = false;  // the leader that was heard runs at half speed
   std::int64_t slewed_until_ms_ = 0;  // monotonic
   std::int64_t slew_credit_ = 0;      // millionths of a millisecond
 };

@@ -64,6 +64,11 @@ void Timekeeping::on_state_time(std::int64_t timestamp_ms) {
   state_time_ms_ = timestamp_ms;
 }
 
+void Timekeeping::on_set_back(std::int64_t total_ms) {
+  host_sets_back_ = true;
+  clock_.on_set_back(total_ms);
+}
+
 void Timekeeping::advance(const ClockReading& now, std::vector<Message>& messages) {
   clock_.start(now);
   if (heard_stamp_ms_) clock_.on_stamp(*std::exchange(heard_stamp_ms_, std::nullopt), now);
@@ -140,8 +145,7 @@ void Timekeeping::tell(const ClockReading& now, std::vector<Message>& messages) 
   told_leader_ = core_.leader();
   told_known_ = clock_.is_known();
   told_time_ = can_stamp();
-  const MemberClock own{now.wall_ms, clock_.now_ms(now), clock_.is_known(),
-                        leads_ && clock_.is_slow()};
+  const MemberClock own{now.wall_ms, clock_.now_ms(now), clock_.is_known()};
   members_.hear(core_.id(), own, now.monotonic_ms);
   for (const auto& [id, member] : core_.configuration().members) {
     if (id == core_.id()) continue;
@@ -158,8 +162,9 @@ std::optional<std::int64_t> Timekeeping::time_to_advance_to(const ClockReading& 
 std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
   if (!can_stamp()) return std::nullopt;
   const bool is_at_start = !std::exchange(has_compared_wall_clock_, true);
-  if (!is_only_member()) return std::nullopt;
-  const std::int64_t by_ms = now.wall_ms - clock_.lead(now);
+  if (step_back_.term == core_.term() && step_back_.index > core_.applied()) return std::nullopt;
+  if (!is_only_member()) return wanted_step_back(now);
+  const std::int64_t by_ms = now.wall_ms + clock_.set_back_ms() - clock_.lead(now);
   if (std::abs(by_ms) <= ReplicatedClock::off_ms_max) {
     lag_ms_ = by_ms;
     return std::nullopt;
@@ -172,7 +177,23 @@ std::optional<TimeStep> Timekeeping::wanted_step(const ClockReading& now) {
   return TimeStep{by_ms - std::max(lag_ms_, ReplicatedClock::saved_offset_slack_ms), is_at_start};
 }
 
+// A delayed report makes its sender's clock look slow. A majority must therefore also find by
+// itself that the time is ahead.
+std::optional<TimeStep> Timekeeping::wanted_step_back(const ClockReading& now) const {
+  if (!host_sets_back_ || clock_.ahead_ms() <= ReplicatedClock::off_ms_max) return std::nullopt;
+  const auto confirmed_ms = agreed_at_least(
+      core_.configuration(), [&](NodeId id) { return members_.ahead_ms(id, now.monotonic_ms); });
+  const std::int64_t ahead_ms =
+      std::min(clock_.ahead_ms(), confirmed_ms.value_or(0) - clock_.set_back_ms());
+  if (ahead_ms <= ReplicatedClock::off_ms_max) return std::nullopt;
+  return TimeStep{.by_ms = -ahead_ms, .keeps_stamps = true};
+}
+
 void Timekeeping::step(std::int64_t by_ms, Index index) {
+  if (!is_only_member()) {
+    step_back_ = {index, core_.term()};
+    return;
+  }
   COVER_IF(time_stepped_forward, by_ms > 0);
   COVER_IF(time_stepped_back, by_ms < 0);
   clock_.step(by_ms);
@@ -184,7 +205,7 @@ std::optional<std::int64_t> Timekeeping::clock_offset_ms(NodeId id,
   const auto wall = members_.wall_base(id, now.monotonic_ms);
   const auto line = clock_.known_base_ms();
   if (!wall || !line) return std::nullopt;
-  return *wall - *line;
+  return *wall + clock_.set_back_ms() - *line;
 }
 
 }  // namespace raft

@@ -15,12 +15,14 @@
 
 namespace raft {
 
-// A correction that moves replicated time to the wall clock. It is used only in a cluster with one
-// member.
+// A correction that moves replicated time to the wall clock.
 struct TimeStep {
   std::int64_t by_ms = 0;  // negative if the wall clock is behind
   // True if the difference already existed when this process started.
   bool is_at_start = false;
+  // True if the cluster has several members. The step then goes back, and it adds to
+  // Host::time_set_back_ms() instead of changing the timestamps of later entries.
+  bool keeps_stamps = false;
 };
 
 class Timekeeping {
@@ -41,6 +43,8 @@ class Timekeeping {
   void hear(NodeId from, const MemberClock& clock);
   // Reports the time of the host's state, also after it was loaded from disk or from a snapshot.
   void on_state_time(std::int64_t timestamp_ms);
+  // See Host::time_set_back_ms. Until this is called, only a sole member steps its time.
+  void on_set_back(std::int64_t total_ms);
   void on_applied(Index index, std::int64_t stamp_ms);
 
   void tick() { ++now_ticks_; }
@@ -64,11 +68,11 @@ class Timekeeping {
   // clocks. Only the leader gets a result. The host must then propose an entry that advances the
   // time and all running deadlines.
   std::optional<std::int64_t> time_to_advance_to(const ClockReading& now) const;
-  // Returns the step that corrects replicated time if it is too far from this node's wall clock.
-  // Only the sole member of a cluster gets a result.
+  // Returns the step that corrects replicated time if it is too far from the wall clock of a sole
+  // member, or too far ahead of the clocks of a majority. Only the leader gets a result.
   std::optional<TimeStep> wanted_step(const ClockReading& now);
   // Moves replicated time by `by_ms`. `index` is the log entry that contains this step. Later
-  // entries get timestamps in the new time.
+  // entries get timestamps in the new time, unless TimeStep::keeps_stamps was set.
   void step(std::int64_t by_ms, Index index);
   // Returns how far a member's wall clock is ahead of replicated time, or nullopt if either of the
   // two is unknown.
@@ -76,6 +80,7 @@ class Timekeeping {
 
  private:
   void agree(const ClockReading& now);
+  std::optional<TimeStep> wanted_step_back(const ClockReading& now) const;
   void draw(const ClockReading& now);
   void tell(const ClockReading& now, std::vector<Message>& messages);
   void hear(std::int64_t stamp_ms);
@@ -98,6 +103,8 @@ class Timekeeping {
   // The log index of the latest time step. Entries up to this index have timestamps in the old
   // time.
   Index step_index_;
+  LogPosition step_back_;  // the latest step with TimeStep::keeps_stamps that this node appended
+  bool host_sets_back_ = false;
   bool has_compared_wall_clock_ = false;
   // How far replicated time was behind the wall clock when the difference was last within the
   // limit.

@@ -17,7 +17,8 @@ base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& 
   const std::filesystem::path marker = spec.data_dir / recovery_marker_name;
   // Add the saved clock offset if it is positive. After the restart, the node's time is the wall
   // clock plus this offset, so ignoring it would shorten the grace period.
-  gap.wall_now += std::max<std::int64_t>(node.durable.clock_offset_ms.value_or(0), 0);
+  const std::int64_t offset_ms = node.durable.clock_offset_ms.value_or(0);
+  gap.wall_now += std::max<std::int64_t>(offset_ms - node.state_machine.counters().set_back, 0);
   state::WrittenGap written;
   try {
     files.open(marker, sqlite::FileMode::create);

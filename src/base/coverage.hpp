@@ -17,7 +17,8 @@
   X(time_agreed_by_all, node)                                                                     \
   X(time_agreed_by_majority, node)                                                                \
   X(time_taken_from_follower, node)                                                               \
-  X(time_runs_at_half_speed, node)                                                                \
+  X(cluster_time_set_back, node)                                                                  \
+  X(leases_extended_after_outage, node)                                                           \
   X(time_advanced, node)                                                                          \
   X(time_stepped_forward, node)                                                                   \
   X(time_stepped_back, node)                                                                      \

@@ -92,7 +92,7 @@ Outcome Decision::decide_any(const CommandBody& body) {
 Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& command,
                             CommandVersion version) {
   Counters& counters = implementation_->counters;
-  counters.now = std::max(counters.now, std::min(timestamp, time_ms_max));
+  counters.now = date_of(timestamp);
   Digest digest(counters.digest);
   digest.add(revision.value());
   digest.add(static_cast<std::uint64_t>(counters.now));
@@ -135,6 +135,11 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   for (const Change& change : applied.changes) digest.add(change);
   counters.digest = digest.value();
   return applied;
+}
+
+TimeMs StateMachine::date_of(TimeMs timestamp) const {
+  const Counters& state = implementation_->counters;
+  return std::min(std::max(timestamp, state.now + state.set_back) - state.set_back, time_ms_max);
 }
 
 bool StateMachine::has_key(const Command& command, CommandVersion version) const {
@@ -399,6 +404,7 @@ std::uint64_t StateMachine::digest() const {
   digest.add(static_cast<std::uint64_t>(counters.now));
   digest.add(counters.audit_hash);
   if (counters.audit_cut.id) digest.add(counters.audit_cut);
+  if (counters.set_back != 0) digest.add(static_cast<std::uint64_t>(counters.set_back));
   digest.add(counters.next_vrf);
   digest.add(implementation_->plan.vrfs().size());
   for_each_vrf([&](const Vrf& vrf) { digest.add(vrf); });

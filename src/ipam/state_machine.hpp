@@ -158,6 +158,8 @@ class StateMachine {
   Permissions permissions(const Token* token, std::span<const std::string> groups) const;
   Position position(const Network& network) const;
 
+  // The time at which a command with this timestamp of the Raft log would be decided.
+  TimeMs date_of(TimeMs timestamp) const;
   // When the next lease or quarantine ends; the leader proposes ExpireLeases once its clock has
   // passed it.
   std::optional<TimeMs> next_expiry() const;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "api/core/problems.hpp"
+#include "server/config/shared_settings.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/set_aside.hpp"
 #include "server/replica/whole_log.hpp"
@@ -121,6 +122,7 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   instance->last_backup_ =
       std::make_unique<LastBackup>(logger, options.node.data_dir, instance->metrics_);
   const auto backup_ended = [self](const BackupReport& end) { self->last_backup_->note(end); };
+  instance->shared_settings_ = options.shared_settings;
   instance->status_->use_settings(options.ignored_settings, options.shared_settings);
   instance->executor_ =
       std::make_unique<Executor>(io, options.node, *instance->replica_, *instance->node_, hub,
@@ -147,11 +149,25 @@ bool Instance::expire_due_leases() {
   return replica_->has_due_leases();
 }
 
+// The settings of a voter that is not connected are unknown, so nothing is deleted meanwhile.
+void Instance::agree_on_retention() {
+  const std::vector<raft::PeerStatus> peers = node_->peers();
+  std::vector<std::string> settings{shared_settings_};
+  for (const auto& [id, member] : node_->core().configuration().members) {
+    if (id == node_->core().id() || member.learner()) continue;
+    const auto peer = std::ranges::find(peers, id, &raft::PeerStatus::id);
+    settings.push_back(peer == peers.end() ? std::string() : peer->note);
+  }
+  replica_->set_retention(longest_retention_ms("history-retention", settings),
+                          longest_retention_ms("audit-retention", settings));
+}
+
 void Instance::schedule_leases() {
   lease_timer_.expires_after(lease_check_interval);
   lease_timer_.async_wait([this](const std::error_code& ec) {
     if (ec || node_->stopping()) return;
     replica_->expire_leases();
+    agree_on_retention();
     replica_->advance(lease_check_interval);
     gate_->note_uses();
     services_->tick();

@@ -70,6 +70,7 @@ class Instance {
       : logger_(logger), lock_(std::move(lock)), lease_timer_(io), keep_alive_timer_(io),
         upkeep_timer_(io) {}
   void schedule_leases();
+  void agree_on_retention();
   void schedule_keep_alive();
   void schedule_upkeep();
 
@@ -80,6 +81,7 @@ class Instance {
   NodeMetrics metrics_;
   std::unique_ptr<LastBackup> last_backup_;
   std::unique_ptr<ServiceKeeper> services_;
+  std::string shared_settings_;
   std::unique_ptr<Replica> replica_;
   std::unique_ptr<raft::Node> node_;
   std::unique_ptr<StatusReporter> status_;

@@ -47,11 +47,9 @@ InstanceOptions instance_options(const ServerOptions& options) {
   out.ignored_settings = options.ignored;
   out.shared_settings = shared_settings(options);
   out.node.data_dir = options.data_dir;
+  out.node.is_server = true;
   out.node.idempotency_seconds = options.idempotency_seconds;
   out.node.idempotency_keys = options.idempotency_keys;
-  out.node.history_days = options.history_days;
-  out.node.audit_retention_ms =
-      std::chrono::milliseconds(std::chrono::days(options.audit_days)).count();
   if (!options.cluster) {
     out.node.initial_members = {{1, ""}};
     return out;

@@ -512,7 +512,18 @@ struct ForgetObservations {
 
 // Proposed by the leader when a lease is due; what has expired by the command's timestamp ends.
 struct ExpireLeases {
-  static void fields(auto&, auto) {}
+  // Unless this is 0, later deadlines are left alone. An outage may have delayed the command.
+  TimeMs due_by = 0;
+  // After an outage, leases are first extended so that they have at least this much time left.
+  std::uint32_t grace_ms = 0;
+  // Only leases with a lower id and a higher revision than these are extended.
+  AllocationId created_before = {};
+  Revision changed_after = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(base::since(5, it.due_by), base::since(5, it.grace_ms), base::since(5, it.created_before),
+          base::since(5, it.changed_after));
+  }
   friend bool operator==(const ExpireLeases&, const ExpireLeases&) = default;
 };
 
@@ -525,12 +536,15 @@ struct AdvanceClock {
   friend bool operator==(const AdvanceClock&, const AdvanceClock&) = default;
 };
 
-// Proposed by a standalone server whose clock was set, forward or back. No time passes: every
+// Proposed by the leader when the clocks were set, forward or back. No time passes: every
 // deadline moves by the same amount, except those that the command's boot guard protects.
 struct StepClock {
   TimeMs by = 0;
+  bool keeps_stamps = false;  // It is a step back of a cluster, and adds to Counters::set_back.
 
-  static void fields(auto& it, auto visit) { visit(base::since(3, it.by)); }
+  static void fields(auto& it, auto visit) {
+    visit(base::since(3, it.by), base::since(5, it.keeps_stamps));
+  }
   friend bool operator==(const StepClock&, const StepClock&) = default;
 };
 

@@ -63,6 +63,8 @@ struct AuditQuery {
   std::vector<VrfId> readable_vrfs = {};
   // It cannot be combined with `resource`, `places` or `message_text`.
   bool is_oldest_first = false;
+  // `until` is the limit of a retention period, so jumps of the clock do not count (AgeLimit).
+  bool discounts_jumps = false;
 };
 // Is what this node has on its disk what was written there?
 struct VerifyQuery {};

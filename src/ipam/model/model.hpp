@@ -448,6 +448,9 @@ struct Counters {
   std::uint64_t next_label = 1;
   AuditCut audit_cut = {};
   std::uint64_t next_grant = 1;
+  // How far a cluster has set its time back in total. The timestamps of the Raft log are ahead of
+  // `now` by this much, because they never go back in a cluster.
+  TimeMs set_back = 0;
 
   friend bool operator==(const Counters&, const Counters&) = default;
 };

@@ -1,12 +1,16 @@
 // Decides which deadlines have passed at a given time, and moves the deadlines when the clock is
-// corrected.
+// corrected or an outage has ended.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "base/coverage.hpp"
 #include "base/mutant.hpp"
+#include "base/text.hpp"
+#include "ipam/gap.hpp"
+#include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/upkeep/age_limit.hpp"
 
 namespace ipam {
 
@@ -100,7 +104,47 @@ void audit_advance(Decision& decision, TimeMs by, std::size_t leases) {
                              by / 1000, by % 1000, leases));
 }
 
+// Leases that the boot guard protects are left alone, because the clock may be wrong.
+void extend_after_outage(Decision& decision, const ExpireLeases& command) {
+  const ExpiryClock clock{decision.counters.now, decision.boot_guard};
+  const TimeMs ends_at = moved_by(clock.now, command.grace_ms);
+  std::vector<AllocationId> ending;
+  for (const Lease& lease : decision.plan.leases()) {
+    if (lease.expires_at >= ends_at) break;
+    if (lease.id < command.created_before && !is_guarded(clock, lease.id))
+      ending.push_back(lease.id);
+  }
+  std::size_t count = 0;
+  for (const AllocationId id : ending) {
+    Allocation allocation = decision.plan.allocation(id).unpacked();
+    if (allocation.revision <= command.changed_after) continue;
+    allocation.expires_at = ends_at;
+    decision.put_allocation(allocation);
+    ++count;
+  }
+  if (count == 0) return;
+  COVER(leases_extended_after_outage);
+  decision.audit(
+      std::string(grace_action), "cluster",
+      fmt::format("Extended {} leases until {} after an outage", count, to_rfc3339(ends_at)));
+}
+
 }  // namespace
+
+// Both texts give the size as "by SECONDS.MILLISECONDS s". They are part of frozen decisions.
+void AgeLimit::pass(std::string_view action, std::string_view details) {
+  const bool is_forward = action == "clock_advanced";
+  if (!is_forward && action != "clock_set_back") return;
+  details.remove_prefix(std::min(details.find_first_of("0123456789"), details.size()));
+  const auto seconds = base::parse_integer<TimeMs>(base::take_until(details, '.'));
+  const auto rest_ms = base::parse_integer<std::uint16_t>(base::take_until(details, ' '));
+  if (!seconds || !rest_ms || *seconds > time_ms_max / 1000) {
+    jumped_ms_ = time_ms_max;  // The size is unknown, so nothing earlier counts as old.
+    return;
+  }
+  const TimeMs size_ms = *seconds * 1000 + *rest_ms;
+  jumped_ms_ = moved_by(jumped_ms_, is_forward ? size_ms : -size_ms);
+}
 
 Due find_due(const AddressPlan& plan, const ExpiryClock& clock, std::size_t limit) {
   Due due;
@@ -116,6 +160,21 @@ Due find_due(const AddressPlan& plan, const ExpiryClock& clock, std::size_t limi
   return due;
 }
 
+Outcome Decision::decide(const ExpireLeases& command) {
+  if (command.grace_ms > 0) extend_after_outage(*this, command);
+  ExpiryClock clock{counters.now, boot_guard};
+  if (command.due_by > 0) clock.now = std::min(clock.now, command.due_by);
+  // The boot guard must still place the boot at the same time.
+  if (clock.guard) clock.guard->uptime_ms -= counters.now - clock.now;
+  const Due due = find_due(plan, clock, leases_per_expiry_max);
+  for (const AllocationId id : due.leases) end_allocation(*this, id, Ending::expiry);
+  for (const QuarantineEnd& end : due.quarantines) {
+    const Quarantine ended = plan.remove_quarantine(end.network_id, end.first);
+    changes.push_back(QuarantineEnded{ended.network_id, ended.first});
+  }
+  return std::monostate();
+}
+
 Outcome Decision::decide(const AdvanceClock& command) {
   const TimeMs by = std::min(command.to, time_ms_max) - counters.now;
   if (by < clock_advance_min_ms) return std::monostate();
@@ -128,6 +187,8 @@ Outcome Decision::decide(const StepClock& command) {
   // The time must stay above 0, because 0 means that the database is empty.
   const TimeMs by = std::clamp(command.by, 1 - counters.now, time_ms_max - counters.now);
   if (by == 0) return std::monostate();
+  COVER_IF(cluster_time_set_back, command.keeps_stamps);
+  if (command.keeps_stamps && by < 0) counters.set_back -= by;
   const std::size_t leases = move_time(*this, by);
   if (by > 0)
     audit_advance(*this, by, leases);

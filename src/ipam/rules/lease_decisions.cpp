@@ -152,14 +152,4 @@ Outcome Decision::decide(const ReleaseNetwork& command) {
   return report;
 }
 
-Outcome Decision::decide(const ExpireLeases&) {
-  const Due due = find_due(plan, {counters.now, boot_guard}, leases_per_expiry_max);
-  for (const AllocationId id : due.leases) end_allocation(*this, id, Ending::expiry);
-  for (const QuarantineEnd& end : due.quarantines) {
-    const Quarantine ended = plan.remove_quarantine(end.network_id, end.first);
-    changes.push_back(QuarantineEnded{ended.network_id, ended.first});
-  }
-  return std::monostate();
-}
-
 }  // namespace ipam

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 
 #include "base/text.hpp"
@@ -44,6 +45,16 @@ std::string describe_differences(std::string_view own, std::string_view peer,
                         other->second, value);
   }
   return text.empty() ? text : fmt::format("{} has different settings: {}", peer, text);
+}
+
+std::int64_t longest_retention_ms(std::string_view option, std::span<const std::string> nodes) {
+  std::uint32_t longest = 0;
+  for (const std::string& settings : nodes) {
+    const auto days = base::parse_integer<std::uint32_t>(shared_values(settings)[option]);
+    if (!days || *days == 0) return 0;
+    longest = std::max(longest, *days);
+  }
+  return std::chrono::milliseconds(std::chrono::days(longest)).count();
 }
 
 }  // namespace server

@@ -2,6 +2,8 @@
 // other as a string such as "auth=off,history-retention=400". This code does no I/O.
 #pragma once
 
+#include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -17,5 +19,9 @@ std::string shared_settings(const ServerOptions& options);
 // node sends is skipped, because the other node runs a version that does not send it.
 std::string describe_differences(std::string_view own, std::string_view peer,
                                  std::string_view of_peer);
+
+// Returns the longest period that the encoded settings of the `nodes` give for `option`, which is
+// a number of days. Returns 0, which keeps everything, if one of them has 0 or lacks the option.
+std::int64_t longest_retention_ms(std::string_view option, std::span<const std::string> nodes);
 
 }  // namespace server

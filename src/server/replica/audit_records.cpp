@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "ipam/gap.hpp"
+
 namespace server {
 namespace {
 
@@ -25,7 +27,8 @@ bool is_client_write(const ipam::AuditEntry& entry) {
   // the expiry that caused it.
   return !action.starts_with("node_") && !action.starts_with("clock_") &&
          !action.starts_with("threshold_") && action != "leader_elected" &&
-         action != "ip_expired" && action != ipam::audit_cut_action;
+         action != "ip_expired" && action != ipam::audit_cut_action &&
+         (action != ipam::grace_action || entry.resource != "cluster");
 }
 
 void AuditRecords::on_client_record_found(std::uint64_t number) {

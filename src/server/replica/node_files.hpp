@@ -29,13 +29,13 @@ struct NodeSpec {
   // How long the outcome of a write that came to this node with an Idempotency-Key is kept.
   std::uint32_t idempotency_seconds = ipam::idempotency_seconds_default;
   std::uint32_t idempotency_keys = ipam::idempotency_keys_default;
-  std::uint32_t history_days = 0;  // how long state.db keeps history; 0: for ever
-  std::int64_t audit_retention_ms = 0;  // How long audit entries are kept; 0 keeps all of them.
   ipam::CommandVersion command_version = ipam::command_version_latest;  // the program's latest
   state::Migrations migrations = state::known_migrations();
   // For a process that only reads. Instance::open() lowers `command_version` to the version of the
   // directory, so that nothing is upgraded.
   bool keeps_stored_version = false;
+  // False for a command that runs without a server. The time between such commands is no outage.
+  bool is_server = false;
 };
 
 struct NodeFiles {

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "base/coverage.hpp"
 #include "base/mutant.hpp"
+#include "ipam/gap.hpp"
 #include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/catalog.hpp"
 #include "ipam/model/outcome_codec.hpp"
@@ -64,7 +65,6 @@ constexpr ipam::CommandVersion before_records = 2;
 // A smaller snapshot is loaded beside the old state, which goes on serving stale reads.
 constexpr std::uint64_t snapshot_beside_state_bytes_max = 4 << 20;
 
-constexpr ipam::TimeMs day_ms = 86'400'000;
 // The number of audit entries that one step of the search for a client write reads.
 constexpr std::size_t client_record_page = 1000;
 
@@ -84,6 +84,11 @@ Replica::Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origi
       configuration_stored_(files.configuration_stored),
       lost_(files.durable.lost) {
   records_.load(files.first_audit_entry, files.last_audit_entry);
+  // A restore creates a new raft.db, and a recovery leaves the end of its gap as the last entry.
+  const auto& last = files.last_audit_entry;
+  const bool ends_with_gap = last && last->action == ipam::gap_end_action &&
+                             last->timestamp == state_machine_.counters().now;
+  if (!files.durable.clock_offset_ms || ends_with_gap) lease_expiry_.skip_downtime(state_machine_);
   store_->on_durable([this](std::uint64_t index) {
     store_waits_.note_progress();
     if (node_ != nullptr) node_->on_state_durable(raft::Index(index));
@@ -275,6 +280,10 @@ std::optional<ipam::BootGuard> Replica::boot_guard() const {
 // A forward step at the start is no downtime: the time was already behind the clock when the server
 // stopped, so all deadlines move with it, including those from before the boot.
 base::SharedBytes Replica::time_step_command(const raft::TimeStep& step) {
+  if (step.keeps_stamps) {
+    auto bytes = ipam::encode({"system", ipam::StepClock{step.by_ms, true}}, command_version());
+    return bytes ? base::share(*std::move(bytes)) : nullptr;
+  }
   if (!follows_own_clock()) return nullptr;
   if (boot_) boot_->finish_replay(state_machine_, *node_->machine_clocks());
   std::optional<ipam::BootGuard> guard;
@@ -296,9 +305,6 @@ bool Replica::has_due_leases() const {
 
 void Replica::expire_leases() {
   if (boot_ && boot_->is_replaying()) return;
-  // A clock that is years ahead at boot must not delete the history either.
-  if (!boot_guard() && !std::exchange(prunes_history_, true))
-    store_->keep_history(spec_.history_days * day_ms);
   if (expiring_ || !node_->core().is_leader()) return;
   const auto done = [this](WriteResult) { expiring_ = false; };
   const auto late = node_->time_to_advance_to();
@@ -306,9 +312,14 @@ void Replica::expire_leases() {
     expiring_ = true;
     return write({"system", ipam::AdvanceClock{*late}}, done);
   }
-  if (!has_due_leases()) return;
+  std::optional<ipam::ExpireLeases> expiry;
+  if (spec_.is_server && command_version() >= ipam::command_version_of_1_3)
+    expiry = lease_expiry_.next(state_machine_, expiry_clock());
+  else if (has_due_leases())
+    expiry.emplace();
+  if (!expiry) return;
   expiring_ = true;
-  write({"system", ipam::ExpireLeases{}}, done);
+  write({"system", *expiry}, done);
 }
 
 // ---- the log ----
@@ -357,6 +368,8 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
   std::optional<PoolWatch> pools;
   if (entry.id.origin == origin_ && may_shrink_pool(logged->command.body))
     pools.emplace(state_machine_);
+  lease_expiry_.before_apply(state_machine_, ipam::Revision(entry.position.index.value()),
+                             entry.timestamp_ms, *logged);
   ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
                                                entry.timestamp_ms, logged->command,
                                                NODE_MUTANT(decides_by_own_version)
@@ -461,8 +474,15 @@ void Replica::on_set_back(const std::string& reason) {
 
 void Replica::find_record(std::uint64_t number, std::function<void(const raft::Record&)> done) {
   if (const auto found = records_.find(number)) return done(*found);
-  if (number <= state_machine_.counters().audit_cut.id.value())
-    return done({number, raft::Record::hash_of_deleted, 0});
+  const ipam::AuditCut& cut = state_machine_.counters().audit_cut;
+  if (number < cut.id.value()) return done({number, raft::Record::hash_of_deleted, 0});
+  if (number == cut.id.value()) {
+    ipam::AuditEntry last_deleted;
+    last_deleted.id = cut.id;
+    last_deleted.timestamp = cut.time;
+    last_deleted.hash = cut.hash;
+    return done(record_of(last_deleted));
+  }
   ipam::AuditQuery query;
   query.from = ipam::AuditId(number);
   query.before = ipam::AuditId(number + 1);
@@ -577,6 +597,7 @@ void Replica::install_snapshot(const raft::SnapshotMeta& meta, Done done) {
     }
     state_machine_ = std::move(loaded->state_machine);
     is_replacing_state_ = false;
+    lease_expiry_ = {};
     records_.load(loaded->first_audit_entry, loaded->last_audit_entry);
     applied_ = meta.last;
     plan_changed_ = meta.last.index;

@@ -19,6 +19,7 @@
 #include "server/replica/boot_watch.hpp"
 #include "server/replica/index_waiters.hpp"
 #include "server/replica/key_evictions.hpp"
+#include "server/replica/lease_expiry.hpp"
 #include "server/replica/no_history.hpp"
 #include "server/replica/node_files.hpp"
 #include "server/replica/storage_problems.hpp"
@@ -104,6 +105,10 @@ class Replica : public raft::Host {
   void expire_leases();
   // Called as often: enforces the time limits of state.db, and lets a leader cut the audit log.
   void advance(std::chrono::milliseconds elapsed);
+  // Sets how long history and audit entries are kept; 0 keeps them. Nothing is deleted before this
+  // is called. The values must suit the settings of all voters, because snapshots and the log carry
+  // each deletion to the other nodes.
+  void set_retention(ipam::TimeMs history_ms, ipam::TimeMs audit_ms);
   StoreWaits& store_waits() { return store_waits_; }
   // Until a snapshot has been installed, only tokens and grants may be read from the state machine.
   bool is_replacing_state() const { return is_replacing_state_; }
@@ -138,7 +143,12 @@ class Replica : public raft::Host {
   raft::Record first_record() const override { return records_.first(); }
   raft::Record latest_record() const override { return records_.latest(); }
   void find_record(std::uint64_t number, std::function<void(const raft::Record&)> done) override;
-  std::int64_t time_ms() const override { return state_machine_.counters().now; }
+  std::int64_t time_ms() const override {
+    return state_machine_.counters().now + state_machine_.counters().set_back;
+  }
+  std::optional<std::int64_t> time_set_back_ms() const override {
+    return state_machine_.counters().set_back;
+  }
   std::optional<std::uint64_t> latest_client_record() override;
   base::SharedBytes time_step_command(const raft::TimeStep& step) override;
   void on_applied_batch() override;
@@ -199,7 +209,8 @@ class Replica : public raft::Host {
   AuditRecords records_;
   bool finds_client_record_ = false;  // state.db is being searched for it
   std::optional<BootWatch> boot_;     // only if this node was the only member at its start
-  bool prunes_history_ = false;
+  ipam::TimeMs history_retention_ms_ = 0, audit_retention_ms_ = 0;
+  LeaseExpiry lease_expiry_;
   NoHistory no_history_;
   KeyEvictions evictions_;
   raft::LogPosition applied_;

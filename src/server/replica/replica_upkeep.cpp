@@ -65,20 +65,36 @@ void Replica::save_records() {
   write({"system", next}, [this](const WriteResult&) { is_tidying_ = false; });
 }
 
-void Replica::cut_audit_log() {
-  const ipam::TimeMs retention = spec_.audit_retention_ms;
+void Replica::set_retention(ipam::TimeMs history_ms, ipam::TimeMs audit_ms) {
   // Delete nothing while the boot guard is active, because a clock that is years ahead after a boot
-  // would make the whole audit log look expired.
-  if (retention == 0 || !prunes_history_ || boot_guard() ||
-      command_version() < ipam::command_version_with_address_rules)
-    return;
+  // would make everything look old.
+  if ((boot_ && boot_->is_replaying()) || boot_guard()) history_ms = audit_ms = 0;
+  audit_retention_ms_ = audit_ms;
+  if (std::exchange(history_retention_ms_, history_ms) != history_ms)
+    store_->keep_history(history_ms);
+}
+
+void Replica::cut_audit_log() {
+  const ipam::TimeMs retention = audit_retention_ms_;
+  if (retention == 0 || command_version() < ipam::command_version_with_address_rules) return;
   const ipam::TimeMs interval = std::min(retention / cuts_per_retention, cut_interval_max_ms);
-  const ipam::TimeMs oldest = node_->time_ms() - retention;
+  // Only the time of the log counts. This node's own time may be a guess, or include a jump that
+  // the audit log does not show yet. An idle leader brings the log up to date with an entry.
+  const ipam::TimeMs now = state_machine_.counters().now;
+  if (node_->time_ms() - now > interval) {
+    is_tidying_ = true;
+    const ipam::TimeMs before_all_deadlines = 1;
+    const bool can_limit = command_version() >= ipam::command_version_of_1_3;
+    write({"system", ipam::ExpireLeases{can_limit ? before_all_deadlines : 0}},
+          [this](const WriteResult&) { is_tidying_ = false; });
+    return;
+  }
+  const ipam::TimeMs oldest = now - retention;
   if (oldest <= 0 || std::abs(oldest - searched_for_cut_) < interval) return;
   is_tidying_ = true;
   // Find the newest entry that is older than the retention period. All entries of a revision have
   // the same time, so the result is the last entry of its revision.
-  ask_store(ipam::AuditQuery{.limit = 1, .until = oldest},
+  ask_store(ipam::AuditQuery{.limit = 1, .until = oldest, .discounts_jumps = true},
             [this, oldest](const StoreAnswer& answer) {
               const auto* const found =
                   answer ? std::get_if<std::vector<ipam::AuditEntry>>(&*answer) : nullptr;

@@ -48,6 +48,9 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::setting_ignored, "setting_ignored", Effect::warning},
     {Condition::settings_differ, "settings_differ", Effect::warning,
      "Restart the nodes one at a time with the same values (see docs/reference/configuration.md)"},
+    {Condition::clock_differs, "clock_differs", Effect::lasting_warning,
+     "Check NTP on all nodes. The cluster's time follows a majority of the clocks, but it goes "
+     "back only if all nodes run ipam 1.3 or later"},
     {Condition::state_damaged, "state_damaged", Effect::known_warning},
     {Condition::raft_log_damaged, "raft_log_damaged", Effect::known_warning},
     {Condition::snapshot_not_created, "snapshot_not_created", Effect::warning},

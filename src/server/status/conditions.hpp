@@ -35,6 +35,7 @@ enum class Condition : std::uint8_t {
   duplicate_node,
   setting_ignored,
   settings_differ,
+  clock_differs,
   state_damaged,
   raft_log_damaged,
   snapshot_not_created,

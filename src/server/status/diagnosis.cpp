@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <optional>
 #include <utility>
 
+#include "raft/node/clock_watch.hpp"
 #include "server/config/shared_settings.hpp"
 
 namespace server {
@@ -162,6 +164,11 @@ void add_cluster_warnings(const Symptoms& now, ProblemList& list) {
     list.add(Condition::settings_differ,
              describe_differences(now.shared_settings, node, peer.shared_settings), node);
   }
+  if (raft::is_clock_off(now.clock_offset_ms))
+    list.add(Condition::clock_differs,
+             fmt::format("new records are dated {:.1f} s {} the clock of this machine",
+                         static_cast<double>(std::abs(now.clock_offset_ms)) / 1000,
+                         now.clock_offset_ms < 0 ? "ahead of" : "behind"));
   list.add(Condition::duplicate_node, now.duplicates);
   for (const std::string& ignored : now.ignored_settings)
     list.add(Condition::setting_ignored, ignored, ignored);

@@ -71,6 +71,7 @@ struct Symptoms {
   std::vector<std::string> ignored_settings;
   // The settings that must match on all nodes, encoded as in config/shared_settings.hpp.
   std::string shared_settings;
+  std::int64_t clock_offset_ms = 0;  // How far the wall clock is ahead of the cluster's time.
   Certificates certificates;
   std::time_t now = 0;  // The wall clock, in Unix time.
 };

@@ -189,6 +189,7 @@ Symptoms StatusReporter::symptoms() const {
   now.queued_changes = replica_.store().queued_changes();
   now.ignored_settings = ignored_settings_;
   now.shared_settings = shared_settings_;
+  now.clock_offset_ms = node_.clock_offset_ms(core.id()).value_or(0);
   now.certificates = certificates_;
   now.now = std::time(nullptr);
   return now;

@@ -199,6 +199,13 @@ void Database::read_meta() {
   if (catalog_) catalog_->read_meta(counters_);
   if (audit_) audit_->read_meta(counters_);
   if (grants_) grants_->read_meta(counters_);
+  if (format() >= format_with_clock) {
+    sqlite::Statement clock = connection_.prepare("SELECT * FROM clock_meta WHERE id=1");
+    if (clock.step()) {
+      check_row("clock_meta", clock, 2);
+      counters_.set_back = clock.integer(1);
+    }
+  }
   last_network_ = counters_.next_network - 1;
   last_allocation_ = counters_.next_allocation - 1;
 }
@@ -319,6 +326,11 @@ void Database::append(const ipam::Counters& counters, Position position,
     // Without their entries, neither the times nor the writes of older revisions are known.
     oldest_known_ = std::max(oldest_known_, counters.audit_cut.revision);
   }
+  if (counters.set_back != counters_.set_back) {
+    sqlite::Statement clock =
+        connection_.prepare("INSERT OR REPLACE INTO clock_meta VALUES(?,?,?)");
+    put_row(clock, "clock_meta", std::uint64_t{1}, counters.set_back);
+  }
   counters_ = counters;
   position_.index = position.index;
   position_.term = position.term;
@@ -346,8 +358,7 @@ void Database::begin() {
 
 bool Database::forget_history(ipam::TimeMs time, std::size_t rows_max) {
   flush();
-  const ipam::Revision oldest =
-      query_revision(connection_, {time - 1}, counters_.audit_cut.id).revision;
+  const ipam::Revision oldest = last_old_revision(connection_, time, counters_.audit_cut.id);
   begin();
   oldest_known_ = std::max(oldest_known_, oldest);
   bool has_more = false;

@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/gap.hpp"
+#include "ipam/rules/upkeep/age_limit.hpp"
 #include "state/tables/rows.hpp"
 
 namespace state {
@@ -25,6 +26,13 @@ struct IdRange {
 constexpr std::string_view has_address_text =
     "(resource NOT GLOB 'alloc-*' OR instr(details, ?6) OR "
     "instr(substr(details, 1, instr(details || ' in ', ' in ')), '-'))";
+
+// The corrections of the clock after an id, newest first.
+constexpr std::string_view select_corrections_sql =
+    "SELECT id, timestamp, (SELECT timestamp FROM audit AS earlier WHERE earlier.id=audit.id-1), "
+    "action, details FROM audit WHERE resource='cluster' AND action <> 'ip_allocated' AND "
+    "action IN ('clock_advanced', 'clock_set_back') AND id > ? ORDER BY id DESC";
+constexpr std::string_view is_dated_before_sql = "SELECT 1 FROM audit WHERE id=? AND timestamp < ?";
 
 // The entry at the cut is still there, and tells the revision and the time at which the log begins.
 IdRange all_entries(sqlite::Connection& connection, ipam::AuditId cut) {
@@ -53,10 +61,7 @@ std::int64_t first_entry_not(sqlite::Connection& connection, std::string_view is
 // log into periods. This returns the latest period that contains `time`, because a correction makes
 // the dates more accurate. If none contains it, the period that ended last before it is returned.
 IdRange period_of(sqlite::Connection& connection, ipam::TimeMs time, IdRange all) {
-  sqlite::Statement corrections = connection.prepare(
-      "SELECT id, timestamp, (SELECT timestamp FROM audit AS earlier WHERE earlier.id=audit.id-1) "
-      "FROM audit WHERE resource='cluster' AND action <> 'ip_allocated' AND action IN "
-      "('clock_advanced', 'clock_set_back') AND id > ? ORDER BY id DESC");
+  sqlite::Statement corrections = connection.prepare(select_corrections_sql);
   corrections.start(all.first);
   IdRange period = all, nearest{all.first, all.first};
   ipam::TimeMs period_end = most, nearest_end = -1;
@@ -73,11 +78,33 @@ IdRange period_of(sqlite::Connection& connection, ipam::TimeMs time, IdRange all
 
 // The id of the first entry that is not before `time`. A binary search needs no index.
 std::int64_t first_entry_since(sqlite::Connection& connection, ipam::TimeMs time, IdRange all) {
-  return first_entry_not(connection, "SELECT 1 FROM audit WHERE id=? AND timestamp < ?", time,
-                         period_of(connection, time, all));
+  return first_entry_not(connection, is_dated_before_sql, time, period_of(connection, time, all));
+}
+
+// The id after that of the last entry that is old by ipam::AgeLimit(time).
+std::int64_t first_retained_entry(sqlite::Connection& connection, ipam::TimeMs time,
+                                  IdRange period) {
+  ipam::AgeLimit limit(time);
+  sqlite::Statement corrections = connection.prepare(select_corrections_sql);
+  for (corrections.start(period.first); corrections.step();) {
+    if (corrections.integer(1) < limit.date()) {
+      period.first = corrections.integer(0);
+      break;
+    }
+    period.end = corrections.integer(0);
+    limit.pass(corrections.text(3), corrections.text(4));
+  }
+  return first_entry_not(connection, is_dated_before_sql, limit.date(), period);
 }
 
 }  // namespace
+
+ipam::Revision last_old_revision(sqlite::Connection& connection, ipam::TimeMs time,
+                                 ipam::AuditId cut) {
+  sqlite::Statement row = connection.prepare("SELECT revision FROM audit WHERE id=?");
+  row.start(first_retained_entry(connection, time, all_entries(connection, cut)) - 1);
+  return ipam::Revision(row.step() ? row.number(0) : 0);
+}
 
 // The entry that made the allocation: the first one that has it as the newest.
 std::optional<ipam::AuditEntry> entry_that_made(sqlite::Connection& connection,
@@ -122,7 +149,9 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
   if (query.before)
     end = static_cast<std::int64_t>(std::min<std::uint64_t>(query.before->value(), most));
   const auto first_since = [&](ipam::TimeMs time) {
-    return first_entry_since(connection, time, all_entries(connection, cut));
+    const IdRange all = all_entries(connection, cut);
+    return query.discounts_jumps ? first_retained_entry(connection, time, all)
+                                 : first_entry_since(connection, time, all);
   };
   if (query.until) end = std::min(end, first_since(*query.until));
   auto begin = static_cast<std::int64_t>(

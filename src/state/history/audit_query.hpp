@@ -17,6 +17,10 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
 ipam::KnownRevision query_revision(sqlite::Connection& connection, const ipam::RevisionQuery& query,
                                    ipam::AuditId cut);
 
+// Returns the revision of the last entry that is old by ipam::AgeLimit(time), or 0.
+ipam::Revision last_old_revision(sqlite::Connection& connection, ipam::TimeMs time,
+                                 ipam::AuditId cut);
+
 std::optional<ipam::AuditEntry> entry_that_made(sqlite::Connection& connection,
                                                 ipam::AllocationId allocation, ipam::AuditId cut);
 

@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 6> migration_table = {{
+constexpr std::array<Migration, 7> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -83,6 +83,10 @@ constexpr std::array<Migration, 6> migration_table = {{
     {4, R"(
   CREATE TABLE audit_messages(last_entry INTEGER PRIMARY KEY, first_entry INTEGER NOT NULL,
                               message TEXT NOT NULL, vrfs TEXT NOT NULL, crc INTEGER NOT NULL);)"},
+    // Format 15 adds a table for Counters::set_back. It is empty while that is 0.
+    {5, R"(
+  CREATE TABLE clock_meta(id INTEGER PRIMARY KEY CHECK(id = 1), set_back INTEGER NOT NULL,
+                          crc INTEGER NOT NULL);)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

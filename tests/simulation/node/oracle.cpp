@@ -51,13 +51,25 @@ void Oracle::check_date(Index index, std::int64_t stamp_ms) {
   constexpr std::int64_t tolerance_ms = 1000;
   const std::int64_t ahead_ms =
       stamp_ms - epoch_ms - clocks_set_ms_ - static_cast<std::int64_t>(appending_ / millisecond);
-  if (ahead_ms > tolerance_ms && !steps_time()) may_end_late_ = true;  // it runs at half speed
   if (!ahead_ms_ || has_lone_voter() || clocks_lost_)
     ahead_ms_ = std::max({ahead_ms_.value_or(0), ahead_ms, std::int64_t{0}});
   if (ahead_ms > *ahead_ms_ + tolerance_ms)
     throw Violation("one_clock_moves_no_date",
                     fmt::format("entry {} is dated {} ms ahead of a majority of the clocks",
                                 index.value(), ahead_ms));
+}
+
+// Under a boot guard, the clock may be wrong, and the leases from before the boot are not extended.
+void Oracle::check_grace(Index index, const ipam::Command& command) {
+  longest_silence_ =
+      std::max(longest_silence_, appending_ - std::exchange(last_command_, appending_));
+  const auto* const expiry = std::get_if<ipam::ExpireLeases>(&command.body);
+  grants_grace_ = expiry != nullptr && expiry->grace_ms > 0;
+  if (!grants_grace_ || guard_ || clocks_lost_ || may_end_late_) return;
+  if (expiry->grace_ms * millisecond > longest_silence_ + second)
+    throw Violation("grace_follows_outage",
+                    fmt::format("entry {} grants {} ms, but the longest silence was {} ms",
+                                index.value(), expiry->grace_ms, longest_silence_ / millisecond));
 }
 
 void Oracle::follow(const Invariants& invariants) {
@@ -98,7 +110,7 @@ void Oracle::apply_command(Index index, base::BytesView data) {
     throw Violation("entries_are_known_to_all",
                     fmt::format("entry {} is of version {}, and a member may know only {}",
                                 index.value(), logged->version, version_in_force()));
-  const ipam::TimeMs before_ms = std::max(machine_->counters().now, envelope->timestamp_ms);
+  const ipam::TimeMs before_ms = machine_->date_of(envelope->timestamp_ms);
   ipam::Applied applied = machine_.apply(ipam::Revision(index.value()), envelope->timestamp_ms,
                                          logged->command, logged->version);
   check_date(index, machine_->counters().now);
@@ -107,11 +119,12 @@ void Oracle::apply_command(Index index, base::BytesView data) {
                 std::holds_alternative<ipam::StepClock>(logged->command.body);
   if (std::holds_alternative<ipam::StepClock>(logged->command.body)) ++clock_steps_;
   guard_ = logged->command.boot_guard;
+  check_grace(index, logged->command);
   // A quarantine that has lasted its full time does not return when the time is set back.
   if (moves_time_)
     std::erase_if(waits_, [&](const auto& entry) {
       const auto& [allocation, ends_at] = entry.second;
-      return ends_at <= envelope->timestamp_ms && waits_until_.at(allocation.id) <= appending_;
+      return ends_at <= before_ms && waits_until_.at(allocation.id) <= appending_;
     });
   // An undo that restores an allocation overrides the quarantine of that allocation, and no other.
   if (const auto* const undo = std::get_if<ipam::Undo>(&logged->command.body);
@@ -377,9 +390,13 @@ void Oracle::follow_lease(const ipam::Allocation& allocation) {
     const std::int64_t left_ms = *allocation.expires_at - machine_->counters().now;
     const Time left = static_cast<Time>(std::max<std::int64_t>(left_ms, 0)) * millisecond;
     const bool is_granted = allocations_[allocation.id.value() - 1].size() == 1 ||
-                            (!moves_time_ && has_new_end(allocation));
+                            (!moves_time_ && !grants_grace_ && has_new_end(allocation));
     if (is_granted) {
       leases_[allocation.id] = {appending_, left, appending_ + left};
+    } else if (lease != leases_.end() && grants_grace_) {
+      Lease& known = lease->second;
+      known.ttl = std::max(known.ttl, appending_ + left - known.begun);
+      known.due = std::max(known.due, appending_ + left);
     } else if (lease != leases_.end() && moves_time_) {
       lease->second.due = std::max(lease->second.due, appending_ + left);
     }

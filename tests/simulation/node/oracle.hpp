@@ -16,6 +16,7 @@
 //                                for as long as the key is kept
 //   no_lease_ends_early          whatever the wall clocks of a minority say
 //   no_lease_is_held_late        no longer than two seconds after its end, or after a leader came
+//   grace_follows_outage         a grace period is no longer than a silence of the log has been
 //   one_clock_moves_no_date      nothing is dated later than a majority of the clocks says
 //   history_matches_oracle       audit and allocations of state.db are those of the committed log
 #pragma once
@@ -127,11 +128,8 @@ class Oracle {
   bool has_new_end(const ipam::Allocation& allocation) const;
   void follow_lease(const ipam::Allocation& allocation);
   void check_waits(const ipam::Allocation& allocation);
+  void check_grace(raft::Index index, const ipam::Command& command);
   void check_date(raft::Index index, std::int64_t stamp_ms);
-  bool steps_time() const {
-    return configuration_.members.size() == 1 &&
-           version_in_force() >= ipam::command_version_with_boot_guard;
-  }
   bool has_lone_voter() const {
     return !configuration_.joint && configuration_.voter_count() == 1;
   }
@@ -155,6 +153,8 @@ class Oracle {
   std::optional<ipam::BootGuard> guard_;  // of the command that is being applied
   bool moves_time_ = false;  // the command that is being applied corrects the time
   std::uint64_t clock_steps_ = 0;
+  bool grants_grace_ = false;  // the command that is being applied extends leases
+  Time last_command_ = 0, longest_silence_ = 0;
   bool one_clock_is_wrong_ = false;
   bool clocks_lost_ = false;     // leases may end at any time
   bool may_end_late_ = false;    // only late

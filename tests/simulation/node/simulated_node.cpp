@@ -92,6 +92,7 @@ void SimulatedNode::start() {
   server::NodeSpec spec;
   spec.data_dir = directory();
   spec.cluster_mode = true;
+  spec.is_server = true;
   spec.node_id = id_.value();
   spec.cluster_id = 7;
   spec.raft_addr = address();

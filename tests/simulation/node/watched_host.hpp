@@ -11,6 +11,9 @@ class SimulatedNode::WatchedHost : public raft::Host {
 
   void apply(const raft::AppliedEntry& entry) override;
   std::int64_t time_ms() const override { return node_.process_->replica->time_ms(); }
+  std::optional<std::int64_t> time_set_back_ms() const override {
+    return node_.process_->replica->time_set_back_ms();
+  }
   raft::Record first_record() const override { return node_.process_->replica->first_record(); }
   raft::Record latest_record() const override { return node_.process_->replica->latest_record(); }
   void find_record(std::uint64_t number, std::function<void(const raft::Record&)> done) override {

@@ -157,21 +157,22 @@ TEST_CASE("a little is slewed, no faster than it may be") {
   }
 }
 
-TEST_CASE("time that is hours ahead runs at half speed until it is right") {
-  constexpr std::int64_t hour_ms = 3'600'000;
+TEST_CASE("time that is hours ahead keeps its pace, and the host sets its dates back") {
+  constexpr std::int64_t ahead_ms = 7'200'000;
   const Machine machine;
   ReplicatedClock clock(std::nullopt);
-  lead_by_guess(clock, Machine{2 * hour_ms, 0}.at(0));
+  lead_by_guess(clock, Machine{ahead_ms, 0}.at(0));
   draw_to(clock, start_ms, machine.at(0));
-  std::int64_t before_ms = 0;
-  for (std::int64_t now = 0; now <= 2 * hour_ms; now += 500) {
-    const std::int64_t time_ms = clock.lead(machine.at(now));
-    REQUIRE(time_ms >= before_ms);
-    before_ms = time_ms;
-  }
-  CHECK(before_ms == start_ms + 3 * hour_ms);
-  for (std::int64_t now = 2 * hour_ms; now <= 5 * hour_ms; now += 500) clock.lead(machine.at(now));
-  CHECK(clock.lead(machine.at(5 * hour_ms)) == start_ms + 5 * hour_ms);
+  CHECK(clock.lead(machine.at(1000)) == start_ms + ahead_ms + 1000);
+  CHECK(clock.ahead_ms() == ahead_ms);
+  clock.on_set_back(ahead_ms);
+  CHECK(clock.ahead_ms() == 0);
+  draw_to(clock, start_ms + 1000, machine.at(1000));
+  CHECK(clock.lead(machine.at(60'000)) == start_ms + ahead_ms + 60'000);
+  // A restored node has the host's state, but no saved offset.
+  ReplicatedClock restored(std::nullopt);
+  restored.on_set_back(ahead_ms);
+  CHECK(restored.now_ms(machine.at(60'000)) == start_ms + ahead_ms + 60'000);
 }
 
 TEST_CASE("time that is far behind is to be moved on by the host") {

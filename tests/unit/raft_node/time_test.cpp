@@ -139,7 +139,7 @@ TEST_CASE("a leader's time runs on from the moment at which an entry has moved i
   CHECK(node.applied.back().timestamp_ms == moved_to_ms + 150);
 }
 
-TEST_CASE("a member of a cluster never steps the time") {
+TEST_CASE("the clock of one member of a cluster does not step the time") {
   TestCluster cluster({1, 2, 3});
   cluster.elect(1);
   cluster.nodes[1].wall_offset_ms = 7'200'000;

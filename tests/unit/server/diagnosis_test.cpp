@@ -66,6 +66,7 @@ TEST_CASE("every condition of the table has a cause that produces it") {
         s.certificates.raft.defect = s.certificates.raft.reload_failure = "x";
       },
       [](Symptoms& s) { s.is_commit_stalled = true; },
+      [](Symptoms& s) { s.clock_offset_ms = -1001; },
       [](Symptoms& s) {
         s.snapshot = {10, 5};
       },
