@@ -162,6 +162,14 @@ groups:
           summary: "The clock of member {{ $labels.member }} is {{ $value }} seconds off"
           description: "Synchronize this clock with NTP. The cluster's time stays correct as long as a majority of the clocks is correct."
 
+      - alert: IpamDatesDiffer
+        expr: ipam_condition{condition="clock_differs"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The dates of new records differ from the clock of {{ $labels.instance }}"
+          description: "Check NTP on all nodes. If the clocks are right, finish the upgrade of the cluster, so that it can set its time back."
+
       - alert: IpamSlowDisk
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(ipam_raft_log_write_duration_seconds_bucket[5m]))) > 0.25
         for: 5m

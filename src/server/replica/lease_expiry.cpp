@@ -57,7 +57,7 @@ std::optional<ipam::ExpireLeases> LeaseExpiry::next(const ipam::StateMachine& pl
 
 bool LeaseExpiry::is_outage(const ipam::StateMachine& plan, ipam::TimeMs from,
                             ipam::TimeMs to) const {
-  return to - from > delay_max_ms && from != restored_at_ &&
+  return to - from > election_max_ms && from != restored_at_ &&
          to > next_entry_due(plan, from) + delay_max_ms;
 }
 

@@ -18,8 +18,10 @@ class LeaseExpiry {
  public:
   // The leader writes at most one entry in this time only to show that it runs.
   static constexpr ipam::TimeMs silence_min_ms = 1000;
-  // That entry may be this late without an outage. An ordinary election takes less time.
-  static constexpr ipam::TimeMs delay_max_ms = 3000;
+  // That entry may be this late without an outage.
+  static constexpr ipam::TimeMs delay_max_ms = 1000;
+  // A silence of at most this length is no outage. An ordinary election takes less time.
+  static constexpr ipam::TimeMs election_max_ms = 4000;
   // A shorter outage that begins in a grace period extends only leases that have changed since.
   // Otherwise, a series of slow elections or writes could keep an abandoned lease alive.
   static constexpr ipam::TimeMs long_outage_ms = 60'000;

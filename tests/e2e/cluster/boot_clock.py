@@ -12,6 +12,15 @@ from harness import Client, Skip, check, check_equal, free_port, test, wait_unti
 GUARD_SECONDS = 600
 
 
+def with_uptime(seconds):
+    """Returns the words that run a command on a machine that has been up for this long."""
+    offset = seconds - int(time.clock_gettime(time.CLOCK_BOOTTIME))
+    unshare = ['unshare', '--map-root-user', '--time', f'--boottime={offset}']
+    if subprocess.run([*unshare, 'true'], capture_output=True, check=False).returncode != 0:
+        raise Skip('time namespaces are not available')
+    return unshare
+
+
 class Machine:
     """A standalone server with a wall clock and an uptime that the test chooses."""
 
@@ -30,10 +39,7 @@ class Machine:
         if self.process:
             self.process.kill()
         self.set_clock(clock)
-        offset = uptime - int(time.clock_gettime(time.CLOCK_BOOTTIME))
-        unshare = ['unshare', '--map-root-user', '--time', f'--boottime={offset}']
-        if subprocess.run([*unshare, 'true'], capture_output=True, check=False).returncode != 0:
-            raise Skip('time namespaces are not available')
+        unshare = with_uptime(uptime)
         self.process = self.env.start('server', [
             *unshare, './ipam', 'server', '--host', '127.0.0.1', '--port', str(self.port)])
         self.client = Client(self.port)
@@ -67,13 +73,15 @@ def with_network(env, clock=0):
 @test()
 def lease_granted_soon_after_a_boot_has_the_current_date_and_lasts(env):
     machine = with_network(env, clock=-2 * HOUR)
-    overdue = machine.lease(60)
+    overdue = machine.current(machine.lease(60))
     machine.boot(uptime=GUARD_SECONDS - 3, clock=0)
     lease = machine.lease(HOUR)
     check(abs(seconds_off(lease)) < 5, f'it is dated {seconds_off(lease):.0f} s from now')
-    # The overdue lease expires once the boot guard ends, because the downtime then counts. The boot
-    # guard is the period after a boot in which the server distrusts the clock.
-    machine.wait_for_end(overdue)
+    # The boot guard is the period after a boot in which the server distrusts the clock. When it
+    # ends, the downtime counts as an outage, and the overdue lease gets as much time again.
+    wait_until('the lease is extended', lambda: machine.current(overdue) != overdue)
+    left = seconds_off({'allocated_at': machine.current(overdue)['expires_at']})
+    check(abs(left - 2 * HOUR) < 90, f'the overdue lease has {left:.0f} s left')
     machine.check_left(lease, HOUR)
 
 

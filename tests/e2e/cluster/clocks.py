@@ -65,6 +65,8 @@ def a_clock_that_jumps_ends_no_lease_and_is_told(env):
         for node in cluster.nodes:
             wait_until(f'{sample} on node {node.id}', lambda node=node, hours=hours: abs(
                 value(scrape(node), sample) - hours * HOUR) < 1)
+        wait_until('/health warns',
+                   lambda: 'new records are dated' in str(leader.get('/health').json()))
         status = env.ipam('cluster', 'status', '--server', f'http://127.0.0.1:{other.http_port}')
         told = f'Node {leader.id}: its clock is {abs(hours) * HOUR}.0 s {word} the cluster time'
         check(told in status.stdout, f'cluster status does not say so: {status.stdout}')
@@ -121,3 +123,30 @@ def time_that_is_behind_is_moved_on_with_the_ends_of_leases(env):
     check_held(cluster.nodes[2], lease)
     audit = cluster.nodes[2].get('/audit?action=clock_advanced').json()
     check_equal([entry['resource'] for entry in audit], ['cluster'], 'the audit log')
+
+
+@test()
+def wrong_time_server_deletes_nothing_and_leaves_no_wrong_date(env):
+    env.variables['IPAM_AUDIT_RETENTION'] = '90'
+    cluster, network = form_with_clocks(env)
+    first = cluster.nodes[0]
+    lease = allocate(first, network, ttl=1800)
+    for seconds in 500 * 24 * HOUR, 0:
+        for node in cluster.nodes:
+            set_clock(node, seconds)
+        wait_until('the dates follow the clocks', lambda seconds=seconds: abs(
+            seconds_off(allocate(first, network, ttl=1)) - seconds) < 5)
+        # The history is pruned at a start. The next lease gives the nodes time for that.
+        for node in cluster.nodes:
+            node.process.stop()
+        cluster.start().wait_healthy()
+        short = allocate(first, network, ttl=1)
+        check(abs(seconds_off(short) - seconds) < 5, 'a restart changed the date')
+        wait_until('a short lease ends', lambda short=short: first.get(
+            f'/allocations/{short["id"]}').json()['status'] == 'expired')
+    for node in cluster.nodes:
+        check_equal(len(node.get('/audit?action=network_created').json()), 1, 'the audit log')
+        check_equal(node.get(f'/allocations?at={lease["revision"]}').json(), [lease], 'the history')
+    ends = first.get(f'/allocations/{lease["id"]}').json()['expires_at']
+    left = seconds_off({'allocated_at': ends})
+    check(1700 < left <= 1800, f'the lease has {left:.0f} s left')

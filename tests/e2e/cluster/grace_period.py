@@ -1,10 +1,11 @@
-"""Tests the grace period in which no lease or quarantine ends after a restore or a recovery."""
+"""Tests the grace period in which no lease or quarantine ends after a restore or a recovery, and
+the one that leases get after an outage."""
 import datetime
 import os
 import time
 
 from cli.standalone import complains, says, start_server
-from cluster.boot_clock import GUARD_SECONDS, Machine
+from cluster.boot_clock import GUARD_SECONDS, Machine, with_uptime
 from cluster.clocks import HOUR
 from harness import Cluster, check, check_equal, test, wait_until
 from operations.backups import add_empty_node, ipam_json
@@ -67,8 +68,36 @@ def restore_keeps_leases_and_quarantines_until_the_grace_period_ends(env):
     [entry] = machine.client.get('/audit?action=grace_period&limit=1').json()
     machine.client.post(f'/revisions/{entry["revision"]}/undo', {}, expect=409)
     machine.boot(uptime=10 * HOUR, clock=DAY + 60)
-    machine.wait_for_end(short)
+    # The server was down for the rest of the period, so the lease gets another day.
+    wait_until('the lease is extended',
+               lambda: machine.current(short)['expires_at'] != report['grace_ends_at'])
+    left = seconds_until(machine.current(short)['expires_at']) - (DAY + 60)
+    check(DAY - 90 < left <= DAY + 5, f'the lease has {left:.0f} s left')
+    [entry] = machine.client.get('/audit?action=grace_period&limit=1').json()
+    machine.client.post(f'/revisions/{entry["revision"]}/undo', {}, expect=409)
     machine.client.post('/allocations', {'cidr': NETWORK['cidr'], 'ip': made[-1]['ip']})
+
+
+@test()
+def lease_ends_with_the_grace_period_of_a_restore(env):
+    machine, made, report = restore_old_backup(env, '--grace', '3')
+    machine.boot(uptime=10 * HOUR, clock=0)
+    machine.wait_for_end(made[0])
+    check_equal(machine.current(made[0])['expires_at'], report['grace_ends_at'], 'its end')
+
+
+@test()
+def command_without_a_server_grants_no_grace_period(env):
+    machine = Machine(env)
+    machine.boot(uptime=10 * HOUR, clock=0)
+    short = fill(machine.client)[0]
+    machine.process.stop()
+    machine.set_clock(HOUR)
+    env.start('command', [*with_uptime(10 * HOUR), './ipam', 'network', 'add',
+                          '10.1.0.0/24']).popen.wait(30)
+    machine.boot(uptime=10 * HOUR, clock=HOUR)
+    found = machine.current(short)
+    check_equal((found['status'], found['expires_at']), ('expired', short['expires_at']), 'lease')
 
 
 @test()

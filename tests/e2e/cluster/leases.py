@@ -8,6 +8,7 @@ import time
 from harness import Broken, Cluster, NotSent, Skip, check, test, wait_until
 
 SECONDS_LATE_MAX = 2.0   # after the TTL and after there is a leader
+SECONDS_IDLE_MAX = 0.3   # between two writes of the tenant
 POLL_SECONDS = 0.05
 CLOCKS = ('-4m', '+0', '+5m')  # of the three nodes; minutes apart
 FAKETIME = '/usr/lib/*/faketime/libfaketimeMT.so.1'
@@ -95,7 +96,7 @@ class Tenant:
     def stop(self):
         """Takes no more leases, and watches until all have ended, or should have long ago."""
         self.ending.set()
-        deadline = time.monotonic() + 6 + 3 * SECONDS_LATE_MAX
+        deadline = end_with_grace(time.monotonic() + 6, self.outages) + 3 * SECONDS_LATE_MAX
         while self.held() and not self.failures and time.monotonic() < deadline:
             time.sleep(POLL_SECONDS)
         self.watched.set()
@@ -139,6 +140,15 @@ def seconds_with_a_leader(begin, end, outages):
     return max(0.0, end - begin)
 
 
+def end_with_grace(due, outages):
+    """An outage that leaves the log silent for four seconds extends leases by its own length."""
+    for killed_at, seen_at in outages:
+        silence = seen_at - killed_at + SECONDS_IDLE_MAX
+        if silence > 4 and killed_at - SECONDS_IDLE_MAX < due:
+            due = max(due, seen_at + silence)
+    return due
+
+
 def judge(tenant, env):
     """Client's clock alone: nothing that a node says about the time counts."""
     early = late = 0.0
@@ -147,7 +157,8 @@ def judge(tenant, env):
         shortest = lease.ended_at - lease.sent - lease.ttl
         check(shortest >= 0, f'{lease.id} of {lease.ttl} s ended {-shortest:.2f} s early')
         early = min(early, lease.ended_at - lease.answered - lease.ttl)
-        due = lease.answered + lease.ttl
+        due = end_with_grace(lease.answered + lease.ttl,
+                             [outage for outage in tenant.outages if lease.sent < outage[1]])
         late = max(late, seconds_with_a_leader(due, lease.held_at, tenant.outages))
     env.check_time(late <= SECONDS_LATE_MAX, f'a lease was held {late:.2f} s too long')
     env.notes.append(f'{len(tenant.leases)} leases, the latest {late:.2f} s late, the earliest '

@@ -2,11 +2,13 @@
 loaded."""
 import json
 import os
+import shutil
 import threading
 import time
 
 from cli.standalone import start_server
-from cluster.clocks import HOUR, allocate, set_clock
+from cluster.clocks import HOUR, allocate, form_with_clocks, hand_over, set_clock
+from cluster.histories import copy_of, set_back
 from harness import Cluster, check, check_equal, same_on_all, test, wait_until
 
 
@@ -31,27 +33,27 @@ def all_nodes_cut_the_audit_log_at_the_same_entry(env):
     first, second, away = cluster.nodes
     network = first.post('/networks', {'cidr': '10.9.0.0/24'}).json()['id']
     same_on_all(cluster.nodes, '/audit')
-    # Stop one node. By the time it returns, the other nodes will have deleted its last audit entry.
+    # One node returns from this copy after the others have deleted its last audit entry.
     away.process.stop()
+    shutil.copytree(away.directory, copy_of(away))
     old = allocate(first, network, hostname='old')
+    allocate(first, network, hostname='later')
     for node in first, second:
         node.process.stop()
-    for node in first, second:
+    for node in cluster.nodes:
         set_clock(node, 72 * HOUR)
-        node.start()
-    for node in first, second:
-        node.wait_healthy()
+    cluster.start().wait_healthy()
     wait_until('the audit log is cut', lambda: 'audit_cut' in actions(first), 90)
     new = allocate(first, network, hostname='new')
-    for node in first, second:
+    for node in cluster.nodes:
         node.process.stop()
-        node.start().wait_healthy()
-    set_clock(away, 72 * HOUR)
-    away.start().wait_healthy()
+    set_back(away)
+    cluster.start().wait_healthy()
+    check('installing the snapshot' in away.process.log(), 'the outdated node got no snapshot')
 
     same_on_all(cluster.nodes, '/audit?limit=10000')
     check('network_created' not in actions(away), 'an old entry is still there')
-    check_equal(len(away.get('/allocations').json()), 2, 'the allocations')
+    check_equal(len(away.get('/allocations').json()), 3, 'the allocations')
     for node in cluster.nodes:
         check(node.get('/audit/verify').json()['intact'], f'node {node.id} does not verify')
     refused = away.post(f'/revisions/{old["revision"]}/undo', {}, expect=410)
@@ -64,6 +66,39 @@ def all_nodes_cut_the_audit_log_at_the_same_entry(env):
     start_server(env)
     verified = json.loads(env.ipam('audit', 'verify', '--output', 'json').stdout)
     check(verified['intact'], f'the restored data: {verified}')
+
+
+@test()
+def nothing_is_deleted_unless_the_settings_of_all_voters_allow_it(env):
+    cluster, network = form_with_clocks(env)
+    first, second, third = cluster.nodes
+    old = allocate(first, network)
+    allocate(first, network)
+    for node in cluster.nodes:
+        node.process.stop()
+
+    def start(node, days):
+        set_clock(node, 30 * 24 * HOUR)
+        node.variables.update(IPAM_AUDIT_RETENTION=days, IPAM_HISTORY_RETENTION=days)
+        node.start()
+
+    def check_kept():
+        hand_over(cluster, first)
+        # The timer that ends this lease also starts deletions.
+        path = f'/allocations/{allocate(first, network, ttl=1)["id"]}'
+        wait_until('a lease ends', lambda: first.get(path).json()['status'] == 'expired')
+        check('audit_cut' not in actions(first), 'the audit log was cut')
+        first.get(f'/allocations?at={old["revision"]}')
+    start(first, '1')
+    start(second, '1')
+    check_kept()
+    for days in '0', '31':
+        start(third, days)
+        third.wait_healthy()
+        check_kept()
+        third.process.stop()
+    start(third, '29')
+    wait_until('the audit log is cut', lambda: 'audit_cut' in actions(first))
 
 
 @test()
@@ -110,8 +145,8 @@ def churn(client, network, thousands):
 
 @test(seconds_max=900)
 def state_stops_growing_with_all_retentions_set(env):
-    """Each round advances the clock by a third of the retention period. --full runs for ten
-    minutes."""
+    """The node is down for a third of the retention period after each round, because a jump of
+    the clock would age nothing. --full runs for ten minutes."""
     env.variables.update(IPAM_AUDIT_RETENTION='1', IPAM_HISTORY_RETENTION='1',
                          IPAM_IDEMPOTENCY_KEYS='1000')
     node = Cluster(env, 1).form().nodes[0]
@@ -123,18 +158,20 @@ def state_stops_growing_with_all_retentions_set(env):
 
     def latest(action):
         return node.get(f'/audit?limit=1&action={action}').json()
-    with node.connected() as client:
-        while len(sizes) < 24 or time.monotonic() < end:
+    while len(sizes) < 24 or time.monotonic() < end:
+        with node.connected() as client:
             for key in range(150):
                 made = client.request('POST', '/allocations', {'network_id': network},
                                       {'Idempotency-Key': f'{len(sizes)}-{key}'})
                 check_equal(made.status, 201, 'an allocation with a key')
             churn(client, network, 1)
-            action = 'audit_cut' if len(sizes) > 3 else 'clock_advanced'
-            before = latest(action)
-            set_clock(node, (len(sizes) + 1) * 8 * HOUR)
-            wait_until(action, lambda action=action, before=before: latest(action) != before)
-            sizes.append(os.path.getsize(os.path.join(node.directory, 'state.db')))
+        before = latest('audit_cut')
+        node.process.stop()
+        sizes.append(os.path.getsize(os.path.join(node.directory, 'state.db')))
+        set_clock(node, len(sizes) * 8 * HOUR)
+        node.start().wait_healthy()
+        if len(sizes) > 4:
+            wait_until('the audit log is cut', lambda before=before: latest('audit_cut') != before)
     half = sizes[len(sizes) // 2]
     shown = (f'{len(sizes)} rounds; state.db has {half >> 10} KiB halfway and '
              f'{sizes[-1] >> 10} KiB at the end')

@@ -230,6 +230,11 @@ TEST_CASE("commands about allocations and reservations are these bytes") {
   check_body(RenewLease{AllocationId(300), 301, 302}, "01080000ac02ad0201ae02");
   check_body(RenewLease{}, "01080000000000");
   check_body(ExpireLeases{}, "01050000");
+  const ExpireLeases grace{moment, 3, AllocationId(4), Revision(5)};
+  CHECK(hex_of(*encode({"", grace}, 5)) == "050500007b68e5cf8b010000030405");
+  CHECK(hex_of(*encode({"", StepClock{-1, true}}, 5)) == "051a0000ffffffffffffffff01");
+  CHECK_FALSE(encode({"", grace}, 4));
+  CHECK_FALSE(encode({"", StepClock{-1, true}}, 4));
   CHECK(hex_of(*encode({"", AdvanceClock{moment}}, 2)) == "021800007b68e5cf8b010000");
   check_body(CreateReservation{NetworkId(300), v4, v6, "r", tags, metadata, VrfId(301)},
              "01100000ac0200ad02040700000a06090000000000000000000000b80d012001720201740275750201"

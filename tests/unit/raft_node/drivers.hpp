@@ -59,6 +59,7 @@ struct TestNode {
   std::string received;  // bytes of a snapshot under way
   std::string made;      // bytes of the snapshot being sent
   std::vector<Record> records;  // one for each command, where histories are compared
+  std::uint64_t records_deleted = 0;  // The records up to this number cannot be looked up.
   ProcessInfo process;
   NodeId taken_back_by;
   std::vector<Message> delayed;  // the messages that the driver allowed to wait
@@ -230,7 +231,9 @@ class TestCluster {
   bool perform(TestNode& node, Output output) {
     const bool busy = !output.empty();
     for (const std::uint64_t number : output.lookups)
-      node.driver->on_record(node.records.at(number - 1));
+      node.driver->on_record(number <= node.records_deleted
+                                 ? Record{number, Record::hash_of_deleted, 0}
+                                 : node.records.at(number - 1));
     if (output.taken_back_by) node.taken_back_by = output.taken_back_by;
     for (Message& message : output.messages) {
       if (output.messages_can_wait) node.delayed.push_back(message);

@@ -296,6 +296,35 @@ TEST_CASE_FIXTURE(SetBack, "a majority that was set back and went on stops when 
   CHECK(count(3, "new") == 5);
 }
 
+TEST_CASE_FIXTURE(SetBack, "deleted records do not hide a majority that was rolled back") {
+  for (const std::uint64_t id : {1, 2}) cluster.start_from(id, copies[id]);
+  for (const std::uint64_t id : {1, 2, 1}) cluster.elect(id);
+  write(1, "other");
+  cluster.nodes.at(3).records_deleted = 7;
+  cluster.start_from(3, cluster.copy(3));
+  cluster.tick(200);
+  CHECK_FALSE(leader());
+  CHECK(count(3, "new") == 5);
+  for (const std::uint64_t id : {1, 2}) {
+    const std::vector<Fork> forks = cluster.nodes.at(id).driver->histories().forks();
+    REQUIRE(forks.size() == 1);
+    CHECK((forks[0].is_undecided && forks[0].is_hidden));
+  }
+}
+
+TEST_CASE_FIXTURE(SetBack, "an outdated node gets a snapshot although the log has its entries") {
+  for (const std::uint64_t id : {2, 3}) {
+    cluster.nodes.at(id).records_deleted = 7;
+    cluster.start_from(id, cluster.copy(id));
+  }
+  cluster.elect(3);
+  cluster.start_from(1, copies[1]);
+  cluster.nodes.at(1).applied.clear();
+  for (int i = 0; i < 100 && count(1, "new") == 0; ++i) cluster.tick();
+  CHECK(count(1, "new") == 5);
+  CHECK(cluster.nodes.at(1).applied.empty());
+}
+
 TEST_CASE("who has found that it was set back stands aside after a restart, too") {
   DriverOptions options;
   options.core.id = NodeId(1);

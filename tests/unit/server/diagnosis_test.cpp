@@ -167,3 +167,13 @@ TEST_CASE("nodes compare the settings that both of them send") {
   CHECK(server::describe_differences(own, "node 2", "").empty());
   CHECK(server::describe_differences(own, "node 2", "newer=1,,auth=off,x").empty());
 }
+
+TEST_CASE("the longest retention of all nodes applies, and an unknown one keeps everything") {
+  const auto days = [](const std::vector<std::string>& nodes) {
+    return server::longest_retention_ms("history-retention", nodes) / (1000 * seconds_per_day);
+  };
+  const std::string usual = server::shared_settings({});
+  CHECK(days({"history-retention=1", usual, "history-retention=7"}) == 400);
+  for (const char* other : {"history-retention=0", "history-retention=x", "auth=off", ""})
+    CHECK(days({usual, other}) == 0);
+}

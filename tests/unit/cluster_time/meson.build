@@ -1,0 +1,2 @@
+test('cluster time', executable('test_cluster_time', 'clock_changes_test.cpp', 'outages_test.cpp',
+  dependencies: [calm, unit, server_node]), timeout: 120)
