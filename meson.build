@@ -4,7 +4,6 @@ project('ipam', 'cpp',
   default_options: [
     'cpp_std=c++20',
     'warning_level=2',
-    'werror=true',
     'optimization=2',
     'debug=false',
     'b_staticpic=false',
@@ -37,8 +36,15 @@ if cpp.get_id() != 'clang'
   # Coroutine frames and variant visits give g++ 12 false positives here.
   add_project_arguments('-Wno-maybe-uninitialized', '-Wno-stringop-overflow',
     '-Wno-array-bounds', '-Wno-restrict', '-Wno-dangling-pointer', language: 'cpp')
-  # The one thing of -O3 that we need: a loop over the eight bytes of a number is one load.
-  add_project_arguments('-fpeel-loops', language: 'cpp')
+  if get_option('optimization') == '1'
+    # These passes take a third of the time that g++ spends on generating code, and gain little.
+    pass_arguments = ['-fno-inline-functions-called-once', '-fno-tree-pta', '-fno-ipa-modref',
+      '-fno-tree-dominator-opts', '-fno-tree-loop-optimize']
+  else
+    # The one thing of -O3 that we need: a loop over the eight bytes of a number is one load.
+    pass_arguments = ['-fpeel-loops']
+  endif
+  add_project_arguments(pass_arguments, language: 'cpp')
 endif
 
 # Hardening, because the server parses input from the network. A packager who chooses the
@@ -116,6 +122,9 @@ asio_arguments = [
 if cpp.get_id() == 'clang'
   # Asio 1.22 recognises coroutines under clang only when told.
   asio_arguments += ['-DASIO_HAS_CO_AWAIT=1', '-DASIO_HAS_STD_COROUTINE=1']
+else
+  # At -O1, g++ inlines only the operator new of Asio's coroutine frames, and then sees a mismatch.
+  asio_arguments += ['-Wno-mismatched-new-delete']
 endif
 has_asio = cpp.has_header('asio.hpp')
 if has_asio

@@ -3,10 +3,18 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-groups=(-Dunity=on -Dunity_size=100)
+groups=(-Dunity=on -Dunity_size=38)
+warnings=()
+[ "${IPAM_WERROR:-}" != 1 ] || warnings=(-Dwerror=true)
+level=1
 instrument=()
 case ${1:-} in
-  --optimized) instrument=(-Db_pgo=generate -Db_lto=false); set -- "${2:-build-optimized}" ;;
+  --optimized)
+    level=2
+    groups=(-Dunity=on -Dunity_size=100)
+    instrument=(-Db_pgo=generate -Db_lto=false)
+    set -- "${2:-build-optimized}"
+    ;;
   --single) groups=(); shift ;;
   -h | --help)
     cat <<'TEXT'
@@ -20,9 +28,11 @@ are the tests part of BUILD_DIR, so that `meson install` does not build them.
 Sources are compiled in groups, which takes a third of the time for all of them. With --single a new
 BUILD_DIR compiles each by itself, which is quicker for whoever changes one file at a time.
 
---optimized makes a faster binary with profile-guided and link-time optimization, in BUILD_DIR
+The ordinary build uses -O1, which compiles sooner. With IPAM_WERROR=1, warnings are errors.
+
+--optimized makes a faster binary with -O2, profile-guided and link-time optimization, in BUILD_DIR
 (default: build-optimized). It builds ipam, runs a mixed load on loopback, and builds it again, so
-it takes more than twice as long. It requires g++.
+it takes several times as long. It requires g++.
 TEXT
     exit 0
     ;;
@@ -43,17 +53,24 @@ if [ ! -f "$build/build.ninja" ]; then
   fi
   log=$(mktemp)
   trap 'rm -f "$log"' EXIT
-  if ! meson setup "$build" "${tests[@]}" "${groups[@]}" "${instrument[@]}" >"$log" 2>&1; then
+  if ! meson setup "$build" -Doptimization=$level "${tests[@]}" "${groups[@]}" "${warnings[@]}" \
+    "${instrument[@]}" >"$log" 2>&1; then
     tail -n 30 "$log" >&2
     echo "build: meson setup failed; scripts/setup.sh installs what a build needs" >&2
     exit 1
   fi
 elif [ ${#instrument[@]} -gt 0 ]; then
-  meson configure "$build" "${instrument[@]}"
+  meson configure "$build" -Doptimization=$level "${groups[@]}" "${instrument[@]}"
 elif [ ${#tests[@]} -gt 0 ] &&
   ! grep -q '"name": "tests", "value": true' "$build/meson-info/intro-buildoptions.json"; then
   meson setup --reconfigure "$build" "${tests[@]}" >/dev/null
 fi
+if [ ${#warnings[@]} -gt 0 ] &&
+  ! grep -q '"name": "werror", "value": true' "$build/meson-info/intro-buildoptions.json"; then
+  meson configure "$build" "${warnings[@]}"
+fi
+# The compiler touches gigabytes of fresh memory, which takes fewer page faults with huge pages.
+export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}
 # Or ccache would preprocess each source once more, and keep nothing that has the precompiled header.
 export CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
 ninja -C "$build" -j "$(nproc)" "${targets[@]}"

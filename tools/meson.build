@@ -1,6 +1,6 @@
-executable('simulate', 'simulate.cpp', dependencies: [calm, node_simulation_mutants, fmt])
-executable('trace_hash', 'trace_hash.cpp', dependencies: [calm, node_simulation, fmt])
-executable('mutants', 'mutants.cpp', dependencies: [calm, node_simulation_mutants, fmt])
+executable('simulate', 'simulate.cpp', dependencies: [usual, node_simulation_mutants, fmt])
+executable('trace_hash', 'trace_hash.cpp', dependencies: [usual, node_simulation, fmt])
+executable('mutants', 'mutants.cpp', dependencies: [usual, node_simulation_mutants, fmt])
 executable('bench', 'bench/main.cpp', 'bench/bare_server.cpp', 'bench/clusters.cpp',
   'bench/cpu_times.cpp', 'bench/engine.cpp', 'bench/entries.cpp', 'bench/failover.cpp',
   'bench/fixture.cpp', 'bench/growth.cpp', 'bench/guard.cpp', 'bench/http_load.cpp',

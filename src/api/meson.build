@@ -125,8 +125,9 @@ api_sources = files(
   'router/networks_by_cidr.cpp',
   'router/route.cpp',
   'router/table.cpp',
+  'variants.cpp',
 )
 api_lib = static_library('api', api_sources,
-  dependencies: [usual, base, ipam, transfer, http, boost_json])
+  dependencies: [usual_api, base, ipam, transfer, http, boost_json])
 api = declare_dependency(link_with: api_lib,
   dependencies: [base, ipam, transfer, http, boost_json])

@@ -2,6 +2,7 @@
 // bad input. Broken infrastructure is an exception, our own bugs are ASSERTs.
 #pragma once
 
+#include <new>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -26,25 +27,41 @@ Failure<std::decay_t<E>> fail(E&& error) {
 template <class T, class E>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : data_(std::in_place_index<0>, std::move(value)) {}
+  Result(T value) : value_(std::move(value)), is_ok_(true) {}
   template <class F>
-  Result(Failure<F> failure) : data_(std::in_place_index<1>, std::move(failure.error)) {}
+  Result(Failure<F> failure) : error_(std::move(failure.error)), is_ok_(false) {}
 
-  bool ok() const { return data_.index() == 0; }
+  Result(const Result& other)
+    requires(std::is_copy_constructible_v<T> && std::is_copy_constructible_v<E>)
+      : is_ok_(other.is_ok_) {
+    if (is_ok_)
+      new (&value_) T(other.value_);
+    else
+      new (&error_) E(other.error_);
+  }
+  Result(Result&& other) noexcept { take(other); }
+  Result& operator=(Result other) noexcept {
+    destroy();
+    take(other);
+    return *this;
+  }
+  ~Result() { destroy(); }
+
+  bool ok() const { return is_ok_; }
   explicit operator bool() const { return ok(); }
 
   // REQUIRES: ok().
   T& value() & {
     ASSERT(ok());
-    return *std::get_if<0>(&data_);
+    return value_;
   }
   const T& value() const& {
     ASSERT(ok());
-    return *std::get_if<0>(&data_);
+    return value_;
   }
   T&& value() && {
     ASSERT(ok());
-    return std::move(*std::get_if<0>(&data_));
+    return std::move(value_);
   }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
@@ -55,15 +72,35 @@ class [[nodiscard]] Result {
   // REQUIRES: !ok().
   E& error() {
     ASSERT(!ok());
-    return *std::get_if<1>(&data_);
+    return error_;
   }
   const E& error() const {
     ASSERT(!ok());
-    return *std::get_if<1>(&data_);
+    return error_;
   }
 
  private:
-  std::variant<T, E> data_;
+  // REQUIRES: neither member of the union is alive.
+  void take(Result& other) {
+    is_ok_ = other.is_ok_;
+    if (is_ok_)
+      new (&value_) T(std::move(other.value_));
+    else
+      new (&error_) E(std::move(other.error_));
+  }
+  void destroy() {
+    if (is_ok_)
+      value_.~T();
+    else
+      error_.~E();
+  }
+
+  // A std::variant would make the compiler instantiate dozens of functions for each pair of types.
+  union {
+    T value_;
+    E error_;
+  };
+  bool is_ok_;
 };
 
 using Ok = std::monostate;

@@ -1,31 +1,36 @@
 ipam_sources = files(
-  'index/access/grant_table.cpp', 'index/access/permissions.cpp', 'rules/access/footprint.cpp',
-  'rules/access/grant_check.cpp', 'rules/access/grant_decisions.cpp',
-  'rules/access/person_decisions.cpp', 'rules/access/allocator_limits.cpp',
-  'rules/access/vlan_access.cpp', 'rules/access/covered_networks.cpp',
+  'gap.cpp', 'index/access/grant_table.cpp', 'index/access/permissions.cpp',
   'index/address_plan.cpp', 'index/address_plan_find.cpp', 'index/address_plan_resize.cpp',
   'index/address_set.cpp', 'index/catalog.cpp', 'index/free_blocks.cpp', 'index/idempotency.cpp',
-  'index/label_table.cpp', 'index/occupancy.cpp', 'index/packed_allocation.cpp',
-  'index/superseded.cpp', 'index/term_index.cpp', 'index/token_table.cpp', 'index/withheld.cpp',
-  'model/address.cpp', 'model/audit_chain.cpp', 'model/change.cpp', 'model/command.cpp',
-  'rules/upkeep/audit_cut.cpp', 'rules/upkeep/unsaved_records.cpp',
-  'gap.cpp', 'model/label.cpp', 'model/mac.cpp', 'model/model.cpp', 'model/outcome_codec.cpp',
-  'model/timestamp.cpp', 'model/vlan.cpp',
-  'model/catalog/label_references.cpp', 'rules/catalog/vlan_naming.cpp',
-  'pinned_view.cpp', 'rules/allocation_decisions.cpp', 'rules/clock_decisions.cpp',
+  'index/label_table.cpp', 'index/lookups/address_plan_lookups.cpp',
+  'index/observations/address_plan_observations.cpp', 'index/observations/observation_table.cpp',
+  'index/occupancy.cpp', 'index/packed_allocation.cpp', 'index/superseded.cpp',
+  'index/term_index.cpp', 'index/token_table.cpp', 'index/withheld.cpp', 'keys/key_index.cpp',
+  'keys/key_table.cpp', 'model/address.cpp', 'model/audit_chain.cpp',
+  'model/catalog/label_references.cpp', 'model/label.cpp', 'model/mac.cpp', 'model/model.cpp',
+  'model/plan_object.cpp', 'model/timestamp.cpp', 'model/vlan.cpp', 'pinned_view.cpp',
+  'rules/access/allocator_limits.cpp', 'rules/access/covered_networks.cpp',
+  'rules/access/footprint.cpp', 'rules/access/grant_check.cpp', 'rules/access/grant_decisions.cpp',
+  'rules/access/person_decisions.cpp', 'rules/access/vlan_access.cpp',
+  'rules/addresses/freeing.cpp', 'rules/addresses/moved_observations.cpp',
+  'rules/addresses/taking.cpp', 'rules/allocation_decisions.cpp', 'rules/catalog/vlan_naming.cpp',
   'rules/holdings.cpp', 'rules/implied_records.cpp', 'rules/import_decisions.cpp',
-  'rules/label_decisions.cpp', 'rules/lease_decisions.cpp', 'rules/limits.cpp',
-  'rules/network_decisions.cpp', 'rules/placement.cpp', 'rules/precondition.cpp',
+  'rules/label_decisions.cpp', 'rules/lease_decisions.cpp', 'rules/network_decisions.cpp',
+  'rules/observation_decisions.cpp', 'rules/placement.cpp', 'rules/precondition.cpp',
   'rules/reservation_decisions.cpp', 'rules/reshape_decisions.cpp', 'rules/scope.cpp',
   'rules/selection.cpp', 'rules/token_decisions.cpp', 'rules/transaction_decisions.cpp',
-  'rules/vlan_decisions.cpp', 'rules/vrf_decisions.cpp', 'state_machine.cpp',
-  'rules/vid_ranges.cpp', 'state_machine_queries.cpp', 'index/lookups/address_plan_lookups.cpp',
-  'rules/addresses/freeing.cpp', 'rules/addresses/moved_observations.cpp',
-  'rules/addresses/taking.cpp',
-  'model/plan_object.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
-  'undo/edited_fields.cpp', 'undo/undo_ranges.cpp', 'undo/undo_references.cpp',
-  'index/observations/address_plan_observations.cpp', 'index/observations/observation_table.cpp',
-  'rules/observation_decisions.cpp', 'keys/key_index.cpp', 'keys/key_store.cpp',
-  'keys/key_table.cpp')
-ipam_lib = static_library('ipam_core', ipam_sources, dependencies: [busy, base])
-ipam = declare_dependency(link_with: ipam_lib, dependencies: base)
+  'rules/upkeep/audit_cut.cpp', 'rules/upkeep/unsaved_records.cpp', 'rules/vid_ranges.cpp',
+  'rules/vlan_decisions.cpp', 'rules/vrf_decisions.cpp', 'state_machine_queries.cpp',
+  'undo/edited_fields.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
+  'undo/undo_ranges.cpp', 'undo/undo_references.cpp')
+# These sources instantiate the large variants, which an edit of another source should not repeat.
+ipam_variant_sources = files(
+  'model/change.cpp', 'model/command.cpp', 'model/outcome_codec.cpp', 'variants.cpp')
+ipam_lib = [static_library('ipam_core', ipam_sources, dependencies: [busy, base]),
+  static_library('ipam_variants', ipam_variant_sources, dependencies: [busy, base])]
+
+# These sources use base/mutant.hpp, so the simulator compiles them a second time.
+ipam_mutable_sources = files(
+  'keys/key_store.cpp', 'rules/clock_decisions.cpp', 'rules/limits.cpp', 'state_machine.cpp')
+ipam = declare_dependency(dependencies: base, link_with: [ipam_lib,
+  static_library('ipam_mutable', ipam_mutable_sources, dependencies: [busy, base])])

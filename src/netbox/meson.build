@@ -27,5 +27,5 @@ netbox_sources = files(
   'route.cpp',
   'route_table.cpp',
 )
-netbox_lib = static_library('netbox', netbox_sources, dependencies: [usual, api])
+netbox_lib = static_library('netbox', netbox_sources, dependencies: [usual_api, api])
 netbox = declare_dependency(link_with: netbox_lib, dependencies: api)

@@ -1,8 +1,8 @@
 # Each target names one of these among its dependencies, to choose how it is compiled:
-#   usual   with the optimization of the build, which is plain -O2 for a release
-#   busy    the same, but a build with sanitizers also optimizes these targets, because the tests
-#           spend most of their time in them
-#   calm    hardly optimized, which saves compile time; only tests and tools use it
+#   usual       with the optimization of the build
+#   usual_api   the same, and the headers of the API's core are precompiled too
+#   busy        like usual, but a build with sanitizers also optimizes these targets, because the
+#               tests spend most of their time in them
 #
 # If sources are compiled in groups, these dependencies bring a shared precompiled header. Meson's
 # cpp_pch would build one for each target, which costs more time than it saves.
@@ -11,7 +11,6 @@ level = get_option('optimization')
 sanitizers = get_option('b_sanitize')
 
 usual_arguments = level == 'plain' ? [] : ['-O' + level]
-calm_arguments = level in ['2', '3'] ? ['-Og'] : usual_arguments
 busy_arguments = sanitizers == 'none' ? [] : ['-O1']
 
 headers = {}
@@ -19,25 +18,27 @@ if get_option('unity') != 'off' and not meson.is_subproject() and fmt_version > 
   # All that changes the meaning of the header, or what is made of it.
   options = ['-std=' + get_option('cpp_std'), '-I' + meson.project_source_root(),
     '-I' + meson.project_source_root() / 'src', '-D_FILE_OFFSET_BITS=64', '-pthread', fmt_arguments,
+    '-DBOOST_ALL_NO_LIB',
     get_option('debug') ? '-g' : [], sanitizers == 'none' ? [] : '-fsanitize=' + sanitizers,
-    is_clang ? ['-fpch-instantiate-templates', asio_arguments] : '-fpeel-loops',
+    is_clang ? ['-fpch-instantiate-templates', asio_arguments] : pass_arguments,
     hardening_arguments, profile_arguments, get_option('b_lto') ? '-flto' : [],
     get_option('cpp_args')]
-  # One is enough for clang. g++ optimizes a source as its header was, whatever the options say.
-  ways = {'usual': usual_arguments} + (is_clang ? {} : {'calm': calm_arguments})
-  foreach name, arguments : ways
+  # One is enough for clang, which loads only what a source uses.
+  ways = is_clang ? {'usual': 'api.hpp'} : {'usual': 'common.hpp', 'usual_api': 'api.hpp'}
+  foreach name, header : ways
     compiled = custom_target(name + ' header', output: name + '.hpp.gch', depfile: name + '.d',
-      input: configure_file(input: 'header.in', output: name + '.hpp', copy: true),
-      command: [cpp.cmd_array(), options, arguments, '-MD', '-MF', '@DEPFILE@', '-x', 'c++-header',
-        '-c', '@INPUT@', '-o', '@OUTPUT@'])
+      input: configure_file(input: 'header.in', output: name + '.hpp',
+        configuration: {'HEADER': header}),
+      command: [cpp.cmd_array(), options, usual_arguments, '-MD', '-MF', '@DEPFILE@',
+        '-x', 'c++-header', '-c', '@INPUT@', '-o', '@OUTPUT@'])
     path = meson.current_build_dir() / name + '.hpp'
     if is_clang  # would refuse it for another optimization, or for the fuzzers' coverage
       use = ['-include-pch', path + '.gch', '-Xclang', '-fno-validate-pch']
     else  # says so where it does not fit, and reads the text
       use = ['-include', path, '-Wno-error=invalid-pch']
     endif
-    headers += {name: declare_dependency(compile_args: use, sources: compiled,
-      dependencies: threads)}
+    headers += {name: declare_dependency(compile_args: [use, '-DBOOST_ALL_NO_LIB'],
+      sources: compiled, dependencies: threads)}
   endforeach
 endif
 
@@ -45,5 +46,5 @@ usual_header = headers.get('usual', [])
 usual = declare_dependency(compile_args: usual_arguments, dependencies: usual_header)
 busy = declare_dependency(compile_args: [usual_arguments, busy_arguments],
   dependencies: usual_header)
-calm = declare_dependency(compile_args: calm_arguments,
-  dependencies: headers.get('calm', usual_header))
+usual_api = declare_dependency(compile_args: usual_arguments,
+  dependencies: headers.get('usual_api', usual_header))

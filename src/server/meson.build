@@ -10,7 +10,7 @@ server_sources = files(
   'status/conditions.cpp', 'status/diagnosis.cpp', 'status/peer_problems.cpp',
   'status/problem_watch.cpp', 'status/readiness.cpp', 'status/status_reporter.cpp')
 server_lib = static_library('server', server_sources,
-  dependencies: [usual, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
+  dependencies: [usual_api, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
     boost_json, asio], cpp_args: not_fuzzed)
 
 # Configuration only (cluster.json, options): tests and the fuzzer link it without a server.
@@ -33,7 +33,7 @@ server_node_sources = files(
   'replica/replica_upkeep.cpp', 'replica/store_waits.cpp',
   'replica/storage_advice.cpp', 'replica/whole_log.cpp')
 server_node_lib = static_library('server_node', server_node_sources,
-  dependencies: [usual, base, ipam, state, raft_driver, raft_storage])
+  dependencies: [usual_api, base, ipam, state, raft_driver, raft_storage])
 server_node = declare_dependency(link_with: server_node_lib,
   dependencies: [base, ipam, state, raft_driver, raft_storage])
 
@@ -41,7 +41,8 @@ server = declare_dependency(link_with: server_lib,
   dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config])
 
 app = declare_dependency(dependencies: server,
-  link_with: static_library('app', app_sources, dependencies: [usual, server], cpp_args: not_fuzzed))
+  link_with: static_library('app', app_sources, dependencies: [usual_api, server],
+    cpp_args: not_fuzzed))
 
 ipam_binary = executable('ipam', app_main, link_with: commit_lib,
   dependencies: [usual, app, syncer, scan, cni, boost_options, allocator], install: true)

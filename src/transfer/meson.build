@@ -6,6 +6,7 @@ transfer_sources = files(
   'text/json_text.cpp',
   'text/xml.cpp',
   'rows/columns.cpp',
+  'rows/row.cpp',
   'rows/fields.cpp',
   'rows/findings.cpp',
   'rows/plan.cpp',

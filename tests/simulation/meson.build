@@ -8,8 +8,8 @@ simulator = declare_dependency(link_with: simulation_lib, dependencies: base,
   include_directories: include_directories('.'))
 
 test('simulation', executable('test_simulation', 'simulation_test.cpp',
-  dependencies: [calm, unit, simulator, raft_core]), timeout: 300)
+  dependencies: [usual, unit, simulator, raft_core]), timeout: 300)
 test('scenarios', executable('test_scenarios', 'scenario_test.cpp',
-  dependencies: [calm, unit, simulator, raft_core_mutants],
+  dependencies: [usual, unit, simulator, raft_core_mutants],
   cpp_args: '-DTESTS="' + meson.project_source_root() / 'tests' + '"'), timeout: 600)
 subdir('node')

@@ -17,6 +17,7 @@
 #include "api/core/caller.hpp"
 #include "api/core/list_reader.hpp"
 #include "api/core/node_status.hpp"
+#include "base/large_variant.hpp"
 #include "base/result.hpp"
 #include "http/message.hpp"
 #include "ipam/model/change.hpp"
@@ -160,10 +161,9 @@ struct Resolve {
   std::function<Reading<Action>(Steps&)> resolve;
 };
 
-using Body =
-    std::variant<Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus,
-                  ReadMetrics, ChangeMembers, MakeBackup, CutLog, IssueToken, Resolve, UseServices,
-                  AskProvider>;
+using Body = base::LargeVariant<std::variant<
+    Answer, Write, DryRun, Read, ReadHistory, ReadList, Watch, ReadStatus, ReadMetrics,
+    ChangeMembers, MakeBackup, CutLog, IssueToken, Resolve, UseServices, AskProvider>>;
 
 struct Route;
 struct Action {

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/large_variant.hpp"
 #include "ipam/model/plan_object.hpp"
 
 namespace ipam {
@@ -100,8 +101,9 @@ struct LabelReference {
 // in several fields.
 using Predicate = std::function<bool(const Subject&)>;
 
-using FilterValue = std::variant<Nothing, std::string, std::uint64_t, WantedAddresses,
-                                 ipam::VlanPlace, VrfName, ipam::VlanId, LabelReference, Predicate>;
+using FilterValue = base::LargeVariant<std::variant<
+    Nothing, std::string, std::uint64_t, WantedAddresses, ipam::VlanPlace, VrfName, ipam::VlanId,
+    LabelReference, Predicate>>;
 
 enum class Comparison : std::uint8_t {
   equal,

@@ -153,7 +153,7 @@ bool may_have_lost_line_ends(std::string_view body) {
 std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Piece& piece) {
   using enum Problem;
   // The order is that of the alternatives of transfer::Object.
-  constexpr std::array<Problem, std::variant_size_v<transfer::Object>> conflicts = {
+  constexpr std::array<Problem, std::variant_size_v<transfer::Object::Plain>> conflicts = {
       vrf_exists, network_exists, address_in_use, reservation_overlaps, vlan_exists, label_exists};
   transfer::RepeatedRows rows(piece.on_conflict == ipam::OnConflict::fail);
   for (const transfer::Row& row : reader.take_rows())

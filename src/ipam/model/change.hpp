@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/large_variant.hpp"
 #include "ipam/model/access/grant.hpp"
 #include "ipam/model/errors.hpp"
 #include "ipam/model/label.hpp"
@@ -190,13 +191,12 @@ struct ClockOffsetPut {
 };
 
 // The index of an alternative enters the digest, so add new ones at the end.
-using Change =
-    std::variant<NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored,
-                  OutcomeForgotten, QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut,
-                  LastHeldForgotten, ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut,
-                  TokenRevoked, VlanPut, VlanDeleted, LabelPut, LabelDeleted, ObservationPut,
-                  ObservationsDeleted, KeyStored, KeyRemoved, ClockOffsetPut, GrantPut,
-                  GrantDeleted>;
+using Change = base::LargeVariant<std::variant<
+    NetworkPut, NetworkDeleted, AllocationPut, AuditAppended, OutcomeStored, OutcomeForgotten,
+    QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut, LastHeldForgotten,
+    ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut, TokenRevoked, VlanPut,
+    VlanDeleted, LabelPut, LabelDeleted, ObservationPut, ObservationsDeleted, KeyStored, KeyRemoved,
+    ClockOffsetPut, GrantPut, GrantDeleted>>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -269,10 +269,10 @@ struct ImportReport {
 
   friend bool operator==(const ImportReport&, const ImportReport&) = default;
 };
-using Outcome = std::variant<Error, NetworkView, Allocation, std::monostate,
-                              std::vector<Allocation>, Outcomes, ImportReport, VrfView,
-                              std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan,
-                              Label, UndoReport, ObservationReport, Grant>;
+using Outcome = base::LargeVariant<std::variant<
+    Error, NetworkView, Allocation, std::monostate, std::vector<Allocation>, Outcomes, ImportReport,
+    VrfView, std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan, Label, UndoReport,
+    ObservationReport, Grant>>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/large_variant.hpp"
 #include "ipam/model/access/grant_commands.hpp"
 #include "ipam/model/access/person_commands.hpp"
 #include "ipam/model/addresses/overrides.hpp"
@@ -641,16 +642,14 @@ struct Import {
   friend bool operator==(const Import& a, const Import& b);
 };
 
-using CommandBody = std::variant<CreateNetwork, DeleteNetwork, Allocate, Release, ExpireLeases,
-                                  RecordEvent, UpdateAllocation, RenewLease, Transaction, Import,
-                                  CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
-                                  CreateReservation, UpdateReservation, DeleteReservation,
-                                  SplitNetwork, MergeNetworks, CreateToken, RevokeToken,
-                                  TouchTokens, AdvanceClock, ReleaseNetwork, StepClock,
-                                  RecordRefusal, CreateVlan, UpdateVlan, DeleteVlan, CreateLabel,
-                                  UpdateLabel, DeleteLabel, Undo, Observe, ForgetObservations,
-                                  CutAudit, SaveRecords, CreateGrant, DeleteGrant, SignIn,
-                                  CreatePersonalToken, RevokeOwnToken, RevokePerson>;
+using CommandBody = base::LargeVariant<std::variant<
+    CreateNetwork, DeleteNetwork, Allocate, Release, ExpireLeases, RecordEvent, UpdateAllocation,
+    RenewLease, Transaction, Import, CreateVrf, UpdateVrf, DeleteVrf, UpdateNetwork, CarveNetworks,
+    CreateReservation, UpdateReservation, DeleteReservation, SplitNetwork, MergeNetworks,
+    CreateToken, RevokeToken, TouchTokens, AdvanceClock, ReleaseNetwork, StepClock, RecordRefusal,
+    CreateVlan, UpdateVlan, DeleteVlan, CreateLabel, UpdateLabel, DeleteLabel, Undo, Observe,
+    ForgetObservations, CutAudit, SaveRecords, CreateGrant, DeleteGrant, SignIn,
+    CreatePersonalToken, RevokeOwnToken, RevokePerson>>;
 
 // Values are written to the log: never reuse one.
 enum class OperationField : std::uint8_t {

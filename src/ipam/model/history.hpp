@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/large_variant.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
 #include "ipam/model/plan_object.hpp"
@@ -176,12 +177,12 @@ struct EncodedOutcome {
 };
 
 // Both variants also have an AtQuery or a PieceAt for every kind of record.
-using HistoryQuery =
-    PlanKinds::Variant<AtQuery, AuditQuery, AllocationQuery, VerifyQuery, AddressQuery,
-                       RevisionQuery, SupersededQuery, ChangesQuery, OutcomeQuery>;
+using HistoryQuery = base::LargeVariant<PlanKinds::Variant<
+    AtQuery, AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, RevisionQuery, SupersededQuery,
+    ChangesQuery, OutcomeQuery>>;
 // AllocationQuery gives a list of none or one.
-using HistoryAnswer =
-    PlanKinds::Variant<PieceAt, std::vector<AuditEntry>, std::vector<Allocation>, Verification,
-                       KnownRevision, std::vector<ObjectId>, ObjectChanges, EncodedOutcome>;
+using HistoryAnswer = base::LargeVariant<PlanKinds::Variant<
+    PieceAt, std::vector<AuditEntry>, std::vector<Allocation>, Verification, KnownRevision,
+    std::vector<ObjectId>, ObjectChanges, EncodedOutcome>>;
 
 }  // namespace ipam

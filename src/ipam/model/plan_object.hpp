@@ -12,6 +12,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/large_variant.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
 #include "ipam/model/records/kind_list.hpp"
@@ -25,7 +26,7 @@ namespace ipam {
 using CatalogKinds = KindList<Vlan, Label>;
 // All records that have a history and can be undone.
 using PlanKinds = CatalogKinds::After<Vrf, Network, Allocation, Reservation>;
-using PlanObject = PlanKinds::Variant<std::type_identity_t>;
+using PlanObject = base::LargeVariant<PlanKinds::Variant<std::type_identity_t>>;
 
 template <class Type>
 concept CatalogRecord = CatalogKinds::has<Type>;
@@ -40,11 +41,11 @@ using RecordOf = decltype(PlanKinds::record_of(std::declval<Id>()));
 enum class ObjectKind : std::uint8_t { vrf = 1, network, allocation, reservation, vlan, label };
 constexpr bool is_valid(ObjectKind kind) {
   return kind >= ObjectKind::vrf &&
-         static_cast<std::size_t>(kind) <= std::variant_size_v<PlanObject>;
+         static_cast<std::size_t>(kind) <= std::variant_size_v<PlanObject::Plain>;
 }
 template <PlanRecord Record, std::size_t index = 0>
 constexpr ObjectKind object_kind() {
-  if constexpr (std::is_same_v<Record, std::variant_alternative_t<index, PlanObject>>)
+  if constexpr (std::is_same_v<Record, std::variant_alternative_t<index, PlanObject::Plain>>)
     return static_cast<ObjectKind>(index + 1);
   else
     return object_kind<Record, index + 1>();

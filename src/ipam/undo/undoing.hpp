@@ -133,7 +133,7 @@ class Undoing {
   Decision& decision_;
   AddressPlan& plan_;
   const Undo& command_;
-  std::array<std::vector<Step>, std::variant_size_v<PlanObject>> steps_;
+  std::array<std::vector<Step>, std::variant_size_v<PlanObject::Plain>> steps_;
   std::set<ObjectId> listed_;
   std::map<ObjectId, std::uint64_t> new_numbers_;
   std::vector<Displaced> displaced_;

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/large_variant.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/label.hpp"
 #include "ipam/model/model.hpp"
@@ -101,7 +102,8 @@ struct LabelRow {
   friend bool operator==(const LabelRow&, const LabelRow&) = default;
 };
 
-using Object = std::variant<VrfRow, NetworkRow, AllocationRow, ReservationRow, VlanRow, LabelRow>;
+using Object = base::LargeVariant<
+    std::variant<VrfRow, NetworkRow, AllocationRow, ReservationRow, VlanRow, LabelRow>>;
 
 // VLANs and labels belong to no VRF.
 inline bool is_catalog_row(const Object& object) {

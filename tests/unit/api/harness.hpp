@@ -21,7 +21,6 @@
 #include "api/steps/reading.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/ascii.hpp"
-#include "tests/unit/api/record.hpp"
 #include "tests/unit/change_model.hpp"
 #include "tests/unit/history_model.hpp"
 #include "tests/unit/stored_outcomes.hpp"
@@ -101,14 +100,14 @@ class FixedBody : public http::BodySource {
 
 class World {
  public:
+  World();
+  World(World&&);
+  World& operator=(World&&);
+  ~World();
+
   http::Response perform(const http::Request& request) { return perform(api::route(request)); }
 
-  http::Response perform(const api::Action& action) {
-    http::Response response =
-        std::visit([this](const auto& body) { return run(body); }, action.body);
-    record_response(action.route, response);
-    return response;
-  }
+  http::Response perform(const api::Action& action);
 
   // Performs the `prepare` step of a Write or a DryRun, and removes it. Returns the response if
   // there is nothing to propose.
@@ -128,19 +127,7 @@ class World {
   ipam::Revision revision() const { return revision_; }
 
   // Adds an entry to the history without applying it to `state`, as if state.db already held it.
-  void store(ipam::Revision revision, const std::vector<ipam::Change>& changes) {
-    revision_ = revision;
-    for (const ipam::Change& change : changes) {
-      if (const auto* put = std::get_if<ipam::AllocationPut>(&change))
-        allocations_[put->allocation.id] = put->allocation;
-      if (const auto* appended = std::get_if<ipam::AuditAppended>(&change))
-        audit_.push_back(appended->entry);
-    }
-    history_.take(revision_, changes);
-    changes_.take(revision_, changes);
-    if (std::any_of(changes.begin(), changes.end(), ipam::changes_plan)) plan_changed_ = revision_;
-    if (on_stored) on_stored(revision_, changes);
-  }
+  void store(ipam::Revision revision, const std::vector<ipam::Change>& changes);
 
   ipam::StateMachine state;
   ipam::CommandVersion version = ipam::command_version_latest;  // in which commands are written
@@ -166,208 +153,38 @@ class World {
   std::vector<api::MakeBackup> backups;
 
  private:
-  http::Response run(const api::Answer& answer) { return answer.response; }
-  http::Response run(const api::Write& asked) {
-    api::Write write = asked;
-    if (auto refusal = prepare(write)) return *std::move(refusal);
-    if (before_proposal) std::exchange(before_proposal, nullptr)();
-    return propose(write);
-  }
-  http::Response propose(api::Write& write) {
-    const auto bytes = ipam::encode(write.command, version);
-    if (!bytes) return api::problem_too_new();
-    const auto decoded = ipam::decode_command(*bytes);
-    if (!decoded || !(decoded->command == write.command))
-      throw std::runtime_error("codec lost a command");
-    const ipam::Applied applied = apply(decoded->command);
-    if (write.proceed && write.proceed(applied.outcome, write.command)) return propose(write);
-    const ipam::Revision first = applied.replayed ? applied.first_revision : revision_;
-    if (write.on_outcome)
-      if (auto reader = write.on_outcome(applied.outcome, first, applied.replayed))
-        return run(api::ReadList{{}, std::move(reader)});
-    return api::rendered(write.render, applied.outcome, applied.replayed);
-  }
-  http::Response run(const api::IssueToken& issue) {
-    const std::string secret = "secret-" + std::to_string(++secrets_);
-    const ipam::Command command = issue.command_for(secret);
-    if (!ipam::encode(command, version)) return api::problem_too_new();
-    return issue.render(apply(command).outcome, secret);
-  }
-  http::Response run(const api::AskProvider&) { return api::problem_sign_in_off(); }
-  http::Response run(const api::DryRun& asked) {
-    api::DryRun dry_run = asked;
-    if (auto refusal = prepare(dry_run)) return *std::move(refusal);
-    return dry_run.render(state.preview(ipam::Revision(revision_.value() + 1), now,
-                                        dry_run.command, rules));
-  }
-  http::Response run(const api::Resolve& resolve) {
-    std::optional<api::Action> action;
-    const auto reader = api::make_reader(resolve.resolve, action);
-    const http::Response failure = run(api::ReadList{{}, reader});
-    return action ? perform(*action) : failure;
-  }
-  http::Response run(const api::Read& read) { return read.render(state); }
-  http::Response run(const api::ReadHistory& read) {
-    ipam::HistoryQuery query = read.query;
-    while (true) {
-      if (read.look) read.look(state, query);
-      const auto answer = std::visit([this](const auto& asked) { return ask(asked); }, query);
-      if (auto response = read.render(answer)) return *std::move(response);
-    }
-  }
-  http::Response run(const api::ReadList& read) {
-    std::string body;
-    while (true) {
-      const api::ListReader::View view{state, revision_, plan_changed_, past_plans_};
-      api::ListReader::Step step = read.reader->next(view);
-      if (auto* whole = std::get_if<http::Response>(&step)) return *whole;
-      if (auto* busy = std::get_if<api::ListReader::Busy>(&step)) return busy->refusal;
-      if (auto* piece = std::get_if<api::ListReader::Piece>(&step)) {
-        body += piece->bytes;
-        largest_piece = std::max(largest_piece, piece->bytes.size());
-        if (piece->is_last) break;
-      }
-      if (auto* question = std::get_if<api::ListReader::Ask>(&step)) {
-        const ipam::HistoryAnswer answer =
-            std::visit([this](const auto& query) { return ask(query); }, question->query);
-        if (on_answer) on_answer(answer);
-        read.reader->take(answer);
-      }
-      if (between_steps) between_steps();
-    }
-    http::Response response = read.reader->head();
-    response.body = std::move(body);
-    return response;
-  }
-  http::Response run(const api::Watch& watch) {
-    const api::Viewer viewer{watch.caller, watch.caller.actor};
-    return watch.touched_interval_ms > 0
-               ? hub->watch_touched(watch.since, revision_, watch.touched_interval_ms, viewer)
-               : hub->watch(watch.since, revision_, viewer);
-  }
-  http::Response run(const api::ReadStatus& read) { return read.render(status); }
-  http::Response run(const api::ReadMetrics&) {
-    http::Response page;
-    page.content_type = "text/plain; version=0.0.4; charset=utf-8";
-    return page;
-  }
-  http::Response run(const api::ChangeMembers& change) {
-    member_changes.push_back(change);
-    return change.render(member_change_result, {});
-  }
-
-  http::Response run(const api::MakeBackup& make) {
-    backups.push_back(make);
-    return make.render(backup);
-  }
-  http::Response run(const api::UseServices& use) { return use.perform(services, state, now); }
-  http::Response run(const api::CutLog& cut) { return cut.render({revision_.value(), 3}); }
-
-  ipam::Applied apply(const ipam::Command& command) {
-    ++revision_;
-    ipam::Applied applied = outcomes_.complete(state.apply(revision_, now, command, rules));
-    store(revision_, applied.changes);
-    hub->publish(revision_, ipam::share(applied.changes), state);
-    hub->deliver();
-    return applied;
-  }
-
-  ipam::HistoryAnswer ask(const ipam::OutcomeQuery&) {
-    throw std::logic_error("only the replica reads stored outcomes");
-  }
-  ipam::HistoryAnswer ask(const ipam::AuditQuery& query) {
-    if (!query.resource && !query.revision && (query.actor || query.action))  // with no index
-      REQUIRE(query.before.value() - query.from <= 10000);
-    std::vector<ipam::AuditEntry> newest(audit_.rbegin(), audit_.rend());
-    std::erase_if(newest, [&](const ipam::AuditEntry& entry) {
-      return (query.before && entry.id >= *query.before) || entry.id < query.from ||
-             (query.resource && entry.resource != *query.resource) ||
-             (query.actor && entry.user != *query.actor) ||
-             (query.revision && entry.revision != *query.revision) ||
-             (query.action && entry.action != *query.action) ||
-             (query.since && entry.timestamp < *query.since) ||
-             (query.until && entry.timestamp >= *query.until);
-    });
-    if (query.is_oldest_first) std::reverse(newest.begin(), newest.end());
-    newest.resize(std::min<std::size_t>(newest.size(), query.limit));
-    // Only state.db knows the VRFs of a write, so this model hides every message from such readers.
-    for (ipam::AuditEntry& entry : newest)
-      if (!query.readable_vrfs.empty()) entry.message.clear();
-    return newest;
-  }
-  ipam::HistoryAnswer ask(const ipam::SupersededQuery& query) { return changes_.ask(query); }
-  ipam::HistoryAnswer ask(const ipam::ChangesQuery& query) {
-    ipam::ObjectChanges answer = changes_.ask(query);
-    answer.oldest = oldest_known;
-    answer.oldest_of_reservations = oldest_of_reservations;
-    return answer;
-  }
-  ipam::HistoryAnswer ask(const ipam::VerifyQuery&) {
-    return ipam::Verification{true, "", audit_.size(), audit_.size(), state.counters().audit_hash};
-  }
-  ipam::HistoryAnswer ask(const ipam::AllocationQuery& query) {
-    std::vector<ipam::Allocation> found;
-    const auto at = allocations_.find(query.id);
-    if (at != allocations_.end()) found.push_back(at->second);
-    return found;
-  }
-
-  ipam::HistoryAnswer ask(const ipam::AddressQuery& query) {
-    std::vector<ipam::Allocation> found = history_.allocations.at({.at = query.at});
-    if (!query.from) std::reverse(found.begin(), found.end());
-    std::erase_if(found, [&](const ipam::Allocation& allocation) {
-      return allocation.first > query.address || query.address > allocation.last ||
-             (query.before && allocation.id >= *query.before) ||
-             (query.from && allocation.id < *query.from) ||
-             (query.only_ended && allocation.status == ipam::AllocationStatus::allocated) ||
-             !query.networks.admits(allocation.network_id);
-    });
-    found.resize(std::min<std::size_t>(found.size(), query.limit));
-    return found;
-  }
-
-  // As many at a time as the question allows, as state.db does.
-  template <class Object>
-  static ipam::HistoryAnswer piece(const unit::ObjectHistory<Object>& history,
-                                   ipam::AtQuery<Object> query) {
-    const auto wanted = query.to;
-    if (query.to.value() - query.from.value() > query.visits_max)
-      query.to = query.from + query.visits_max;
-    ipam::AtQuery<Object> rest{.at = query.at, .from = query.to, .to = wanted};
-    const bool is_last = query.to < wanted && history.at(rest).empty();
-    return ipam::PieceAt<Object>{history.at(query), is_last ? wanted : query.to};
-  }
-  ipam::HistoryAnswer ask(const ipam::RevisionQuery& query) {
-    ipam::KnownRevision known;
-    const auto* const revision = std::get_if<ipam::Revision>(&query.at);
-    for (const ipam::AuditEntry& entry : audit_)
-      if (revision ? entry.revision <= *revision
-                   : entry.timestamp <= std::get<ipam::TimeMs>(query.at))
-        known = {entry.revision, entry.timestamp, oldest_known};
-    if (revision) known.revision = *revision;
-    known.oldest = oldest_known;
-    return known;
-  }
-  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vrf>& query) {
-    return piece(history_.vrfs, query);
-  }
-  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Network>& query) {
-    return piece(history_.networks, query);
-  }
-  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Allocation>& query) {
-    return piece(history_.allocations, query);
-  }
-  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Reservation>& query) {
-    ipam::HistoryAnswer answer = piece(history_.reservations, query);
-    std::get<ipam::PieceAt<ipam::Reservation>>(answer).oldest = oldest_of_reservations;
-    return answer;
-  }
-  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vlan>& query) {
-    return piece(history_.vlans, query);
-  }
-  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Label>& query) {
-    return piece(history_.labels, query);
-  }
+  http::Response run(const api::Answer& answer);
+  http::Response run(const api::Write& asked);
+  http::Response propose(api::Write& write);
+  http::Response run(const api::IssueToken& issue);
+  http::Response run(const api::AskProvider&);
+  http::Response run(const api::DryRun& asked);
+  http::Response run(const api::Resolve& resolve);
+  http::Response run(const api::Read& read);
+  http::Response run(const api::ReadHistory& read);
+  http::Response run(const api::ReadList& read);
+  http::Response run(const api::Watch& watch);
+  http::Response run(const api::ReadStatus& read);
+  http::Response run(const api::ReadMetrics&);
+  http::Response run(const api::ChangeMembers& change);
+  http::Response run(const api::MakeBackup& make);
+  http::Response run(const api::UseServices& use);
+  http::Response run(const api::CutLog& cut);
+  ipam::Applied apply(const ipam::Command& command);
+  ipam::HistoryAnswer ask(const ipam::OutcomeQuery&);
+  ipam::HistoryAnswer ask(const ipam::AuditQuery& query);
+  ipam::HistoryAnswer ask(const ipam::SupersededQuery& query);
+  ipam::HistoryAnswer ask(const ipam::ChangesQuery& query);
+  ipam::HistoryAnswer ask(const ipam::VerifyQuery&);
+  ipam::HistoryAnswer ask(const ipam::AllocationQuery& query);
+  ipam::HistoryAnswer ask(const ipam::AddressQuery& query);
+  ipam::HistoryAnswer ask(const ipam::RevisionQuery& query);
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vrf>& query);
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Network>& query);
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Allocation>& query);
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Reservation>& query);
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vlan>& query);
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Label>& query);
 
   int secrets_ = 0;
   ipam::Revision revision_;

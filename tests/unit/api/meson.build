@@ -1,3 +1,6 @@
+api_harness = declare_dependency(dependencies: api, link_with: static_library('api_harness',
+  'harness.cpp', dependencies: [usual_api, api], cpp_args: not_fuzzed))
+
 test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_test.cpp',
   'backup_test.cpp',
   'change_allocation_test.cpp', 'conditions_test.cpp', 'export_test.cpp', 'idempotency_test.cpp',
@@ -12,7 +15,7 @@ test('api', executable('test_api', 'allocation_options_test.cpp', 'attributes_te
   'filters_test.cpp',
   'write_routes_test.cpp',
   'dhcp_export_test.cpp', 'dhcp_settings_test.cpp', 'observations_test.cpp',
-  dependencies: [calm, unit, api]), timeout: 120, priority: 1)
+  dependencies: [usual_api, unit, api_harness]), timeout: 120, priority: 1)
 
 # These tests use NetBox's routes as well.
 test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_test.cpp',
@@ -21,4 +24,4 @@ test('api_model', executable('test_api_model', 'first_outcome_test.cpp', 'model_
   'named_vlans_test.cpp', 'derived_values_test.cpp',
   'tables_test.cpp', 'filter_table_test.cpp',
   'change_times_test.cpp',
-  dependencies: [calm, unit, api, netbox]), timeout: 120, priority: 1)
+  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120, priority: 1)

@@ -1,1 +1,1 @@
-test('cni', executable('test_cni', 'call_test.cpp', dependencies: [calm, unit, cni]))
+test('cni', executable('test_cni', 'call_test.cpp', dependencies: [usual, unit, cni]))

@@ -1,3 +1,3 @@
 test('costs', executable('test_costs', 'decision_costs_test.cpp', 'netbox_pages_test.cpp',
   'read_costs_test.cpp',
-  dependencies: [calm, unit, api, netbox]), timeout: 120)
+  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120)

@@ -1,2 +1,2 @@
 test('follow', executable('test_follow', 'follower_test.cpp',
-  dependencies: [calm, unit, syncer_follow, threads]))
+  dependencies: [usual, unit, syncer_follow, threads]))

@@ -2,4 +2,4 @@ test('grants', executable('test_grants', 'grant_failures_test.cpp', 'grant_route
   'grant_rules_test.cpp', 'personal_token_test.cpp', 'session_test.cpp',
   'across_networks_test.cpp', 'label_merge_test.cpp',
   'team_boundaries_test.cpp', 'write_permissions_test.cpp',
-  dependencies: [calm, unit, api, netbox]), timeout: 120, priority: 1)
+  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120, priority: 1)

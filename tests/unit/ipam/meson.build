@@ -9,4 +9,4 @@ test('ipam', executable('test_ipam', 'address_set_test.cpp', 'address_test.cpp',
   'undo_journal_test.cpp', 'catalog_test.cpp', 'catalog_random_test.cpp', 'selection_test.cpp',
   'threshold_test.cpp', 'observation_test.cpp', 'key_index_test.cpp',
   'unsaved_records_test.cpp',
-  dependencies: [calm, unit, ipam]), timeout: 900, priority: 1)
+  dependencies: [usual_api, unit, ipam]), timeout: 900, priority: 1)

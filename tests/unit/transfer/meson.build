@@ -10,4 +10,4 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'sheet_reader_test.cpp',
   'workbook_test.cpp',
   'sightings_test.cpp',
-  dependencies: [calm, unit, transfer]))
+  dependencies: [usual, unit, transfer]))

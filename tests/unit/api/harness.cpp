@@ -1,0 +1,241 @@
+#include "tests/unit/api/harness.hpp"
+
+#include "tests/unit/api/record.hpp"
+
+namespace api_test {
+namespace {
+
+// As many at a time as the question allows, as state.db does.
+template <class Object>
+ipam::HistoryAnswer piece(const unit::ObjectHistory<Object>& history,
+                          ipam::AtQuery<Object> query) {
+  const auto wanted = query.to;
+  if (query.to.value() - query.from.value() > query.visits_max)
+    query.to = query.from + query.visits_max;
+  ipam::AtQuery<Object> rest{.at = query.at, .from = query.to, .to = wanted};
+  const bool is_last = query.to < wanted && history.at(rest).empty();
+  return ipam::PieceAt<Object>{history.at(query), is_last ? wanted : query.to};
+}
+
+}  // namespace
+
+World::World() = default;
+World::World(World&&) = default;
+World& World::operator=(World&&) = default;
+World::~World() = default;
+
+http::Response World::perform(const api::Action& action) {
+  http::Response response =
+      std::visit([this](const auto& body) { return run(body); }, action.body);
+  record_response(action.route, response);
+  return response;
+}
+
+void World::store(ipam::Revision revision, const std::vector<ipam::Change>& changes) {
+  revision_ = revision;
+  for (const ipam::Change& change : changes) {
+    if (const auto* put = std::get_if<ipam::AllocationPut>(&change))
+      allocations_[put->allocation.id] = put->allocation;
+    if (const auto* appended = std::get_if<ipam::AuditAppended>(&change))
+      audit_.push_back(appended->entry);
+  }
+  history_.take(revision_, changes);
+  changes_.take(revision_, changes);
+  if (std::any_of(changes.begin(), changes.end(), ipam::changes_plan)) plan_changed_ = revision_;
+  if (on_stored) on_stored(revision_, changes);
+}
+
+http::Response World::run(const api::Answer& answer) { return answer.response; }
+http::Response World::run(const api::Write& asked) {
+  api::Write write = asked;
+  if (auto refusal = prepare(write)) return *std::move(refusal);
+  if (before_proposal) std::exchange(before_proposal, nullptr)();
+  return propose(write);
+}
+http::Response World::propose(api::Write& write) {
+  const auto bytes = ipam::encode(write.command, version);
+  if (!bytes) return api::problem_too_new();
+  const auto decoded = ipam::decode_command(*bytes);
+  if (!decoded || !(decoded->command == write.command))
+    throw std::runtime_error("codec lost a command");
+  const ipam::Applied applied = apply(decoded->command);
+  if (write.proceed && write.proceed(applied.outcome, write.command)) return propose(write);
+  const ipam::Revision first = applied.replayed ? applied.first_revision : revision_;
+  if (write.on_outcome)
+    if (auto reader = write.on_outcome(applied.outcome, first, applied.replayed))
+      return run(api::ReadList{{}, std::move(reader)});
+  return api::rendered(write.render, applied.outcome, applied.replayed);
+}
+http::Response World::run(const api::IssueToken& issue) {
+  const std::string secret = "secret-" + std::to_string(++secrets_);
+  const ipam::Command command = issue.command_for(secret);
+  if (!ipam::encode(command, version)) return api::problem_too_new();
+  return issue.render(apply(command).outcome, secret);
+}
+http::Response World::run(const api::AskProvider&) { return api::problem_sign_in_off(); }
+http::Response World::run(const api::DryRun& asked) {
+  api::DryRun dry_run = asked;
+  if (auto refusal = prepare(dry_run)) return *std::move(refusal);
+  return dry_run.render(state.preview(ipam::Revision(revision_.value() + 1), now,
+                                      dry_run.command, rules));
+}
+http::Response World::run(const api::Resolve& resolve) {
+  std::optional<api::Action> action;
+  const auto reader = api::make_reader(resolve.resolve, action);
+  const http::Response failure = run(api::ReadList{{}, reader});
+  return action ? perform(*action) : failure;
+}
+http::Response World::run(const api::Read& read) { return read.render(state); }
+http::Response World::run(const api::ReadHistory& read) {
+  ipam::HistoryQuery query = read.query;
+  while (true) {
+    if (read.look) read.look(state, query);
+    const auto answer = std::visit([this](const auto& asked) { return ask(asked); }, query);
+    if (auto response = read.render(answer)) return *std::move(response);
+  }
+}
+http::Response World::run(const api::ReadList& read) {
+  std::string body;
+  while (true) {
+    const api::ListReader::View view{state, revision_, plan_changed_, past_plans_};
+    api::ListReader::Step step = read.reader->next(view);
+    if (auto* whole = std::get_if<http::Response>(&step)) return *whole;
+    if (auto* busy = std::get_if<api::ListReader::Busy>(&step)) return busy->refusal;
+    if (auto* piece = std::get_if<api::ListReader::Piece>(&step)) {
+      body += piece->bytes;
+      largest_piece = std::max(largest_piece, piece->bytes.size());
+      if (piece->is_last) break;
+    }
+    if (auto* question = std::get_if<api::ListReader::Ask>(&step)) {
+      const ipam::HistoryAnswer answer =
+          std::visit([this](const auto& query) { return ask(query); }, question->query);
+      if (on_answer) on_answer(answer);
+      read.reader->take(answer);
+    }
+    if (between_steps) between_steps();
+  }
+  http::Response response = read.reader->head();
+  response.body = std::move(body);
+  return response;
+}
+http::Response World::run(const api::Watch& watch) {
+  const api::Viewer viewer{watch.caller, watch.caller.actor};
+  return watch.touched_interval_ms > 0
+             ? hub->watch_touched(watch.since, revision_, watch.touched_interval_ms, viewer)
+             : hub->watch(watch.since, revision_, viewer);
+}
+http::Response World::run(const api::ReadStatus& read) { return read.render(status); }
+http::Response World::run(const api::ReadMetrics&) {
+  http::Response page;
+  page.content_type = "text/plain; version=0.0.4; charset=utf-8";
+  return page;
+}
+http::Response World::run(const api::ChangeMembers& change) {
+  member_changes.push_back(change);
+  return change.render(member_change_result, {});
+}
+
+http::Response World::run(const api::MakeBackup& make) {
+  backups.push_back(make);
+  return make.render(backup);
+}
+http::Response World::run(const api::UseServices& use) { return use.perform(services, state, now); }
+http::Response World::run(const api::CutLog& cut) { return cut.render({revision_.value(), 3}); }
+
+ipam::Applied World::apply(const ipam::Command& command) {
+  ++revision_;
+  ipam::Applied applied = outcomes_.complete(state.apply(revision_, now, command, rules));
+  store(revision_, applied.changes);
+  hub->publish(revision_, ipam::share(applied.changes), state);
+  hub->deliver();
+  return applied;
+}
+
+ipam::HistoryAnswer World::ask(const ipam::OutcomeQuery&) {
+  throw std::logic_error("only the replica reads stored outcomes");
+}
+ipam::HistoryAnswer World::ask(const ipam::AuditQuery& query) {
+  if (!query.resource && !query.revision && (query.actor || query.action))  // with no index
+    if (query.before.value() - query.from > 10000)
+      throw std::logic_error("a query without an index reads too much of the audit log");
+  std::vector<ipam::AuditEntry> newest(audit_.rbegin(), audit_.rend());
+  std::erase_if(newest, [&](const ipam::AuditEntry& entry) {
+    return (query.before && entry.id >= *query.before) || entry.id < query.from ||
+           (query.resource && entry.resource != *query.resource) ||
+           (query.actor && entry.user != *query.actor) ||
+           (query.revision && entry.revision != *query.revision) ||
+           (query.action && entry.action != *query.action) ||
+           (query.since && entry.timestamp < *query.since) ||
+           (query.until && entry.timestamp >= *query.until);
+  });
+  if (query.is_oldest_first) std::reverse(newest.begin(), newest.end());
+  newest.resize(std::min<std::size_t>(newest.size(), query.limit));
+  // Only state.db knows the VRFs of a write, so this model hides every message from such readers.
+  for (ipam::AuditEntry& entry : newest)
+    if (!query.readable_vrfs.empty()) entry.message.clear();
+  return newest;
+}
+ipam::HistoryAnswer World::ask(const ipam::SupersededQuery& query) { return changes_.ask(query); }
+ipam::HistoryAnswer World::ask(const ipam::ChangesQuery& query) {
+  ipam::ObjectChanges answer = changes_.ask(query);
+  answer.oldest = oldest_known;
+  answer.oldest_of_reservations = oldest_of_reservations;
+  return answer;
+}
+ipam::HistoryAnswer World::ask(const ipam::VerifyQuery&) {
+  return ipam::Verification{true, "", audit_.size(), audit_.size(), state.counters().audit_hash};
+}
+ipam::HistoryAnswer World::ask(const ipam::AllocationQuery& query) {
+  std::vector<ipam::Allocation> found;
+  const auto at = allocations_.find(query.id);
+  if (at != allocations_.end()) found.push_back(at->second);
+  return found;
+}
+
+ipam::HistoryAnswer World::ask(const ipam::AddressQuery& query) {
+  std::vector<ipam::Allocation> found = history_.allocations.at({.at = query.at});
+  if (!query.from) std::reverse(found.begin(), found.end());
+  std::erase_if(found, [&](const ipam::Allocation& allocation) {
+    return allocation.first > query.address || query.address > allocation.last ||
+           (query.before && allocation.id >= *query.before) ||
+           (query.from && allocation.id < *query.from) ||
+           (query.only_ended && allocation.status == ipam::AllocationStatus::allocated) ||
+           !query.networks.admits(allocation.network_id);
+  });
+  found.resize(std::min<std::size_t>(found.size(), query.limit));
+  return found;
+}
+
+ipam::HistoryAnswer World::ask(const ipam::RevisionQuery& query) {
+  ipam::KnownRevision known;
+  const auto* const revision = std::get_if<ipam::Revision>(&query.at);
+  for (const ipam::AuditEntry& entry : audit_)
+    if (revision ? entry.revision <= *revision
+                 : entry.timestamp <= std::get<ipam::TimeMs>(query.at))
+      known = {entry.revision, entry.timestamp, oldest_known};
+  if (revision) known.revision = *revision;
+  known.oldest = oldest_known;
+  return known;
+}
+ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Vrf>& query) {
+  return piece(history_.vrfs, query);
+}
+ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Network>& query) {
+  return piece(history_.networks, query);
+}
+ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Allocation>& query) {
+  return piece(history_.allocations, query);
+}
+ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Reservation>& query) {
+  ipam::HistoryAnswer answer = piece(history_.reservations, query);
+  std::get<ipam::PieceAt<ipam::Reservation>>(answer).oldest = oldest_of_reservations;
+  return answer;
+}
+ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Vlan>& query) {
+  return piece(history_.vlans, query);
+}
+ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Label>& query) {
+  return piece(history_.labels, query);
+}
+
+}  // namespace api_test
