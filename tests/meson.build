@@ -6,4 +6,5 @@ if get_option('b_sanitize') == 'thread'
 endif
 subdir('unit')
 subdir('simulation')
+subdir('search')
 subdir('fuzz')

@@ -12,6 +12,7 @@ from checks import CORES, LOGS, ROOT, Check
 TREE = pathlib.Path(ROOT)
 BINARY = 'src/server/ipam'
 KILLING_SEEDS = 'tests/simulation/killing_seeds.txt'
+EXPLORE = 'tests/search/explore'
 FUZZ_SECONDS = 60
 # Huge pages make clang and clang-tidy about a seventh faster.
 HUGE_PAGES = 'GLIBC_TUNABLES=glibc.malloc.hugetlb=1'
@@ -43,6 +44,11 @@ def sanitized_end_to_end(name: str, folder: str, build: Check) -> Check:
 
 def simulator(name: str, command: str) -> Check:
     return Check(name, f'build/tools/{command} --jobs {CORES}', (BUILD,), in_background=True)
+
+
+def search(name: str, build: Check) -> Check:
+    return Check(f'search {name}', f'build/{EXPLORE} --file tests/search/{name}.txt', (build,),
+                 in_background=True)
 
 
 def fuzzer(name: str) -> Check:
@@ -124,6 +130,7 @@ CI = [
     sanitized_end_to_end('asan e2e', 'build-asan', ASAN_SERVER_BUILD),
     Check('clang-tidy', f'{HUGE_PAGES} python3 tests/style/lint.py --c++', (SET_UP,),
           in_background=True),
+    search('ci', BUILD),
     # The unit tests run the seeds below these.
     simulator('simulate core', 'simulate --seeds 301-500 --coverage'),
     simulator('simulate nodes', 'simulate --level node --seeds 21-80 --coverage'),
@@ -154,6 +161,7 @@ PARTS = {
               simulator('fresh core', f'simulate --seeds {FRESH_SEED}-{FRESH_SEED + 1999}'),
               simulator('fresh nodes',
                         f'simulate --level node --seeds {FRESH_SEED}-{FRESH_SEED + 299}')],
+    'search': [search('large', build('build the search', f'build {EXPLORE}'))],
     'upgrades': [end_to_end('upgrades', '--selection released', SERVER_BUILD, *RELEASE_BUILDS)],
     'speed': [Check('speed guard', GUARD, (BENCH_BUILD,), is_alone=True),
               Check('speed canary', f'{GUARD} --burden 200', (BENCH_BUILD,), is_alone=True,
