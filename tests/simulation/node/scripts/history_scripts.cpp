@@ -60,12 +60,18 @@ void rolled_back_nodes_campaign_first(ScriptedRun& run) {
 }
 
 // Two rolled-back nodes accept a write before they meet the intact one. They must stop serving,
-// even after a restart without it.
+// even after a restart without it. In the second variant, the intact node has deleted all audit
+// entries with which their history could be compared.
 void rolled_back_majority(ScriptedRun& run) {
   run.bootstrap();
   const RestorePoint point(run);
-  run.recover();
+  for (int writes = 0; writes < 10; ++writes) run.commit(run.new_write());
   run.wait(3 * second);
+  if (run.variant() == 1) {
+    run.commit(run.world().oracle.cut_of_audit_log());
+    run.wait(second);
+    run.restart(1, Stop::gracefully);
+  }
   run.isolate(1);
   for (const std::uint64_t number : {2, 3}) point.roll_back(run, number);
   write_until_accepted(run, 2);
@@ -138,7 +144,7 @@ void emptied_founder(ScriptedRun& run) {
 
 std::vector<NodeScript> history_scripts() {
   return {{"rolled_back_nodes_campaign_first", rolled_back_nodes_campaign_first},
-          {"rolled_back_majority", rolled_back_majority},
+          {"rolled_back_majority", rolled_back_majority, 2},
           {"sole_founder_sets_data_aside", sole_founder_sets_data_aside, 1, 1},
           {"undecided_fork", undecided_fork, 1, 1},
           {"emptied_founder", emptied_founder, 2}};
