@@ -3,15 +3,22 @@
 Parsing headers takes most of the time, so many files are combined into one translation unit. If
 that unit does not compile, for example because two files define the same name, it is split in half.
 Each split repeats the work, so it is reported with its cause.
+
+A unit without findings is remembered in ~/.cache/ipam, by a hash of everything that it includes.
 """
+import hashlib
 import json
 import math
 import os
+import pathlib
 import re
 import shlex
 import subprocess
 
 TOOL = 'clang-tidy-19'
+COMPILER = 'clang++-19'
+CACHE = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache',
+                     'ipam', 'clang-tidy')
 GROUP_MAX = 100
 # The helpers in these folders define global names that other tests use for something else.
 APART = ('tests/unit/cli/', 'tests/unit/server/')
@@ -37,7 +44,7 @@ def compile_flags(root, build):
         # This does nothing unless a meson.build has changed.
         command = ['ninja', '-C', build, 'build.ninja']
     done = subprocess.run(command, cwd=root, capture_output=True, text=True,
-                          env={**os.environ, 'CC': 'clang-19', 'CXX': 'clang++-19'})
+                          env={**os.environ, 'CC': 'clang-19', 'CXX': COMPILER})
     if done.returncode != 0:
         raise RuntimeError(f'{shlex.join(command)} failed:\n{done.stdout[-2000:]}{done.stderr}')
     with open(os.path.join(build, 'compile_commands.json'), encoding='utf-8') as file:
@@ -77,12 +84,31 @@ def together(root, files):
         yield f'namespace file_{number} {{\n#include "{path}"\n}}\n#undef {FUZZER_ENTRY}\n'
 
 
+def cache_entry(root, folder, source, flags, reported):
+    """Returns the file that marks this unit as clean, or None if its includes cannot be found."""
+    done = subprocess.run([COMPILER, *flags, '-w', '-M', source], cwd=folder, capture_output=True,
+                          text=True)
+    if done.returncode != 0:
+        return None
+    included = shlex.split(done.stdout.replace('\\\n', ' '))[1:]
+    digest = hashlib.sha256(subprocess.check_output([TOOL, '--version']))
+    for name in (__file__, f'{root}/.clang-tidy', *included):
+        path = pathlib.Path(folder, name)
+        facts = f'{name} {flags} {os.path.relpath(path, root) in reported}'.encode()
+        # Another checkout of the same files has the same hash.
+        digest.update((facts + path.read_bytes()).replace(root.encode(), b''))
+    return CACHE / digest.hexdigest()
+
+
 def findings(root, folder, files, flags, reported):
     """Runs clang-tidy on `files` as one translation unit, and returns the findings in the files
     listed in `reported`. Relative paths in `flags` are resolved against `folder`."""
     source = os.path.join(folder, f'{SOURCE}-{files[0].replace("/", "-")}-{len(files)}.cpp')
     with open(source, 'w', encoding='utf-8') as file:
         file.writelines(together(root, files))
+    entry = cache_entry(root, folder, source, flags, reported)
+    if entry and entry.exists():
+        return []
     names = '|'.join(re.escape(path) for path in reported)
     done = subprocess.run([TOOL, '--quiet', f'--config-file={root}/.clang-tidy',
                            f'--header-filter=(^|/)({names})$', source, '--', *flags, '-w'],
@@ -102,4 +128,8 @@ def findings(root, folder, files, flags, reported):
                 for line in findings(root, folder, part, flags, reported)]
     if done.returncode != 0 and not found:
         return [f'{files[0]}: {TOOL} failed: {done.stderr.strip()[-2000:]}']
+    # A file may have been edited during the check.
+    if entry and not found and entry == cache_entry(root, folder, source, flags, reported):
+        CACHE.mkdir(parents=True, exist_ok=True)
+        entry.touch()
     return found
