@@ -66,8 +66,8 @@ case $profile in
       "libboost-json$boost-dev" "libboost-program-options$boost-dev" libsqlite3-dev libssl-dev
       libgoogle-perftools-dev zlib1g-dev libexpat1-dev libfreexl-dev libldns-dev libminizip-dev
       libfmt-dev doctest-dev curl python3)
-    # The static OpenSSL of Debian 13 refers to these libraries.
-    [ "$system" != "debian 13" ] || packages+=(libzstd-dev libjitterentropy3-dev)
+    # The static OpenSSL of Debian 13 refers to this library.
+    [ "$system" != "debian 13" ] || packages+=(libzstd-dev)
     ;;
 esac
 
