@@ -18,16 +18,24 @@ tests:
         alertname: IpamDnsSyncStopped
         exp_alerts:
           - exp_labels: {severity: critical, instance: b, zone: example.com}
-            exp_annotations: {summary: "b has not synchronized the zone example.com for more than 15 minutes"}
+            exp_annotations:
+              summary: "b has not synchronized the zone example.com for more than 15 minutes"
+              description: "Run `systemctl status ipam-dns-sync`."
           - exp_labels: {severity: critical, instance: c, zone: example.com}
-            exp_annotations: {summary: "c has not synchronized the zone example.com for more than 15 minutes"}
+            exp_annotations:
+              summary: "c has not synchronized the zone example.com for more than 15 minutes"
+              description: "Run `systemctl status ipam-dns-sync`."
       - eval_time: 35m
         alertname: IpamDhcpSyncStopped
         exp_alerts:
           - exp_labels: {severity: critical, instance: b}
-            exp_annotations: {summary: "b has not synchronized its DHCP server for more than 15 minutes"}
+            exp_annotations:
+              summary: "b has not synchronized its DHCP server for more than 15 minutes"
+              description: "Run `systemctl status ipam-dhcp-sync`."
           - exp_labels: {severity: critical, instance: c}
-            exp_annotations: {summary: "c has not synchronized its DHCP server for more than 15 minutes"}
+            exp_annotations:
+              summary: "c has not synchronized its DHCP server for more than 15 minutes"
+              description: "Run `systemctl status ipam-dhcp-sync`."
 
   # Instance a recovers after three minutes, and b does not recover.
   - interval: 1m
@@ -51,14 +59,20 @@ tests:
         alertname: IpamDnsOutOfSync
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, zone: example.com}
-            exp_annotations: {summary: "b cannot update the zone example.com"}
+            exp_annotations:
+              summary: "b cannot update the zone example.com"
+              description: "Read the service's journal, and look up the error in docs/reference/dns-rules.md."
       - eval_time: 15m
         alertname: IpamDhcpOutOfSync
         exp_alerts:
           - exp_labels: {severity: warning, instance: b}
-            exp_annotations: {summary: "b cannot update its DHCP server"}
+            exp_annotations:
+              summary: "b cannot update its DHCP server"
+              description: "Read the service's journal, and look up the error in docs/reference/dhcp-rules.md."
       - eval_time: 20m
         alertname: IpamDnsConflicts
         exp_alerts:
           - exp_labels: {severity: warning, instance: b, zone: example.com}
-            exp_annotations: {summary: "Conflicts keep 2 of the planned records out of the zone example.com"}
+            exp_annotations:
+              summary: "Conflicts keep 2 of the planned records out of the zone example.com"
+              description: "List the conflicts with `ipam dns sync --dry-run`."

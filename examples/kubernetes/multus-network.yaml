@@ -1,5 +1,5 @@
 # A Multus network whose pods get a macvlan interface on eth1, with addresses from ipam.
-# docs/connect/containers.md explains the fields. A pod joins the network with this annotation:
+# docs/reference/cni.md explains the fields. A pod joins the network with this annotation:
 #   k8s.v1.cni.cncf.io/networks: storage
 # The plugin runs on the node, so the node itself must be able to resolve and reach the servers.
 apiVersion: k8s.cni.cncf.io/v1

@@ -90,7 +90,9 @@ tests:
         alertname: IpamMemberLags
         exp_alerts:
           - exp_labels: {severity: warning, job: ipam, instance: a, member: "3"}
-            exp_annotations: {summary: "Member 3 is 20000 log entries behind the leader"}
+            exp_annotations:
+              summary: "Member 3 is 20000 log entries behind the leader"
+              description: "Check that member's disk and network."
       - eval_time: 5m
         alertname: IpamDiskNearlyFull
         exp_alerts:
@@ -120,9 +122,13 @@ tests:
         alertname: IpamNetworkNearlyFull
         exp_alerts:
           - exp_labels: {severity: warning, network: net-1, cidr: 10.0.0.0/24, vrf: default}
-            exp_annotations: {summary: "10.0.0.0/24 (net-1, VRF default) is nearly full"}
+            exp_annotations:
+              summary: "10.0.0.0/24 (net-1, VRF default) is nearly full"
+              description: "Release unused addresses, or enlarge the network."
           - exp_labels: {severity: warning, network: net-2, cidr: 10.1.0.0/24, vrf: default}
-            exp_annotations: {summary: "10.1.0.0/24 (net-2, VRF default) is nearly full"}
+            exp_annotations:
+              summary: "10.1.0.0/24 (net-2, VRF default) is nearly full"
+              description: "Release unused addresses, or enlarge the network."
   - interval: 1m
     input_series:
       - {series: 'ipam_address_conflicts{job="ipam",instance="a"}', values: '0x4 2x70'}
@@ -146,7 +152,7 @@ tests:
           - exp_labels: {severity: info, job: ipam}
             exp_annotations:
               summary: "Hosts that use an address without an allocation: 3"
-              description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`."
+              description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`. If you remove them from the network instead, run `ipam observation forget`."
 
   # The test begins at time 0. Node b sent the latest backup 25.5 hours earlier, and it soon stops.
   - name: backups come from changing nodes and then stop
@@ -202,7 +208,7 @@ tests:
           - exp_labels: {severity: warning, job: ipam, id: service-w, name: waiting, kind: dhcp}
             exp_annotations:
               summary: "The service waiting has had no success for more than an hour"
-              description: "Run `ipam service list` to see what it is waiting for."
+              description: "Run `ipam service list` to see what it is waiting for. Raise the threshold if you synchronize less often."
 
   - name: idempotency keys are evicted on one of two nodes
     interval: 1m
@@ -218,3 +224,4 @@ tests:
           - exp_labels: {severity: warning, job: ipam, instance: a}
             exp_annotations:
               summary: "a evicts idempotency keys before their retention has passed"
+              description: "A late retry can be executed twice. Raise --idempotency-keys on every node, or lower --idempotency-retention to the time that your clients need."

@@ -1,4 +1,4 @@
-# Prometheus alert rules for an ipam cluster. docs/run/monitoring.md says what to do about each alert.
+# Prometheus alert rules for an ipam cluster. docs/reference/alerts.md is generated from them.
 # Test the rules with `promtool test rules ipam-alerts-test.yml`.
 groups:
   - name: ipam
@@ -139,6 +139,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Member {{ $labels.member }} is {{ $value }} log entries behind the leader"
+          description: "Check that member's disk and network."
 
       - alert: IpamMemberSilent
         expr: ipam_raft_member_last_heard_seconds > 10
@@ -146,6 +147,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The leader has not heard from member {{ $labels.member }} for {{ $value }} seconds"
+          description: "Check that the member is running and reachable."
 
       - alert: IpamNodeTwice
         expr: increase(ipam_raft_connections_refused_total{reason="twin"}[5m]) > 0 or on (instance) ipam_condition{condition=~"duplicate_node|duplicate_refused"} == 1
@@ -168,6 +170,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "More than 1% of the Raft log writes on {{ $labels.instance }} take longer than 250 ms"
+          description: "Move the data directory to a faster disk."
 
       - alert: IpamKeysEvictedEarly
         expr: increase(ipam_idempotency_keys_evicted_total[10m]) > 0
@@ -175,6 +178,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} evicts idempotency keys before their retention has passed"
+          description: "A late retry can be executed twice. Raise --idempotency-keys on every node, or lower --idempotency-retention to the time that your clients need."
 
       - alert: IpamDiskNearlyFull
         expr: ipam_disk_free_bytes < 1e9
@@ -198,6 +202,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cidr }} ({{ $labels.network }}, VRF {{ $labels.vrf }}) is nearly full"
+          description: "Release unused addresses, or enlarge the network."
 
       - alert: IpamAddressConflict
         expr: max by (job) (ipam_address_conflicts) > 0
@@ -213,7 +218,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "Hosts that use an address without an allocation: {{ $value }}"
-          description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`."
+          description: "Request /api/v1/observations/summary to find the networks, and record the hosts with `ipam adopt`. If you remove them from the network instead, run `ipam observation forget`."
 
       # max() ignores a node that misses reports because it is cut off. It also covers a new node,
       # which has no series for a service that was already silent.
@@ -234,7 +239,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The service {{ $labels.name }} has had no success for more than an hour"
-          description: "Run `ipam service list` to see what it is waiting for."
+          description: "Run `ipam service list` to see what it is waiting for. Raise the threshold if you synchronize less often."
 
       # Each node reports the last backup that it sent. max_over_time() also counts a node that has
       # stopped or was replaced since then.
@@ -260,3 +265,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} returns more than one 5xx response per second"
+          description: "Check the node's health and log."

@@ -13,7 +13,9 @@ tests:
         alertname: IpamNotifyLagging
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, name: cmdb}
-            exp_annotations: {summary: "The notifications of cmdb on a are more than 10 minutes late"}
+            exp_annotations:
+              summary: "The notifications of cmdb on a are more than 10 minutes late"
+              description: "Read the receiver's error in `ipam service list`."
 
   # "chat" works, "cmdb" fails after ten minutes, and the metrics of "mail" disappear after ten minutes.
   - interval: 1m
@@ -27,6 +29,10 @@ tests:
         alertname: IpamNotifyStopped
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, name: cmdb}
-            exp_annotations: {summary: "cmdb on a has had no success for more than 15 minutes"}
+            exp_annotations:
+              summary: "cmdb on a has had no success for more than 15 minutes"
+              description: "Check the service with `systemctl status`."
           - exp_labels: {severity: critical, instance: a, name: mail}
-            exp_annotations: {summary: "mail on a has had no success for more than 15 minutes"}
+            exp_annotations:
+              summary: "mail on a has had no success for more than 15 minutes"
+              description: "Check the service with `systemctl status`."

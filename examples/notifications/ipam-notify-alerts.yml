@@ -1,4 +1,4 @@
-# Prometheus alert rules for `ipam notify`. docs/connect/notifications.md says how to collect the metrics.
+# Prometheus alert rules for `ipam notify`. docs/reference/service-reports.md says how to collect the metrics.
 # Test the rules with `promtool test rules ipam-notify-alerts-test.yml`.
 groups:
   - name: ipam-notify
@@ -10,6 +10,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The notifications of {{ $labels.name }} on {{ $labels.instance }} are more than 10 minutes late"
+          description: "Read the receiver's error in `ipam service list`."
 
       # The metrics of a stopped process either stop changing or disappear. max_over_time() covers both
       # cases. An alert for metrics that have disappeared ends after one day.
@@ -19,3 +20,4 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.name }} on {{ $labels.instance }} has had no success for more than 15 minutes"
+          description: "Check the service with `systemctl status`."

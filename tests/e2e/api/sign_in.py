@@ -136,7 +136,7 @@ def people_sign_in_at_a_proxy(env):
 def sign_in_as_documented(env):
     with_ipam_in_the_path(env)
     need_ports(8080)
-    *before, serve = commands_in('docs/run/security.md', 'Single sign-on through a proxy')
+    *before, serve = commands_in('docs/run/proxy-sign-in.md', 'Configure ipam')
     for command in before:
         env.run(['bash', '-c', command])
     wait_healthy(8080, start_server(env, serve))

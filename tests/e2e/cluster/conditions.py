@@ -38,7 +38,7 @@ def expect_no_condition(node):
 
 
 def document(name):
-    with open(os.path.join(ROOT, 'docs/run', name), encoding='utf-8') as file:
+    with open(os.path.join(ROOT, 'docs', name), encoding='utf-8') as file:
         return file.read()
 
 
@@ -46,16 +46,19 @@ def document(name):
 def every_condition_has_an_alert_and_a_guide_entry(env):
     names = list(conditions(Cluster(env, 1).form().start().nodes[0]))
     check('no_leader' in names, f'the metrics page lists {names}')
-    row = r'^\| `(\w+)` \| (?:503|Warning) \| `.*?` \| `(Ipam\w+)`.* \| \[.+\) \|$'
-    alerts = dict(re.findall(row, document('troubleshooting.md'), re.M))
-    check_equal(sorted(alerts), sorted(names), 'the conditions in docs/run/troubleshooting.md')
+    row = r'^\| `(\w+)` \| (?:503|Warning) \| `(Ipam\w+)` \|$'
+    alerts = dict(re.findall(row, document('reference/alerts.md'), re.M))
+    check_equal(sorted(alerts), sorted(names), 'the conditions in docs/reference/alerts.md')
+    for name in names:
+        check(f'`[{name}]`' in document('run/troubleshooting.md'),
+              f'docs/run/troubleshooting.md has no remedy for {name}')
     rules = os.path.abspath(os.path.join(EXAMPLES, 'ipam-alerts.yml'))
     with open(rules, encoding='utf-8') as file:
         text = file.read()
     selected = '|'.join(re.findall(r'condition=~?"([\w|]+)"', text)).split('|')
     check_equal(sorted(selected), sorted(names), 'the conditions in the alert rules')
     for alert in re.findall(r'- alert: (\w+)', text):
-        check(f'| `{alert}` |' in document('monitoring.md'), f'the manual lacks {alert}')
+        check(f'### `{alert}`' in document('reference/alerts.md'), f'the manual lacks {alert}')
 
     # Build one time series for each condition, with a separate `instance` label. Each series must
     # fire the alert that the guide names for the condition.

@@ -6,7 +6,7 @@ import shutil
 
 from cluster.clocks import HOUR, set_clock
 from harness import Cluster, Node, check, check_equal, test, wait_until
-from operations.drills import RECOVERY, drill_cluster, run_lines
+from operations.drills import DRILLS, drill_cluster, run_lines
 from operations.guide import commands_of
 
 
@@ -168,7 +168,7 @@ def majority_that_was_set_back_waits_for_its_operator(env):
                    lambda node=node: 'diverged' in str(health(node).json()))
     third.start()
     # The operator decides to keep the data of node 3.
-    backup, *comparing = commands_of('Choose a history', RECOVERY)
+    backup, *comparing = commands_of('Choose a history', DRILLS)
     env.run(['bash', '-c', backup])
     stop_all(cluster.nodes)
     env.ipam('cluster', 'recover', '--config', third.config, '--yes')

@@ -373,9 +373,10 @@ def peers_speak_tls(env):
 
 @test()
 def security_document_between_the_nodes(env):
-    """The commands of docs/run/tls.md, word for word: two nodes with a secret, then with TLS."""
+    """Two nodes with a secret, then with TLS."""
     need_ports(5001, 5002, 8081, 8082)
-    with open(os.path.join(ROOT, 'docs/run/tls.md'), encoding='utf-8') as file:
+    with open(os.path.join(ROOT, 'tests/e2e/operations/drill_commands.md'),
+              encoding='utf-8') as file:
         section = file.read().partition('\n## Between the nodes\n')[2].partition('\n## ')[0]
     commands = [line for block in re.findall(r'```sh\n(.*?)```', section, re.S)
                 for line in block.strip().split('\n')]

@@ -302,4 +302,4 @@ def dhcp_guide_serves_a_reservation(env):
     for folder in ('/etc/kea', '/var/lib'):
         env.run(['mount', '-t', 'tmpfs', 'tmpfs', folder])
     env.closers.append(lambda: env.run(['umount', '--lazy', '/var/lib']))
-    check_equal(follow(env, 'docs/connect/dhcp.md'), 3, 'outputs that were compared')
+    check_equal(follow(env, 'docs/connect/dhcp-tutorial.md'), 3, 'outputs that were compared')

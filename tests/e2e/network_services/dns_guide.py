@@ -15,8 +15,9 @@ METRICS_FILES = ('/run/ipam-dns-sync/ipam-dns.prom', '/run/ipam-dhcp-sync/ipam-d
 @test()
 def dns_guide_leads_to_a_resolving_name(env):
     # dns_servers.py runs the blocks for the other DNS servers.
-    guide = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '',
-                   read_document('docs/connect/dns.md'), flags=re.S)
+    rules = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '',
+                   read_document('docs/reference/dns-rules.md'), flags=re.S)
+    guide = read_document('docs/connect/dns.md') + rules
     machine = Machine(env)
     check_equal(machine.follow(guide), 6, 'outputs that were compared')
     check_equal(machine.services['ipam-dns-sync'].stop(), 0, 'exit code on SIGTERM')
@@ -71,7 +72,7 @@ def dns_and_dhcp_example_serves_a_new_host(env):
 @test()
 def dns_and_dhcp_alerts_pass_their_tests(env):
     promtool(env, 'test', 'rules', os.path.join(EXAMPLE, 'ipam-sync-alerts-test.yml'))
-    documented = read_document('docs/run/monitoring.md')
+    documented = read_document('docs/reference/alerts.md')
     for alert in re.findall(r'alert: (\w+)',
                             read_document('examples/dns-dhcp/ipam-sync-alerts.yml')):
-        check(f'`{alert}`' in documented, f'docs/run/monitoring.md does not explain {alert}')
+        check(f'`{alert}`' in documented, f'docs/reference/alerts.md does not explain {alert}')

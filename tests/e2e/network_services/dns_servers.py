@@ -1,7 +1,7 @@
 """Starts real DNS servers on loopback for the tests and the benchmark of `ipam dns sync`.
 
 A record is a tuple (name, type, value), with names in lowercase and without the final dot. Knot and
-PowerDNS are configured with the blocks of docs/connect/dns.md, so the tests also check them.
+PowerDNS are configured with the blocks of docs/reference/dns-rules.md, which checks them too.
 """
 import base64
 import ipaddress
@@ -39,7 +39,7 @@ def write_file(path, text):
 
 def guide_blocks(heading):
     """Returns the code blocks below a third-level heading of the guide."""
-    with open(os.path.join(ROOT, 'docs/connect/dns.md'), encoding='utf-8') as file:
+    with open(os.path.join(ROOT, 'docs/reference/dns-rules.md'), encoding='utf-8') as file:
         section = file.read().split(f'\n### {heading}\n')[1].split('\n##')[0]
     return re.findall(r'^```\w+\n(.*?)^```', section, re.M | re.S)
 

@@ -1,4 +1,4 @@
-"""Tests each failure that docs/connect/notifications.md lists for `ipam notify`."""
+"""Tests each failure that docs/reference/notification-rules.md lists for `ipam notify`."""
 import json
 import os
 import re

@@ -15,6 +15,8 @@ from operations.monitoring import named_metrics, promtool
 from operations.services import Machine
 
 GUIDE = 'docs/connect/notifications.md'
+RULES = 'docs/reference/notification-rules.md'
+ALERTS = 'docs/reference/alerts.md'
 EXAMPLE = 'examples/notifications'
 
 
@@ -65,7 +67,8 @@ def notify_guide_examples_reach_their_receivers(env):
 
     allocate(client, 204)
     env.ipam('release', '10.1.0.2', '--message', 'CHG-1234')
-    shown_chat, shown_text = re.findall(r'```text\n(.*?)```', read_document(GUIDE), re.S)
+    shown_chat, shown_text = re.findall(r'```text\n(.*?)```',
+                                        read_document(GUIDE) + read_document(RULES), re.S)
     chat.wait_for(2)
     check('This is a test' in chat.events()[0]['text'], chat.events())
     check_equal(without_origin(chat.events()[1]['text']), without_origin(shown_chat), 'chat')
@@ -111,4 +114,4 @@ def notify_unit_delivers_and_its_alerts_fit_its_metrics(env):
 def notify_alerts_pass_their_tests(env):
     promtool(env, 'test', 'rules', os.path.join(ROOT, EXAMPLE, 'ipam-notify-alerts-test.yml'))
     for alert in re.findall(r'alert: (\w+)', read_document(f'{EXAMPLE}/ipam-notify-alerts.yml')):
-        check(f'`{alert}`' in read_document(GUIDE), f'{GUIDE} does not explain {alert}')
+        check(f'`{alert}`' in read_document(ALERTS), f'{ALERTS} does not explain {alert}')

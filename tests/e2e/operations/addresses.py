@@ -4,7 +4,7 @@ import os
 import re
 
 from harness import Client, Cluster, check, check_equal, test, wait_until
-from operations.drills import MEMBERSHIP, drill_nodes, run_lines
+from operations.drills import DRILLS, drill_nodes, run_lines
 from operations.guide import commands_of, start_server
 from operations.guide_hosts import address, ask, make_machines
 
@@ -188,7 +188,7 @@ def a_missing_founder_is_named_and_can_be_left_out(env):
         told = env.ipam('cluster', 'status', '--server',
                         f'http://localhost:{node.http_port}').stdout
         check('Warning: node 3 is unreachable' in told and 'Last log index: 0\n' in told, told)
-    run_lines(env, commands_of('An initial member never starts', MEMBERSHIP))
+    run_lines(env, commands_of('An initial member never starts', DRILLS))
     for node in (first, second):
         wait_until(f'node {node.id} serves', lambda node=node: ask_port(
             '127.0.0.1', node.http_port, '/health').status == 200)
@@ -221,7 +221,7 @@ def a_cluster_on_localhost_grows_to_three_machines(env):
               '--data-dir node1-data --single-node')
     server = on(first, 'ipam server --cluster --config node1-data/cluster.json --port 8081')
     wait_until('it serves', serves)
-    lines = commands_of('From localhost to several machines', MEMBERSHIP)
+    lines = commands_of('From localhost to several machines', DRILLS)
     joins = [at for at, line in enumerate(lines) if 'cluster join' in line][0]
     moving, joining = lines[:joins], lines[joins:]
     on(machines[1], joining[0])

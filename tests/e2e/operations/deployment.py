@@ -1,157 +1,153 @@
-"""Runs docs/run/deployment.md, and the restore of its cluster, on three network namespaces."""
+"""Pastes the procedures of docs/run into the secured cluster of the deployment guide."""
 import json
 import os
-import re
 
-from harness import ROOT, check, check_equal, free_port, test, wait_until
-from operations.drills import BACKUP, UPGRADE, restarted
-from operations.guide import blocks_of, start_server
-from operations.guide_hosts import make_machines
+from harness import check, check_equal, free_port, test, wait_until
+from operations.deployed import NODES, Deployment, blocks, secret_in
+from operations.guide import start_server
 from operations.services import Unit
-
-GUIDE = os.path.join(ROOT, 'docs/run/deployment.md')
-UNIT = os.path.join(ROOT, 'examples/systemd/ipam-cluster@.service')
-
-
-def on(machine):
-    """Returns the prefix that runs a command on this machine, with $N set to the ID of its node."""
-    return [*machine.inside(), 'env', f'N={machine.node}']
-
-
-def shell(env, script, prefix=()):
-    return env.run([*prefix, 'bash', '-ec', script]).stdout
-
-
-def https_status(env, node, path):
-    return env.run(['curl', '--silent', '--output', 'body', '--write-out', '%{http_code}',
-                    '--cacert', 'ca.pem', f'https://node{node}.example.com:8080/api/v1{path}'],
-                   expect=None).stdout
-
-
-def wait_until_secured(env, machines):
-    for node in (machine.node for machine in machines):
-        wait_until(f'node {node} is healthy', lambda: https_status(env, node, '/health') == '200')
-        check_equal(https_status(env, node, '/networks'), '401', f'node {node} without a token')
-
-
-def prepare(env):
-    machines = make_machines(env)
-    env.variables['PATH'] = env.directory + ':' + env.variables['PATH']
-    certificates, = blocks_of('1. Create the certificates and the cluster secret', GUIDE)
-    shell(env, certificates)
-    return machines
-
-
-def check_raft_ports_use_tls(env, machines):
-    for node in (machine.node for machine in machines):
-        shell(env, f'openssl s_client -connect node{node}.example.com:500{node} -CAfile ca.pem '
-                   '-cert node1-keys/node.pem -key node1-keys/node.key -verify_return_error')
-
-
-def run_backup_unit(env, secret):
-    """Runs the unit's command with the guide's settings, without the unit's sandbox."""
-    settings, = blocks_of('5. Schedule backups', GUIDE, 'ini')
-    settings = settings.replace('ipam_SECRET', secret).replace('/etc/ipam/', '')
-    command = ' '.join(Unit('ipam-backup').words('ExecStart'))
-    shell(env, 'mkdir ipam-backup; ' + command.replace('/usr/bin/', '').replace('/var/lib/', ''),
-          ['env', *settings.split()])
 
 
 @test(240)
 def deployment_guide_secures_a_cluster_and_restores_it(env):
-    machines = prepare(env)
-    first, *others = machines
-    _, join, serve = blocks_of('Without systemd', GUIDE)
-    for machine in machines:
-        shell(env, join, on(machine))
-    servers = [start_server(env, serve, on(machine)) for machine in machines]
-    wait_until_secured(env, machines)
-    check_raft_ports_use_tls(env, machines)
+    cluster = Deployment(env).start()
+    cluster.expect()
+    create_token, schedule = blocks('backup', 'Schedule backups')
+    secret = secret_in(cluster.at_client(create_token))
+    cluster.crash(2)  # This is the first node in the list of servers.
+    cluster.on(4, schedule.replace('ipam_SECRET', secret),
+               'mv /var/lib/ipam-backup/ipam-*-1.db ipam.db')
+    cluster.at_client('ipam allocate 10.0.0.0/16 --hostname after-the-backup')
 
-    create_token, = blocks_of('3. Create the first token', GUIDE)
-    secret = re.search(r'\bipam_\w{20,}', shell(env, create_token, on(first)))[0]
-    client = ''.join(blocks_of('4. Connect a client', GUIDE)).replace('ipam_SECRET', secret)
-    check('"hostname":"web-server"' in shell(env, client), 'node 3 lacks the allocation')
-    variables = '; '.join(client.split('\n')[:2])
-
-    restart, _, wait = blocks_of('Rolling restart', UPGRADE)
-    servers[0] = restarted(env, servers[0], restart, on(first))
-    shell(env, wait)
-    wait_until_secured(env, machines)
-    check_raft_ports_use_tls(env, machines)
-
-    create_backup_token, _ = blocks_of('5. Schedule backups', GUIDE)
-    secret = re.search(r'\bipam_\w{20,}', shell(env, f'{variables}; {create_backup_token}'))[0]
-    check_equal(servers.pop(1).stop(), 0, 'exit code of the first node in the list of servers')
-    run_backup_unit(env, secret)
-    shell(env, 'mv ipam-backup/ipam-*-1.db ipam.db')
-
-    for server in servers:
-        check_equal(server.stop(), 0, f'exit code of {server.name} on SIGTERM')
-    move_away, restore, join_empty, add = blocks_of('Restore a secured cluster', BACKUP)
-    for machine in machines:
-        shell(env, move_away, on(machine))
-    shell(env, restore, on(first))
-    for machine in others:
-        shell(env, join_empty, on(machine))
-    for machine in machines:
-        start_server(env, serve, on(machine))
-    wait_until_secured(env, [first])
-    shell(env, add, on(first))
-    wait_until_secured(env, machines)
-
-    def voters():
-        status = json.loads(shell(env, f'{variables}; ipam cluster status --output json'))
-        return [member['node_id'] for member in status['members'] if member['voter']]
-    wait_until('all three nodes vote', lambda: voters() == [1, 2, 3])
-    check('web-server' in shell(env, f'{variables}; ipam list'), 'node 2 lacks the allocation')
+    cluster.follow('membership', 'Empty a node', *NODES)
+    cluster.follow('restore', 'Restore a cluster', 1)
+    cluster.add(2, 3)
+    cluster.expect()
 
 
-def start_like_systemd(env, machine, other_drop_in=''):
-    """Runs the unit's commands with the guide's settings and credentials, below the test's folder.
-    This does not apply the unit's sandbox."""
-    node = machine.node
-    root = env.path(f'machine{node}-root')
+@test(240)
+def deployed_cluster_is_monitored_and_gets_new_certificates(env):
+    cluster = Deployment(env).start()
+    for page, section, expected in (('monitoring', 'Health checks', '"status":"healthy"'),
+                                    ('monitoring', 'Cluster status', 'leader'),
+                                    ('monitoring', 'Prometheus metrics', '\nipam_ready 1'),
+                                    ('backup', 'Make a backup', 'Digest'),
+                                    ('backup', 'Compress, encrypt or send a backup', 'digest')):
+        output = cluster.at_client(*blocks(page, section))
+        check(expected in output, f'{section}: {output}')
+    cluster.at_client(*blocks('monitoring', 'Services'))
+    for page, section, expected in (('troubleshooting', 'Troubleshooting', 'leader'),
+                                    ('recovery', 'Full or failing disks', '"status":"healthy"')):
+        output = cluster.follow(page, section, 2)
+        check(expected in output, f'{section}: {output}')
 
-    def adapted(text):
-        text = re.sub(r'/(?:etc|var/lib)/', lambda path: root + path[0], text)
-        text = text.replace('%i', str(node)).replace('%d', f'{root}/credentials')
-        return text.replace('/usr/bin/ipam', 'ipam').replace('node1-keys', f'node{node}-keys')
+    cluster.at_client(*blocks('deployment', 'Issue the certificates'))
+    cluster.follow('tls', 'Renew certificates', *NODES)
+    cluster.follow('upgrade', 'Rolling restart', *NODES)
+    cluster.expect()
+    served = cluster.at_client('openssl s_client -connect node1.example.com:8080')
+    check(cluster.at_client('cat node1-keys/node.pem') in served, 'the old certificate is in use')
 
-    install, _ = blocks_of('With systemd', GUIDE)
-    settings, drop_in = blocks_of('With systemd', GUIDE, 'ini')
-    shell(env, adapted(install))
-    settings = settings.replace('=node1.example.com:5001', f'=node{node}.example.com:500{node}')
-    prefix = [*machine.inside(), 'env', *settings.split()]
-    with open(UNIT, encoding='utf-8') as file:
-        unit = adapted(file.read() + drop_in + other_drop_in).replace('\\\n', ' ')
 
-    def values(key):
-        return re.findall(rf'^{key}=(.*)', unit, re.M)
-    for name, source in (credential.split(':') for credential in values('LoadCredential')):
-        env.run(['install', '-D', '-m', '400', source, f'{root}/credentials/{name}'])
-    prefix += ' '.join(values('Environment')).split()
-    env.run(['mkdir', '-p', f'{root}/var/lib/ipam-node{node}'])
-    start_server(env, values('ExecStart')[0], prefix)
+@test(240)
+def deployed_nodes_are_moved_repaired_and_replaced(env):
+    cluster = Deployment(env).start()
+    move, register = blocks('membership', "Change a node's address")
+    cluster.on(3, move)
+    cluster.on(1, register)
+    cluster.expect()
+    check_equal(cluster.voters()[3], 'node3.example.com:5013', 'address of node 3')
+
+    cluster.crash(2)
+    cluster.on(2, 'echo damaged > /var/lib/ipam-node2/state.db')
+    cluster.follow('recovery', 'Repair a cluster node', 2)
+    cluster.expect()
+
+    cluster.on(1, 'ipam cluster transfer-leader --node-id 1 --cluster --db /var/lib/ipam-node1')
+    cluster.crash(3)
+    cluster.follow('membership', 'Remove a node', 1)
+    cluster.at_client('NODES=4\n' + blocks('deployment', 'Issue the certificates')[0])
+    cluster.configure(4)
+    cluster.add(4)
+    cluster.expect((1, 2, 4))
+
+
+@test(240)
+def deployed_cluster_recovers_from_a_lost_quorum(env):
+    cluster = Deployment(env).start()
+    cluster.expect()
+    inspect, recover = blocks('recovery', 'Lost quorum')
+    check('Nothing was changed' in cluster.on(1, inspect), 'the first block is no dry run')
+    cluster.at_client('ipam allocate 10.0.0.0/16 --hostname missed-by-node-1')
+    save, compare = blocks('recovery', 'Choose a history')
+    cluster.on(2, save)
+    cluster.crash(2, 3)
+
+    cluster.on(1, recover)
+    cluster.expect((1,))
+    cluster.follow('membership', 'Empty a node', 2, 3)
+    cluster.add(2, 3)
+    cluster.expect()
+    check('missed-by-node-1' in cluster.at_client(compare), 'the preview lacks the lost host')
+
+
+@test(240)
+def packaged_server_is_restored_rescued_and_becomes_a_cluster(env):
+    cluster = Deployment(env)
+    cluster.on(1, 'systemctl enable --now ipam',
+               'export IPAM_DB_PATH=/var/lib/ipam; ipam network add 10.7.0.0/16; '
+               'ipam allocate 10.7.0.0/16 --hostname old; ipam backup ipam.db; '
+               'ipam allocate 10.7.0.0/16 --hostname after-the-backup')
+    cluster.follow('restore', 'Restore a standalone server', 1)
+    cluster.on(1, 'systemctl stop ipam; rm ipam.db; echo damaged > /var/lib/ipam/raft.db')
+    cluster.follow('recovery', 'Rescue the data from state.db', 1)
+
+    cluster.configure(*NODES)
+    cluster.follow('standalone-to-cluster', 'Stop and back up the server', 1)
+    cluster.follow('restore', 'Restore a cluster', 1)
+    cluster.add(2, 3)
+    cluster.connect()
+    cluster.expect(hosts=('old', 'web-server'))
 
 
 @test()
-def deployment_guide_settings_fit_the_systemd_unit(env):
-    machines = prepare(env)
-    for machine in machines:
-        start_like_systemd(env, machine)
-    wait_until_secured(env, machines)
-    check_raft_ports_use_tls(env, machines)
+def deployed_cluster_starts_without_a_missing_member(env):
+    cluster = Deployment(env)
+    cluster.configure(1, 2)
+    cluster.follow('deployment', '3. Start the nodes', 1, 2)
+    wait_until('node 1 is not ready', lambda: cluster.https_status(1, '/health') == '503')
+    status = cluster.follow('troubleshooting', 'Troubleshooting', 1)
+    check('Last log index: 0\n' in status, status)
+    cluster.follow('membership', 'Empty a node', 1, 2)
+    cluster.follow('membership', 'An initial member never starts', 1, 2)
+    cluster.wait_until_secured(1, 2)
+    check_equal(list(cluster.voters()), [1, 2], 'voters')
+
+
+@test()
+def cluster_without_systemd_stays_secured_after_a_restart(env):
+    cluster = Deployment(env)
+    cluster.follow('without-systemd', 'Create the data directory', *NODES)
+    cluster.follow('without-systemd', 'Store the security settings', *NODES)
+    serve, = blocks('without-systemd', 'Start the node')
+    servers = {node: start_server(env, serve, cluster.prefix(node)) for node in NODES}
+    cluster.wait_until_secured(*NODES)
+    cluster.on(1, 'ln -s "$PWD/node1-data" /var/lib/ipam-node1')
+    cluster.connect()
+    for node, server in servers.items():
+        cluster.follow('without-systemd', 'Stop the node', node)
+        check_equal(server.wait(), 0, f'exit code of node {node} on SIGTERM')
+        start_server(env, serve, cluster.prefix(node))
+        cluster.expect()
 
 
 @test()
 def deployment_guide_offers_sign_in_with_systemd(env):
-    machines = prepare(env)
-    drop_in, = blocks_of('7. Let people sign in (optional)', GUIDE, 'ini')
-    for machine in machines:
-        shell(env, f'echo secret > node{machine.node}-keys/client.secret')
-        start_like_systemd(env, machine, drop_in)
-    wait_until_secured(env, machines)
+    cluster = Deployment(env).start()
+    cluster.at_client('echo secret > client.secret')
+    cluster.follow('sign-in', 'With the packaged cluster', *NODES)
+    cluster.follow('upgrade', 'Rolling restart', *NODES)
+    cluster.wait_until_secured(*NODES)
     with open(env.path('body'), encoding='utf-8') as file:
         check_equal(json.load(file).get('sign_in'), True, 'the invitation in the last 401')
 

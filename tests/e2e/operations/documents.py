@@ -1,6 +1,6 @@
-"""Runs the commands of the README, the API tour, the API reference and the pages on security,
+"""Runs the commands of the API tour, the API reference and the pages on security,
 configuration and installation verbatim. Pages that show their output are in tutorial.py.
-Those of the guide are in guide.py, and those of the operations guides are in drills.py."""
+The operating guides are in deployment.py."""
 import json
 import os
 import re
@@ -63,20 +63,6 @@ def answered(env, command, seconds_max=20):
 
 
 @test()
-def readme_on_one_machine(env):
-    need_ports(8080)
-    commands = commands_in('README.md', 'Start')
-    local = [command for command in commands if command.startswith('./ipam')]
-    check(len(local) >= 4 and ' server' in local[-1], f'{local}')
-    for command in local[:-1]:
-        env.run(['bash', '-c', command])
-    server = start_server(env, local[-1])
-    wait_healthy(8080, server)
-    check('web-server' in env.ipam('list').stdout, 'the CLI does not follow the server')
-    check_equal(server.stop(), 0, 'exit code on SIGTERM')
-
-
-@test()
 def readme_tour(env):
     drill_cluster(env, 3)
     commands = commands_in('docs/connect/api-tour.md')
@@ -114,7 +100,7 @@ def security_document(env):
     server = start_server(env, 'ipam server --cluster --config node1-data/cluster.json '
                                '--auth required')
     wait_healthy(8080, server)
-    env.run(['bash', '-c', cluster])
+    env.run(['bash', '-c', cluster.replace('/var/lib/ipam-node1', 'node1-data')])
 
 
 @test()

@@ -6,8 +6,8 @@ import time
 
 from cli.standalone import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains
 from harness import check, check_equal, free_port, metric, test
-from operations.drills import BACKUP, drill_cluster
-from operations.guide import blocks_of
+from operations.deployed import blocks
+from operations.drills import drill_cluster
 
 LAST_BACKUP = 'ipam_last_backup_timestamp_seconds'
 
@@ -53,7 +53,9 @@ def backup_keeps_the_newest_files_and_deletes_nothing_else(env):
 def time_of_the_last_backup_follows_the_node_and_survives_a_restart(env):
     cluster = drill_cluster(env, 3)
     _, second, third = cluster.nodes
-    script, = blocks_of('Schedule backups', BACKUP)
+    script, = blocks('backup', 'Use cron instead')
+    servers = ','.join(f'http://localhost:{port}' for port in (8082, 8083, 8081))
+    script = f'export IPAM_SERVER={servers}\n{script}'
 
     def time_on(node):
         with node.connected() as client:

@@ -11,7 +11,7 @@ import signal
 
 from harness import check, check_equal, test
 from operations.documents import read_document, with_ipam_in_the_path
-from operations.guide import need_ports
+from operations.guide import need_ports, start_server, wait_healthy
 
 STEP = re.compile(r'^```(?:bash|sh)\n(.*?)^```\n(?:```text\n(.*?)^```\n)?', re.M | re.S)
 
@@ -55,7 +55,29 @@ def tutorial_prints_what_it_shows(env):
     check(not matches('a\n...\nd', 'a\nc\ne\n'), 'a wrong line is accepted')
     check(not matches('a', 'a\nb\n'), 'an additional line is accepted')
     need_ports(8080, 8081, 8082, 8083, 5001, 5002, 5003)
-    check_equal(follow(env, 'docs/start/tutorial.md'), 15, 'outputs that were compared')
+    check_equal(follow(env, 'docs/start/tutorial.md'), 8, 'outputs that were compared')
+    check_equal(follow(env, 'docs/start/first-cluster.md'), 7, 'outputs that were compared')
+
+
+@test()
+def readme_on_one_machine(env):
+    need_ports(8080)
+    section = read_document('README.md').partition('\n## A first allocation\n')[2]
+    commands, expected = STEP.search(section).groups()
+    output = env.run(['bash', '-ec', commands]).stdout
+    check(matches(expected, output), f'the commands printed:\n{output}')
+    server = start_server(env, re.search(r'`(\./ipam server.*?)`', section)[1])
+    wait_healthy(8080, server)
+    check('web-server' in env.ipam('list').stdout, 'the CLI does not follow the server')
+    check_equal(server.stop(), 0, 'exit code on SIGTERM')
+
+
+@test()
+def dhcp_guide_describes_a_network(env):
+    follow(env, 'docs/connect/dhcp.md')
+    exported = env.ipam('export', '--format', 'kea').stdout
+    for expected in ('10.77.0.150 - 10.77.0.199', '02:00:00:00:00:01', '10.0.1.53'):
+        check(expected in exported, f'{expected} is not in {exported}')
 
 
 @test()

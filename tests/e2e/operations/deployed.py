@@ -1,0 +1,123 @@
+"""The secured cluster of the deployment guide, into which tests paste the manual's blocks.
+
+Each machine has its own network namespace, /etc and /var/lib. All share one working directory, so
+no test needs to copy a file between them.
+"""
+import json
+import os
+import re
+import signal
+from pathlib import Path
+
+from harness import ROOT, check_equal, wait_until
+from operations import systemctl
+from operations.guide import blocks_of
+from operations.guide_hosts import make_machines
+
+NODES = (1, 2, 3)
+
+
+def blocks(page, section):
+    return blocks_of(section, os.path.join(ROOT, 'docs/run', f'{page}.md'))
+
+
+def secret_in(output):
+    return re.search(r'\bipam_\w{20,}', output)[0]
+
+
+class Deployment:
+    """Four machines with the package installed, and a workstation that has created the keys."""
+
+    def __init__(self, env):
+        self.env, self.exports = env, ''
+        self.machines = {machine.node: machine for machine in make_machines(env, 4)}
+        os.symlink(os.path.abspath(systemctl.__file__), env.path('systemctl'))
+        env.variables['PATH'] = env.directory + ':' + env.variables['PATH']
+        for node in self.machines:
+            for folder in ('etc/ipam', 'var/lib/private', 'credentials'):
+                (self.root(node) / folder).mkdir(parents=True)
+            (self.root(node) / 'etc/ipam/ipam.env').touch()
+        env.closers.append(lambda: self.crash(*self.machines))
+        self.at_client(*blocks('deployment', '1. Create the keys'),
+                       *blocks('deployment', 'Issue the certificates'))
+
+    def root(self, node):
+        return Path(self.env.path(f'machine{node}-root'))
+
+    def prefix(self, node):
+        return [*self.machines[node].inside(), 'env', f'N={node}',
+                f'MACHINE_ROOT={self.root(node)}']
+
+    def on(self, node, *scripts):
+        return ''.join(self.env.run([*self.prefix(node), 'bash', '-ec',
+                                     systemctl.below(self.root(node), script)]).stdout
+                       for script in scripts)
+
+    def at_client(self, *scripts):
+        return ''.join(self.env.run(['bash', '-ec', self.exports + script]).stdout
+                       for script in scripts)
+
+    def follow(self, page, section, *nodes):
+        return ''.join(self.on(node, *blocks(page, section)) for node in nodes)
+
+    def crash(self, *nodes):
+        for node in nodes:
+            for file in self.root(node).glob('*.pid'):
+                systemctl.stop(self.root(node), file.stem, signal.SIGKILL)
+
+    def configure(self, *nodes):
+        _, install = blocks('deployment', '2. Configure the nodes')
+        for node in nodes:
+            self.on(node, install)
+
+    def start(self):
+        self.configure(*NODES)
+        self.follow('deployment', '3. Start the nodes', *NODES)
+        self.wait_until_secured(*NODES)
+        self.connect()
+        return self
+
+    def connect(self):
+        """Creates the first token, a network and the host web-server."""
+        secret = secret_in(self.follow('deployment', '4. Create the first token', 1))
+        exports, *commands = blocks('deployment', '5. Connect a client')
+        self.exports = exports.replace('ipam_SECRET', secret)
+        check_equal(self.at_client(*commands).count('"hostname":"web-server"'), 1,
+                    'allocations on node 3')
+
+    def add(self, *nodes):
+        start, add = blocks('membership', 'Add a node')
+        for node in nodes:
+            self.on(node, start)
+            self.on(1, add.replace('4', str(node)))
+            wait_until(f'node {node} votes', lambda: node in self.voters())
+
+    def voters(self):
+        status = self.on(1, 'ipam cluster status --output json --cluster --db /var/lib/ipam-node1')
+        return {member['node_id']: member['addr'] for member in json.loads(status)['members']
+                if member['voter']}
+
+    def https_status(self, node, path):
+        return self.env.run(['curl', '--silent', '--output', 'body', '--write-out', '%{http_code}',
+                             '--cacert', 'ca.pem',
+                             f'https://node{node}.example.com:8080/api/v1{path}'],
+                            expect=None).stdout
+
+    def wait_until_secured(self, *nodes):
+        for node in nodes:
+            wait_until(f'node {node} is healthy',
+                       lambda: self.https_status(node, '/health') == '200')
+            check_equal(self.https_status(node, '/networks'), '401', f'node {node} without a token')
+
+    def expect(self, nodes=NODES, hosts=('web-server',)):
+        """Checks that exactly these nodes vote, and that each is secured and has these hosts."""
+        self.wait_until_secured(*nodes)
+        voters = self.voters()
+        check_equal(tuple(voters), nodes, 'voters')
+        for node, address in voters.items():
+            self.at_client(f'openssl s_client -connect {address} -CAfile ca.pem -cert '
+                           'node1-keys/node.pem -key node1-keys/node.key -verify_return_error')
+            listed = self.at_client(
+                f'ipam list --output json --server https://node{node}.example.com:8080')
+            check_equal(tuple(host['hostname'] for host in json.loads(listed)), hosts,
+                        f'hosts on node {node}')

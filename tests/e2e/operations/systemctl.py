@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""Stands in for systemctl on the machines of deployed.py, whose files are below $MACHINE_ROOT.
+
+It runs a packaged unit's command with its drop-ins, settings and credentials, and lays out the
+state directory as DynamicUser= does. It applies neither the unit's user nor its sandbox.
+"""
+import contextlib
+import os
+import re
+import select
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+UNITS = Path(__file__).resolve().parents[3] / 'examples/systemd'
+
+
+def below(root, text):
+    """Moves the system paths in the text below the root of one machine."""
+    return re.sub(r'/(?:etc|var/lib)/', lambda path: f'{root}{path[0]}', text)
+
+
+def read_unit(root, name):
+    template, at, instance = name.partition('@')
+    file = f'{template}{at}.service'
+    text = below(root, (UNITS / file).read_text())
+    # The commands that wrote the drop-ins already had their paths moved.
+    text += ''.join(path.read_text() for path in root.glob(f'etc/systemd/system/{file}.d/*.conf'))
+    return (text.replace('\\\n', ' ').replace('%i', instance).replace('/usr/bin/ipam', 'ipam')
+            .replace('%d', f'{root}/credentials'))
+
+
+def make_state_directory(root, name):
+    public, private = root / 'var/lib' / name, root / 'var/lib/private' / name
+    if public.is_dir() and not public.is_symlink():
+        if private.exists():
+            sys.exit(f'238/STATE_DIRECTORY: both {public} and {private} exist')
+        public.rename(private)
+    private.mkdir(mode=0o700, exist_ok=True)
+    if not public.is_symlink():
+        public.symlink_to(private)
+    return private
+
+
+def start(root, name):
+    unit = read_unit(root, name)
+
+    def words(key):
+        return shlex.split(' '.join(re.findall(rf'^{key}=(.*)', unit, re.M)))
+    for credential, source in (word.split(':') for word in words('LoadCredential')):
+        shutil.copy(source, root / 'credentials' / credential)
+    settings = [f'PATH={os.environ["PATH"]}', *words('Environment')]
+    for path in words('EnvironmentFile'):
+        settings += Path(path.lstrip('-')).read_text().split()
+    variables = dict(setting.split('=', 1) for setting in settings)
+    command = [variables[word[2:-1]] if word.startswith('${') else word
+               for word in words('ExecStart')]
+    published = make_state_directory(root, *words('StateDirectory')) / 'server.json'
+    if words('Type') == ['oneshot']:
+        subprocess.run(command, env=variables, check=True)
+        return
+    journal = root / 'journal'
+    with journal.open('ab') as log:
+        process = subprocess.Popen(command, env=variables, cwd=root, stdout=log, stderr=log)
+    (root / f'{name}.pid').write_text(str(process.pid))
+    # Like the unit's ExecStartPost=, wait until commands can find the server.
+    while not published.exists() or f'"pid":{process.pid}' not in published.read_text():
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            sys.exit(f'{name} ended with {process.wait(0.05)}:\n{journal.read_text()}')
+
+
+def stop(root, name, signal_number=signal.SIGTERM):
+    file = root / f'{name}.pid'
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        with open(os.pidfd_open(int(file.read_text())), 'rb') as process:
+            signal.pidfd_send_signal(process.fileno(), signal_number)
+            select.select([process], [], [])
+    file.unlink(missing_ok=True)
+
+
+def main():
+    *verb, name = sys.argv[1:]
+    if name == 'daemon-reload' or (name.endswith('.timer') and (UNITS / name).exists()):
+        return
+    steps = {'start': [start], 'enable --now': [start], 'restart': [stop, start],
+             'stop': [stop], 'disable --now': [stop]}
+    for step in steps[' '.join(verb)]:
+        step(Path(os.environ['MACHINE_ROOT']), name)
+
+
+if __name__ == '__main__':
+    main()
