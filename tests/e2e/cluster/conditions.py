@@ -71,7 +71,7 @@ def every_condition_has_an_alert_and_a_guide_entry(env):
     with open(env.path('conditions.yml'), 'w', encoding='utf-8') as file:
         json.dump({'rule_files': [rules], 'tests': [
             {'interval': '1m', 'input_series': series, 'promql_expr_test': [query]}]}, file)
-    promtool(env, 'test', 'rules', env.path('conditions.yml'))
+    promtool('test', 'rules', env.path('conditions.yml'))
 
 
 @test()

@@ -56,7 +56,7 @@ def dns_and_dhcp_example_serves_a_new_host(env):
 
     # The exporter runs as another user.
     metrics = env.run(['setpriv', '--reuid=daemon', 'cat', *METRICS_FILES]).stdout
-    promtool(env, 'check', 'metrics', stdin=metrics)
+    promtool('check', 'metrics', stdin=metrics)
     alerts = read_document('examples/dns-dhcp/ipam-sync-alerts.yml')
     check_equal(named_metrics(alerts) - named_metrics(metrics), set(), 'metrics that do not exist')
 
@@ -71,7 +71,7 @@ def dns_and_dhcp_example_serves_a_new_host(env):
 
 @test()
 def dns_and_dhcp_alerts_pass_their_tests(env):
-    promtool(env, 'test', 'rules', os.path.join(EXAMPLE, 'ipam-sync-alerts-test.yml'))
+    promtool('test', 'rules', os.path.join(EXAMPLE, 'ipam-sync-alerts-test.yml'))
     documented = read_document('docs/reference/alerts.md')
     for alert in re.findall(r'alert: (\w+)',
                             read_document('examples/dns-dhcp/ipam-sync-alerts.yml')):

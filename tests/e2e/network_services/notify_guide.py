@@ -104,7 +104,7 @@ def notify_unit_delivers_and_its_alerts_fit_its_metrics(env):
     metrics = env.run(['setpriv', '--reuid=daemon', 'cat',
                        '/run/ipam-notify-chat/ipam-notify.prom']).stdout
     check(f'{{name="{name}"}}' in metrics, metrics)
-    promtool(env, 'check', 'metrics', stdin=metrics)
+    promtool('check', 'metrics', stdin=metrics)
     alerts = read_document(f'{EXAMPLE}/ipam-notify-alerts.yml')
     check_equal(named_metrics(alerts), named_metrics(metrics), 'metrics with an alert')
     check_equal(machine.services['ipam-notify@chat'].stop(), 0, 'exit code on SIGTERM')
@@ -112,6 +112,6 @@ def notify_unit_delivers_and_its_alerts_fit_its_metrics(env):
 
 @test()
 def notify_alerts_pass_their_tests(env):
-    promtool(env, 'test', 'rules', os.path.join(ROOT, EXAMPLE, 'ipam-notify-alerts-test.yml'))
+    promtool('test', 'rules', os.path.join(ROOT, EXAMPLE, 'ipam-notify-alerts-test.yml'))
     for alert in re.findall(r'alert: (\w+)', read_document(f'{EXAMPLE}/ipam-notify-alerts.yml')):
         check(f'`{alert}`' in read_document(ALERTS), f'{ALERTS} does not explain {alert}')
