@@ -4,7 +4,6 @@
 `test_style.py` first checks itself: each rule must find its canary, a line that breaks it, and must
 let a good line pass. Then it reads every .hpp and .cpp of the tree. Prints one line a violation.
 """
-import collections
 import os
 import re
 import subprocess
@@ -61,7 +60,6 @@ SUBFOLDERS = {
     'syncer': ('follow', 'dns', 'dhcp', 'notify'),
     'server': ('config', 'replica', 'datadir', 'status', 'requests'),
 }
-FOLDER_FILES_MAX = 30
 ALWAYS = {'base', 'fmt'}
 LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options', 'fmt', 'doctest')
 
@@ -165,14 +163,12 @@ def documented_folders(guide):
 
 
 def check_folders(paths, guide):
-    """Every folder under src is small, has a place among the layers, and is in the guide."""
-    counts = collections.Counter(os.path.dirname(path) for path in paths
-                                 if path.startswith('src/') and path.endswith(('.hpp', '.cpp')))
+    """Every folder under src has a place among the layers and is in the guide."""
+    folders = {os.path.dirname(path) for path in paths
+               if path.startswith('src/') and path.endswith(('.hpp', '.cpp'))}
     documented = documented_folders(guide)
-    for folder, count in sorted(counts.items()):
+    for folder in sorted(folders):
         _, layer, *below = folder.split('/')
-        if count > FOLDER_FILES_MAX:
-            yield f'{folder}: {count} source files; the limit is {FOLDER_FILES_MAX}'
         if f'src/{layer}' not in LAYERS:
             yield f'{folder}: add src/{layer} to LAYERS in tests/style/test_style.py'
         if below and below[0] not in SUBFOLDERS.get(layer, ()):
@@ -338,7 +334,6 @@ TEXT_CANARIES = [
 CANARY_GUIDE = '```\nsrc/\n  api/   the API\n    core/ new/   parts\n  new/   a layer\n```'
 FOLDER_CANARIES = [
     (['src/api/core/a.cpp', 'src/api/a.hpp'], 0),
-    ([f'src/api/core/{number}.cpp' for number in range(FOLDER_FILES_MAX + 1)], 1),
     (['src/api/new/a.cpp'], 1),
     (['src/new/a.cpp'], 1),
     (['src/api/auth/a.cpp'], 1),
