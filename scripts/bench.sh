@@ -29,11 +29,15 @@ TEXT
 esac
 [ $# -gt 0 ] || set -- writes --clients 64
 scripts/setup.sh build
-scripts/build.sh build src/server/ipam tools/bench
-kind=ordinary
 if [ "$1" = all ]; then
+  # The tool measures the engine in its own process, so published figures need it at -O2.
+  build="build-bench" kind=optimized
+  [ -f $build/build.ninja ] || meson setup $build -Dtests=true -Dunity=on -Dunity_size=100
+  scripts/build.sh $build tools/bench
   scripts/build.sh --optimized
-  kind=optimized
+else
+  build=build kind=ordinary
+  scripts/build.sh $build src/server/ipam tools/bench
 fi
 command -v etcd >/dev/null || set -- "$@" --etcd none
 # Debian and Ubuntu keep the PostgreSQL server outside PATH. The newest version is used.
@@ -42,4 +46,4 @@ if [ -x "$initdb" ] && [[ " $*" != *" --postgres"* ]]; then
   set -- "$@" --postgres "$(dirname "$initdb")"
 fi
 commit=$(git describe --always --dirty 2>/dev/null || true)
-build/tools/bench "$@" --ipam ./ipam ${commit:+--commit "$commit ($kind build)"}
+$build/tools/bench "$@" --ipam ./ipam ${commit:+--commit "$commit ($kind build)"}
