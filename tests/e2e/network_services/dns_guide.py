@@ -15,8 +15,9 @@ METRICS_FILES = ('/run/ipam-dns-sync/ipam-dns.prom', '/run/ipam-dhcp-sync/ipam-d
 @test()
 def dns_guide_leads_to_a_resolving_name(env):
     # dns_servers.py runs the blocks for the other DNS servers.
-    guide = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '',
-                   read_document('docs/connect/dns.md'), flags=re.S)
+    rules = re.sub(r'\n## Other DNS servers\n.*?(?=\n## )', '',
+                   read_document('docs/reference/dns-rules.md'), flags=re.S)
+    guide = read_document('docs/connect/dns.md') + rules
     machine = Machine(env)
     check_equal(machine.follow(guide), 6, 'outputs that were compared')
     check_equal(machine.services['ipam-dns-sync'].stop(), 0, 'exit code on SIGTERM')
@@ -55,7 +56,7 @@ def dns_and_dhcp_example_serves_a_new_host(env):
 
     # The exporter runs as another user.
     metrics = env.run(['setpriv', '--reuid=daemon', 'cat', *METRICS_FILES]).stdout
-    promtool(env, 'check', 'metrics', stdin=metrics)
+    promtool('check', 'metrics', stdin=metrics)
     alerts = read_document('examples/dns-dhcp/ipam-sync-alerts.yml')
     check_equal(named_metrics(alerts) - named_metrics(metrics), set(), 'metrics that do not exist')
 
@@ -70,8 +71,8 @@ def dns_and_dhcp_example_serves_a_new_host(env):
 
 @test()
 def dns_and_dhcp_alerts_pass_their_tests(env):
-    promtool(env, 'test', 'rules', os.path.join(EXAMPLE, 'ipam-sync-alerts-test.yml'))
-    documented = read_document('docs/run/monitoring.md')
+    promtool('test', 'rules', os.path.join(EXAMPLE, 'ipam-sync-alerts-test.yml'))
+    documented = read_document('docs/reference/alerts.md')
     for alert in re.findall(r'alert: (\w+)',
                             read_document('examples/dns-dhcp/ipam-sync-alerts.yml')):
-        check(f'`{alert}`' in documented, f'docs/run/monitoring.md does not explain {alert}')
+        check(f'`{alert}`' in documented, f'docs/reference/alerts.md does not explain {alert}')

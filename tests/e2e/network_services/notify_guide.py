@@ -15,6 +15,8 @@ from operations.monitoring import named_metrics, promtool
 from operations.services import Machine
 
 GUIDE = 'docs/connect/notifications.md'
+RULES = 'docs/reference/notification-rules.md'
+ALERTS = 'docs/reference/alerts.md'
 EXAMPLE = 'examples/notifications'
 
 
@@ -65,7 +67,8 @@ def notify_guide_examples_reach_their_receivers(env):
 
     allocate(client, 204)
     env.ipam('release', '10.1.0.2', '--message', 'CHG-1234')
-    shown_chat, shown_text = re.findall(r'```text\n(.*?)```', read_document(GUIDE), re.S)
+    shown_chat, shown_text = re.findall(r'```text\n(.*?)```',
+                                        read_document(GUIDE) + read_document(RULES), re.S)
     chat.wait_for(2)
     check('This is a test' in chat.events()[0]['text'], chat.events())
     check_equal(without_origin(chat.events()[1]['text']), without_origin(shown_chat), 'chat')
@@ -101,7 +104,7 @@ def notify_unit_delivers_and_its_alerts_fit_its_metrics(env):
     metrics = env.run(['setpriv', '--reuid=daemon', 'cat',
                        '/run/ipam-notify-chat/ipam-notify.prom']).stdout
     check(f'{{name="{name}"}}' in metrics, metrics)
-    promtool(env, 'check', 'metrics', stdin=metrics)
+    promtool('check', 'metrics', stdin=metrics)
     alerts = read_document(f'{EXAMPLE}/ipam-notify-alerts.yml')
     check_equal(named_metrics(alerts), named_metrics(metrics), 'metrics with an alert')
     check_equal(machine.services['ipam-notify@chat'].stop(), 0, 'exit code on SIGTERM')
@@ -109,6 +112,6 @@ def notify_unit_delivers_and_its_alerts_fit_its_metrics(env):
 
 @test()
 def notify_alerts_pass_their_tests(env):
-    promtool(env, 'test', 'rules', os.path.join(ROOT, EXAMPLE, 'ipam-notify-alerts-test.yml'))
+    promtool('test', 'rules', os.path.join(ROOT, EXAMPLE, 'ipam-notify-alerts-test.yml'))
     for alert in re.findall(r'alert: (\w+)', read_document(f'{EXAMPLE}/ipam-notify-alerts.yml')):
-        check(f'`{alert}`' in read_document(GUIDE), f'{GUIDE} does not explain {alert}')
+        check(f'`{alert}`' in read_document(ALERTS), f'{ALERTS} does not explain {alert}')
