@@ -30,7 +30,7 @@ ROAMING_ONE_IN = 4
 # Kind and weight. Those that need something which is not there are drawn again.
 KINDS = {'allocate': 30, 'release': 24, 'list': 16, 'list_all': 3, 'stats': 8, 'get_allocation': 5,
          'find_address': 5, 'get_network': 3, 'find_network': 3, 'delete': 3, 'create': 3,
-         'renew': 4}
+         'renew': 12}
 READS = ('list', 'list_all', 'stats', 'get_allocation', 'find_address', 'get_network',
          'find_network')
 STALE_SHARE = 0.3     # of reads
