@@ -1,6 +1,6 @@
 """Runs clang-tidy on a set of files.
 
-Parsing headers takes most of the time, so many files are combined into one translation unit. If
+Library templates take most of the time, so many files are combined into one translation unit. If
 that unit does not compile, for example because two files define the same name, it is split in half.
 Each split repeats the work, so it is reported with its cause.
 
@@ -8,7 +8,6 @@ A unit without findings is remembered in ~/.cache/ipam, by a hash of everything 
 """
 import hashlib
 import json
-import math
 import os
 import pathlib
 import re
@@ -19,9 +18,14 @@ TOOL = 'clang-tidy-19'
 COMPILER = 'clang++-19'
 CACHE = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache',
                      'ipam', 'clang-tidy')
-GROUP_MAX = 100
-# The helpers in these folders define global names that other tests use for something else.
-APART = ('tests/unit/cli/', 'tests/unit/server/')
+# A file belongs to the first unit with a prefix of its path. Each unit repeats the work on the
+# library templates, so there are few. The helpers of the CLI and server tests are apart, because
+# they define global names that other tests use for something else.
+UNITS = (('src/api/', 'src/ipam/', 'src/netbox/', 'src/state/', 'src/transfer/'),
+         ('src/', 'raft/'),
+         ('tests/unit/cli/', 'tests/unit/server/'),
+         ('tests/unit/',),
+         ('',))
 # The name of the combined source. With this name, clang-analyzer-* also analyzes the files that it
 # includes.
 SOURCE = 'UnifiedSource'
@@ -54,15 +58,14 @@ def compile_flags(root, build):
 
 
 def groups_of(files, flags):
-    """Splits the files into groups of at most GROUP_MAX. Returns each group with the union of the
-    compiler flags of all source files."""
+    """Splits the files into UNITS. Returns each with the union of the compiler flags of all source
+    files."""
     every = tuple(dict.fromkeys(flag for own in flags.values() for flag in own))
     groups = []
-    for is_apart in (False, True):
-        kind = [path for path in files if path.startswith(APART) == is_apart]
-        count = math.ceil(len(kind) / GROUP_MAX)
-        groups += [(kind[len(kind) * number // count:len(kind) * (number + 1) // count], every)
-                   for number in range(count)]
+    for prefixes in UNITS:
+        if group := [path for path in files if path.startswith(prefixes)]:
+            groups.append((group, every))
+        files = [path for path in files if not path.startswith(prefixes)]
     return groups
 
 
