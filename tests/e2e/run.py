@@ -31,7 +31,7 @@ MODULES = (
     'cluster.grace_period', 'cluster.histories', 'cluster.large_writes', 'cluster.leases',
     'cluster.membership', 'cluster.observations', 'cluster.own_revisions', 'cluster.peers',
     'cluster.restarts', 'cluster.rolling', 'cluster.slow_disks',
-    'compat.promises', 'compat.rolling_update', 'compat.rules',
+    'compat.people', 'compat.promises', 'compat.rolling_update', 'compat.rules',
     'harness.runner',
     'imports.ansible_export', 'imports.round_trips', 'imports.tables',
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',

@@ -279,7 +279,7 @@ def grants_let_the_cni_plugin_allocate_and_release(env: Any) -> None:
     check('allocator' in json.dumps(refusal), f'the missing role is not named: {refusal}')
 
 
-@for_each_release()
+@for_each_release(commands_max=3)
 def grants_are_not_ready_beside_a_released_node(env: Any, release: str) -> None:
     released = released_program(env, release)
     install(env, released)

@@ -158,7 +158,7 @@ def limited_token_sees_a_message_only_if_the_write_lies_in_its_vrfs(env: Any) ->
             check(hidden not in body, f'red sees {hidden} in {body}')
 
 
-@for_each_release()
+@for_each_release(commands_max=3)
 def message_is_refused_while_a_release_is_in_the_cluster(env: Any, release: str) -> None:
     released = released_program(env, release)
     install(env, released)

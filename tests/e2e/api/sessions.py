@@ -273,7 +273,7 @@ def session_commands_of_the_manual_work(env):
     check_ended(bearer(site.port, secret))
 
 
-@for_each_release()
+@for_each_release(commands_max=3)
 def session_is_not_ready_beside_a_released_node(env, release):
     released, site = released_program(env, release), Site(env)
     install(env, released)

@@ -16,6 +16,7 @@ from compat.api_document import document_breaks
 from compat.differences import Difference, differences, judge
 
 RELEASES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'releases')
+COMMAND_VERSIONS = {'fbfdfd0': 1, 'bb3df2f': 2, 'e8b47cd': 3, 'ade729a': 4}
 # The sections of corrected.json.
 PARTS = ('allowed', 'requests', 'commands', 'server', 'backup', 'cluster', 'log')
 KILLED_STARTS = 6
@@ -28,10 +29,16 @@ def releases() -> List[str]:
     return [os.path.join(RELEASES, name) for name in found]
 
 
-def for_each_release(seconds_max: int = 120) -> Callable[[Callable[[Any, str], None]], None]:
-    """Registers the test NAME_COMMIT for each release. The function gets the release's folder."""
+def for_each_release(seconds_max: int = 120, commands_min: int = 1,
+                     commands_max: int = max(COMMAND_VERSIONS.values())
+                     ) -> Callable[[Callable[[Any, str], None]], None]:
+    """Registers the test NAME_COMMIT for each release whose command version is in the range. The
+    function gets the release's folder."""
     def register(function: Callable[[Any, str], None]) -> None:
         for release in releases():
+            if not commands_min <= COMMAND_VERSIONS[os.path.basename(release)] <= commands_max:
+                continue
+
             def run(env: Any, release: str = release) -> None:
                 function(env, release)
             run.__name__ = f'{function.__name__}_{os.path.basename(release)}'

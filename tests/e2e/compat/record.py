@@ -3,7 +3,6 @@
 
 The script creates releases/COMMIT next to this file. run.py compares every later binary with it.
 """
-import datetime
 import json
 import os
 import shutil
@@ -14,7 +13,8 @@ from typing import Any, Iterable
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
 import harness  # noqa: E402
-from compat import replay, script, stored  # noqa: E402
+from api.browsers import Site  # noqa: E402
+from compat import people, replay, script, stored  # noqa: E402
 from compat.promises import PARTS, RELEASES  # noqa: E402
 
 
@@ -50,8 +50,10 @@ def record_commands(env: Any, folder: str) -> None:
 
 
 def record_data(env: Any, folder: str) -> None:
-    now = datetime.datetime.now(datetime.timezone.utc).strftime('%Y-%m-%d %H:%M:%S')
-    facts = stored.record(env, script.REQUESTS, now)
+    site = Site(env)
+    credentials = {'alone': people.record(env, site, [stored.Alone(env, 'alone')]),
+                   'cluster': people.record(env, site, stored.form_cluster(env).nodes)}
+    facts = {**stored.record(env, script.REQUESTS), 'people': credentials}
     with open(env.path('facts.json'), 'w', encoding='utf-8') as file:
         json.dump(facts, file, ensure_ascii=False)
     with tarfile.open(f'{folder}/data.tar.gz', 'w:gz') as archive:

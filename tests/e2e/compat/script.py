@@ -292,6 +292,49 @@ REQUESTS: List[Request] = [
     ask('GET /api/ipam/vlan-groups/?name=campus', Host=HOST),
     ask('GET /api/tenancy/tenants/?brief=true', Host=HOST),
 
+    # Grants, people and messages were added in ade729a.
+    ask('POST /grants', {'group': 'london-it', 'role': 'editor', 'site': 'London'},
+        X_Ipam_Message='CHG-1'),
+    ask('POST /grants', {'group': 'london-it', 'role': 'editor', 'site': 'London'}),
+    ask('POST /grants', {'group': 'gone', 'role': 'admin'}),
+    ask('POST /grants', {'group': '*', 'role': 'viewer', 'vrfs': ['blue']}),
+    ask('POST /grants', {'group': 'servers', 'role': 'allocator', 'within': '10.50.0.0/20',
+                         'tenant': 'Acme'}),
+    ask('POST /grants', {'group': 'lost', 'role': 'editor', 'site': 'Nowhere'}),
+    ask('DELETE /grants/grant-3'), ask('GET /grants/grant-3'), ask('GET /grants/grant-1'),
+    ask('GET /grants'), ask('GET /grants?network=10.50.0.0/24'),
+    ask('POST /tokens', {'name': 'member', 'role': 'viewer', 'groups': ['london-it']}),
+    ask('POST /tokens', {'name': 'pods', 'role': 'allocator'}),
+    ask('POST /tokens', {'name': 'archive', 'role': 'backup'}),
+    ask('GET /whoami?network=10.50.0.0/24'), ask('GET /whoami/tokens'),
+    ask('GET /people/tokens?user=nobody'), ask('DELETE /people/tokens?user=nobody'),
+    ask('POST /sign-in/start'),
+    ask('POST /networks', {'cidr': '10.50.8.0/24', 'quarantine_seconds': 86400,
+                           'metadata': {'site': 'london'}},
+        X_Ipam_Message='CHG-2%3A%20Gr%C3%B6%C3%9Fe'),
+    ask('POST /allocations', {'cidr': '10.50.8.0/24', 'hostname': 'mistake'}),
+    ask('POST /revisions/<revision>/undo', {}, X_Ipam_Message='CHG-3'),
+    ask('GET /history?q=CHG&group=write'),
+    ask('GET /history?within=10.50.8.0/24&action=network_created&objects=true'),
+
+    # Overrides, moves, more dry runs and more lists
+    ask('POST /allocations', {'cidr': '10.50.8.0/24', 'ip': '10.50.8.1'}),
+    ask('POST /allocations', {'cidr': '10.50.8.0/24', 'ip': '10.50.8.1',
+                              'override': ['quarantine']}),
+    ask('POST /bulk', {'op': 'allocation.move', 'where': {'hostname': 'nas'},
+                       'network_id': '10.50.8.0/24', 'keep_offset': True}),
+    ask('PATCH /networks/net-1/reservations/res-2', {'end': '10.0.3.4'}),
+    ask('POST /vrfs', {'name': 'trial', 'dry_run': True}),
+    ask('POST /allocations/alloc-1/release', {'dry_run': True}),
+    ask('DELETE /networks/net-5?dry_run=true'),
+    ask('GET /labels?like=LONDON'), ask('POST /labels/label-1/merge', {'into': 'label-3'}),
+    ask('GET /vlans?at=<revision>'), ask('GET /addresses?within=10.50.0.0/16'),
+    ask('GET /observations?within=10.50.0.0/16'), ask('GET /search?q=unplug&broad=true'),
+    ask('GET /stats/totals?by=site'), ask('GET /stats/fullest?host_networks=true&limit=3'),
+    ask('GET /export?format=ansible&site=London'),
+    ask('GET /services'), ask('DELETE /services/unknown'),
+    ask('PUT /services/dns-1', {'kind': 'dns', 'state': 'ok'}),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -362,3 +405,16 @@ COMMANDS += [f'./ipam {words} --db second' for words in (
     'observation list 10.6.0.0/24', 'adopt 10.6.0.7 -H printer', 'observation forget 10.6.0.0/24',
     'export --format dnsmasq')]
 COMMANDS.append('./ipam backup - --db second | ./ipam restore - --data-dir piped --gap 1000')
+
+# These commands were added in ade729a.
+COMMANDS += [f'./ipam {words} --db third' for words in (
+    'network add 10.7.0.0/24 --site London --message CHG-1', 'network add 10.7.1.0/24 --dry-run',
+    'network add 10.7.1.0/24 --site london', 'label merge site london London',
+    'grant add london-it --role editor --site London',
+    'grant add servers --role allocator --within 10.7.1.0/24 --output json',
+    'grant list --network 10.7.0.0/24', 'grant delete grant-2', 'grant delete grant-2',
+    'token create member --role viewer --group london-it', 'token list --user nobody',
+    'token revoke --user nobody', 'allocate -c 10.7.0.0/24 -H web',
+    'move 10.7.0.1 --to 10.7.1.50 --yes --message CHG-2', 'history --search CHG --output csv',
+    'vlan add 300-302 --site London', 'site show London', 'totals --output csv',
+    'export --format ansible')]

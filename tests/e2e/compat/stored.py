@@ -4,6 +4,7 @@ from them.
 Processes that read this data run with the date of the recording. Otherwise, leases, idempotency
 keys and history would have expired.
 """
+import datetime
 import glob
 import json
 import os
@@ -27,6 +28,10 @@ RAFT_PORTS = (19511, 19512, 19513)
 KEYED = ask('POST /allocations', {'cidr': '10.8.0.0/20', 'hostname': 'once'},
             Idempotency_Key='order-4711')
 BULK_ALLOCATIONS, BULK_SIZE = 300, 50
+
+
+def time_before(span: datetime.timedelta) -> str:
+    return (datetime.datetime.now(datetime.timezone.utc) - span).strftime('%Y-%m-%d %H:%M:%S')
 
 
 def belong_to_the_day(env: Any, time: str) -> None:
@@ -78,7 +83,10 @@ def cluster_of(env: Any) -> Any:
 
 # ---- answers ----
 def answers_of(server: Any, paths: List[str]) -> Answers:
-    client = server.client()
+    return answers_to(server.client(), paths)
+
+
+def answers_to(client: Any, paths: List[str]) -> Answers:
     try:
         answers = {}
         for path in paths:
@@ -161,16 +169,30 @@ def fill(server: Any, requests: List[Any]) -> List[str]:
     # entries to them.
     paths = [path for path in paths_of_data(document, made)
              if not path.startswith(('/audit', '/history'))]
-    return paths + ['/tokens', '/history?within=10.50.0.0/16',
+    return paths + ['/tokens', '/history?within=10.50.0.0/16', '/people/tokens?user=alice',
+                    '/history?q=CHG&group=write', '/audit?action=audit_cut',
+                    '/audit?action=grant_created',
                     '/audit?limit=1000&action=ip_allocated',
                     '/audit?limit=1000&action=network_created',
                     f'/allocations?at={revision}', f'/networks?at={int(revision) // 2}',
                     '/export?format=csv', '/export?format=json']
 
 
-def record(env: Any, requests: List[Any], time: str) -> Dict[str, Any]:
-    """Runs the release's binary to create data directories and a backup in the folder of `env`.
-    Returns the recorded facts."""
+def form_cluster(env: Any) -> Any:
+    cluster = cluster_of(env)
+    # Use relative paths, so that cluster.json contains no path of this machine.
+    for node in cluster.nodes:
+        env.ipam('cluster', 'init' if node.id == 1 else 'join', '--node-id', str(node.id),
+                 '--cluster-id', str(cluster.id), '--raft-addr', node.address,
+                 '--data-dir', os.path.basename(node.directory),
+                 '--initial-members', cluster.members)
+    return cluster
+
+
+def record(env: Any, requests: List[Any]) -> Dict[str, Any]:
+    """Runs the release's binary to fill the data directories and create a backup in the folder
+    of `env`. The cluster must be formed. Returns the recorded facts."""
+    time = time_before(datetime.timedelta())
     belong_to_the_day(env, time)
     facts: Dict[str, Any] = {'time': time}
     alone = Alone(env, 'alone').start().wait_healthy()
@@ -184,12 +206,6 @@ def record(env: Any, requests: List[Any], time: str) -> Dict[str, Any]:
     check_equal(alone.process.stop(), 0, 'exit code')
 
     cluster = cluster_of(env)
-    # Use relative paths, so that cluster.json contains no path of this machine.
-    for node in cluster.nodes:
-        env.ipam('cluster', 'init' if node.id == 1 else 'join', '--node-id', str(node.id),
-                 '--cluster-id', str(cluster.id), '--raft-addr', node.address,
-                 '--data-dir', os.path.basename(node.directory),
-                 '--initial-members', cluster.members)
     cluster.start()
     first, second, third = cluster.nodes
     paths = fill(second, requests)

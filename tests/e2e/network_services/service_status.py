@@ -11,7 +11,7 @@ from typing import Any, Dict, List
 
 from api.sign_in import start_guarded_cluster
 from cli.standalone import start_server
-from compat.promises import for_each_release
+from compat.promises import for_each_release, read_json
 from compat.rolling_update import install, released_program
 from harness import Client, Cluster, check, check_equal, metric, test, wait_until
 
@@ -205,6 +205,10 @@ def service_reports_leave_older_nodes_working(env: Any, release: str) -> None:
     wait_until('the other upgraded node has the report', has_spread)
     old.post('/networks', {'cidr': '10.1.0.0/24'})
     check('malformed' not in old.process.log(), old.process.log())
+    if '/services' in read_json(f'{release}/openapi.json')['paths']:
+        wait_until('the older node has the report',
+                   lambda: has_spread() and old.get('/services').json())
+        return
     check_equal(Client(old.http_port).request('PUT', '/services/a', REPORT).reason(), 'NOT_FOUND',
                 'the refusal of the older node')
 
