@@ -32,7 +32,7 @@ MODULES = (
     'cluster.membership', 'cluster.observations', 'cluster.own_revisions', 'cluster.peers',
     'cluster.repairs', 'cluster.restarts', 'cluster.rolling', 'cluster.slow_disks',
     'cluster.unfit_nodes',
-    'compat.promises', 'compat.rolling_update', 'compat.rules',
+    'compat.people', 'compat.promises', 'compat.rolling_update', 'compat.rules',
     'harness.runner',
     'imports.ansible_export', 'imports.round_trips', 'imports.tables',
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
