@@ -36,6 +36,10 @@ if cpp.get_id() != 'clang'
   # Coroutine frames and variant visits give g++ 12 false positives here.
   add_project_arguments('-Wno-maybe-uninitialized', '-Wno-stringop-overflow',
     '-Wno-array-bounds', '-Wno-restrict', '-Wno-dangling-pointer', language: 'cpp')
+  if cpp.version().version_compare('>=14')
+    # It sees a read past the end when an empty vector is assigned a list of one element.
+    add_project_arguments('-Wno-stringop-overread', language: 'cpp')
+  endif
   if get_option('optimization') == '1'
     # These passes take a third of the time that g++ spends on generating code, and gain little.
     pass_arguments = ['-fno-inline-functions-called-once', '-fno-tree-pta', '-fno-ipa-modref',

@@ -1,6 +1,6 @@
 // Decides whether a long random test runs in full or only for a tenth of its rounds. It runs a
 // tenth under a sanitizer, which is ten times slower and checks only memory and thread use. It also
-// runs a tenth if IPAM_TEST_SHORT is set, as scripts/test.sh does without --all.
+// runs a tenth if IPAM_TEST_SHORT is set, as scripts/test.sh does without options.
 #pragma once
 
 #include <cstdlib>
@@ -28,11 +28,11 @@ Number rounds(Number all) {
   return is_short ? all / 10 : all;
 }
 
-// Returns how many clusters to simulate. Only a sanitizer reduces the number, because the simulated
-// clusters are the main purpose of a short run.
+// Returns how many clusters to simulate. A short run keeps a quarter, because the simulated
+// clusters are its main purpose.
 template <class Number>
-constexpr Number of_clusters(Number all) {
-  return is_sanitized ? all / 10 : all;
+Number of_clusters(Number all) {
+  return is_sanitized ? all / 10 : is_short ? all / 4 : all;
 }
 
 }  // namespace unit

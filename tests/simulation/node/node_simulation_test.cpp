@@ -40,7 +40,7 @@ TEST_CASE("twenty clusters of whole nodes keep every invariant and live after th
     sum.set_back += outcome.statistics.set_back;
     sum.gone_apart += outcome.statistics.gone_apart;
   }
-  if (unit::is_sanitized) return;
+  if (unit::is_short) return;
   // What the run of all twenty is worth: enough must have happened in it.
   CHECK(sum.elections >= 100);
   CHECK(sum.crashes >= 150);
