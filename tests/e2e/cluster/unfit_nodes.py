@@ -61,7 +61,7 @@ def unfit_node_keeps_tokens_and_grants_while_it_installs_a_snapshot(env):
     leader, node = cluster.leader(), cluster.follower()
     secret = leader.post('/tokens', {'name': 'monitor', 'role': 'admin'}).json()['secret']
     leader.post('/vrfs', {'name': 'lab'})
-    leader.post('/networks', {'cidr': '10.0.0.0/16', 'site': 'Oslo'})
+    leader.post('/networks', {'cidr': '10.0.0.0/16', 'metadata': {'site': 'Oslo'}})
     for group, *scope in (['site', '--site', 'Oslo'], ['lab', '--vrf', 'lab']):
         env.ipam('grant', 'add', group, '--role', 'editor', *scope, '--server', url(leader))
     node.get('/grants')
@@ -74,17 +74,21 @@ def unfit_node_keeps_tokens_and_grants_while_it_installs_a_snapshot(env):
     node.variables = {**node.variables, **AUTHENTICATION}
     node.start()
 
-    def status(path, headers):
+    def get(path, headers):
         with node.connected() as client:
-            return client.request('GET', path, headers=headers).status
+            return client.request('GET', path, headers=headers)
+
+    def is_told_of_the_snapshot(headers):
+        return b'replacing its data' in get('/networks?consistency=stale', headers).body
 
     def person(group):
         return {'X-Forwarded-User': 'operator', 'X-Forwarded-Groups': group}
     token = {'Authorization': f'Bearer {secret}'}
-    wait_until('the state is dropped', lambda: status('/networks?consistency=stale', token) == 503)
-    for headers in token, person('site'), person('lab'):
-        check_equal(status('/cluster/status', headers), 200, f'the status for {headers}')
-    check_equal(status('/networks', person('other')), 503, 'a group whose grant may be new')
+    wait_until('the state is dropped', lambda: is_told_of_the_snapshot(token))
+    check_equal(get('/cluster/status', token).status, 200, 'the status with a token')
+    for group in 'site', 'lab':
+        check(is_told_of_the_snapshot(person(group)), f'the grant of {group} is not recognized')
+    check_equal(get('/networks', person('other')).status, 503, 'a group whose grant may be new')
     speed_up(node)
     node.wait_healthy()
-    check_equal(status('/networks', person('other')), 403, 'a group without a grant')
+    check_equal(get('/networks', person('other')).status, 403, 'a group without a grant')
