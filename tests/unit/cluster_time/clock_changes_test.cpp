@@ -8,6 +8,7 @@
 #include <ranges>
 
 #include "ipam/rules/upkeep/age_limit.hpp"
+#include "tests/unit/rounds.hpp"
 #include "timed_cluster.hpp"
 
 namespace timed {
@@ -122,7 +123,8 @@ class ClockRun {
 std::vector<Schedule> all_schedules() {
   const auto clocks = [](int n) { return Clocks{n % 3 - 1, n / 3 % 3 - 1, n / 9 - 1}; };
   std::vector<Schedule> all;
-  for (int pair = 0; pair < 27 * 27; ++pair)
+  const int stride = unit::is_sanitized ? 20 : 1;  // A sanitizer checks only the use of memory.
+  for (int pair = 0; pair < 27 * 27; pair += stride)
     for (const std::size_t change : {0U, 1U})
       for (const auto at : {Moment::with_change, Moment::correction_in_flight, Moment::afterwards})
         for (const bool restarts_all : {false, true})
