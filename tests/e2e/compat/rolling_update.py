@@ -151,6 +151,35 @@ def rolling_update_loses_nothing(env: Any, release: str) -> None:
     env.notes.append(clients.check_nothing_lost(cluster.nodes))
 
 
+@for_each_release(300)
+def mixed_versions_bootstrap_a_cluster(env: Any, release: str) -> None:
+    """The first entry of a current leader is a configuration, which the release must accept."""
+    released = released_program(env, release)
+    cluster = MixedCluster(env)
+    old = cluster.nodes[-1]
+
+    def current_node_leads_first() -> bool:
+        install(env, released)
+        cluster.form()
+        for node in cluster.nodes:
+            cluster.start_node(node, released if node is old else env.binary)
+        cluster.wait_healthy()
+        if cluster.leader() is not old and old.status()['term'] == 1:
+            return True
+        for node in cluster.nodes:
+            node.kill()
+            shutil.rmtree(node.directory)
+        return False
+    wait_until('a current node wins the first election', current_node_leads_first, 200)
+    old.post('/networks', {'cidr': '10.0.0.0/16'})
+    cluster.replace(old, released)
+    old.post('/cluster/transfer-leader', {'node_id': old.id}, expect=204)
+    old.post('/allocations', {'cidr': '10.0.0.0/16'})
+    cluster.replace(old, env.binary)
+    one_state(cluster.nodes)
+    check_equal(len(json.loads(same_on_all(cluster.nodes, '/allocations'))), 1, 'allocations')
+
+
 def add_node(env: Any, members: str, newcomer: str) -> tuple[Any, Any]:
     """Adds a node with the binary `newcomer` to a cluster whose nodes run `members`."""
     install(env, members)
