@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
+#include <mutex>
 #include <span>
 #include <utility>
 
@@ -78,11 +80,19 @@ std::string schema_text(sqlite::Connection& connection) {
   return text;
 }
 
+// Running the migrations takes milliseconds, and every migration, copy and verification needs the
+// result. It depends only on their SQL, so a process computes it once for each format.
 Schema expected_schema(Migrations applied) {
+  static std::mutex mutex;
+  static std::map<std::string, Schema> known;
+  std::string sql;
+  for (const Migration& migration : applied) sql += migration.sql;
+  const std::lock_guard lock(mutex);
+  if (const auto found = known.find(sql); found != known.end()) return found->second;
   sqlite::Connection empty(":memory:", sqlite::OpenMode::create);
   empty.execute(schema());
   for (const Migration& migration : applied) execute_migration(empty, migration);
-  return {schema_text(empty), list_tables(empty)};
+  return known[sql] = {schema_text(empty), list_tables(empty)};
 }
 
 void run_last_migration(sqlite::Connection& connection, Migrations migrations) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "run.hpp"
+#include "state/checks/schema.hpp"
 #include "violation.hpp"
 
 namespace simulation {
@@ -96,8 +97,11 @@ NodeSimulation::NodeSimulation(const SimulationOptions& options, const NodeSetti
       set_back_(world_, cluster_, workload_, options.seed),
       wrong_boot_(world_, cluster_, workload_, options.seed) {
   world_.trace.echo_to(options.trace_out);
-  // The salts of write-ahead logs are SQLite's own random numbers.
-  sqlite3_initialize();
+  // The salts of write-ahead logs are SQLite's own random numbers. Only the first run of a process
+  // computes the schemas, so that must not draw from the seeded sequence.
+  const state::Migrations migrations = state::known_migrations();
+  for (std::size_t count = 0; count <= migrations.size(); ++count)
+    state::expected_schema(migrations.first(count));
   sqlite3_test_control(SQLITE_TESTCTRL_PRNG_SEED, static_cast<int>(options.seed | 1), nullptr);
 }
 
