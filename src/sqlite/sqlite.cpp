@@ -146,7 +146,7 @@ namespace {
 
 // Of the whole process, before its first connection. Nobody asks SQLite how much memory it has, and
 // counting it takes a lock per allocation; no connection is used by two threads at once. Where
-// something else has begun to use SQLite (the simulator's VFS), it stays as it is.
+// something else has begun to use SQLite, it stays as it is.
 void configure_once() {
   static const bool is_done = [] {
     sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);

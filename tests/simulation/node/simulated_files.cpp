@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "base/assert.hpp"
+#include "sqlite/sqlite.hpp"
 
 namespace simulation {
 namespace {
@@ -51,6 +52,8 @@ SimulatedFiles::SimulatedFiles(SimulatedDisk& disk, std::string vfs_name,
       vfs_name_(std::move(vfs_name)),
       tuning_(tuning),
       vfs_(std::make_unique<sqlite3_vfs>()) {
+  // The first connection turns off SQLite's locks, which is impossible once a VFS is registered.
+  static const sqlite::Connection first_connection(":memory:", sqlite::OpenMode::create);
   make_vfs(*vfs_, vfs_name_.c_str(), disk_);
   ASSERT(sqlite3_vfs_register(vfs_.get(), 0) == SQLITE_OK);
 }

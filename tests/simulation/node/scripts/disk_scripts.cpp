@@ -76,7 +76,7 @@ void failed_sync(ScriptedRun& run) {
   run.node(3).disk().fail_sync(1);
   run.commit(run.new_write());
   run.wait(100 * millisecond);
-  run.recover();
+  if (!run.node(3).running()) run.node(3).start();
   run.stop(3, Stop::power_cut);
   run.recover();
 }
@@ -107,7 +107,7 @@ std::vector<NodeScript> disk_scripts() {
           {"power_cut_in_write", power_cut_in_write, 32, 1},
           {"power_cut_in_truncation", power_cut_in_truncation, 16, 3, send_entries_singly},
           {"conflict_during_write", conflict_during_write},
-          {"failed_sync", failed_sync, 6},
+          {"failed_sync", failed_sync, 12},
           {"flipped_bit", flipped_bit}};
 }
 

@@ -75,7 +75,11 @@ void rolled_back_majority(ScriptedRun& run) {
   run.isolate(1);
   for (const std::uint64_t number : {2, 3}) point.roll_back(run, number);
   write_until_accepted(run, 2);
+  // Raft's messages arrive before the histories have been compared.
+  run.drop(carries<raft::HistoryNews>);
   run.world().network.heal();
+  run.wait(2 * second);
+  run.drop(nullptr);
   expect_no_write_is_accepted(run);
   run.isolate(1);
   for (const std::uint64_t number : {2, 3}) run.restart(number, Stop::killed);

@@ -27,8 +27,8 @@ struct Hardship {
 // Returns every combination in which a majority is running.
 std::vector<Hardship> all_hardships() {
   std::vector<Hardship> all;
-  for (const bool has_thin_links : {false, true})
-    for (int digits = 0; digits < 27; ++digits) {
+  for (int digits = 0; digits < 27; ++digits)
+    for (const bool has_thin_links : {false, true}) {
       Hardship hardship{{Health(digits % 3), Health(digits / 3 % 3), Health(digits / 9)},
                         2 * second, has_thin_links};
       if (hardship.count(Health::down) > 1) continue;

@@ -1,4 +1,4 @@
-// Scripts that disturb the snapshot that node 1 sends to node 3.
+// Scripts that disturb the transfer or installation of a snapshot.
 #include "scripted_run.hpp"
 
 namespace simulation {
@@ -55,6 +55,18 @@ void power_cut_in_install(ScriptedRun& run) {
   run.recover();
 }
 
+// A deposed leader installs a snapshot that ends before its own log does, and then restarts.
+void snapshot_replaces_longer_log(ScriptedRun& run) {
+  run.bootstrap();
+  run.isolate(1);
+  for (int writes = 0; writes < 30; ++writes) run.send_write(1);
+  run.elect(2);
+  run.commit(run.new_write());
+  run.compact_log();
+  run.recover();
+  run.restart(1, Stop::gracefully);
+}
+
 void snapshot_faults(ScriptedRun& run) {
   run.bootstrap();
   run.run_snapshot_faults();
@@ -73,6 +85,7 @@ std::vector<NodeScript> snapshot_scripts() {
           {"duplicated_chunks", duplicated_chunks, 3},
           {"restart_before_install", restart_before_install},
           {"power_cut_in_install", power_cut_in_install, 2},
+          {"snapshot_replaces_longer_log", snapshot_replaces_longer_log},
           {"snapshot_faults", snapshot_faults, 3, 3, give_up_snapshots_soon}};
 }
 
