@@ -163,6 +163,7 @@ class Node {
                         (std::holds_alternative<ipam::Allocate>(body) ||
                          std::holds_alternative<ipam::AdvanceClock>(body)) &&
                         ipam::encode(command, 2);
+    elapsed_ += machine_.date_of(now_) - machine_.counters().now;
     ipam::Applied applied = machine_.apply(ipam::Revision(position_.index), now_, command,
                                            is_old ? 2 : ipam::command_version_latest);
     state::Position position = position_;
@@ -175,6 +176,9 @@ class Node {
     store.append(machine_.counters(), position, ipam::share(applied.changes));
     return applied;
   }
+
+  // The time of the state machine without the jumps of its clock.
+  ipam::TimeMs elapsed() const { return elapsed_; }
 
   ipam::Applied apply_random(state::StateStore& store) {
     const ipam::CommandBody body = random_command();
@@ -361,6 +365,7 @@ class Node {
   base::Random people_random_ = random_;
   ipam::StateMachine machine_;
   state::Position position_;
+  ipam::TimeMs elapsed_ = 0;
   ipam::TimeMs now_ = 1'700'000'000'000;
 };
 

@@ -131,13 +131,17 @@ TEST_CASE("history that is too old goes, and what was there since stays known") 
   auto store = open(directory.path(), loop);
   Node node(77, store->take_loaded());
   unit::History models;
+  std::map<ipam::TimeMs, ipam::Revision> audited;  // by Node::elapsed()
   std::size_t brief = 0;  // allocations that their own revision ended
   for (int i = 0; i < 3000; ++i) {
+    const std::uint64_t next_audit = node.machine().counters().next_audit;
     const bool is_brief = i % 50 == 0;
     const ipam::Applied applied =
         is_brief ? take_and_give_back(node, *store) : node.apply_random(*store);
     if (is_brief && !std::holds_alternative<ipam::Error>(applied.outcome)) ++brief;
     models.take(ipam::Revision(node.position().index), applied.changes);
+    if (node.machine().counters().next_audit > next_audit)
+      audited[node.elapsed()] = ipam::Revision(node.position().index);
   }
   const auto known = [&](ipam::RevisionQuery query) {
     auto answer = loop.get<base::Result<ipam::HistoryAnswer, std::string>>(
@@ -150,7 +154,8 @@ TEST_CASE("history that is too old goes, and what was there since stays known") 
   // The clock of the test's node goes on by a second an entry, more or less: a third of it.
   constexpr ipam::TimeMs kept = 1000 * 1000;
   const ipam::TimeMs now = node.machine().counters().now;
-  const ipam::Revision oldest = known({now - kept - 1}).revision;
+  const ipam::Revision oldest = std::prev(audited.lower_bound(node.elapsed() - kept))->second;
+  REQUIRE(oldest < known({now - kept - 1}).revision);  // The clock has jumped since then.
   REQUIRE(oldest > ipam::Revision(1000));
   const auto count = [&](const std::string& table, const std::string& condition) {
     sqlite::Connection connection(directory.path() / "state.db", sqlite::OpenMode::existing);
@@ -165,7 +170,8 @@ TEST_CASE("history that is too old goes, and what was there since stays known") 
   store = open(directory.path(), loop);
   (void)store->take_loaded();
   store->keep_history(kept);
-  while (known({ipam::Revision(5)}).oldest != oldest) (void)flush(loop, *store);
+  while (!known({ipam::Revision(5)}).oldest) (void)flush(loop, *store);
+  REQUIRE(known({ipam::Revision(5)}).oldest == oldest);
   base::Random random(9);
   const auto check_since = [&](auto& model) {
     for (int i = 0; i < 30; ++i) {
