@@ -109,6 +109,7 @@ struct LogStore::Implementation {
   void compare_with_side_file(LoadedLog& loaded);
   void write(const PersistBatch& batch);
   void write_entries(const std::vector<Entry>& entries);
+  LogPosition position_at(Index index);
   void cut_from(Index index);
   void insert_row(Index row_first, Index row_last, base::BytesView row_entries);
   void write_meta();
@@ -446,7 +447,9 @@ void LogStore::Implementation::write(const PersistBatch& batch) {
       (!batch.entries.empty() && batch.entries.front().index <= last.index) ||
       (batch.snapshot && batch.snapshot->last.index < last.index);
   if (cuts_end && !regressed_from) {  // see side_file.hpp
-    side_file->write({{}, meta.hard_state.term, meta.hard_state.vote});
+    const Index kept = batch.snapshot ? batch.snapshot->last.index
+                                      : batch.entries.front().index - 1;
+    side_file->write({position_at(kept), meta.hard_state.term, meta.hard_state.vote});
     side_file->sync();
   }
   begin.run();
@@ -505,6 +508,21 @@ void LogStore::Implementation::write_entries(const std::vector<Entry>& entries) 
   }
   if (row_bytes.capacity() > row_memory_max) row_bytes = {};
   last = {entries.back().index, entries.back().term};
+}
+
+// Returns the position of an entry, or the beginning of the log if no intact row has that entry.
+LogPosition LogStore::Implementation::position_at(Index index) {
+  LogPosition position = meta.compacted;
+  select_from.start(index.value());
+  if (index > position.index && select_from.step()) {
+    const LogRow row{Index(select_from.number(1)), Index(select_from.number(0)),
+                     Index(select_from.number(2)), select_from.blob(4)};
+    const bool is_intact = row.crc(meta.identity.cluster_id) == select_from.number(3);
+    if (const auto entries = decode(row); entries && is_intact && row.first <= index)
+      position = {index, entries->at(index - row.first).term};
+  }
+  select_from.reset();
+  return position;
 }
 
 // What of the log is before `index` stays: also of the row that has it.

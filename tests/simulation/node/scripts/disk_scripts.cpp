@@ -55,6 +55,27 @@ void power_cut_in_truncation(ScriptedRun& run) {
   cut_power_at_call_of_variant(run, deposed);
 }
 
+// A process ends while it truncates its log, and its write-ahead log is then damaged. The side file
+// must still reveal that the entries before the cut are gone.
+void damage_after_failed_truncation(ScriptedRun& run) {
+  run.bootstrap();
+  SimulatedNode& deposed = run.node(1);
+  run.isolate(1);
+  run.send_write(1);
+  run.elect(2);
+  run.drop(carries<raft::AppendEntries>);
+  run.world().network.heal();
+  run.wait(2 * second);
+  deposed.disk().fail_call(1, "raft.db-wal");
+  run.drop(nullptr);
+  run.until("the truncation to fail", [&] { return !deposed.running(); });
+  // In some variants, the process has made a checkpoint on its way out, and nothing is lost.
+  if (SimulatedDisk::Handle wal; deposed.disk().open("raft.db-wal", false, false, wal) == 0)
+    wal->cached = wal->durable = "";
+  deposed.suspect = true;
+  run.recover();
+}
+
 void send_entries_singly(NodeSettings& settings) { settings.driver.core.message_bytes_max = 1; }
 
 // The entries of two leaders conflict while both wait behind one slow write.
@@ -106,6 +127,7 @@ std::vector<NodeScript> disk_scripts() {
   return {{"lost_vote", lost_vote, 6},
           {"power_cut_in_write", power_cut_in_write, 32, 1},
           {"power_cut_in_truncation", power_cut_in_truncation, 16, 3, send_entries_singly},
+          {"damage_after_failed_truncation", damage_after_failed_truncation, 6},
           {"conflict_during_write", conflict_during_write},
           {"failed_sync", failed_sync, 12},
           {"flipped_bit", flipped_bit}};
