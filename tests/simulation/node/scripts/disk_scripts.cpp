@@ -91,6 +91,17 @@ void conflict_during_write(ScriptedRun& run) {
   run.recover();
 }
 
+// The log grows past its limit while state.db saves nothing, so it must not be compacted yet.
+void log_outgrows_stalled_state(ScriptedRun& run) {
+  run.bootstrap();
+  run.node(3).state_stalled_until = run.world().now + 3 * second;
+  for (int writes = 0; writes < 50; ++writes) run.commit(run.new_write());
+  run.stop(3, Stop::power_cut);
+  run.recover();
+}
+
+void keep_few_entries(NodeSettings& settings) { settings.driver.log_entries_kept = 10; }
+
 // After a failed sync, the next process can read an entry that is not on the disk.
 void failed_sync(ScriptedRun& run) {
   run.bootstrap();
@@ -129,6 +140,7 @@ std::vector<NodeScript> disk_scripts() {
           {"power_cut_in_truncation", power_cut_in_truncation, 16, 3, send_entries_singly},
           {"damage_after_failed_truncation", damage_after_failed_truncation, 6},
           {"conflict_during_write", conflict_during_write},
+          {"log_outgrows_stalled_state", log_outgrows_stalled_state, 1, 3, keep_few_entries},
           {"failed_sync", failed_sync, 12},
           {"flipped_bit", flipped_bit}};
 }

@@ -64,6 +64,7 @@ void snapshot_replaces_longer_log(ScriptedRun& run) {
   run.commit(run.new_write());
   run.compact_log();
   run.recover();
+  run.wait(second);
   run.restart(1, Stop::gracefully);
 }
 
