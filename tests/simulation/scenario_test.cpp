@@ -123,7 +123,7 @@ TEST_CASE("every known bug has a scenario, or its reason why it needs the whole 
 TEST_CASE("every mutant has a scenario, apart from those of no bug of the list") {
   const std::set<std::string> others = {
       "votes_for_shorter_log", "votes_twice",        "joint_needs_one_half",
-      "learner_counts_for_commit", "forget_vote",    "ack_before_durable",
+      "learner_counts_for_commit", "ack_before_durable",
       "lose_tail_on_crash",    "apply_out_of_order", "persisted_too_early",
       "read_before_applied",   "answer_before_commit", "snapshot_has_latest_configuration",
       "new_member_lowers_version"};

@@ -6,6 +6,7 @@ using raft::NodeId;
 
 namespace {
 constexpr Time operation_timeout = 3 * second;
+constexpr std::size_t long_batch_size = 100;
 }
 
 void Workload::start() {
@@ -40,7 +41,13 @@ bool Workload::issue(Operation& operation) {
   if (!host->core().is_leader() && named && named.value() <= cluster_.size())
     host = &cluster_.host(named);
   if (!host->running() || host->paused_until > world_.now) return false;
-  return host->write(operation.id, commands(operation.id));
+  std::vector<base::SharedBytes> batch = commands(operation.id);
+  // A leader that is cut off gets long batches, so that its log can outgrow a later snapshot.
+  const auto is_reached = [&](NodeId id) { return world_.network.connected(host->id(), id); };
+  if (host->core().is_leader() && !raft::has_quorum(host->core().configuration(), is_reached) &&
+      world_.random.chance(30))
+    while (batch.size() < long_batch_size) batch.push_back(commands(operation.id).back());
+  return host->write(operation.id, std::move(batch));
 }
 
 std::vector<base::SharedBytes> Workload::commands(std::uint64_t operation) {
