@@ -94,7 +94,7 @@ TEST_CASE("canary: every broken host is caught by a named invariant" *
       {Mutant::wipe_disk,
        {"vote_once", "election_safety", "leader_completeness", "no_acknowledged_loss",
         "state_machine_safety", "committed_is_durable_on_quorum", "monotonic_term",
-        "configuration_safety", "liveness"}},
+        "configuration_safety", "version_never_falls", "liveness"}},
       {Mutant::snapshot_configuration, {"configuration_safety"}},
       {Mutant::answer_by_index, {"no_acknowledged_loss"}},
       {Mutant::hard_state_before_entries, {"commit_is_covered"}},
