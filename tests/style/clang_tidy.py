@@ -31,6 +31,7 @@ UNITS = (('src/api/', 'src/ipam/', 'src/netbox/', 'src/state/', 'src/transfer/')
 SOURCE = 'UnifiedSource'
 FINDING = re.compile(r'(.+?):(\d+:\d+: (?:warning|error): .*)')
 WRAPPED = re.compile(r'/tests/(unit/.*_test|fuzz/fuzz_\w+)\.cpp$')
+MAIN = re.compile(r'^int main\(', re.MULTILINE)
 FUZZER_ENTRY = 'LLVMFuzzerTestOneInput'
 INCLUDE = re.compile(r'^#include (.+)', re.MULTILINE)
 # Matches the parts of a compile command that clang-tidy does not need: the compiler, the options
@@ -75,6 +76,9 @@ def together(root, files):
     after its includes."""
     for number, path in enumerate(files):
         path = os.path.join(root, path)
+        if MAIN.search(pathlib.Path(path).read_text('utf-8')):
+            yield f'#define main main_{number}\n#include "{path}"\n#undef main\n'
+            continue
         if not WRAPPED.search(path):
             yield f'#include "{path}"\n'
             continue

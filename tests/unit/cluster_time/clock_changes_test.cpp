@@ -11,7 +11,8 @@
 #include "tests/unit/rounds.hpp"
 #include "timed_cluster.hpp"
 
-namespace timed {
+using namespace timed;
+
 namespace {
 
 // Each of these puts a known bug back, to show that the properties detect it.
@@ -170,5 +171,3 @@ TEST_CASE("a node that missed a step back leads without ending a lease") {
   CHECK(cluster.holds(lease));
   CHECK(std::abs(cluster.leader().loop.time_ms() - cluster.now) < tick_ms);
 }
-
-}  // namespace timed

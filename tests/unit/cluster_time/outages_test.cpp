@@ -3,7 +3,8 @@
 
 #include "timed_cluster.hpp"
 
-namespace timed {
+using namespace timed;
+
 namespace {
 
 enum class Outage : std::uint8_t { restart, pause, lost_quorum };
@@ -110,5 +111,3 @@ TEST_CASE("a lease that was renewed after one outage gets a grace period after t
     cluster.write(renewal);
   }
 }
-
-}  // namespace timed

@@ -6,7 +6,8 @@
 
 #include "log_file.hpp"
 
-namespace released_logs {
+using namespace released_logs;
+
 namespace {
 
 struct Replay {
@@ -105,5 +106,3 @@ TEST_CASE("released logs differ under the rules of the next released version") {
 TEST_CASE("released logs exist for every command version before the latest") {
   CHECK(kind_counts.size() + 1 >= ipam::command_version_latest);
 }
-
-}  // namespace released_logs

@@ -4,7 +4,8 @@
 #include "helpers.hpp"
 #include "state/database/database.hpp"
 
-namespace clock_jumps {
+using namespace clock_jumps;
+
 namespace {
 
 using namespace state_test;
@@ -74,5 +75,3 @@ TEST_CASE_FIXTURE(DatedLog, "a step back ages nothing and survives a restart") {
   CHECK(database->load().value().state_machine.counters().set_back == 500 * day);
   CHECK(std::get<ipam::Verification>(database->query(ipam::VerifyQuery{})).intact);
 }
-
-}  // namespace clock_jumps
