@@ -8,7 +8,10 @@
 #include "drivers.hpp"
 #include "raft/node/histories.hpp"
 
-namespace raft::history_pairs {
+namespace history_pairs {
+
+using namespace raft;
+
 namespace {
 
 constexpr std::uint64_t length_max = 6;
@@ -158,4 +161,4 @@ TEST_CASE("the enumeration of histories detects a deleted record that matches an
   CHECK(first_violation(true).starts_with("follows_uncompared_history"));
 }
 
-}  // namespace raft::history_pairs
+}  // namespace history_pairs

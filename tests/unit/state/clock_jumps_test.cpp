@@ -4,8 +4,7 @@
 #include "helpers.hpp"
 #include "state/database/database.hpp"
 
-using namespace clock_jumps;
-
+namespace clock_jumps {
 namespace {
 
 using namespace state_test;
@@ -75,3 +74,5 @@ TEST_CASE_FIXTURE(DatedLog, "a step back ages nothing and survives a restart") {
   CHECK(database->load().value().state_machine.counters().set_back == 500 * day);
   CHECK(std::get<ipam::Verification>(database->query(ipam::VerifyQuery{})).intact);
 }
+
+}  // namespace clock_jumps
