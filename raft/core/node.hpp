@@ -144,8 +144,8 @@ class RaftCore {
   // Campaigns only when nobody else has for two more election timeouts: a cluster whose disks are
   // all full still has a leader to say so.
   void set_reluctant(bool reluctant) { reluctant_ = reluctant; }
-  // In a term that has had no leader yet, the node waits this much longer before it campaigns. It
-  // is for hosts with slow disks that use the core without Driver.
+  // In a term that has had no leader yet, the node waits this much longer before it campaigns. That
+  // leaves time for votes that are slow to write.
   void set_election_delay(unsigned ticks) { election_delay_ticks_ = ticks; }
 
   // ---- completions ----

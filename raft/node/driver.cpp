@@ -83,6 +83,10 @@ void Driver::tick_core() {
   for (const NodeId peer : std::exchange(arriving_from_, {}))
     if (histories_.is_open(peer) && !NODE_MUTANT(arriving_bytes_are_ignored))
       core_.on_bytes_arriving(peer);
+  // A candidate's requests wait for its disk, so slow disks make rivals likely. Two rivals
+  // would start a new term together while the deciding voter, which may need two writes, is busy.
+  if (!NODE_MUTANT(election_ignores_slow_disks))
+    core_.set_election_delay(static_cast<unsigned>(2 * storage_watch_.own_write_ticks()));
   if (!is_writing_vote()) core_.tick();
   // The order of the responses shows an idle leader which successor is the quickest.
   if (now_ticks_ % std::max(1u, options_.core.election_timeout_ticks / 2) == 0) core_.ask_members();

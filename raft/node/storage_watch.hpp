@@ -56,6 +56,8 @@ class StorageWatch {
   // Returns true if the member's storage is so much faster than this node's that normal variation
   // cannot explain the difference.
   bool is_better_off(NodeId member) const;
+  // The longest recent write to this node's log, or 0 if its storage is fast.
+  std::uint64_t own_write_ticks() const { return recent(core_.id()).write_ticks; }
 
  private:
   struct Delay {

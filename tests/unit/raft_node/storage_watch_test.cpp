@@ -154,6 +154,16 @@ TEST_CASE("a bare majority elects a leader in one term, whichever of its disks a
     }
 }
 
+TEST_CASE("rival candidates with slow disks wait for the deciding vote") {
+  for (const int write_ticks : {25, 40, 60}) {
+    CAPTURE(write_ticks);
+    TestCluster cluster({1, 2, 3});
+    run_with_slow_disks(cluster, {1, 2, 3}, write_ticks, 4 * write_ticks);
+    CHECK(leader_in(cluster) != 0);
+    CHECK(cluster.nodes.at(1).driver->core().term() == Term(1));
+  }
+}
+
 TEST_CASE("one hung disk does not delay an election") {
   TestCluster cluster({1, 2, 3, 4, 5});
   cluster.elect(1);
