@@ -85,7 +85,11 @@ void Driver::tick_core() {
       core_.on_bytes_arriving(peer);
   // A candidate's requests wait for its disk, so slow disks make rivals likely. Two rivals
   // would start a new term together while the deciding voter, which may need two writes, is busy.
-  if (!NODE_MUTANT(election_ignores_slow_disks))
+  // The delay outlasts the measurement of the own write for as long as a disk is stalled.
+  const auto is_stalled = [this](const auto& one) { return storage_watch_.is_stalled(one.first); };
+  const bool keeps_delay = !core_.leader() && !is_writing_vote() &&
+                           std::ranges::any_of(core_.configuration().members, is_stalled);
+  if (!keeps_delay && !NODE_MUTANT(election_ignores_slow_disks))
     core_.set_election_delay(static_cast<unsigned>(2 * storage_watch_.own_write_ticks()));
   if (!is_writing_vote()) core_.tick();
   // The order of the responses shows an idle leader which successor is the quickest.
