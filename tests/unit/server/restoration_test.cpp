@@ -195,7 +195,8 @@ TEST_CASE("ipam restore makes a cluster of one, says how to go on, and touches n
   const auto config = server::read_cluster_config(target / "cluster.json");
   REQUIRE(config.ok());
   CHECK(config->node_id == 9);
-  CHECK(config->initial_members == std::map<std::uint64_t, std::string>{{9, "n9:5009"}});
+  CHECK(config->join);
+  CHECK(config->initial_members.empty());
   const std::string before = read_file(target / "state.db");
   const RestoreCommand again = restore_by_command(args);
   CHECK(again.code == 1);
