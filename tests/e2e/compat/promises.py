@@ -170,6 +170,7 @@ def released_data_of_a_server_opens_whole(env: Any, release: str) -> None:
 
 
 def cluster_breaks(env: Any, facts: Any) -> Iterator[Difference]:
+    stored.continue_after_the_recording(env, facts['time'])
     cluster = stored.cluster_of(env)
     for node in cluster.nodes:
         stored.kill_while_it_opens(node, node.id)

@@ -43,6 +43,16 @@ def belong_to_the_day(env: Any, time: str) -> None:
                           'FAKETIME_DONT_FAKE_MONOTONIC': '1'})
 
 
+def continue_after_the_recording(env: Any, time: str) -> None:
+    """Gives all later processes one clock, which is past the recording that began at `time`.
+
+    A cluster whose clocks were behind its last entry would set its dates back, and its deadlines.
+    """
+    began = datetime.datetime.fromisoformat(f'{time}+00:00')
+    offset = began + datetime.timedelta(minutes=5) - datetime.datetime.now(datetime.timezone.utc)
+    env.variables['FAKETIME'] = f'{round(offset.total_seconds()):+d}'
+
+
 # ---- servers ----
 class Alone:
     """Runs `ipam server` on its own data directory, with the interface of the harness's nodes."""
