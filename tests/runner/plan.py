@@ -179,6 +179,7 @@ PARTS = {
     **{f'includes-{share}': [Check(f'separate compilation {share}',
                                    f'python3 tests/style/alone.py --share {share}/3', cores=CORES)]
        for share in (1, 2, 3)},
+    'library': [end_to_end('library', '--selection compiling', SERVER_BUILD)],
     'package': [end_to_end('optimized', f'--selection package --binary build-optimized/{BINARY}',
                            OPTIMIZED_BUILD)],
     'image': [Check('container image', 'scripts/check-image.sh', cores=CORES)],
