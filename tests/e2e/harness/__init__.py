@@ -28,6 +28,8 @@ ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..')
 REAL_DATA = os.environ.get('IPAM_TEST_DATA', os.path.join(ROOT, 'tests/e2e/data'))
 
 START_SECONDS_MAX = 30
+# A client reconnects after this long without a request, before the server closes the connection.
+IDLE_SECONDS_MAX = 45
 REQUEST_SECONDS_MAX = 30
 LOG_TAIL_LINES = 25
 SANITIZER_REPORT = re.compile(r'(?:ERROR|WARNING): \w+Sanitizer: |:\d+: runtime error: ')
@@ -166,6 +168,7 @@ class Client:
         self.root = root
         self.host, self.port, self.seconds_max = host, port, seconds_max
         self.connection = None
+        self.used_at = time.monotonic()
 
     def close(self):
         if self.connection:
@@ -188,6 +191,9 @@ class Client:
             body = json.dumps(body).encode()
         if body is not None:
             headers.setdefault('Content-Type', 'application/json')
+        if time.monotonic() - self.used_at > IDLE_SECONDS_MAX:
+            self.close()
+        self.used_at = time.monotonic()
         if self.connection is None:
             self.connect()
         try:

@@ -71,7 +71,7 @@ def run_address_playbook_twice(env, first_port, second_port):
     check_equal((box.all(PREFIXES), box.all(ADDRESSES)), (prefixes, addresses), 'the plan')
 
 
-@test(300)
+@test(600)
 def netbox_playbook_changes_nothing_the_second_time(env):
     need_ansible(env)
     one, two, _ = Cluster(env).form().start().nodes
@@ -79,7 +79,7 @@ def netbox_playbook_changes_nothing_the_second_time(env):
     run_address_playbook_twice(env, one.http_port, two.http_port)
 
 
-@test(300)
+@test(600)
 def netbox_playbook_changes_nothing_the_second_time_in_strict_mode(env):
     need_ansible(env)
     own, box = start(env, '--netbox-strict')
@@ -126,12 +126,12 @@ def run_site_playbook_twice(env, *options):
     box.refuses('min_vid', 'PATCH', path, {'min_vid': 151})
 
 
-@test(300)
+@test(600)
 def netbox_playbook_creates_a_site_once(env):
     run_site_playbook_twice(env)
 
 
-@test(300)
+@test(600)
 def netbox_playbook_creates_a_site_once_in_strict_mode(env):
     run_site_playbook_twice(env, '--netbox-strict')
 

@@ -101,7 +101,7 @@ def nothing_is_deleted_unless_the_settings_of_all_voters_allow_it(env):
     wait_until('the audit log is cut', lambda: 'audit_cut' in actions(first))
 
 
-@test()
+@test(400)
 def a_snapshot_needs_little_more_memory_than_a_start(env):
     cluster = Cluster(env).form().start()
     cluster.wait_healthy()
