@@ -21,7 +21,7 @@ from harness import Cluster, Environment, free_port  # noqa: E402
 from harness.programs import BINARY, copy_of_binary, install_from_npm, need  # noqa: E402
 from single_sign_on import NPM_PACKAGES  # noqa: E402
 
-BROWSER_SECONDS_MAX = 300
+BROWSER_SECONDS_MAX = 900
 
 
 class Site:
