@@ -131,9 +131,6 @@ CI = [
     Check('clang-tidy', f'{HUGE_PAGES} python3 tests/style/lint.py --c++', (SET_UP,),
           in_background=True),
     search('ci', BUILD),
-    # The unit tests run the seeds below these.
-    simulator('simulate core', 'simulate --seeds 301-500 --coverage'),
-    simulator('simulate nodes', 'simulate --level node --seeds 21-80 --coverage'),
     simulator('simulate scripts', 'simulate --script all'),
     simulator('mutants core', f'mutants --known {KILLING_SEEDS} --seeds 500'),
     simulator('mutants nodes', f'mutants --known {KILLING_SEEDS} --level node --seeds 300'),
@@ -158,6 +155,9 @@ PARTS = {
                         TSAN_BUILD)],
     'fuzz': [fuzzer(name) for name in FUZZERS],
     'seeds': [unit_tests('fresh unit', 'build', BUILD, f'IPAM_TEST_SEED={FRESH_SEED}'),
+              # The unit tests run the seeds below these.
+              simulator('simulate core', 'simulate --seeds 301-500 --coverage'),
+              simulator('simulate nodes', 'simulate --level node --seeds 21-80 --coverage'),
               simulator('fresh core', f'simulate --seeds {FRESH_SEED}-{FRESH_SEED + 1999}'),
               simulator('fresh nodes',
                         f'simulate --level node --seeds {FRESH_SEED}-{FRESH_SEED + 299}')],
