@@ -22,7 +22,7 @@ void find_network(sqlite::Connection& connection, AuditPlaces& places, ipam::Net
     if (const auto prefix = ipam::parse_prefix(cidrs.text(0)))
       places.find(AuditKey::of_network(id, *prefix), found);
   // Also search by the network's id. This finds the audit entries about the network itself even
-  // after its rows in `old_networks` have been deleted.
+  // after its rows in `old_networks` have been deleted, and those that are indexed by region.
   const ipam::AuditQuery own{.limit = found.limit(),
                              .before = ipam::AuditId(found.end()),
                              .from = ipam::AuditId(found.begin()),

@@ -20,6 +20,8 @@ constexpr std::int64_t kind_of_fields = 10;
 constexpr std::int64_t kind_of_ipv4 = 100;
 constexpr std::int64_t kind_of_ipv6 = 200;
 constexpr int prefix_bits_max = 64;
+// The prefix length of a region is a multiple of this, so up to 64 networks of one size share it.
+constexpr int region_step_bits = 6;
 // The maximum number of networks that networks_around() returns, because each network costs one
 // index search. If more networks overlap a prefix, most audit entries probably match anyway.
 constexpr std::size_t networks_around_max = 2000;
@@ -51,6 +53,13 @@ AuditKey AuditKey::of_network(ipam::NetworkId id, const ipam::Prefix& prefix) {
           leading_bits(prefix.base), static_cast<std::int64_t>(id.value())};
 }
 
+AuditKey AuditKey::of_region(const ipam::Prefix& prefix) {
+  const int parent_length = std::max(prefix.length - 1, 0);
+  ipam::Prefix region{prefix.base, parent_length - parent_length % region_step_bits};
+  region.base.value &= region.mask();
+  return of_network({}, region);
+}
+
 AuditKey AuditKey::of_value(ipam::AuditField field, std::string_view value) {
   ipam::Digest digest;
   digest.add(value);
@@ -71,19 +80,16 @@ void NewestIds::add(std::uint64_t id) {
 }
 
 AuditPlaces::AuditPlaces(sqlite::Connection& connection)
-    : put_(connection.prepare("INSERT OR REPLACE INTO audit_places VALUES(?,?,?,?,?,?)")),
+    : connection_(connection),
+      insert_(connection.prepare("INSERT OR IGNORE INTO audit_places VALUES(?,?,?,?,?,?)")),
+      replace_(connection.prepare("INSERT OR REPLACE INTO audit_places VALUES(?,?,?,?,?,?)")),
       select_(connection.prepare("SELECT * FROM audit_places WHERE kind=? AND value=? AND "
                                  "network_id=? AND block BETWEEN ? AND ? ORDER BY block DESC")),
       select_next_(connection.prepare(
           "SELECT value, network_id FROM audit_places WHERE (kind, value, network_id) >= "
           "(?1, ?2, ?3) AND kind=?1 AND value BETWEEN ?2 AND ?4 "
           "ORDER BY kind, value, network_id LIMIT 1")),
-      delete_(connection.prepare("DELETE FROM audit_places WHERE block < ?")),
-      last_stored_block_(std::numeric_limits<std::uint64_t>::max()) {}
-
-void AuditPlaces::set_next_entry(std::uint64_t entry) {
-  last_stored_block_ = entry / entries_per_block;
-}
+      delete_(connection.prepare("DELETE FROM audit_places WHERE block < ?")) {}
 
 void AuditPlaces::add(ipam::AuditId entry, const AuditKey& place) {
   if (const std::uint64_t block = entry.value() / entries_per_block; block != block_) {
@@ -114,13 +120,15 @@ std::uint64_t AuditPlaces::stored_bits(const AuditKey& place) {
   return bits;
 }
 
+// Most rows are new. Inserting them is cheaper than REPLACE, which needs a statement journal.
 void AuditPlaces::flush() {
-  if (waiting_.empty()) return;
-  for (const auto& [place, bits] : waiting_)
-    put_row(put_, "audit_places", place.kind, place.value, place.network_id, block_,
-            block_ <= last_stored_block_ ? bits | stored_bits(place) : bits);
+  for (const auto& [place, bits] : waiting_) {
+    put_row(insert_, "audit_places", place.kind, place.value, place.network_id, block_, bits);
+    if (connection_.changes() == 0)
+      put_row(replace_, "audit_places", place.kind, place.value, place.network_id, block_,
+              bits | stored_bits(place));
+  }
   waiting_.clear();
-  last_stored_block_ = std::max(last_stored_block_, block_);
 }
 
 void AuditPlaces::forget_before(std::uint64_t entry) { delete_.run(entry / entries_per_block); }

@@ -34,6 +34,10 @@ struct AuditKey {
   // The place of a network and its contents. `prefix` is the network's prefix at the time of the
   // entry.
   static AuditKey of_network(ipam::NetworkId id, const ipam::Prefix& prefix);
+  // The place of a shorter prefix around a network, which its neighbors share. It is stored as a
+  // network with the id 0, so every version finds it by prefix. Use it only for an entry about the
+  // network itself, which a search by id finds in `audit_by_resource`.
+  static AuditKey of_region(const ipam::Prefix& prefix);
   // The place of a value of an AuditField. Only a hash of the value is stored, so two values can
   // share a place.
   static AuditKey of_value(ipam::AuditField field, std::string_view value);
@@ -68,9 +72,6 @@ class AuditPlaces {
  public:
   explicit AuditPlaces(sqlite::Connection& connection);
 
-  // Tells the index the id of the next audit entry. The index then skips lookups of later blocks,
-  // which cannot have rows yet.
-  void set_next_entry(std::uint64_t entry);
   // Buffers the entry in memory. Call flush() before a commit or a search.
   void add(ipam::AuditId entry, const AuditKey& place);
   void flush();
@@ -81,7 +82,8 @@ class AuditPlaces {
   // Adds the audit entries that match all `sets` to `found`. An entry matches a set if it concerns
   // at least one place in that set.
   void find_in_all(const std::vector<std::vector<AuditKey>>& sets, NewestIds& found);
-  // Returns the networks that have ever overlapped the prefix, or nullopt if there are too many.
+  // Returns the networks and regions that have ever overlapped the prefix, or nullopt if there are
+  // too many.
   std::optional<std::vector<AuditKey>> networks_around(const ipam::Prefix& prefix);
 
  private:
@@ -95,10 +97,10 @@ class AuditPlaces {
   // ignored. If there is no such block, the result has no bits set.
   Block newest_block(const std::vector<AuditKey>& places, std::uint64_t highest);
 
-  sqlite::Statement put_, select_, select_next_, delete_;
+  sqlite::Connection& connection_;
+  sqlite::Statement insert_, replace_, select_, select_next_, delete_;
   std::uint64_t block_ = 0;  // The number of the block that the entries in waiting_ belong to.
   std::vector<std::pair<AuditKey, std::uint64_t>> waiting_;
-  std::uint64_t last_stored_block_;  // The table has no rows for blocks after this one.
 };
 
 }  // namespace state

@@ -12,6 +12,9 @@ namespace state {
 namespace {
 
 constexpr std::size_t cached_networks_max = 65'536;
+// A write that creates this many networks indexes them by region, because an index row for each
+// would cost more than the network's own row.
+constexpr std::size_t bulk_networks_min = 64;
 
 // Returns the id of the object that the audit entry is about, if that object is a network, an
 // allocation or a reservation. Returns nullopt for VRFs, VLANs and labels, which have no addresses.
@@ -71,7 +74,6 @@ AuditTables::AuditTables(sqlite::Connection& connection)
 void AuditTables::begin(std::uint64_t next_entry) {
   indexed_from_ = next_entry;
   has_new_meta_ = true;
-  places_.set_next_entry(next_entry);
 }
 
 void AuditTables::read_meta(ipam::Counters& counters) {
@@ -84,7 +86,6 @@ void AuditTables::read_meta(ipam::Counters& counters) {
   first_time_ = row.integer(6);
   indexed_from_ = row.number(7);
   counters.audit_cut = cut_;
-  places_.set_next_entry(counters.next_audit);
 }
 
 void AuditTables::flush() {
@@ -149,8 +150,8 @@ void AuditTables::add(ipam::AuditId entry, ipam::VrfId vrf) {
   if (vrfs_of_write_) vrfs_of_write_->insert(vrf);
 }
 
-void AuditTables::add(ipam::AuditId entry, const ipam::Network& network) {
-  places_.add(entry, AuditKey::of_network(network.id, network.prefix));
+void AuditTables::add(ipam::AuditId entry, const ipam::Network& network, const AuditKey& place) {
+  places_.add(entry, place);
   add(entry, network.vrf);
   add_labels(entry, ipam::metadata_of(network));
   if (network.prefix.base == network.prefix.last())
@@ -186,7 +187,7 @@ void AuditTables::add_version(const ipam::AuditEntry& entry, const ipam::PlanObj
                               ipam::Revision at, ObjectVersions& versions) {
   const auto add_object = [&]<class Object>(const Object& one) {
     if constexpr (std::is_same_v<Object, ipam::Network>) {
-      add(entry.id, one);
+      add(entry.id, one, AuditKey::of_network(one.id, one.prefix));
     } else if constexpr (requires { one.network_id; }) {
       const ipam::Prefix cover = cover_of(one.first, one.last);
       if (entry.action != making_action)
@@ -240,7 +241,11 @@ void AuditTables::index(const std::vector<ipam::Change>& changes, const ipam::Co
   const ipam::Allocation* latest = nullptr;
   const auto add_from_changes = [&](const ipam::AuditEntry& entry, const ipam::ObjectId& id) {
     if (id.kind == ipam::ObjectKind::network && created.networks.contains(id.number)) {
-      add(entry.id, *created.networks.at(id.number));
+      const ipam::Network& network = *created.networks.at(id.number);
+      const bool is_bulk = created.networks.size() >= bulk_networks_min;
+      add(entry.id, network,
+          is_bulk ? AuditKey::of_region(network.prefix)
+                  : AuditKey::of_network(network.id, network.prefix));
       return true;
     }
     if (id.kind != ipam::ObjectKind::allocation) return false;

@@ -69,7 +69,7 @@ class AuditTables {
   void add_actor_and_action(const ipam::AuditEntry& entry);
   void add_labels(ipam::AuditId entry, const ipam::Metadata& metadata);
   void add(ipam::AuditId entry, ipam::VrfId vrf);
-  void add(ipam::AuditId entry, const ipam::Network& network);
+  void add(ipam::AuditId entry, const ipam::Network& network, const AuditKey& place);
   bool add(const ipam::AuditEntry& entry, const ipam::Allocation& allocation,
            ObjectVersions& versions, const std::function<void()>& flush_rows);
   void add_by_versions(const ipam::AuditEntry& entry, ObjectVersions& versions);

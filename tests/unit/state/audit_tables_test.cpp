@@ -248,6 +248,35 @@ TEST_CASE("the index finds every entry of an address, a prefix, a network or a V
   }
 }
 
+TEST_CASE("imported networks share rows of the index, and each is found by prefix and by id") {
+  Store store(8);
+  std::vector<std::string> cidrs = {"20.0.0.0/8", "30.0.0.1/32", "2001:db8:ffff::100/120"};
+  for (int i = 0; i < 150; ++i) {
+    cidrs.push_back(fmt::format("10.0.{}.0/24", i));
+    cidrs.push_back(fmt::format("2001:db8:{:x}::/48", i));
+  }
+  ipam::Import command;
+  for (const std::string& cidr : cidrs) {
+    ipam::CreateNetwork row;
+    row.prefix = ipam::parse_prefix(cidr).value();
+    command.rows.push_back({row, {}});
+  }
+  store.node->apply(*store.store, command);
+  const Entries created = store.entries({.limit = 1000, .action = "network_created"});
+  REQUIRE(created.size() == cidrs.size());
+  for (const ipam::AuditEntry& entry : created) {
+    CAPTURE(entry.details);
+    const ipam::NetworkId id = ipam::parse_network_id(entry.resource).value();
+    CHECK(search(store, {.network = id}) == std::set{entry.id});
+    const ipam::AuditPlacesQuery places{.prefix = store.node->machine().network(id)->prefix};
+    const Entries found = store.entries({.places = places});
+    CHECK(std::ranges::count(found, entry.id, &ipam::AuditEntry::id) == 1);
+    CHECK(found.size() <= 64);
+  }
+  CHECK(search(store, {.prefix = ipam::parse_prefix("10.0.0.0/8").value()}).size() == 150);
+  CHECK(store.count_when_closed("SELECT count(*) FROM audit_places") < 50);
+}
+
 TEST_CASE("entries from before the index are found at once, and are indexed in the background") {
   Store store(4);
   store.write(2000);
