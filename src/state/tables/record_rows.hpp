@@ -45,10 +45,10 @@ void with_columns(Record& record, auto visit) {
 
 template <class Record>
 std::string metadata_with_times(const Record& record) {
-  Extended extended{record.metadata, {}};
-  extended.set_time("created_at", record.created_at);
-  extended.set_time("updated_at", record.updated_at);
-  return extended_to_json(extended);
+  ExtendedWriter extended;
+  extended.add_time("created_at", record.created_at);
+  extended.add_time("updated_at", record.updated_at);
+  return extended.json(record.metadata).value_or("{}");
 }
 
 template <class Record>

@@ -3,10 +3,13 @@
 // values before it, each with its kind and length.
 #pragma once
 
+#include <bit>
+#include <cstring>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/bytes.hpp"
 #include "base/crc32c.hpp"
@@ -31,12 +34,10 @@ class RowChecksum {
   explicit RowChecksum(std::string_view table) { add_sized(table); }
 
   void add(std::int64_t value) {
-    byte(1);
-    make_room(8);
-    char* const out = buffer_ + size_;
-    for (int i = 0; i < 8; ++i)
-      out[i] = static_cast<char>(static_cast<std::uint64_t>(value) >> (8 * i));
-    size_ += 8;
+    static_assert(std::endian::native == std::endian::little);
+    char* const out = extend(1 + sizeof value);
+    out[0] = 1;
+    std::memcpy(out + 1, &value, sizeof value);
   }
   void add(std::uint64_t value) { add(static_cast<std::int64_t>(value)); }
   void add(std::string_view text) {
@@ -58,26 +59,23 @@ class RowChecksum {
   std::uint64_t value() const { return base::crc32c({buffer_, size_}, crc_); }
 
  private:
-  void make_room(std::size_t bytes) {
-    if (sizeof buffer_ - size_ >= bytes) return;
-    crc_ = base::crc32c({buffer_, size_}, crc_);
-    size_ = 0;
+  void flush() { crc_ = base::crc32c({buffer_, std::exchange(size_, 0)}, crc_); }
+  // Returns the place for the next bytes. REQUIRES: they are not more than the buffer holds.
+  char* extend(std::size_t bytes) {
+    if (size_ + bytes > sizeof buffer_) flush();
+    return buffer_ + std::exchange(size_, size_ + bytes);
   }
-  void byte(std::uint8_t value) {
-    make_room(1);
-    buffer_[size_++] = static_cast<char>(value);
-  }
+  void byte(std::uint8_t value) { *extend(1) = static_cast<char>(value); }
   // The length as a varint, then the bytes.
   void add_sized(std::string_view bytes) {
     std::size_t left = bytes.size();
     for (; left >= 0x80; left >>= 7) byte(static_cast<std::uint8_t>(left | 0x80));
     byte(static_cast<std::uint8_t>(left));
-    make_room(bytes.size());
     if (bytes.size() > sizeof buffer_) {
+      flush();
       crc_ = base::crc32c(bytes, crc_);
-    } else {
-      bytes.copy(buffer_ + size_, bytes.size());
-      size_ += bytes.size();
+    } else if (!bytes.empty()) {
+      std::memcpy(extend(bytes.size()), bytes.data(), bytes.size());
     }
   }
 

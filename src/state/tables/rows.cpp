@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "ipam/model/catalog/vlan.hpp"
 #include "state/tables/tags.hpp"
 
 namespace state {
@@ -32,13 +33,6 @@ Extended read_extended(std::string_view table, const Row& row, int column) {
   auto extended = extended_from_json(row.text(column));
   if (!extended) damaged(table, row, "metadata");
   return *std::move(extended);
-}
-
-// NULL where there is nothing.
-std::optional<std::string> extended_text(Extended extended) {
-  std::erase_if(extended.fields, [](const auto& field) { return field.second.empty(); });
-  if (extended.empty()) return std::nullopt;
-  return extended_to_json(extended);
 }
 
 ipam::TimeMs read_update_time(std::string_view table, const Row& row, const Extended& extended) {
@@ -96,8 +90,10 @@ void put_network(Target& target, const ipam::Network& network) {
   std::optional<std::int64_t> threshold;
   if (extras.gateway) gateway = ipam::to_string(*extras.gateway);
   if (extras.threshold_percent > 0) threshold = extras.threshold_percent;
-  const std::optional<std::string> metadata = extended_text(
-      {extras.metadata, {{"comments", extras.comments}, {"pool", extras.is_pool ? "true" : ""}}});
+  ExtendedWriter extended;
+  extended.add("comments", extras.comments);
+  if (extras.is_pool) extended.add("pool", "true");
+  const std::optional<std::string> metadata = extended.json(extras.metadata);
   put_row(target, "networks", network.id.value(), ipam::to_string(network.prefix),
           network.description, to_json(network.tags), network.created_at, network.updated_at,
           network.revision.value(), std::int64_t{network.quarantine_seconds},
@@ -109,16 +105,15 @@ template <class Target>
 void put_allocation(Target& target, const ipam::Allocation& allocation) {
   const std::optional<std::string> end = end_text(allocation.first, allocation.last);
   std::optional<std::string_view> owner;
-  Extended extended;
+  ExtendedWriter extended;
   if (allocation.extras) {
     const ipam::AllocationExtras& extras = *allocation.extras;
     if (!extras.owner.empty()) owner = extras.owner;
-    extended.metadata = extras.metadata;
     for (const ipam::Attribute& one : ipam::attributes_after_owner)
-      extended.fields.emplace(one.name, extras.*one.member);
+      extended.add(one.name, extras.*one.member);
   }
-  extended.set_time("updated_at", allocation.updated_at);
-  const std::optional<std::string> metadata = extended_text(std::move(extended));
+  extended.add_time("updated_at", allocation.updated_at);
+  const std::optional<std::string> metadata = extended.json(ipam::metadata_of(allocation));
   put_row(target, "allocations", allocation.id.value(), allocation.network_id.value(),
           ipam::to_string(allocation.first), end, allocation.hostname,
           allocation.description, to_json(allocation.tags),
@@ -204,9 +199,9 @@ void put(sqlite::Statement& statement, const ipam::LastHeld& held) {
 
 void put(sqlite::Statement& statement, const ipam::Reservation& reservation) {
   const std::optional<std::string> end = end_text(reservation.first, reservation.last);
-  Extended extended{reservation.metadata, {}};
-  extended.set_time("updated_at", reservation.updated_at);
-  const std::optional<std::string> metadata = extended_text(std::move(extended));
+  ExtendedWriter extended;
+  extended.add_time("updated_at", reservation.updated_at);
+  const std::optional<std::string> metadata = extended.json(reservation.metadata);
   put_row(statement, "reservations", reservation.id.value(), reservation.network_id.value(),
           ipam::to_string(reservation.first), end, reservation.reason,
           to_json(reservation.tags), metadata, reservation.created_at,

@@ -84,7 +84,8 @@ std::string to_json(const std::vector<std::string>& tags) {
     if (out.size() > 1) out += ',';
     append_string(out, tag);
   }
-  return out + "]";
+  out += ']';
+  return out;
 }
 
 std::optional<std::vector<std::string>> tags_from_json(std::string_view text) {
@@ -106,7 +107,8 @@ std::string map_to_json(const std::map<std::string, std::string>& texts) {
     out += ':';
     append_string(out, value);
   }
-  return out + "}";
+  out += '}';
+  return out;
 }
 
 std::optional<std::map<std::string, std::string>> map_from_json(std::string_view text) {
@@ -115,19 +117,17 @@ std::optional<std::map<std::string, std::string>> map_from_json(std::string_view
   return texts;
 }
 
-void Extended::set_time(const std::string& name, std::int64_t time) {
-  if (time != 0) fields[name] = std::to_string(time);
-}
-
 std::optional<std::int64_t> Extended::time(const std::string& name) const {
   const auto found = fields.find(name);
   if (found == fields.end()) return 0;
   return base::parse_integer<std::int64_t>(found->second);
 }
 
-std::string extended_to_json(const Extended& value) {
-  const std::string metadata = map_to_json(value.metadata);
-  return value.fields.empty() ? metadata : "[" + metadata + "," + map_to_json(value.fields) + "]";
+std::optional<std::string> ExtendedWriter::json(
+    const std::map<std::string, std::string>& metadata) const {
+  if (!fields_.empty()) return "[" + map_to_json(metadata) + "," + map_to_json(fields_) + "]";
+  if (!metadata.empty()) return map_to_json(metadata);
+  return std::nullopt;
 }
 
 std::optional<Extended> extended_from_json(std::string_view text) {

@@ -23,12 +23,24 @@ struct Extended {
   std::map<std::string, std::string> metadata;
   std::map<std::string, std::string> fields;
 
-  bool empty() const { return metadata.empty() && fields.empty(); }
-  // A time is stored as its milliseconds, and 0 is left out. Reading an invalid one gives nullopt.
-  void set_time(const std::string& name, std::int64_t time);
+  // Returns 0 if the time is missing, and nullopt if it is invalid.
   std::optional<std::int64_t> time(const std::string& name) const;
 };
-std::string extended_to_json(const Extended& value);
+// Collects the fields of an Extended and writes its JSON. Empty strings and the time 0 are omitted.
+class ExtendedWriter {
+ public:
+  void add(std::string_view name, std::string_view text) {
+    if (!text.empty()) fields_.emplace(name, text);
+  }
+  void add_time(std::string_view name, std::int64_t time_ms) {
+    if (time_ms != 0) add(name, std::to_string(time_ms));
+  }
+  // Returns nullopt if there are neither fields nor metadata.
+  std::optional<std::string> json(const std::map<std::string, std::string>& metadata) const;
+
+ private:
+  std::map<std::string, std::string> fields_;
+};
 std::optional<Extended> extended_from_json(std::string_view text);
 
 }  // namespace state

@@ -38,3 +38,22 @@ TEST_CASE("a row writer notices that a row did not get its key") {
   writer.run(2);
   CHECK_THROWS_AS(writer.flush(), state::Damage);
 }
+
+TEST_CASE("the checksum of a row does not depend on where its buffer ends") {
+  for (std::size_t size = 0; size < 600; ++size) {
+    const std::string text(size, 'x');
+    state::RowChecksum checksum("table");
+    checksum.add(text);
+    checksum.add(std::int64_t{-2});
+    checksum.add(nullptr);
+    base::Bytes bytes;
+    base::ByteWriter expected(bytes);
+    expected.string("table");
+    expected.u8(2);
+    expected.string(text);
+    expected.u8(1);
+    expected.i64(-2);
+    expected.u8(4);
+    CHECK(checksum.value() == base::crc32c(bytes));
+  }
+}
