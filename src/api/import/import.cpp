@@ -81,14 +81,15 @@ std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Imported
   constexpr std::array<Problem, std::variant_size_v<transfer::Object::Plain>> conflicts = {
       vrf_exists, network_exists, address_in_use, reservation_overlaps, vlan_exists, label_exists};
   transfer::RepeatedRows rows(piece.on_conflict == ipam::OnConflict::fail);
-  for (const transfer::Row& row : reader.take_rows()) {
+  rows.reserve(reader.findings().row_count());
+  for (transfer::Row& row : reader.take_rows()) {
     if (row.netbox_id) {
       std::uint64_t& highest = piece.plan.highest_netbox_ids[row.object.index()];
       highest = std::max(highest, row.netbox_id->wanted());
     }
-    if (auto conflict = rows.add(row, reader.has_read_table(), reader.findings()))
+    if (auto conflict = rows.add(std::move(row), reader.has_read_table(), reader.findings()))
       piece.plan.refused.push_back(
-          refused_row(row, conflicts.at(row.object.index()), *std::move(conflict)));
+          refused_row(conflict->row, conflicts.at(conflict->row.object.index()), conflict->text));
   }
   return rows.take();
 }
@@ -96,7 +97,7 @@ std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Imported
 // Moves what the reader has found into the piece. Returns a response if the file has errors.
 std::optional<http::Response> take_file(transfer::Reader& reader, std::string_view body,
                                         ImportedFile& piece) {
-  std::vector<transfer::Row> rows = take_distinct_rows(reader, piece);
+  piece.plan.rows = take_distinct_rows(reader, piece);
   const transfer::Findings& findings = reader.findings();
   if (reader.format() != transfer::Format::automatic)
     piece.format = transfer::to_string(reader.format());
@@ -110,15 +111,15 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
                                              "row"});
     errors.front().text += "; curl -d @FILE removes the line breaks: use --data-binary @FILE";
   }
-  for (transfer::Row& row : rows) {
+  std::erase_if(piece.plan.rows, [&](const transfer::Row& row) {
     const std::vector<std::string> complaints = complaints_of(row.object);
-    if (complaints.empty())
-      piece.plan.rows.push_back(std::move(row));
-    else if (piece.on_conflict != ipam::OnConflict::fail)
+    if (complaints.empty()) return false;
+    if (piece.on_conflict != ipam::OnConflict::fail)
       piece.plan.refused.push_back(refused_row(row, Problem::invalid_argument, complaints.front()));
     else
       for (const std::string& text : complaints) errors.push_back({row.position, text, row.source});
-  }
+    return true;
+  });
   if (errors.empty()) {
     transfer::arrange(piece.plan.rows);
     return std::nullopt;

@@ -161,12 +161,12 @@ class Importer {
       transfer::set_revision(row.object, transfer::unknown_revision);
       if (auto* vlan = std::get_if<transfer::VlanRow>(&row.object)) vlan->is_implied = false;
       check_limits(row);
-      const auto conflict = repeated_.add(row, false, reader_.findings());
+      const auto conflict = repeated_.add(std::move(row), false, reader_.findings());
       if (conflict && on_conflict_ == "fail")
-        errors_.push_back({row.position, *conflict, row.source});
+        errors_.push_back({conflict->row.position, conflict->text, conflict->row.source});
       else if (conflict)
-        refused.push_back({{"position", row.position}, {"reason", "REPEATED_ROW"},
-                           {"detail", *conflict}, {"source", row.source}});
+        refused.push_back({{"position", conflict->row.position}, {"reason", "REPEATED_ROW"},
+                           {"detail", conflict->text}, {"source", conflict->row.source}});
     }
     return refused;
   }
@@ -194,11 +194,12 @@ class Importer {
 
   // Rows are compared with as many others as one request holds, which bounds the memory.
   CommandResult keep_rows() {
-    for (const transfer::Row& row : reader_.take_rows()) {
+    for (transfer::Row& row : reader_.take_rows()) {
       if (has_too_many_errors()) break;
       check_limits(row);
-      if (auto conflict = repeated_.add(row, reader_.has_read_table(), reader_.findings()))
-        errors_.push_back({row.position, *std::move(conflict), row.source});
+      auto conflict = repeated_.add(std::move(row), reader_.has_read_table(), reader_.findings());
+      if (conflict)
+        errors_.push_back({conflict->row.position, conflict->text, conflict->row.source});
       if (repeated_.count() > whole_rows_max || repeated_.text_bytes() > whole_bytes_max)
         if (auto spooled = spool_rows(repeated_.take_batch()); !spooled) return spooled;
     }

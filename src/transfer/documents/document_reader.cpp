@@ -175,13 +175,15 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
   for (const auto& member : *members)
     if (&member.value() != derived && (!member.value().is_null() || findings.clears_empty()))
       add_field(fields, std::string(member.key()), member.value());
-  std::vector<std::string> names;
-  names.reserve(fields.size());
-  for (const Field& field : fields) names.push_back(field.name);
-  std::vector<std::string> ours = fields_of(names);
+  if (!std::ranges::equal(fields, keys_, {}, &Field::name)) {
+    keys_.clear();
+    for (const Field& field : fields) keys_.push_back(field.name);
+    fields_of_keys_ = fields_of(keys_);
+  }
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    fields[i].label = std::move(names[i]);
-    fields[i].name = fields[i].label == "revision" ? "revision" : std::move(ours[i]);
+    fields[i].label = keys_[i];
+    if (keys_[i] != fields_of_keys_[i] && keys_[i] != "revision")
+      fields[i].name = fields_of_keys_[i];
   }
   if (is_exported_row(fields)) {
     mark_verbatim(fields);

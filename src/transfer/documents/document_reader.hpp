@@ -56,6 +56,8 @@ class JsonReader final : public FormatReader {
   bool is_closed_ = false;    // the array is
   std::uint64_t line_ = 1;    // where the object begins
   std::uint64_t object_ = 0;  // the last one in the array, from 1
+  // The keys of the previous row, which most rows repeat, and their fields_of().
+  std::vector<std::string> keys_, fields_of_keys_;
 };
 
 // Appends a list as one text (join_tags), an object (metadata) as one field a member.

@@ -32,14 +32,28 @@ void append_csv(std::string& out, std::string_view value) {
   out += '"';
 }
 
-std::string json_text(std::string_view text) {
-  return boost::json::serialize(boost::json::value(boost::json::string_view(text)));
+void append_json(std::string& out, std::string_view text) {
+  const auto needs_escape = [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; };
+  if (std::ranges::any_of(text, needs_escape)) {
+    out += boost::json::serialize(boost::json::value(boost::json::string_view(text)));
+    return;
+  }
+  out += '"';
+  out += text;
+  out += '"';
+}
+
+// Appends a member to the open JSON object at the end of `out`.
+void append_json_member(std::string& out, std::string_view name, std::string_view text) {
+  if (!out.ends_with('{')) out += ',';
+  append_json(out, name);
+  out += ':';
+  append_json(out, text);
 }
 
 std::string metadata_json(const ipam::Metadata& metadata) {
   std::string json = "{";
-  for (const auto& [key, value] : metadata)
-    json += fmt::format("{}{}:{}", json.size() > 1 ? "," : "", json_text(key), json_text(value));
+  for (const auto& [key, value] : metadata) append_json_member(json, key, value);
   return json + "}";
 }
 
@@ -168,7 +182,7 @@ void write_json_list(std::string& out, std::string_view name,
   out += fmt::format(",\"{}\":[", name);
   for (const std::string& value : values) {
     if (&value != &values.front()) out += ',';
-    out += json_text(value);
+    append_json(out, value);
   }
   out += ']';
 }
@@ -178,9 +192,7 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
   out += '{';
   const auto write_texts = [&](const auto& names) {
     for (const auto& [name, text] : names)
-      if (!(texts.*text).empty())
-        out += fmt::format("{}\"{}\":{}", out.ends_with('{') ? "" : ",", name,
-                           json_text(texts.*text));
+      if (!(texts.*text).empty()) append_json_member(out, name, texts.*text);
   };
   write_texts(columns);
   write_texts(later_columns);
@@ -201,7 +213,7 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
   // Without a revision, such a lease would look like an export of an earlier release.
   if (texts.revision.empty() && !texts.cidr.empty() && !texts.expires_at.empty())
     texts.revision = "none";
-  if (!texts.revision.empty()) out += ",\"revision\":" + json_text(texts.revision);
+  if (!texts.revision.empty()) append_json_member(out, "revision", texts.revision);
   out += "}\n";
 }
 

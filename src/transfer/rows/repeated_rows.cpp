@@ -224,15 +224,18 @@ struct RepeatedRows::KeyOf {
   }
 };
 
-std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
-                                             Findings& findings) {
+std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_table,
+                                                        Findings& findings) {
   const bool is_implied = is_implied_object(row.object);
-  const auto [entry, is_new] = first_rows_.try_emplace(
-      std::visit(KeyOf{row.object.index(), is_implied}, row.object), rows_.size());
+  // The hint saves the search if the file is sorted.
+  const auto entry = first_rows_.try_emplace(
+      first_rows_.end(), std::visit(KeyOf{row.object.index(), is_implied}, row.object),
+      rows_.size());
+  const bool is_new = entry->second == rows_.size();
   // Keep the first row for each object. Also keep every implied VLAN or label, which the file only
   // mentions, because the server resolves duplicates of those.
   if (is_new || (is_implied && is_catalog_row(row.object))) {
-    hold(row);
+    hold(std::move(row));
     return std::nullopt;
   }
   Row& first = rows_.at(entry->second);
@@ -255,13 +258,13 @@ std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
         std::holds_alternative<NetworkRow>(combined) ? ", or put them into separate VRFs" : "");
     // A conflict between implied objects is only a warning. An object is implied if the file only
     // mentions it, such as a network in a table's title.
-    if (refuses_conflicts_ && !is_implied) return text;
+    if (refuses_conflicts_ && !is_implied) return Conflict{std::move(row), std::move(text)};
     warn_at_row(row, std::move(text), findings);
-    hold(row);
+    hold(std::move(row));
     return std::nullopt;
   }
   if (!refuses_conflicts_ && row.object == first.object && !is_implied) {
-    hold(row);
+    hold(std::move(row));
     return std::nullopt;
   }
   if (is_shared)
@@ -288,24 +291,25 @@ std::optional<std::string> RepeatedRows::add(const Row& row, bool is_from_table,
   return std::nullopt;
 }
 
-void RepeatedRows::hold(const Row& row) {
+void RepeatedRows::hold(Row&& row) {
   const auto count_bytes = [this](const auto& object) {
     if constexpr (requires { object.comments; }) text_bytes_ += object.comments.size();
     if constexpr (requires { object.metadata; })
       for (const auto& [key, value] : object.metadata) text_bytes_ += key.size() + value.size();
   };
   std::visit(count_bytes, row.object);
-  rows_.push_back(row);
+  rows_.push_back(std::move(row));
 }
 
 std::vector<Row> RepeatedRows::take_batch() {
   std::vector<Row> rows = take();
+  rows_.reserve(rows.size());
   const auto is_shared = [](const Row& row) { return is_shared_address(row.object); };
   if (2 * std::ranges::count_if(rows, is_shared) > std::ssize(rows)) return rows;
   for (const Row& row : rows) {
     if (!is_shared(row)) continue;
     first_rows_.try_emplace(std::visit(KeyOf{row.object.index(), false}, row.object), rows_.size());
-    hold(row);
+    hold(Row(row));
   }
   std::erase_if(rows, is_shared);
   return rows;

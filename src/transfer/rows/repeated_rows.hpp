@@ -25,10 +25,14 @@ class RepeatedRows {
   // and counts them according to its conflict mode.
   explicit RepeatedRows(bool refuses_conflicts) : refuses_conflicts_(refuses_conflicts) {}
 
-  // Adds a row. If the row is refused, returns an error that names the earlier row. If
-  // `is_from_table` is true, different values of a column may be joined, because a table can repeat
-  // an object to list several values.
-  std::optional<std::string> add(const Row& row, bool is_from_table, Findings& findings);
+  struct Conflict {
+    Row row;
+    std::string text;  // The error message, which names the earlier row.
+  };
+  // Adds a row, or returns it if it is refused. If `is_from_table` is true, different values of a
+  // column may be joined, because a table can repeat an object to list several values.
+  std::optional<Conflict> add(Row&& row, bool is_from_table, Findings& findings);
+  void reserve(std::size_t count) { rows_.reserve(count); }
 
   std::size_t count() const { return rows_.size(); }
   // Returns the total size of the comments and the metadata in the stored rows.
@@ -45,7 +49,7 @@ class RepeatedRows {
   using Key = std::tuple<std::size_t, bool, std::string, ipam::Address, ipam::Address, std::size_t>;
   struct KeyOf;
 
-  void hold(const Row& row);
+  void hold(Row&& row);
 
   const bool refuses_conflicts_;
   std::vector<Row> rows_;

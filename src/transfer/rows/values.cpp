@@ -34,11 +34,14 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
+bool is_visible_ascii(std::string_view text) {
+  return std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
+}
+
 // Converts full-width letters and digits (U+FF01 to U+FF5E) to ASCII, and removes invisible
 // characters.
 std::string plain(std::string_view text) {
-  if (std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; }))
-    return std::string(text);
+  if (is_visible_ascii(text)) return std::string(text);
   const std::string visible = without_invisible(text);
   text = visible;
   std::string result;
@@ -174,6 +177,7 @@ std::string cleaned(std::string_view text) {
 }
 
 std::string word_of(std::string_view text) {
+  if (text.empty()) return {};
   std::string word = base::lower_case(plain(text));
   if (word.ends_with('.')) word.pop_back();
   return word;
@@ -188,6 +192,8 @@ bool says_nothing(std::string_view text) {
   // function runs for millions of rows.
   constexpr std::size_t longest_nothing = 16;
   if (text.size() > longest_nothing || text.empty()) return text.empty();
+  constexpr std::size_t longest_ascii_nothing = std::string_view("[n/a].").size();
+  if (text.size() > longest_ascii_nothing && is_visible_ascii(text)) return false;
   constexpr auto words = std::to_array<std::string_view>(
       {"", "-", "--", "–", "—", "n/a", "#n/a", "[n/a]", "[n/s]", "na", "none", "null", "nil", "/"});
   return std::find(words.begin(), words.end(), word_of(text)) != words.end();

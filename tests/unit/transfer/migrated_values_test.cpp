@@ -33,11 +33,11 @@ TEST_CASE("the rows of a shared address are combined across batches") {
                                       "10.0.0.1,VRRP,c,second,r2\n10.0.0.1,Loopback,d,,r3\n");
   Findings findings(1);
   RepeatedRows rows(true);
-  CHECK_FALSE(rows.add(file.rows.at(0), false, findings).has_value());
-  CHECK_FALSE(rows.add(file.rows.at(1), false, findings).has_value());
+  CHECK_FALSE(rows.add(Row(file.rows.at(0)), false, findings).has_value());
+  CHECK_FALSE(rows.add(Row(file.rows.at(1)), false, findings).has_value());
   CHECK(rows.take_batch().size() == 1);
-  CHECK_FALSE(rows.add(file.rows.at(2), false, findings).has_value());
-  CHECK(rows.add(file.rows.at(3), false, findings).has_value());
+  CHECK_FALSE(rows.add(Row(file.rows.at(2)), false, findings).has_value());
+  CHECK(rows.add(Row(file.rows.at(3)), false, findings).has_value());
   const std::vector<Row> rest = rows.take_batch();
   REQUIRE(rest.size() == 1);
   const auto& shared = std::get<AllocationRow>(rest[0].object);
@@ -45,4 +45,12 @@ TEST_CASE("the rows of a shared address are combined across batches") {
   CHECK(shared.description == "first, second");
   CHECK(shared.metadata ==
         ipam::Metadata{{"device", "r1, r2"}, {"other_hostname", "c"}, {"role", "VRRP"}});
+}
+
+TEST_CASE("JSON rows can have their keys in different orders") {
+  const Read file = read(Format::json, R"({"Subnet":"10.0.0.0/24","desc":"a"}
+                                          {"Subnet":"10.0.0.0/24","desc":"a"}
+                                          {"desc":"a","Subnet":"10.0.0.0/24"})");
+  REQUIRE(file.rows.size() == 3);
+  for (const Row& row : file.rows) CHECK(std::get<NetworkRow>(row.object).description == "a");
 }

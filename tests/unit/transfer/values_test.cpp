@@ -76,6 +76,8 @@ TEST_CASE("MAC addresses, host names and cells that say nothing") {
   CHECK_FALSE(read_hostname("Printer 2nd floor"));
   for (const std::string_view text : {"", "-", "N/A", "NA", "none", "–"}) CHECK(says_nothing(text));
   CHECK_FALSE(says_nothing("0"));
+  for (const std::string_view text : {"[N/A].", "   none   ", "ｎｏｎｅ"})
+    CHECK(says_nothing(text));
 }
 
 TEST_CASE("a name with marks or line ends is one for people") {
