@@ -151,11 +151,12 @@ void Report::add_ratio(const Rounds& a, const Rounds& b) {
   std::fflush(stdout);
 }
 
-void Report::add_round_ratios(const std::string& name, const Rounds& a, const Rounds& b) {
+void Report::add_round_ratios(const std::string& name, const std::vector<double>& a,
+                              const std::vector<double>& b) {
   std::vector<double> ratios;
   std::string each;
-  for (std::size_t i = 0; i < a.rates().size(); ++i) {
-    ratios.push_back(b.rates()[i] > 0 ? a.rates()[i] / b.rates()[i] : 0);
+  for (std::size_t i = 0; i < a.size(); ++i) {
+    ratios.push_back(b[i] > 0 ? a[i] / b[i] : 0);
     each += fmt::format(" {:.2f}", ratios.back());
   }
   fmt::print("{:<38} {:<6} {:>8.2f}x   rounds:{}\n", name, "ratio", spread_of(ratios).median, each);

@@ -29,6 +29,7 @@ class Rounds {
   Spread p50() const { return spread_of(p50_ms_); }
   Spread p99() const { return spread_of(p99_ms_); }
   const std::vector<double>& rates() const { return rates_; }
+  const std::vector<double>& p99_ms() const { return p99_ms_; }
   boost::json::object json(double parts) const;
   std::uint64_t failed() const { return failed_; }
   const std::string& first_failure() const { return first_failure_; }
@@ -63,9 +64,10 @@ class Report {
            double parts = 1);
   // How much more `a` is than `b`, by the medians.
   void add_ratio(const Rounds& a, const Rounds& b);
-  // Prints the ratio of the rates in each round, and the median of these ratios.
+  // Prints the ratio of the values in each round, and the median of these ratios.
   // REQUIRES: `a` and `b` have the same number of rounds.
-  void add_round_ratios(const std::string& name, const Rounds& a, const Rounds& b);
+  void add_round_ratios(const std::string& name, const std::vector<double>& a,
+                        const std::vector<double>& b);
   // One number, measured as often as there are values.
   void add(const std::string& work, const std::string& system, const std::string& unit,
            std::vector<double> values);

@@ -106,7 +106,7 @@ void report_writes(Report& report, std::size_t clients, const WriteRounds& round
   add("put of 100 bytes", "etcd", rounds.etcd);
   add("the same bytes", "bare", rounds.bare);
   const auto compare = [&](const char* name, const Rounds& ours, const Rounds& other) {
-    if (!other.rates().empty()) report.add_round_ratios(name, ours, other);
+    if (!other.rates().empty()) report.add_round_ratios(name, ours.rates(), other.rates());
   };
   compare("with keys / PostgreSQL", rounds.keyed, rounds.postgres);
   compare("with keys / baseline", rounds.keyed, rounds.baseline_keyed);
@@ -114,6 +114,12 @@ void report_writes(Report& report, std::size_t clients, const WriteRounds& round
   compare("with keys / etcd", rounds.keyed, rounds.etcd);
   compare("without keys / etcd", rounds.unkeyed, rounds.etcd);
   compare("with keys / bare server", rounds.keyed, rounds.bare);
+  const auto compare_p99 = [&](const char* name, const Rounds& other) {
+    if (!other.p99_ms().empty())
+      report.add_round_ratios(name, rounds.keyed.p99_ms(), other.p99_ms());
+  };
+  compare_p99("p99 with keys / PostgreSQL", rounds.postgres);
+  compare_p99("p99 with keys / baseline", rounds.baseline_keyed);
 }
 
 }  // namespace
