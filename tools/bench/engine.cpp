@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "base/random.hpp"
+#include "bench/hosts.hpp"
 #include "bench/measurements.hpp"
 #include "ipam/index/address_set.hpp"
 #include "ipam/state_machine.hpp"
@@ -31,7 +32,7 @@ struct Arguments {
   std::uint64_t probes;
 };
 
-constexpr std::uint64_t per_command = 1000;  // allocations that one scattered command makes
+constexpr std::uint64_t per_command = 1000;  // Counts are rounded down to whole transactions.
 constexpr std::array<std::uint64_t, 4> counts_in_a_row{1, 2, 4, 16};
 
 std::uint64_t heap_bytes() {
@@ -148,17 +149,9 @@ class Engine {
   }
 
   void fill() {
-    ipam::Allocate scattered;
-    scattered.network = ipam::NetworkId(1);
-    scattered.count = per_command;
-    scattered.hostname = "host-of-the-benchmark";
-    ipam::AllocateOptions options;
-    options.scattered = true;
-    scattered.options.set(options);
     while (active_.size() < arguments_.records) {
-      const ipam::Applied applied = apply(scattered);
-      for (const auto& made : std::get<std::vector<ipam::Allocation>>(applied.outcome))
-        active_.push_back(made.id);
+      const ipam::Applied applied = apply(allocate_command(numbered_host(active_.size())));
+      active_.push_back(std::get<ipam::Allocation>(applied.outcome).id);
     }
   }
 

@@ -52,11 +52,11 @@ Gap gap_of(Cluster& cluster, Workload& workload, const Strike& strike, milliseco
           result.longest_gap_at + result.longest_gap < options.duration};
 }
 
-void measure_gaps(const Settings& settings, Report& report, Cluster& cluster, Workload& workload,
+void measure_gaps(std::size_t tries, Report& report, Cluster& cluster, Workload& workload,
                   const std::string& work, const Strike& strike, milliseconds watched) {
   std::vector<double> gaps;
   std::size_t endless = 0;
-  for (std::size_t i = 0; i < settings.tries; ++i) {
+  for (std::size_t i = 0; i < tries; ++i) {
     const Gap gap = gap_of(cluster, workload, strike, watched);
     gaps.push_back(gap.ms);
     if (!gap.is_over) ++endless;
@@ -107,19 +107,21 @@ void measure_failover(const Settings& settings, Report& report) {
     Bed bed(settings);
     Allocate allocate(bed.network);
     IpamCluster& ipam = bed.ipam;
-    const auto measure = [&](const std::string& work, const Strike& strike) {
-      measure_gaps(settings, report, ipam, allocate, work, strike, watched_ipam);
+    const auto measure = [&](std::size_t tries, const std::string& work, const Strike& strike) {
+      measure_gaps(tries, report, ipam, allocate, work, strike, watched_ipam);
     };
-    measure("kill -9", by_signal(ipam, SIGKILL));
-    measure("SIGTERM", by_signal(ipam, SIGTERM));
+    measure(settings.tries, "kill -9", by_signal(ipam, SIGKILL));
+    // A transfer waits for no random election timeout, so it needs fewer samples.
+    const std::size_t transfers = (settings.tries + 2) / 3;
+    measure(transfers, "SIGTERM", by_signal(ipam, SIGTERM));
     HandOver hand_over(ipam);
-    measure("transfer-leader", hand_over.strike());
+    measure(transfers, "transfer-leader", hand_over.strike());
   }
   if (settings.etcd.empty()) return;
   const Folder folder(settings.parent);
   const auto etcd = start_etcd(settings.etcd, folder.path(), settings.nodes);
   EtcdPut put(retrying_clients);
-  measure_gaps(settings, report, *etcd, put, "kill -9", by_signal(*etcd, SIGKILL),
+  measure_gaps(settings.tries, report, *etcd, put, "kill -9", by_signal(*etcd, SIGKILL),
                watched_etcd);
 }
 

@@ -11,6 +11,7 @@
 #include "api/core/action.hpp"
 #include "api/core/steps/runner.hpp"
 #include "api/query/past_plan.hpp"
+#include "bench/hosts.hpp"
 #include "bench/measurements.hpp"
 #include "bench/report.hpp"
 
@@ -29,11 +30,16 @@ class FilterPlan {
     apply(ipam::CreateNetwork{.prefix = prefix, .description = {}, .tags = {}, .extras = extras});
   }
 
-  void allocate(std::uint64_t network, std::vector<std::string> tags, ipam::Metadata metadata) {
+  void add_host(std::uint64_t number, std::vector<std::string> tags) {
+    ipam::Allocate command = allocate_command(numbered_host(number));
+    command.tags = std::move(tags);
+    apply(std::move(command));
+  }
+
+  void allocate(std::uint64_t network, ipam::Metadata metadata) {
     ipam::Allocate command;
     command.network = ipam::NetworkId(network);
     command.hostname = "host-of-the-benchmark";
-    command.tags = std::move(tags);
     ipam::AllocateOptions options;
     options.metadata = std::move(metadata);
     command.options.set(std::move(options));
@@ -107,9 +113,9 @@ void measure_tag_memory(std::uint64_t records) {
     for (std::uint64_t i = 0; i < records; ++i) {
       std::vector<std::string> tags;
       if (kind != "no tag") tags = {fmt::format("tag-{:07}", kind == "a common tag" ? 0 : i)};
-      plan.allocate(1, std::move(tags), {});
+      plan.add_host(i, std::move(tags));
     }
-    fmt::print("  an allocation with {:16} {:5.0f} bytes of heap\n", kind,
+    fmt::print("  a host with {:16} {:5.0f} bytes of heap\n", kind,
                (heap() - before) / static_cast<double>(records));
   }
 }
@@ -128,7 +134,7 @@ void fill_filter_plan(FilterPlan& plan, std::uint64_t networks, std::uint64_t re
   for (std::uint64_t i = 0; i < records; ++i) {
     ipam::Metadata metadata;
     if (i % 10 == 0 || i + 1 == records) metadata["mac"] = fmt::format("{:012x}", i);
-    plan.allocate(1 + i * networks / records, {}, std::move(metadata));
+    plan.allocate(1 + i * networks / records, std::move(metadata));
   }
 }
 

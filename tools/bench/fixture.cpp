@@ -31,6 +31,12 @@ std::vector<std::string> joined(std::vector<std::string> a, const std::vector<st
   return a;
 }
 
+void fill_by(Workload& transactions, Bed& bed, std::uint64_t count) {
+  ASSERT(count % operations_per_transaction == 0);
+  run_number(count / operations_per_transaction, bed.ipam.port(bed.ipam.leader()), fill_clients,
+             transactions);
+}
+
 }  // namespace
 
 Bed::Bed(const Settings& settings, std::size_t nodes, const std::vector<std::string>& more_options)
@@ -79,10 +85,13 @@ LoadResult run_number(std::uint64_t count, std::uint16_t port, std::size_t clien
 }
 
 void fill(Bed& bed, std::uint64_t count) {
-  ASSERT(count % operations_per_transaction == 0);
   AllocateMany many(bed.network, operations_per_transaction);
-  run_number(count / operations_per_transaction, bed.ipam.port(bed.ipam.leader()), fill_clients,
-             many);
+  fill_by(many, bed, count);
+}
+
+void fill_with_hosts(Bed& bed, std::uint64_t count) {
+  AllocateHosts hosts(bed.network, operations_per_transaction, fill_clients);
+  fill_by(hosts, bed, count);
 }
 
 void finish_background_work(const Cluster& cluster) {

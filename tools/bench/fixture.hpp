@@ -39,6 +39,8 @@ LoadResult run_number(std::uint64_t count, std::uint16_t port, std::size_t clien
                       Workload& workload);
 // Allocations in transactions of 1,000, at the leader. REQUIRES: `count` is a multiple of it.
 void fill(Bed& bed, std::uint64_t count);
+// Works like fill(), but with the realistic hosts of hosts.hpp.
+void fill_with_hosts(Bed& bed, std::uint64_t count);
 // Waits for the background work of a round, which would slow down the round of the next system.
 void finish_background_work(const Cluster& cluster);
 std::string connections(std::size_t clients);  // "1 connection"

@@ -39,7 +39,7 @@ constexpr Measurement measurements[] = {
     {"import", "import of a million prefixes (--file)", bench::measure_import},
     {"catchup", "time for a follower to catch up on --entries, from the log and from a snapshot",
      bench::measure_catchup},
-    {"memory", "memory per allocation and startup time, with --records allocations",
+    {"memory", "memory per host and startup time, with --records realistic hosts",
      bench::measure_memory},
     {"snapshot", "time to send --records allocations to a new node", bench::measure_snapshot},
     {"growth", "latency with 10,000 to --records allocations, with 1 to --networks networks",
@@ -80,7 +80,8 @@ const cli::CommandSpec& spec() {
        {"seconds", 0, "S", "duration of each round (default 3)"},
        {"rate", 0, "N", "requests per second, sent in an open loop (default: closed loop)"},
        {"rounds", 0, "N", "rounds per measurement, alternating between systems (default 3)"},
-       {"tries", 0, "N", "number of failovers to measure (default 20)"},
+       {"tries", 0, "N", "number of kills in failover, which also makes a third as many "
+                         "leadership transfers of each kind (default 30)"},
        {"server-options", 0, "TEXT", "space-separated options for `ipam server`"},
        {"records", 0, "N", "number of allocations for engine, filters, memory, snapshot and "
                            "growth (default 10000000)"},

@@ -31,7 +31,7 @@ struct Settings {
   std::chrono::milliseconds duration{3000};  // of each round
   std::size_t rounds = 3;
   double rate = 0;  // requests a second of all clients together; 0: each sends when it is answered
-  std::size_t tries = 20;  // of fail-over
+  std::size_t tries = 30;  // `failover` kills the leader this many times.
   std::vector<std::string> server_options;  // for `ipam server`
   std::uint64_t records = 10'000'000;       // allocations at the most
   std::uint64_t networks = 1'000'000;       // at the most

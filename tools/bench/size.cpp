@@ -24,12 +24,12 @@ std::string make_prefixes(const std::string& file) {
   return file;
 }
 
-// A cluster that holds `records` allocations, and one of whose nodes is restarted in each round.
+// A cluster that holds `records` hosts, and one of whose nodes is restarted in each round.
 class FilledCluster {
  public:
   explicit FilledCluster(const Settings& settings)
       : bed_(settings), count_(static_cast<double>(settings.records)), empty_(largest_node()) {
-    fill(bed_, settings.records);
+    fill_with_hosts(bed_, settings.records);
     finish_background_work(bed_.ipam);
     live.push_back((largest_node() - empty_) / count_);
   }
@@ -91,7 +91,7 @@ void compare_seconds(Report& report, const std::vector<double>& ours,
 }  // namespace
 
 void measure_memory(const Settings& settings, Report& report) {
-  report.begin("memory", fmt::format("{} allocations, {} nodes: the largest node", settings.records,
+  report.begin("memory", fmt::format("{} hosts, {} nodes: the largest node", settings.records,
                                      settings.nodes));
   FilledCluster ours(settings);
   std::optional<FilledCluster> baseline;
@@ -103,7 +103,10 @@ void measure_memory(const Settings& settings, Report& report) {
   report.add("memory for each, as they came", "ipam", "bytes", ours.live);
   report.add("memory for each, after a restart", "ipam", "bytes", ours.restarted);
   report.add("from the start of the process to ready", "ipam", "s", ours.starts);
-  if (baseline) compare_seconds(report, ours.starts, baseline->starts);
+  if (!baseline) return;
+  compare_seconds(report, ours.starts, baseline->starts);
+  report.add("memory for each, as they came", "base", "bytes", baseline->live);
+  report.add("memory for each, after a restart", "base", "bytes", baseline->restarted);
 }
 
 void measure_import(const Settings& settings, Report& report) {

@@ -5,6 +5,8 @@
 
 #include <stdexcept>
 
+#include "bench/hosts.hpp"
+
 namespace bench {
 namespace {
 
@@ -37,6 +39,11 @@ std::uint32_t address_of(std::string_view body) {
   if (::inet_pton(AF_INET, text_of(body, "ip").c_str(), &address) != 1)
     throw std::runtime_error(fmt::format("the response has an invalid address: {}", body));
   return ntohl(address.s_addr);
+}
+
+std::string transaction_request(std::string_view operations) {
+  return request_bytes("POST", "/api/v1/transactions",
+                       fmt::format(R"({{"operations":[{}]}})", operations));
 }
 
 }  // namespace
@@ -103,8 +110,29 @@ AllocateMany::AllocateMany(const std::string& network_id, std::size_t count) {
     operations += fmt::format(
         R"({}{{"op":"allocation.create","network_id":"{}","hostname":"bench"}})",
         i == 0 ? "" : ",", network_id);
-  bytes_ = request_bytes("POST", "/api/v1/transactions",
-                         fmt::format(R"({{"operations":[{}]}})", operations));
+  bytes_ = transaction_request(operations);
+}
+
+AllocateHosts::AllocateHosts(std::string network_id, std::size_t count, std::size_t clients)
+    : network_id_(std::move(network_id)), count_(count), requests_(clients) {}
+
+std::string_view AllocateHosts::request(std::size_t client) {
+  std::string operations;
+  for (std::size_t i = 0; i < count_; ++i) {
+    const Host host = numbered_host(next_++);
+    operations += fmt::format(R"({}{{"op":"allocation.create","network_id":"{}","hostname":"{}",)"
+                              R"("mac":"{}","owner":"{}","description":"{}"}})",
+                              i == 0 ? "" : ",", network_id_, host.hostname, host.mac, host.owner,
+                              host.description);
+  }
+  requests_[client] = transaction_request(operations);
+  return requests_[client];
+}
+
+bool AllocateHosts::accept(std::size_t, const http::Response& response) {
+  if (response.status / 100 == 4 && response.status != 408 && response.status != 429)
+    throw std::runtime_error("the hosts were rejected: " + response.body);
+  return response.status / 100 == 2;
 }
 
 EtcdPut::EtcdPut(std::size_t clients) : requests_(clients) {}

@@ -82,6 +82,21 @@ class AllocateMany : public Workload {
   std::string bytes_;
 };
 
+// Transactions that each allocate addresses for the next `count` hosts of hosts.hpp.
+class AllocateHosts : public Workload {
+ public:
+  AllocateHosts(std::string network_id, std::size_t count, std::size_t clients);
+  std::string_view request(std::size_t client) override;
+  // Throws if the request is rejected as invalid, because no retry would succeed.
+  bool accept(std::size_t client, const http::Response& response) override;
+
+ private:
+  const std::string network_id_;
+  const std::size_t count_;
+  std::uint64_t next_ = 0;
+  std::vector<std::string> requests_;
+};
+
 // etcd's put of a value of 100 bytes under a key of its own for each client and number.
 class EtcdPut : public Workload {
  public:

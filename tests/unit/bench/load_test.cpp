@@ -158,6 +158,28 @@ TEST_CASE("every request gets a new idempotency key, also in another run") {
   CHECK(keys.size() == 2000);
 }
 
+TEST_CASE("every host has an owner and its own hostname, MAC address and description") {
+  AllocateHosts hosts("net-1", 500, 2);
+  const std::string_view pending = hosts.request(0);
+  std::string sent(hosts.request(1));
+  sent += pending;
+  const auto distinct = [&](const char* field) {
+    const std::string key = fmt::format(R"("{}":")", field);
+    std::set<std::string> values;
+    for (auto at = sent.find(key); at != std::string::npos; at = sent.find(key, at)) {
+      at += key.size();
+      values.insert(sent.substr(at, sent.find('"', at) - at));
+    }
+    return values.size();
+  };
+  for (const char* field : {"hostname", "mac", "description"}) CHECK(distinct(field) == 1000);
+  CHECK(distinct("owner") == 200);
+  CHECK(hosts.accept(0, answer(200, "")));
+  CHECK_FALSE(hosts.accept(0, answer(429, "")));
+  CHECK_FALSE(hosts.accept(0, answer(503, "")));
+  CHECK_THROWS(hosts.accept(0, answer(400, "")));
+}
+
 TEST_CASE("a pgbench log is counted from the end of the warm-up to the end of the round") {
   const auto read = [](const std::string& text, std::chrono::milliseconds duration) {
     std::istringstream log(text);
