@@ -201,7 +201,7 @@ void Database::read_meta() {
   if (audit_) audit_->read_meta(counters_);
   if (grants_) grants_->read_meta(counters_);
   if (format() >= format_with_clock) {
-    sqlite::Statement clock = connection_.prepare("SELECT * FROM clock_meta WHERE id=1");
+    sqlite::Statement clock = connection_.prepare("SELECT * FROM clock_meta");
     if (clock.step()) {
       check_row("clock_meta", clock, 2);
       counters_.set_back = clock.integer(1);

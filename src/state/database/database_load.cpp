@@ -19,6 +19,12 @@ namespace fs = std::filesystem;
 // What is read at the start goes to the other thread in pieces of so many.
 constexpr std::size_t rows_per_block = 256;
 
+// Selects the allocations that may be active. SQLite filters before any checksum is verified, so a
+// row is skipped only if two columns agree that it has ended. Verifying all ended rows was
+// rejected, because they are never deleted, and damaged history must not prevent a start.
+constexpr std::string_view unless_ended_sql =
+    "WHERE released_at IS NULL OR (status IS NOT 2 AND status IS NOT 3)";
+
 // The numbers of a table's rows, as they are read in their order. One from the counter on would be
 // handed out again; one that comes twice is of a damaged tree, in which the reader may go round for
 // ever.
@@ -56,10 +62,14 @@ void for_each_numbered(sqlite::Connection& connection, std::string_view table, s
 
 std::optional<ipam::AuditEntry> audit_entry_with_id(sqlite::Connection& connection,
                                                     std::uint64_t id) {
-  sqlite::Statement audit = connection.prepare(fmt::format("{} WHERE id=?", select_audit_sql));
+  // If the id is missing, the row before it is verified, because its id may be the damaged one.
+  sqlite::Statement audit =
+      connection.prepare(fmt::format("{} WHERE id<=? ORDER BY id DESC LIMIT 1", select_audit_sql));
   audit.start(id);
   if (!audit.step()) return std::nullopt;
-  return read_audit(audit);
+  ipam::AuditEntry entry = read_audit(audit);
+  if (entry.id.value() != id) return std::nullopt;
+  return entry;
 }
 
 }  // namespace
@@ -102,6 +112,7 @@ base::Result<Loaded, std::string> Database::load() {
     for_each_numbered(connection_, "reservations", counters_.next_reservation, [&](const Row& row) {
       machine.load_reservation(read_reservation(row));
     });
+    if (grants_) grants_->check_token_rows();
     for_each_numbered(connection_, "tokens", counters_.next_token, [&](const Row& row) {
       ipam::Token token = read_token(row);
       if (grants_) grants_->complete_token(token);
@@ -159,7 +170,7 @@ void Database::load_allocations(ipam::StateMachine& machine) {
   });
   RowBlock block;
   NumberCheck numbers("allocations", counters_.next_allocation);
-  connection_.scan("allocations", "WHERE status=1", [&](std::span<const Row::Value> row) {
+  connection_.scan("allocations", unless_ended_sql, [&](std::span<const Row::Value> row) {
     numbers.see(static_cast<std::uint64_t>(row.front().integer));
     block.add(row);
     if (block.size() == rows_per_block) worker.give(std::exchange(block, block.empty_like()));

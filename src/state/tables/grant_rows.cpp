@@ -73,10 +73,20 @@ void GrantRows::write_meta(const ipam::Counters& counters) {
 }
 
 void GrantRows::read_meta(ipam::Counters& counters) {
-  sqlite::Statement row = connection_.prepare("SELECT * FROM grant_meta WHERE id=1");
+  sqlite::Statement row = connection_.prepare("SELECT * FROM grant_meta");
   if (!row.step()) return;
   check_row("grant_meta", row, 2);
   counters.next_grant = next_grant_ = row.number(1);
+}
+
+void GrantRows::check_token_rows() {
+  const auto check_table = [this](std::string_view table) {
+    sqlite::Statement rows = connection_.prepare(fmt::format("SELECT * FROM {}", table));
+    while (rows.step()) check_row(table, rows, rows.columns() - 1);
+  };
+  check_table("token_groups");
+  check_table("token_owners");
+  if (creators_) check_table("token_creators");
 }
 
 void GrantRows::complete_token(ipam::Token& token) {

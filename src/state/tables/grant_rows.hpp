@@ -33,6 +33,9 @@ class GrantRows {
   // invalid.
   void read_meta(ipam::Counters& counters);
   void complete_token(ipam::Token& token);
+  // Throws Damage if any row that belongs to a token has a wrong checksum. complete_token() cannot
+  // find a row whose token id is damaged, so that token would lose its limits.
+  void check_token_rows();
 
  private:
   sqlite::Connection& connection_;

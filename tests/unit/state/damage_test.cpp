@@ -194,3 +194,30 @@ TEST_CASE("a row that is not what was written is refused") {
   sql(directory.path(), "UPDATE networks SET description='other'");
   check_refusal(directory.path(), "of table networks: its checksum is wrong", move_away);
 }
+
+TEST_CASE("a damaged column cannot hide a row from the start") {
+  TemporaryDirectory original;
+  fill(original.path());
+  const auto refused = [&](std::string_view table, const std::string& text) {
+    CAPTURE(text);
+    TemporaryDirectory directory;
+    copy_files(original.path(), directory.path());
+    sql(directory.path(), "PRAGMA ignore_check_constraints=ON; " + text);
+    check_refusal(directory.path(), fmt::format("of table {}: its checksum is wrong", table),
+                  move_away);
+  };
+  for (const char* change : {"status=0", "status=2", "status=3", "status='x'", "released_at=1",
+                             "status=4, released_at=1"})
+    refused("allocations", fmt::format("UPDATE allocations SET {} WHERE id=(SELECT min(id) FROM "
+                                       "allocations WHERE status=1)", change));
+  refused("allocations", "UPDATE allocations SET status=1");
+  refused("audit", "UPDATE audit SET id=0 WHERE id=1");
+  // No lookup by id finds these rows.
+  for (const auto& [table, values] : {std::pair{"token_groups", "'[]'"},
+                                      {"token_owners", "'', '', '', 0, 1"},
+                                      {"token_creators", "''"},
+                                      {"grant_meta", "7"},
+                                      {"clock_meta", "7"}})
+    refused(table, fmt::format("DELETE FROM {0}; INSERT INTO {0} VALUES(999, {1}, 0)", table,
+                               values));
+}
