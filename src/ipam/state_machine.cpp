@@ -245,6 +245,7 @@ void StateMachine::load_record(PlanObject object) {
 }
 
 void StateMachine::finish_loading() {
+  implementation_->plan.finish_loading();
   implementation_->provisional_records().renumber_provisional();
 }
 
@@ -263,7 +264,7 @@ void StateMachine::load_network(Network network) {
   implementation_->provisional_records().update();
 }
 
-void StateMachine::load_allocation(Allocation allocation) {
+void StateMachine::load_allocation(const Allocation& allocation) {
   AddressPlan& plan = implementation_->plan;
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("{}: {}", to_string(allocation.id), reason));
@@ -280,6 +281,7 @@ void StateMachine::load_allocation(Allocation allocation) {
   if (!is_range) refuse("its addresses are not a valid range of its network's address family");
   if (!plan.is_available(*state, allocation.first.value, allocation.last.value))
     refuse("its addresses are outside its network, or something else holds them");
+  if (plan.allocations().empty()) plan.begin_loading();
   plan.add_allocation(allocation);
   implementation_->provisional_records().update();
 }

@@ -190,7 +190,7 @@ class StateMachine {
   // Loads a record of any of the CatalogKinds, and throws like the others.
   void load_record(PlanObject object);
   void load_network(Network network);
-  void load_allocation(Allocation allocation);
+  void load_allocation(const Allocation& allocation);
   void load_reservation(Reservation reservation);  // after the networks; throws like them
   void load_quarantine(Quarantine quarantine);  // after the allocations; throws like them
   void load_last_held(LastHeld held);           // after the networks; throws like them
@@ -201,7 +201,8 @@ class StateMachine {
   void load_clock_offset(const ClockOffset& offset);
   // The keys follow the offsets, in revision order. The record's outcome can be left empty.
   void load_key(const KeyRecord& record, std::size_t outcome_bytes);
-  // Gives the names in data of earlier releases their ids (rules/catalog/implied_records.hpp).
+  // Must be called last. It completes the index of the allocations, and gives the names in data of
+  // earlier releases their ids (rules/catalog/implied_records.hpp).
   void finish_loading();
 
   // A digest of the whole state, equal on all nodes that have applied the same entries. O(n).

@@ -220,6 +220,9 @@ class AddressPlan {
   const OrderedNetworks& networks_in_order(Term term);
 
   const Catalog& catalog() const { return catalog_; }
+  // Between these calls, allocations may be added, but not searched, replaced or removed.
+  void begin_loading() { catalog_.begin_loading(); }
+  void finish_loading() { catalog_.finish_loading(); }
   // REQUIRES: the id is new, and no other record has its place, or its name or slug.
   template <CatalogRecord Record>
   void add_record(Record record) {

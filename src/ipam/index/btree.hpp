@@ -23,9 +23,7 @@ class BTree {
   BTree() = default;
   BTree(const BTree&) = delete;
   BTree& operator=(const BTree&) = delete;
-  ~BTree() {
-    if (root_ != nullptr) destroy(root_, height_);
-  }
+  ~BTree() { clear(); }
 
  private:
   struct Node {};
@@ -102,6 +100,12 @@ class BTree {
   bool insert(T item) {
     const Key key = KeyOf()(item);
     if (root_ == nullptr) root_ = first_ = last_ = new Leaf;
+    // Most items arrive in ascending order, and need no search.
+    if (size_ > 0 && last_->items.size() < fan_out && KeyOf()(last_->items.back()) < key) {
+      last_->items.push_back(item);
+      ++size_;
+      return true;
+    }
     const std::size_t size_before = size_;
     const Split split = insert(root_, height_, key, item);
     if (split.node == nullptr) return size_ > size_before;
@@ -138,6 +142,13 @@ class BTree {
     root_ = nullptr;
     height_ = 0;
     return true;
+  }
+
+  void clear() {
+    if (root_ != nullptr) destroy(root_, height_);
+    root_ = nullptr;
+    height_ = 0;
+    size_ = 0;
   }
 
   // Aborts where it is no tree of ascending keys whose leaves are linked in order, or where it is

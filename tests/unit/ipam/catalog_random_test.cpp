@@ -190,3 +190,25 @@ TEST_CASE("the term index agrees with a set") {
     REQUIRE(index.first(term) == (ids.empty() ? 0 : *ids.begin()));
   }
 }
+
+TEST_CASE("a batch gives the same term index as single additions") {
+  constexpr std::uint64_t names = 600;
+  base::Random random(8);
+  TermIndex single, batched;
+  batched.begin_batch();
+  for (int round = 0; round < 20'000; ++round) {
+    const Term term = Term::owner(std::to_string(random.below(names)));
+    const std::uint64_t id = 1 + random.below(200);
+    single.add(term, id);
+    if (random.chance(10)) batched.add(term, id);
+    else batched.add_to_batch(term, id);
+  }
+  batched.finish_batch();
+  for (std::uint64_t name = 0; name < names; ++name) {
+    const Term term = Term::owner(std::to_string(name));
+    while (const std::uint64_t id = single.first(term)) {
+      REQUIRE(batched.first(term) == id);
+      REQUIRE(batched.remove(term, id) == single.remove(term, id));
+    }
+  }
+}

@@ -96,10 +96,11 @@ StateMachine loaded_from(const Stored& stored, const Counters& counters, base::R
     for (auto& reservation : reservations) machine.load_reservation(std::move(reservation));
   };
   if (is_first) load_reservations();
-  for (auto& allocation : allocations) machine.load_allocation(std::move(allocation));
+  for (const auto& allocation : allocations) machine.load_allocation(allocation);
   if (!is_first) load_reservations();
   for (const auto& [key, quarantine] : stored.quarantines) machine.load_quarantine(quarantine);
   for (const auto& [key, held] : stored.last_held) machine.load_last_held(held);
+  machine.finish_loading();
   return machine;
 }
 

@@ -80,8 +80,11 @@ std::uint64_t Catalog::use_count(LabelKind kind, std::string_view name, std::uin
 template <class Object>
 void Catalog::update_terms(const Object& object, Update update) {
   const Table table = table_of(object);
-  const auto changes_use = [&](Term term) {
-    return (terms_.at(static_cast<std::size_t>(table)).*update)(term, object.id.value());
+  TermIndex& index = terms_.at(static_cast<std::size_t>(table));
+  const auto changes_use = [&](Term term) { return (index.*update)(term, object.id.value()); };
+  const auto update_or_batch = [&](Term term) {
+    if (index.has_batch() && update == &TermIndex::add) index.add_to_batch(term, object.id.value());
+    else changes_use(term);
   };
   const auto touch_label = [&](LabelKind kind, const std::string& name) {
     if (!name.empty() && uses_labels(table, kind)) touch(LabelName{kind, name});
@@ -92,12 +95,16 @@ void Catalog::update_terms(const Object& object, Update update) {
     if (key == vlan_key && value.starts_with('0'))
       if (const auto vid = parse_vid(value)) changes_use(Term::padded_vid(*vid));
     const auto term = Term::metadata(key, value);
-    if (!term || !changes_use(*term)) continue;
-    if (const auto kind = parse_label_kind(key)) touch_label(*kind, value);
+    if (!term) continue;
+    if (key == mac_key) {
+      update_or_batch(*term);
+    } else if (changes_use(*term)) {
+      if (const auto kind = parse_label_kind(key)) touch_label(*kind, value);
+    }
   }
   if (const std::string_view owner = owner_of(object); !owner.empty()) {
-    changes_use(Term::owner(owner));
-    for (const Term prefix : Term::owner_prefixes(owner)) changes_use(prefix);
+    update_or_batch(Term::owner(owner));
+    for (const Term prefix : Term::owner_prefixes(owner)) update_or_batch(prefix);
   }
   if constexpr (std::is_same_v<Object, Network>) {
     // Mark the network's VLAN as touched even if other networks use it too. In command version 3,
@@ -139,6 +146,14 @@ void Catalog::remove_terms(const Object& object) {
       if (--it->second == 0) metadata_keys_.erase(it);
     }
   }
+}
+
+void Catalog::begin_loading() {
+  terms_.at(static_cast<std::size_t>(Table::allocations)).begin_batch();
+}
+
+void Catalog::finish_loading() {
+  terms_.at(static_cast<std::size_t>(Table::allocations)).finish_batch();
 }
 
 void Catalog::add_in_vrf(Term term, const Network& network) {

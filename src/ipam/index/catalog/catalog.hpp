@@ -113,6 +113,11 @@ class Catalog {
     add_terms(after);
   }
 
+  // Between these calls, the owners and MAC addresses of new allocations go into a batch (see
+  // TermIndex). Labels are still indexed at once, because their first use can create a record.
+  void begin_loading();
+  void finish_loading();
+
   // These two functions add and remove a network under the per-VRF variant of a term
   // (Term::in_vrf()). That variant also changes when the network moves to another VRF.
   void add_in_vrf(Term term, const Network& network);

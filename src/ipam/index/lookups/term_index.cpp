@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
 
+#include "base/assert.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/model/history.hpp"
@@ -15,6 +17,12 @@ namespace {
 constexpr unsigned ids_per_block = 24;
 constexpr unsigned block_bits = 49;  // enough for ids up to 2^53
 constexpr unsigned term_hash_bits = 128 - block_bits - ids_per_block;
+
+// A batch is split into buckets, so that each is sorted within the processor's cache, and the tree
+// can reuse the memory of the buckets that are done.
+constexpr unsigned bucket_bits = 8;
+
+std::size_t bucket_of(U128 entry) { return static_cast<std::size_t>(entry >> (128 - bucket_bits)); }
 
 U128 posting_key(Term term, std::uint64_t id) {
   constexpr std::uint64_t block_max = (std::uint64_t{1} << block_bits) - 1;
@@ -44,8 +52,10 @@ Term::Term(Space space, std::string_view first, std::string_view second) {
 Term Term::tag(std::string_view name) { return {Space::tag, name, {}}; }
 
 std::optional<Term> Term::metadata(std::string_view key, std::string_view value) {
-  if (key == mac_key)
-    return Term(Space::metadata, key, parse_mac(value).value_or(std::string(value)));
+  if (key == mac_key) {
+    const std::optional<std::string> mac = parse_mac(value);
+    return Term(Space::metadata, key, mac ? *mac : value);
+  }
   if (key == site_key || key == tenant_key || key == role_key || key == vlan_key ||
       key == vlan_group_key)
     return Term(Space::metadata, key, value);
@@ -133,6 +143,7 @@ bool TermIndex::add(Term term, std::uint64_t id) {
 }
 
 bool TermIndex::remove(Term term, std::uint64_t id) {
+  ASSERT(!has_batch());
   const U128 key = posting_key(term, id);
   const U128 entry = entries_.find(key) & ~posting_bit(id);
   if (posting_bits(entry) != 0) {
@@ -141,6 +152,31 @@ bool TermIndex::remove(Term term, std::uint64_t id) {
   }
   entries_.erase(key);
   return first(term) == 0;
+}
+
+void TermIndex::begin_batch() { batch_.resize(std::size_t{1} << bucket_bits); }
+
+void TermIndex::add_to_batch(Term term, std::uint64_t id) {
+  const U128 entry = posting_key(term, id) << ids_per_block | posting_bit(id);
+  std::vector<U128>& bucket = batch_.at(bucket_of(entry));
+  if (!bucket.empty() && KeyOf()(bucket.back()) == KeyOf()(entry)) bucket.back() |= entry;
+  else bucket.push_back(entry);
+}
+
+void TermIndex::finish_batch() {
+  if (!has_batch()) return;
+  // The tree is rebuilt, because only insertions at its end fill the leaves.
+  for (const U128 entry : entries_) batch_[bucket_of(entry)].push_back(entry);
+  entries_.clear();
+  for (std::vector<U128>& bucket : std::exchange(batch_, {})) {
+    std::vector<U128> sorted = std::move(bucket);
+    std::sort(sorted.begin(), sorted.end());
+    for (auto it = sorted.begin(); it != sorted.end();) {
+      U128 entry = *it;
+      while (++it != sorted.end() && KeyOf()(*it) == KeyOf()(entry)) entry |= *it;
+      entries_.insert(entry);
+    }
+  }
 }
 
 std::uint64_t TermIndex::first(Term term) const {

@@ -83,6 +83,14 @@ class TermIndex {
   // Removes the term from the id. Returns true if no id has the term any more.
   bool remove(Term term, std::uint64_t id);
 
+  // A batch adds many terms in sorted order, which avoids the cache misses of add() and fills the
+  // tree's leaves. Its terms are not found before finish_batch(), and no term may be removed until
+  // then. Beginning a batch twice, or finishing none, has no effect.
+  void begin_batch();
+  bool has_batch() const { return !batch_.empty(); }
+  void add_to_batch(Term term, std::uint64_t id);
+  void finish_batch();
+
   // Returns the lowest id that has the term, or 0 if there is none.
   std::uint64_t first(Term term) const;
   // Returns the lowest id, starting at `from`, that has one of the terms, or number_max if there is
@@ -100,6 +108,7 @@ class TermIndex {
   };
 
   BTree<U128, KeyOf> entries_;
+  std::vector<std::vector<U128>> batch_;  // The highest bits of an entry select its bucket.
 };
 
 }  // namespace ipam
