@@ -155,6 +155,7 @@ TEST_CASE("a MAC address is read in its common notations") {
                            "001B0C0DEEFF", "001b0c-0deeff", "0:1b:c:d:ee:ff",
                            " 00 1b 0c 0d ee ff "})
     CHECK(parse_mac(text) == "00:1b:0c:0d:ee:ff");
-  for (const char* text : {"", "::", "00:1b:0c:0d:ee", "00:1b:0c:0d:ee:ff:00", "00:1b:0c:0d:ee:fg"})
+  for (const char* text : {"", "::", "00:1b:0c:0d:ee", "00:1b:0c:0d:ee:ff:00", "00:1b:0c:0d:ee:fg",
+                           "0:1b:c:d:e:fff", "0:1:b:c:d:e:f"})
     CHECK_FALSE(parse_mac(text));
 }

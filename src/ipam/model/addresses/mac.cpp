@@ -1,8 +1,5 @@
 #include "ipam/model/addresses/mac.hpp"
 
-#include <algorithm>
-#include <vector>
-
 #include "base/ascii.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 
@@ -10,30 +7,32 @@ namespace ipam {
 
 std::optional<std::string> parse_mac(std::string_view text) {
   constexpr std::size_t octets = 6;
-  std::vector<std::string> groups(1);
+  // The digits are read both as one number and as one octet for each group.
+  MacNumber of_digits = 0, of_groups = 0;
+  std::size_t digits = 0, groups = 0, group_size = 0;
+  bool has_long_group = false;
   for (const char letter : text) {
     const char c = base::lower_case(letter);
-    if ((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'))
-      groups.back() += c;
-    else if (c != ':' && c != '-' && c != '.' && c != ' ')
-      return std::nullopt;
-    else if (!groups.back().empty())
-      groups.emplace_back();
+    if (c == ':' || c == '-' || c == '.' || c == ' ') {
+      group_size = 0;
+      continue;
+    }
+    if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) return std::nullopt;
+    const auto digit = static_cast<MacNumber>(c <= '9' ? c - '0' : c - 'a' + 10);
+    of_digits = of_digits << 4 | digit;
+    ++digits;
+    if (++group_size == 1) {
+      of_groups = of_groups << 8 | digit;
+      ++groups;
+    } else if (group_size == 2) {
+      of_groups = (of_groups & ~MacNumber{0xff}) | (of_digits & 0xff);
+    } else {
+      has_long_group = true;
+    }
   }
-  if (groups.back().empty()) groups.pop_back();
-  const bool has_octets =
-      groups.size() == octets &&
-      std::ranges::all_of(groups, [](const std::string& group) { return group.size() <= 2; });
-  std::string digits;
-  for (const std::string& group : groups)
-    digits += has_octets && group.size() == 1 ? "0" + group : group;
-  if (digits.size() != 2 * octets) return std::nullopt;
-  std::string mac;
-  for (std::size_t i = 0; i < octets; ++i) {
-    if (i > 0) mac += ':';
-    mac.append(digits, 2 * i, 2);
-  }
-  return mac;
+  if (digits == 2 * octets) return mac_text(of_digits);
+  if (groups == octets && !has_long_group) return mac_text(of_groups);
+  return std::nullopt;
 }
 
 // The lowest bit of the first byte marks a multicast address.
@@ -61,10 +60,10 @@ MacNumber planned_mac_of(const Allocation& allocation) {
 
 std::string mac_text(MacNumber mac) {
   constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (int shift = 44; shift >= 0; shift -= 4) {
-    text += digits[(mac >> shift) & 15];
-    if (shift % 8 == 0 && shift > 0) text += ':';
+  std::string text = "00:00:00:00:00:00";
+  for (std::size_t at = 0; at < text.size(); at += 3, mac <<= 8) {
+    text[at] = digits[(mac >> 44) & 15];
+    text[at + 1] = digits[(mac >> 40) & 15];
   }
   return text;
 }
