@@ -45,10 +45,10 @@ base::Boxed<ipam::AllocationExtras> read_extras(const Row& row, Extended extende
   if (row.is_null(12) && row.is_null(13)) return {};
   ipam::AllocationExtras extras;
   if (!row.is_null(12)) extras.owner = row.text(12);
-  if (row.is_null(13)) return extras;
   extras.metadata = std::move(extended.metadata);
-  for (const ipam::Attribute& one : ipam::attributes_after_owner)
-    extras.*one.member = std::move(extended.fields[std::string(one.name)]);
+  for (auto& [name, value] : extended.fields)
+    for (const ipam::Attribute& one : ipam::attributes_after_owner)
+      if (name == one.name) (extras.*one.member).swap(value);
   return extras;
 }
 

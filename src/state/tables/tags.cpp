@@ -1,5 +1,7 @@
 #include "state/tables/tags.hpp"
 
+#include <algorithm>
+
 #include "base/text.hpp"
 
 namespace state {
@@ -51,16 +53,13 @@ bool take_escape(std::string_view& in, std::string& out) {
 
 bool take_string(std::string_view& in, std::string& out) {
   if (!take(in, '"')) return false;
-  while (!in.empty()) {
-    const char c = in.front();
-    in.remove_prefix(1);
-    if (c == '"') return true;
-    if (is_control(c)) return false;
-    if (c != '\\')
-      out += c;
-    else if (!take_escape(in, out))
-      return false;
-  }
+  do {
+    const auto is_special = [](char c) { return c == '"' || c == '\\' || is_control(c); };
+    const std::string_view plain(in.begin(), std::find_if(in.begin(), in.end(), is_special));
+    out += plain;
+    in.remove_prefix(plain.size());
+    if (take(in, '"')) return true;
+  } while (take(in, '\\') && take_escape(in, out));
   return false;
 }
 
