@@ -93,13 +93,14 @@ bool encode(const Message& message, base::Bytes& out) {
   ASSERT(message.from && message.to);
   if (!std::visit(WithinLimits(), message.body)) return false;
   const std::size_t before = out.size();
-  base::Encoder encoder(out, format_version);
+  base::Encoder encoder(format_version, std::move(out));
   encoder.u8(format_version);
   encoder.u8(static_cast<std::uint8_t>(1 + message.body.index()));
   encoder.u64(message.from.value());
   encoder.u64(message.to.value());
   put(encoder, message.term);
   put_alternative(encoder, message.body);
+  out = encoder.take();
   if (encoder.ok() && out.size() - before <= frame_bytes_max) return true;
   out.resize(before);
   return false;

@@ -2,15 +2,36 @@
 
 namespace base {
 
-void ByteWriter::varint(std::uint64_t v) {
+void ByteBuffer::flush(BytesView more) {
+  flushed_.append(inline_, std::exchange(used_, 0));
+  if (!more.empty()) flushed_.append(more);
+}
+
+BytesView ByteBuffer::view() {
+  if (flushed_.empty()) return {inline_, used_};
+  flush();
+  return flushed_;
+}
+
+Bytes ByteBuffer::take() {
+  flush();
+  return std::move(flushed_);
+}
+
+template <class Out>
+void BasicWriter<Out>::varint(std::uint64_t v) {
   for (; v >= 0x80; v >>= 7) u8(static_cast<std::uint8_t>(v | 0x80));
   u8(static_cast<std::uint8_t>(v));
 }
 
-void ByteWriter::string(BytesView v) {
+template <class Out>
+void BasicWriter<Out>::string(BytesView v) {
   varint(v.size());
   if (!v.empty()) raw(v);
 }
+
+template class BasicWriter<Bytes&>;
+template class BasicWriter<ByteBuffer>;
 
 bool ByteReader::boolean() {
   const std::uint8_t v = u8();
@@ -19,6 +40,7 @@ bool ByteReader::boolean() {
 }
 
 std::uint64_t ByteReader::varint() {
+  if (!in_.empty() && (in_.front() & 0x80) == 0) return u8();
   std::uint64_t v = 0;
   for (int shift = 0; shift < 64; shift += 7) {
     const std::uint8_t byte = u8();

@@ -1,5 +1,5 @@
 // Reading and writing of byte strings: little-endian fixed numbers, LEB128 varints and
-// length-prefixed strings. Every codec of the project stands on these two classes, so every length
+// length-prefixed strings. Every codec of the project stands on this header, so every length
 // that comes from outside is checked in one place.
 #pragma once
 
@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace base {
 
@@ -18,29 +19,69 @@ using SharedBytes = std::shared_ptr<const Bytes>;
 
 inline SharedBytes share(Bytes bytes) { return std::make_shared<const Bytes>(std::move(bytes)); }
 
-// Appends to a string that it does not own.
-class ByteWriter {
+// Collects bytes in an inline array, and moves them to a string only when the array is full. Most
+// records fit, so they need no memory allocation and no call into std::string for each field.
+class ByteBuffer {
  public:
-  explicit ByteWriter(Bytes& out) : out_(out) {}
+  static constexpr std::size_t inline_bytes = 256;
 
+  explicit ByteBuffer(Bytes&& start) : flushed_(std::move(start)) {}
+
+  void push_back(char byte) {
+    if (used_ == inline_bytes) flush();
+    inline_[used_++] = byte;
+  }
+  void append(BytesView bytes) {
+    if (bytes.size() > inline_bytes - used_) return flush(bytes);
+    used_ += bytes.copy(inline_ + used_, bytes.size());
+  }
+
+  // Returns all bytes so far. The view is valid until the buffer changes.
+  BytesView view();
+  // Returns all bytes. The buffer must not be used afterwards.
+  Bytes take();
+
+ private:
+  void flush(BytesView more = {});
+
+  Bytes flushed_;
+  std::size_t used_ = 0;
+  char inline_[inline_bytes];
+};
+
+// `Out` is Bytes& for ByteWriter, and ByteBuffer for Encoder (codec.hpp).
+template <class Out>
+class BasicWriter {
+ public:
   void u8(std::uint8_t v) { out_.push_back(static_cast<char>(v)); }
-  void u16(std::uint16_t v) { fixed(v, 2); }
-  void u32(std::uint32_t v) { fixed(v, 4); }
-  void u64(std::uint64_t v) { fixed(v, 8); }
-  void i64(std::int64_t v) { fixed(static_cast<std::uint64_t>(v), 8); }
+  void u16(std::uint16_t v) { fixed<2>(v); }
+  void u32(std::uint32_t v) { fixed<4>(v); }
+  void u64(std::uint64_t v) { fixed<8>(v); }
+  void i64(std::int64_t v) { u64(static_cast<std::uint64_t>(v)); }
   void boolean(bool v) { u8(v ? 1 : 0); }
   void varint(std::uint64_t v);
   // Length as a varint, then the bytes.
   void string(BytesView v);
   void raw(BytesView v) { out_.append(v); }
 
+ protected:
+  explicit BasicWriter(std::in_place_t, auto&& out) : out_(std::forward<decltype(out)>(out)) {}
+
+  Out out_;
+
  private:
-  void fixed(std::uint64_t v, std::size_t bytes) {
-    char little[8];
+  template <std::size_t bytes>
+  void fixed(std::uint64_t v) {
+    char little[bytes];
     for (std::size_t i = 0; i < bytes; ++i) little[i] = static_cast<char>(v >> (8 * i));
-    out_.append(little, bytes);
+    raw({little, bytes});
   }
-  Bytes& out_;
+};
+
+// Appends to a string that it does not own.
+class ByteWriter : public BasicWriter<Bytes&> {
+ public:
+  explicit ByteWriter(Bytes& out) : BasicWriter(std::in_place, out) {}
 };
 
 // Reads from bytes that it does not own. After the first read beyond the end or of an impossible

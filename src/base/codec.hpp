@@ -33,11 +33,16 @@ namespace base {
 
 inline constexpr unsigned version_newest = std::numeric_limits<unsigned>::max();
 
-class Encoder : public ByteWriter {
+class Encoder : public BasicWriter<ByteBuffer> {
  public:
   // `version` is the format version to write. The default version includes all fields.
-  explicit Encoder(Bytes& out, unsigned version = version_newest)
-      : ByteWriter(out), version_(version) {}
+  // The output begins with `start`.
+  explicit Encoder(unsigned version = version_newest, Bytes start = {})
+      : BasicWriter(std::in_place, std::move(start)), version_(version) {}
+
+  // These return the output, as ByteBuffer describes.
+  BytesView view() { return out_.view(); }
+  Bytes take() { return out_.take(); }
 
   unsigned version() const { return version_; }
   // Returns false if a value could not be encoded completely. This happens if the value exceeds a
@@ -144,7 +149,9 @@ inline void get(Decoder& in, Flags<bool>& field) {
 // ---- strings, containers and optional values ----
 
 inline void put(Encoder& out, const std::string& text) { out.string(text); }
-inline void get(Decoder& in, std::string& text) { text = in.string(); }
+inline void get(Decoder& in, std::string& text) {
+  if (const BytesView read = in.string(); !read.empty() || !text.empty()) text = read;
+}
 
 inline void put(Encoder& out, const SharedBytes& bytes) { out.string(*bytes); }
 inline void get(Decoder& in, SharedBytes& bytes) { bytes = share(Bytes(in.string())); }
@@ -167,6 +174,7 @@ void put(Encoder& out, const std::vector<T>& values) {
 template <class T>
 void get(Decoder& in, std::vector<T>& values) {
   const std::size_t count = in.count(1);
+  if (count == 0) return;
   // Limit the reserved memory to about the size of the remaining input, because the count is
   // untrusted.
   values.reserve(std::min(count, in.remaining() / sizeof(T) + 1));

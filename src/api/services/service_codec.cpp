@@ -60,13 +60,12 @@ bool is_within_limits(const Service& service) {
 }
 
 base::Bytes encode_services(const ServiceBatch& batch) {
-  base::Bytes bytes;
-  base::Encoder out(bytes, service_format_version);
+  base::Encoder out(service_format_version);
   out.u8(service_format_version);
   base::put(out, batch);
-  out.u32(base::crc32c(bytes));
+  out.u32(base::crc32c(out.view()));
   ASSERT(out.ok());
-  return bytes;
+  return out.take();
 }
 
 std::optional<ServiceBatch> decode_services(base::BytesView bytes) {

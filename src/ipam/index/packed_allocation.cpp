@@ -98,8 +98,7 @@ AllocationTable::~AllocationTable() {
 PackedAllocation AllocationTable::make(const Allocation& allocation) {
   ASSERT(allocation.status == AllocationStatus::allocated && !allocation.released_at);
   using Packed = PackedAllocation;
-  rest_.clear();
-  base::Encoder rest(rest_);
+  base::Encoder rest;
   rest.string(allocation.hostname);
   rest.varint(static_cast<std::uint64_t>(allocation.allocated_at));
   rest.varint(allocation.revision.value());
@@ -125,17 +124,16 @@ PackedAllocation AllocationTable::make(const Allocation& allocation) {
     rest.varint(static_cast<std::uint64_t>(allocation.updated_at));
   }
   if (allocation.last != allocation.first) flags |= Packed::is_block;
-  head_.clear();
-  base::ByteWriter head(head_);
-  head.u8(flags);
-  write_address_value(head, allocation.first);
-  if (flags & Packed::is_block) write_address_value(head, allocation.last);
-  head.varint(allocation.id.value());
-  head.varint(allocation.network_id.value());
-  head.varint(rest_.size());
-  auto* const bytes = new char[head_.size() + rest_.size()];
-  std::memcpy(bytes, head_.data(), head_.size());
-  std::memcpy(bytes + head_.size(), rest_.data(), rest_.size());
+  base::Encoder whole;
+  whole.u8(flags);
+  write_address_value(whole, allocation.first);
+  if (flags & Packed::is_block) write_address_value(whole, allocation.last);
+  whole.varint(allocation.id.value());
+  whole.varint(allocation.network_id.value());
+  whole.string(rest.view());
+  const base::BytesView packed = whole.view();
+  auto* const bytes = new char[packed.size()];
+  packed.copy(bytes, packed.size());
   return PackedAllocation(bytes);
 }
 

@@ -96,7 +96,6 @@ class AllocationTable {
 
  private:
   ById by_id_;
-  std::string head_, rest_;  // of the one that is being packed
 };
 
 }  // namespace ipam

@@ -5,11 +5,7 @@
 namespace ipam {
 
 base::Sha256 chain_hash(const AuditEntry& entry) {
-  base::Bytes bytes;
-  constexpr std::size_t rest_bytes = 80;  // what is not text
-  bytes.reserve(rest_bytes + entry.action.size() + entry.resource.size() + entry.details.size() +
-                entry.user.size() + entry.message.size());
-  base::Encoder writer(bytes);
+  base::Encoder writer;
   put(writer, entry.previous_hash);
   writer.u64(entry.id.value());
   writer.i64(entry.timestamp);
@@ -19,7 +15,7 @@ base::Sha256 chain_hash(const AuditEntry& entry) {
   writer.string(entry.details);
   writer.string(entry.user);
   if (!entry.message.empty()) writer.string(entry.message);
-  return base::sha256(bytes);
+  return base::sha256(writer.view());
 }
 
 }  // namespace ipam

@@ -8,7 +8,7 @@
 namespace ipam {
 
 // Of an address whose family is known: u32 for IPv4, low u64 and high u64 for IPv6.
-inline void write_address_value(base::ByteWriter& writer, const Address& address) {
+inline void write_address_value(base::Encoder& writer, const Address& address) {
   if (address.family == Family::ipv4) {
     writer.u32(static_cast<std::uint32_t>(address.value));
   } else {

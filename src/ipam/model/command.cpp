@@ -232,10 +232,7 @@ const CommandTraits& traits_of(const CommandBody& body) { return traits_in(body)
 
 std::optional<base::Bytes> encode(const Command& command, CommandVersion version,
                                   const std::optional<BootGuard>& boot_guard) {
-  constexpr std::size_t bytes_mostly = 128;  // at most, of those that come in numbers
-  base::Bytes bytes;
-  bytes.reserve(bytes_mostly);
-  base::Encoder out(bytes, version);
+  base::Encoder out(version);
   out.u8(version);
   put_header(out, kind_of(command.body), command);
   put_alternative(out, command.body);
@@ -244,7 +241,7 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
     put(out, *guard);
   }
   if (!out.ok() || !is_known_in(version, command.body)) return std::nullopt;
-  return bytes;
+  return out.take();
 }
 
 std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVersion latest) {

@@ -162,13 +162,10 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
 base::Bytes encode_outcome(const Outcome& outcome) {
   for (std::uint8_t version = 1;; ++version) {
     ASSERT(version < has_version);
-    constexpr std::size_t usual_bytes_max = 95;
-    base::Bytes bytes;
-    bytes.reserve(usual_bytes_max);
-    base::Encoder out(bytes, version);
+    base::Encoder out(version);
     if (version > 1) out.u8(has_version | version);
     std::visit(Writer{out}, outcome);
-    if (out.ok()) return bytes;
+    if (out.ok()) return out.take();
   }
 }
 

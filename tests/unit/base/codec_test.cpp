@@ -48,11 +48,10 @@ struct Everything {
 
 template <class T>
 Bytes encoded(const T& value, unsigned version, bool is_whole = true) {
-  Bytes bytes;
-  base::Encoder out(bytes, version);
+  base::Encoder out(version);
   put(out, value);
   CHECK(out.ok() == is_whole);
-  return bytes;
+  return out.take();
 }
 
 template <class T>
@@ -120,4 +119,25 @@ TEST_CASE("one of several is known by its place") {
   CHECK(std::get<std::string>(reference) == "h");
   get_alternative(in, 2, reference);
   CHECK_FALSE(in.ok());
+}
+
+TEST_CASE("an encoder keeps the order of bytes when its inline buffer fills up") {
+  for (const char* const start : {"", "start"}) {
+    for (std::size_t size = 0; size <= 2 * base::ByteBuffer::inline_bytes; ++size) {
+      const auto write_sample = [size](auto& out) {
+        out.string(Bytes(size, 'x'));
+        out.varint(UINT64_MAX);
+        out.u64(0x0102030405060708);
+      };
+      Bytes expected = start;
+      base::ByteWriter writer(expected);
+      base::Encoder encoder(1, start);
+      write_sample(writer);
+      write_sample(encoder);
+      CHECK(Bytes(encoder.view()) == expected);
+      write_sample(writer);
+      write_sample(encoder);
+      CHECK(encoder.take() == expected);
+    }
+  }
 }

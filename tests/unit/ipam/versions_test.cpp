@@ -56,13 +56,12 @@ TEST_CASE("a tagged header is rejected if the encoder could not have written it"
 
 TEST_CASE("only a tagged header has room for more than 63 kinds") {
   Command command;
-  base::Bytes bytes;
-  base::Encoder tagged(bytes, 5);
+  base::Encoder tagged(5);
   put_header(tagged, 300, command);
-  base::Decoder in(bytes, 5);
+  base::Decoder in(tagged.view(), 5);
   CHECK(get_header(in, command) == 300);
   CHECK(in.at_end());
-  base::Encoder positional(bytes, 4);
+  base::Encoder positional(4);
   put_header(positional, 64, command);
   CHECK_FALSE(positional.ok());
 }

@@ -23,14 +23,14 @@ base::BytesView bytes_of_label(const char* block) {
 
 const char* pack_label(Label label) {
   if (label.slug == label.name) label.slug.clear();
-  base::Bytes bytes;
-  base::Encoder out(bytes, label_encoding_without_times);
+  base::Encoder out(label_encoding_without_times);
   const TimeMs created_at = std::exchange(label.created_at, 0);
   const TimeMs updated_at = std::exchange(label.updated_at, 0);
   put(out, label);
   ASSERT(out.ok());
   out.varint(static_cast<std::uint64_t>(created_at));
   out.varint(static_cast<std::uint64_t>(updated_at));
+  const base::BytesView bytes = out.view();
   ASSERT(bytes.size() <= std::numeric_limits<LabelBlockSize>::max());
   const auto size = static_cast<LabelBlockSize>(bytes.size());
   char* const block = new char[sizeof size + size];
