@@ -3,48 +3,26 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-
-#include <new>
+#include <openssl/sha.h>
 
 #include "base/assert.hpp"
 
 namespace base {
-namespace {
 
-// Looking the algorithm up, and making a context for it, take longer than hashing what is short.
-class Hasher {
- public:
-  Hasher() : algorithm_(EVP_MD_fetch(nullptr, "SHA256", nullptr)), context_(EVP_MD_CTX_new()) {
-    ASSERT_MSG(algorithm_ != nullptr, "OpenSSL has no SHA-256");
-    if (context_ == nullptr) throw std::bad_alloc();
-  }
-  ~Hasher() {
-    EVP_MD_CTX_free(context_);
-    EVP_MD_free(algorithm_);
-  }
-  Hasher(const Hasher&) = delete;
-  Hasher& operator=(const Hasher&) = delete;
-
-  Sha256 hash(BytesView bytes) {
-    Sha256 out;
-    const bool done = EVP_DigestInit_ex2(context_, algorithm_, nullptr) == 1 &&
-                      EVP_DigestUpdate(context_, bytes.data(), bytes.size()) == 1 &&
-                      EVP_DigestFinal_ex(context_, out.data(), nullptr) == 1;
-    ASSERT_MSG(done, "OpenSSL cannot hash");
-    return out;
-  }
-
- private:
-  EVP_MD* const algorithm_;
-  EVP_MD_CTX* const context_;
-};
-
-}  // namespace
-
+// OpenSSL 3 deprecates these functions in favor of EVP, which runs the same code but allocates,
+// wipes and frees a context for each hash. Every write hashes one or two short strings.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 Sha256 sha256(BytesView bytes) {
-  thread_local Hasher hasher;
-  return hasher.hash(bytes);
+  Sha256 out;
+  SHA256_CTX context;
+  const bool is_done = SHA256_Init(&context) == 1 &&
+                       SHA256_Update(&context, bytes.data(), bytes.size()) == 1 &&
+                       SHA256_Final(out.data(), &context) == 1;
+  ASSERT_MSG(is_done, "OpenSSL cannot hash");
+  return out;
 }
+#pragma GCC diagnostic pop
 
 Sha256 hmac_sha256(BytesView key, BytesView bytes) {
   Sha256 out;
