@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <type_traits>
+#include <utility>
 #include <variant>
 
 namespace base {
@@ -29,16 +30,17 @@ class LargeVariant<std::variant<Types...>> : public std::variant<Types...> {
   LargeVariant(const Type& value) : LargeVariant(Type(value)) {}
   template <OneOf<Types...> Type>
   LargeVariant(Type&& value) : LargeVariant(&value, index_of<Type>()) {}
+  // Constructs the alternative without a move. The calling source compiles this, so use it only
+  // where speed matters.
+  template <OneOf<Types...> Type, class... Arguments>
+  explicit LargeVariant(std::in_place_type_t<Type> type, Arguments&&... arguments)
+      : Plain(type, std::forward<Arguments>(arguments)...) {}
 
   LargeVariant(const LargeVariant& other);
   LargeVariant(LargeVariant&& other) noexcept;
   LargeVariant& operator=(const LargeVariant& other);
   LargeVariant& operator=(LargeVariant&& other) noexcept;
   ~LargeVariant();
-
- private:
-  // Moves from `value`, which points to the alternative with this index.
-  explicit LargeVariant(void* value, std::size_t index);
 
   template <class Type>
   static consteval std::size_t index_of() {
@@ -47,6 +49,10 @@ class LargeVariant<std::variant<Types...>> : public std::variant<Types...> {
     while (!matches[index]) ++index;
     return index;
   }
+
+ private:
+  // Moves from `value`, which points to the alternative with this index.
+  explicit LargeVariant(void* value, std::size_t index);
 };
 
 // Not all alternatives can be compared, so this needs an explicit instantiation of its own.

@@ -31,7 +31,7 @@ StateMachine& StateMachine::operator=(StateMachine&&) noexcept = default;
 void Decision::audit(std::string action, std::string resource, std::string details) {
   if (TRIAL_DECISION(version)) details += " (as of version 2)";
   AuditEntry& entry =
-      std::get<AuditAppended>(changes.emplace_back(AuditAppended())).entry;
+      std::get<AuditAppended>(changes.emplace_back(std::in_place_type<AuditAppended>)).entry;
   entry.id = AuditId(counters.next_audit++);
   entry.timestamp = counters.now;
   entry.action = std::move(action);

@@ -133,7 +133,7 @@ void KeyIndex::store(KeyRecord record, TimeMs now, std::size_t keys_max,
   }
   record.deadline = now + retention_ms(record.retention_seconds) - offset_of(record.revision);
   load(record, outcome_bytes);
-  changes.emplace_back(KeyStored{std::move(record)});
+  changes.emplace_back(std::in_place_type<KeyStored>, std::move(record));
 }
 
 void KeyIndex::shift(TimeMs by, Revision after, std::vector<Change>& changes) {

@@ -24,8 +24,8 @@ constexpr std::uint8_t extras_before_prefix = 1;
 // 1 + the index in CommandBody, for which values are never used again.
 std::uint64_t kind_of(const CommandBody& body) { return 1 + body.index(); }
 template <class Body>
-bool is_kind_of(std::uint64_t kind) {
-  return kind == kind_of(Body());
+constexpr std::uint64_t kind_of() {
+  return 1 + CommandBody::index_of<Body>();
 }
 
 constexpr CommandVersion version_with_more_roles = 4;
@@ -35,7 +35,7 @@ bool is_known_in(unsigned version, const CommandBody& body) {
   if (const auto* token = std::get_if<CreateToken>(&body); token && token->role > Role::admin)
     return version >= version_with_more_roles;
   // The kinds before CreateVlan are encoded in every version if all their fields are empty.
-  return version >= traits_of(body).since || kind_of(body) < kind_of(CreateVlan());
+  return version >= traits_of(body).since || kind_of(body) < kind_of<CreateVlan>();
 }
 
 bool is_known_in(unsigned version, const Reference& reference) {
@@ -196,7 +196,7 @@ void put(base::Encoder& out, const Operation& operation) {
 void get(base::Decoder& in, Operation& operation) {
   const std::uint64_t kind = in.varint();
   // Before it is read: transactions in transactions would nest as deep as the bytes go.
-  if (is_kind_of<Transaction>(kind) || is_kind_of<Import>(kind)) return in.fail();
+  if (kind == kind_of<Transaction>() || kind == kind_of<Import>()) return in.fail();
   get_alternative(in, kind - std::size_t{1}, operation.body);
   if (!traits_of(operation.body).in_transaction || !is_known_in(in.version(), operation.body))
     in.fail();
@@ -244,19 +244,24 @@ std::optional<base::Bytes> encode(const Command& command, CommandVersion version
   return out.take();
 }
 
-std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVersion latest) {
-  if (bytes.empty()) return std::nullopt;
-  const auto version = static_cast<CommandVersion>(bytes.front());
-  if (version < command_version_first || version > latest) return std::nullopt;
+static bool decode_into(VersionedCommand& decoded, base::BytesView bytes, CommandVersion latest) {
+  if (bytes.empty()) return false;
+  auto& [command, version] = decoded;
+  version = static_cast<CommandVersion>(bytes.front());
+  if (version < command_version_first || version > latest) return false;
   base::Decoder in(bytes.substr(1), version);
-  Command command;
   const std::uint64_t kind = get_header(in, command);
   get_alternative(in, kind - 1, command.body);
   if (rules_of(version).has_boot_guards && in.ok() && !in.at_end())
     get(in, command.boot_guard.emplace());
-  if (!in.at_end()) return std::nullopt;
-  if (!is_known_in(version, command.body)) return std::nullopt;
-  return VersionedCommand{std::move(command), version};
+  return in.at_end() && is_known_in(version, command.body);
+}
+
+// With a single return statement, the command is decoded in the caller's memory and never moved.
+std::optional<VersionedCommand> decode_command(base::BytesView bytes, CommandVersion latest) {
+  std::optional<VersionedCommand> decoded(std::in_place);
+  if (!decode_into(*decoded, bytes, latest)) decoded.reset();
+  return decoded;
 }
 
 bool operator==(const Transaction& a, const Transaction& b) {

@@ -120,7 +120,7 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
   if (const auto found = take_addresses(decision, state, allocation, claim))
     return std::visit(Refusal{decision, state, allocation.first, count}, *found);
   ++decision.counters.next_allocation;
-  decision.changes.push_back(AllocationPut{allocation});
+  decision.changes.emplace_back(std::in_place_type<AllocationPut>, allocation);
   decision.audit("ip_allocated", to_string(allocation.id),
                  sentence("Allocated", allocation, state.network));
   decision.note_threshold(state, was_reached);

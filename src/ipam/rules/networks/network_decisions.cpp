@@ -111,7 +111,7 @@ const Network& Decision::create(Network network) {
   network.updated_at = counters.now;
   network.revision = revision;
   const Network& added = plan.add_network(std::move(network));
-  changes.push_back(NetworkPut{added});
+  changes.emplace_back(std::in_place_type<NetworkPut>, added);
   note_place(*this, added);
   audit("network_created", to_string(added.id),
         "Created network " + to_string(added.prefix) + in_vrf(plan.vrf(added.vrf)->vrf));
