@@ -31,24 +31,21 @@ class PrefixTree {
   T* find(const Prefix& prefix) const;  // nullptr: not there
   // The most specific prefix that contains the address. nullptr: none.
   T* longest_match(const Address& address) const {
-    return deepest(address.family, align(address), bits_of(address.family));
+    return deepest(address, bits_of(address.family));
   }
   // The most specific prefix that strictly contains this one, which need not be in the tree.
   T* parent_of(const Prefix& prefix) const {
-    if (prefix.length == 0) return nullptr;
-    return deepest(prefix.base.family, align(prefix.base), prefix.length - 1);
+    return prefix.length == 0 ? nullptr : deepest(prefix.base, prefix.length - 1);
   }
   // All prefixes that contain this one, itself included; the widest first.
   template <class Visit>
   void for_each_containing(const Prefix& prefix, Visit&& visit) const {
     const U128 key = align(prefix.base);
-    for (Index index = roots_[root_of(prefix.base.family)]; index != none;) {
-      const Node& node = nodes_[index];
-      if (node.length > prefix.length || common_length(node.key, key) < node.length) return;
-      if (node.value != nullptr) visit(*node.value);
-      if (node.length == prefix.length) return;
-      index = node.children[bit(key, node.length)];
-    }
+    descend(prefix, [&](const Node& node) {
+      if (node.value != nullptr && node.length <= prefix.length &&
+          common_length(node.key, key) >= node.length)
+        visit(*node.value);
+    });
   }
   // The prefixes strictly within `prefix` that lie in no other such one; ascending by address.
   // `visit(T&)` must not change the tree.
@@ -130,7 +127,8 @@ class PrefixTree {
     return address.value << (128 - bits_of(address.family));
   }
   static std::size_t bit(U128 key, int position) {
-    return static_cast<std::size_t>(key >> (127 - position) & 1);
+    const auto half = static_cast<std::uint64_t>(position < 64 ? key >> 64 : key);
+    return half << (position & 63) >> 63;
   }
   static int common_length(U128 a, U128 b) {
     const U128 difference = a ^ b;
@@ -195,30 +193,42 @@ class PrefixTree {
     return sums_[index] = sums;
   }
 
-  T* deepest(Family family, U128 key, int length_max) const {
-    T* found = nullptr;
-    for (Index index = roots_[root_of(family)]; index != none;) {
+  // Follows the bits of the prefix down to its length, and returns the last node that it visited.
+  // It does not compare the bits that a compressed path skips, so the caller must check the key of
+  // any node that it uses.
+  template <class Visit>
+  Index descend(const Prefix& prefix, Visit visit) const {
+    const U128 key = align(prefix.base);
+    Index last = none;
+    for (Index index = roots_[root_of(prefix.base.family)]; index != none;) {
+      last = index;
       const Node& node = nodes_[index];
-      if (node.length > length_max || common_length(node.key, key) < node.length) break;
-      if (node.value != nullptr) found = node.value;
-      if (node.length == length_max) break;
+      visit(node);
+      if (node.length >= prefix.length) break;
       index = node.children[bit(key, node.length)];
     }
+    return last;
+  }
+  Index descend(const Prefix& prefix) const {
+    return descend(prefix, [](const Node&) {});
+  }
+
+  T* deepest(const Address& address, int length_max) const {
+    T* found = nullptr;
+    for_each_containing({address, length_max}, [&found](T& value) { found = &value; });
     return found;
+  }
+
+  // The number of leading bits that the node and the prefix share.
+  int shared_length(Index index, const Prefix& prefix) const {
+    const Node& node = nodes_[index];
+    return std::min({common_length(node.key, align(prefix.base)), node.length, prefix.length});
   }
 
   // The root of the subtree that holds everything within `prefix`.
   Index top_within(const Prefix& prefix) const {
-    const U128 key = align(prefix.base);
-    Index index = roots_[root_of(prefix.base.family)];
-    while (index != none) {
-      const Node& node = nodes_[index];
-      const int common = common_length(node.key, key);
-      if (node.length >= prefix.length) return common >= prefix.length ? index : none;
-      if (common < node.length) return none;
-      index = node.children[bit(key, node.length)];
-    }
-    return none;
+    const Index index = descend(prefix);
+    return index != none && shared_length(index, prefix) == prefix.length ? index : none;
   }
 
   template <class Visit>
@@ -290,40 +300,40 @@ bool PrefixTree<T>::insert(const Prefix& prefix, T* value) {
   ASSERT(value != nullptr && is_valid(prefix));
   const U128 key = align(prefix.base);
   const int length = prefix.length;
+  const Index nearest = descend(prefix);
+  const int common = nearest == none ? 0 : shared_length(nearest, prefix);
+  if (nearest != none && common == length && nodes_[nearest].length == length) {
+    if (nodes_[nearest].value != nullptr) return false;
+    nodes_[nearest].value = value;
+    ++size_;
+    add_to_counts(prefix, 1);
+    return true;
+  }
   Slot slot{none, root_of(prefix.base.family)};
-  while (true) {
-    const Index index = at(slot);
-    if (index == none) break;
-    const Node& node = nodes_[index];
-    const int common = std::min({common_length(node.key, key), node.length, length});
-    if (common == node.length && common == length) {
-      if (node.value != nullptr) return false;
-      nodes_[index].value = value;
-      ++size_;
-      add_to_counts(prefix, 1);
-      return true;
-    }
-    if (common < node.length) break;
-    slot = {index, bit(key, node.length)};
+  Index below = at(slot);
+  while (below != none && nodes_[below].length <= common) {
+    Node& above = nodes_[below];
+    ++above.count;
+    above.has_sums = false;
+    slot = {below, bit(key, above.length)};
+    below = above.children[slot.side];
   }
   // The new node takes the slot; what was there goes below it, or beside it below a new fork.
-  const Index below = at(slot);
   const Index added = make_node(key, length, value);
+  nodes_[added].count = 1;
   ++size_;
   Index top = added;
   if (below != none) {
     const U128 below_key = nodes_[below].key;
-    const int common = std::min(common_length(below_key, key), length);
     if (common < length) {
       const U128 fork_mask = common == 0 ? 0 : ~U128{0} << (128 - common);
       top = make_node(key & fork_mask, common, nullptr);
       nodes_[top].children[bit(key, common)] = added;
     }
     nodes_[top].children[bit(below_key, common)] = below;
-    nodes_[top].count = nodes_[below].count;
+    nodes_[top].count = nodes_[below].count + 1;
   }
   at(slot) = top;
-  add_to_counts(prefix, 1);
   return true;
 }
 
