@@ -26,7 +26,7 @@ std::uint64_t hash_of(std::string_view hostname) {
 
 }  // namespace
 
-NetworkState::NetworkState(Network n)
+NetworkState::NetworkState(Network&& n)
     : network(std::move(n)),
       usable(usable_range(network.prefix, network.is_pool())),
       free(usable.first.value, usable.last.value) {}

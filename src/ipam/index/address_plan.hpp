@@ -39,7 +39,7 @@ namespace ipam {
 using HostnameIndex = std::set<std::pair<std::uint64_t, AllocationId>>;
 
 struct NetworkState {
-  explicit NetworkState(Network n);
+  explicit NetworkState(Network&& n);
 
   Network network;
   UsableRange usable;

@@ -57,9 +57,11 @@ std::optional<U128> fit_in_run(const FreeRun& run, const Fit& wanted, bool lowes
 
 }  // namespace
 
-AddressSet::AddressSet(U128 first, U128 last) : nodes_(1), first_(first), last_(last) {
+AddressSet::AddressSet(U128 first, U128 last) : first_(first), last_(last) {
   ASSERT(first <= last);
   ASSERT(first > 0 || last < ~U128{0});
+  nodes_.reserve(2);
+  nodes_.emplace_back();  // This is the node `none`.
   root_ = make_node(first, last);
   free_count_ = last - first + 1;
 }

@@ -84,7 +84,7 @@ struct Decision {
   // As a command of its own would: also told and audited.
   void delete_reservation(ReservationId id);
   // Adds the network under a new id, as of now, and tells. REQUIRES: as AddressPlan::add_network.
-  const Network& create(Network network);
+  const Network& create(Network&& network);
   // Deletes it, and tells. REQUIRES: as AddressPlan::remove_network.
   void remove(const Network& network);
 
@@ -209,7 +209,8 @@ std::string in_vrf(const Vrf& vrf);  // " in VRF blue"; nothing for the default 
 Error network_exists(const Network& existing);
 Error not_longer(const Prefix& whole);  // of a prefix_length that no block of it has
 // Why a network cannot have this prefix for what its parent has of it; nullopt: it can.
-std::optional<Error> check_parent(Decision& decision, VrfId vrf, const Prefix& prefix);
+std::optional<Error> check_parent(Decision& decision, const NetworkState* parent,
+                                  const Prefix& prefix);
 // Of what the network holds in the prefix, the lowest thing; nullopt: nothing.
 std::optional<Error> check_empty(const AddressPlan& plan, const NetworkState& network,
                                  const Prefix& prefix);

@@ -250,7 +250,7 @@ bool Undoing::make_room_for(const Network& network) {
   failure_ = count_moves_of(decision_, *parent, network.prefix);
   if (failure_) return false;
   displaced_.push_back({network.vrf, parent->usable, false,
-                        take_from_parent(decision_, network.vrf, network.prefix)});
+                        take_from_parent(decision_, parent, network.prefix)});
   return true;
 }
 

@@ -111,7 +111,7 @@ void take_out(AddressPlan& plan, const NetworkState& state, Holdings& holdings) 
   }
 }
 
-void put_in(Decision& decision, Holdings holdings, const Home& home) {
+void put_in(Decision& decision, Holdings&& holdings, const Home& home) {
   for (Allocation& allocation : holdings.allocations)
     put_allocation(decision, std::move(allocation), home);
   for (Quarantine& quarantine : holdings.quarantines)
@@ -121,9 +121,8 @@ void put_in(Decision& decision, Holdings holdings, const Home& home) {
     put_reservation(decision, std::move(reservation), home);
 }
 
-Holdings take_from_parent(Decision& decision, VrfId vrf, const Prefix& prefix) {
+Holdings take_from_parent(Decision& decision, const NetworkState* parent, const Prefix& prefix) {
   Holdings holdings;
-  const NetworkState* const parent = decision.plan.parent_of(vrf, prefix);
   if (parent == nullptr) return holdings;
   const bool was_reached = parent->is_threshold_reached();
   holdings.quarantine_seconds = parent->network.quarantine_seconds;
@@ -162,7 +161,7 @@ void warn_of_shorter_period(Decision& decision, const AddressRange& range,
       to_string(to.prefix)));
 }
 
-std::uint64_t take_in(Decision& decision, Holdings holdings, const Network& network) {
+std::uint64_t take_in(Decision& decision, Holdings&& holdings, const Network& network) {
   const std::uint64_t count = holdings.allocations.size();
   const NetworkId from = count > 0 ? holdings.allocations.front().network_id : NetworkId();
   put_in(decision, std::move(holdings), [&](const Address&) { return &network; });

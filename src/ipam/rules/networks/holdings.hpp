@@ -30,9 +30,9 @@ const Reservation* any_reservation(const NetworkState& state);
 void take_out(AddressPlan& plan, const NetworkState& state, Holdings& holdings);
 // Removes and returns the parent network's contents that lie inside `prefix`, the prefix of a new
 // subnet. The parent keeps its LastHeld records, because those owners will keep allocating from the
-// parent.
+// parent. `parent` is nullptr for a top-level network.
 // REQUIRES: check_cut() returns no error.
-Holdings take_from_parent(Decision& decision, VrfId vrf, const Prefix& prefix);
+Holdings take_from_parent(Decision& decision, const NetworkState* parent, const Prefix& prefix);
 
 // Returns the quarantine period that `to` needs before it receives the holdings, so that no host or
 // DHCP pool gets a shorter one. A period that the request states stays, with a warning.
@@ -46,10 +46,10 @@ void warn_of_shorter_period(Decision& decision, const AddressRange& range,
 using Home = std::function<const Network*(const Address&)>;
 // Puts each of the holdings into the network that `home` returns for it.
 // REQUIRES: each destination network has room for what it receives.
-void put_in(Decision& decision, Holdings holdings, const Home& home);
+void put_in(Decision& decision, Holdings&& holdings, const Home& home);
 // Moves all holdings into one network, which must have room for them, and reports the changes.
 // Returns the number of allocations that moved.
-std::uint64_t take_in(Decision& decision, Holdings holdings, const Network& network);
+std::uint64_t take_in(Decision& decision, Holdings&& holdings, const Network& network);
 
 // Adds the network's contents and `made` new networks to the command's count of moved records.
 // Returns an error if the total exceeds moves_max.

@@ -29,6 +29,19 @@ Network network_of(const CreateNetwork& command, VrfId vrf) {
   return network;
 }
 
+// Returns a string such as "Created network 10.0.0.0/24 in VRF blue".
+std::string network_sentence(std::string_view verb, const AddressPlan& plan,
+                             const Network& network) {
+  constexpr std::size_t usual_bytes_max = 47;
+  std::string text;
+  text.reserve(usual_bytes_max);
+  text += verb;
+  text += " network ";
+  append(text, network.prefix);
+  if (network.vrf != vrf_default) text += in_vrf(plan.vrf(network.vrf)->vrf);
+  return text;
+}
+
 // Why it cannot be the network's gateway.
 std::optional<Error> check_gateway(const Prefix& prefix, const std::optional<Address>& gateway) {
   if (!gateway || (gateway->family == prefix.base.family && prefix.contains(*gateway)))
@@ -97,15 +110,15 @@ std::optional<Error> check_empty(const AddressPlan& plan, const NetworkState& pa
   return in_reservation(*reserved, fmt::format("{} would cover it", to_string(prefix)));
 }
 
-std::optional<Error> check_parent(Decision& decision, VrfId vrf, const Prefix& prefix) {
-  const NetworkState* const parent = decision.plan.parent_of(vrf, prefix);
+std::optional<Error> check_parent(Decision& decision, const NetworkState* parent,
+                                  const Prefix& prefix) {
   if (parent == nullptr) return std::nullopt;
   if (!decision.rules.networks_take_over_hosts) return check_empty(decision.plan, *parent, prefix);
   if (auto error = check_cut(*parent, prefix)) return error;
   return count_moves_of(decision, *parent, prefix);
 }
 
-const Network& Decision::create(Network network) {
+const Network& Decision::create(Network&& network) {
   network.id = NetworkId(counters.next_network++);
   network.created_at = counters.now;
   network.updated_at = counters.now;
@@ -113,15 +126,13 @@ const Network& Decision::create(Network network) {
   const Network& added = plan.add_network(std::move(network));
   changes.emplace_back(std::in_place_type<NetworkPut>, added);
   note_place(*this, added);
-  audit("network_created", to_string(added.id),
-        "Created network " + to_string(added.prefix) + in_vrf(plan.vrf(added.vrf)->vrf));
+  audit("network_created", to_string(added.id), network_sentence("Created", plan, added));
   return added;
 }
 
 void Decision::remove(const Network& network) {
   const NetworkId id = network.id;
-  std::string details = "Deleted network " + to_string(network.prefix) +
-                        in_vrf(plan.vrf(network.vrf)->vrf);
+  std::string details = network_sentence("Deleted", plan, network);
   changes.push_back(NetworkDeleted{id, network.vrf});
   note_place(*this, network);
   plan.remove_network(id);
@@ -272,13 +283,15 @@ Outcome Decision::decide(const CreateNetwork& command) {
       return *std::move(error);
     network.extras.set(std::move(extras));
   }
-  if (auto error = check_parent(*this, vrf->vrf.id, prefix)) return *std::move(error);
-  Holdings holdings = take_from_parent(*this, vrf->vrf.id, prefix);
+  const NetworkState* const parent = plan.parent_of(vrf->vrf.id, prefix);
+  if (auto error = check_parent(*this, parent, prefix)) return *std::move(error);
+  Holdings holdings = take_from_parent(*this, parent, prefix);
   network.quarantine_seconds =
       quarantine_period_for(*this, holdings, network, command.quarantine_seconds > 0);
   const Network& added = create(std::move(network));
   const std::uint64_t moved = take_in(*this, std::move(holdings), added);
   note_threshold(*plan.network(added.id), false);
+  if (is_importing) return std::monostate();  // An import only counts the rows that succeed.
   return NetworkView{added, plan.context(added), moved};
 }
 
@@ -348,7 +361,8 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   Holdings holdings;
   if (is_resized) {
     if (network.prefix.contains(before))
-      holdings = take_from_parent(*this, network.vrf, network.prefix);
+      holdings =
+          take_from_parent(*this, plan.parent_of(network.vrf, network.prefix), network.prefix);
     network.quarantine_seconds =
         quarantine_period_for(*this, holdings, network, command.quarantine_seconds.has_value());
     plan.resize_network(command.id, network.prefix);

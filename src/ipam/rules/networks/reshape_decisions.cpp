@@ -247,7 +247,7 @@ std::optional<Error> check_resize(Decision& decision, const NetworkState& state,
                  fmt::format("{} would lie in the child {}", to_string(prefix),
                              name_of(then->network))};
   if (grows) {
-    if (auto error = check_parent(decision, network.vrf, prefix)) return error;
+    if (auto error = check_parent(decision, parent, prefix)) return error;
     const std::size_t more = parent == nullptr ? 0 : reservations_in(*parent, prefix);
     if (auto error = check_reservations_fit(state, more)) return error;
   }
