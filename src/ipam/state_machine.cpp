@@ -61,13 +61,16 @@ Outcome Decision::decide(const RecordRefusal& command) {
 namespace {
 
 // What lies outside the token's VRFs must not show by its precondition.
+std::optional<Error> check_if_match(Decision& decision, const Command& command) {
+  if (!command.precondition) return std::nullopt;
+  if (auto error = decision.check_access(command.body)) return error;
+  return check_precondition(decision.plan, command.body, *command.precondition);
+}
+
 Outcome decided(Decision& decision, const Command& command) {
-  if (command.precondition) {
-    auto error = decision.check_access(command.body);
-    if (!error) error = check_precondition(decision.plan, command.body, *command.precondition);
-    if (error) return *std::move(error);
-  }
-  Outcome outcome = decision.decide_any(command.body);
+  const auto mismatch = check_if_match(decision, command);
+  Outcome outcome = mismatch ? Outcome(*mismatch) : decision.decide_any(command.body);
+  if (mismatch) return outcome;
   if (std::holds_alternative<Error>(outcome))
     decision.notes = {};
   else
@@ -105,12 +108,16 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   implementation_->plan.set_time(counters.now);
   const AddressPlan& plan = implementation_->plan;
   auto beyond_limits = check_limits(command, version);
-  if (beyond_limits && !rules_of(version).keys_are_checked_before_limits)
-    return {std::move(*beyond_limits), {}};
+  auto refusal = beyond_limits && !rules_of(version).keys_are_checked_before_limits
+                     ? beyond_limits
+                     : check_token(plan, command, counters.now);
+  Applied applied;  // Every path returns this object, so it is never moved.
+  if (refusal) {
+    applied.outcome = *std::move(refusal);
+    return applied;
+  }
   const ExpiryClock clock{counters.now, command.boot_guard};
-  if (auto error = check_token(plan, command, counters.now)) return {std::move(*error), {}};
   const CommandAccess access(plan, command);
-  Applied applied;
   KeyStore& keys = implementation_->keys;
   std::optional<CommandKey> key;
   if (!command.idempotency.key.empty())

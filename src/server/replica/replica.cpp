@@ -171,7 +171,7 @@ bool Replica::is_only_member() const {
 
 bool Replica::is_behind() const { return store_->queued_changes() > queued_changes_max; }
 
-void Replica::complete(const raft::ProposalId& id, WriteResult result) {
+void Replica::complete(const raft::ProposalId& id, WriteResult&& result) {
   if (id.origin != origin_) return;
   if (auto waiting = writes_.extract(id.sequence)) waiting.mapped()(std::move(result));
 }

@@ -69,7 +69,7 @@ class Replica : public raft::Host {
   // Must be called once before anything else: the node needs its host, and the host its node.
   void attach(raft::Proposer& node);
 
-  using Written = base::UniqueFunction<void(WriteResult)>;
+  using Written = base::UniqueFunction<void(WriteResult&&)>;
   void write(const ipam::Command& command, Written done);
   // What the command would give as the next entry, on what is applied here; nothing is changed.
   ipam::Outcome preview(ipam::Command command, std::vector<std::string>& warnings) {
@@ -182,7 +182,7 @@ class Replica : public raft::Host {
   bool follows_own_clock() const;
   std::optional<ipam::BootGuard> boot_guard() const;
   void find_client_record(std::uint64_t before);
-  void complete(const raft::ProposalId& id, WriteResult result);
+  void complete(const raft::ProposalId& id, WriteResult&& result);
   void complete_retry(const raft::ProposalId& id, Decided decided);
   void warn_of_evictions();
   void set_problem(std::string& problem, std::string text);
