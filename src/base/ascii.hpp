@@ -19,8 +19,9 @@ inline std::string lower_case(std::string_view text) {
 }
 
 inline bool equal_ignoring_case(std::string_view a, std::string_view b) {
+  if (a.size() != b.size()) return false;
   if (a == b) return true;  // This is the usual case for HTTP headers, and it is faster.
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
+  return std::equal(a.begin(), a.end(), b.begin(),
                     [](char x, char y) { return lower_case(x) == lower_case(y); });
 }
 

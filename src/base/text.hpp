@@ -32,8 +32,15 @@ std::optional<Integer> parse_integer(std::string_view text, int radix = 10) {
   return number;
 }
 
+// Removes spaces and tabs from both ends.
+constexpr std::string_view trim(std::string_view text) {
+  while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
+  while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
+  return text;
+}
+
 // Removes any of `characters` from both ends.
-constexpr std::string_view trim(std::string_view text, std::string_view characters = blanks) {
+constexpr std::string_view trim(std::string_view text, std::string_view characters) {
   const auto is_removed = [characters](char c) { return characters.find(c) != characters.npos; };
   while (!text.empty() && is_removed(text.front())) text.remove_prefix(1);
   while (!text.empty() && is_removed(text.back())) text.remove_suffix(1);

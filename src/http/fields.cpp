@@ -1,25 +1,16 @@
 #include "http/fields.hpp"
 
-#include <algorithm>
-#include <array>
 #include <cstring>
 #include <limits>
 
+#include "base/character_set.hpp"
 #include "base/text.hpp"
 
 namespace http {
 namespace {
 
-constexpr std::array<bool, 256> make_token_table() {
-  std::array<bool, 256> table{};
-  for (int c = '0'; c <= '9'; ++c) table[static_cast<std::size_t>(c)] = true;
-  for (int c = 'a'; c <= 'z'; ++c) table[static_cast<std::size_t>(c)] = true;
-  for (int c = 'A'; c <= 'Z'; ++c) table[static_cast<std::size_t>(c)] = true;
-  for (const char c : std::string_view("!#$%&'*+-.^_`|~"))
-    table[static_cast<unsigned char>(c)] = true;
-  return table;
-}
-constexpr std::array<bool, 256> token_table = make_token_table();
+constexpr auto token_characters = base::letters_and_digits.with("!#$%&'*+-.^_`|~");
+constexpr auto field_characters = base::printable_ascii.with("\t").with_range(0x80, 0xff);
 
 // Calls `visit` for each element of a comma-separated list, but for empty ones (RFC 9110 §5.6.1).
 template <class Visit>
@@ -32,37 +23,33 @@ void for_each_element(std::string_view list, Visit visit) {
 
 }  // namespace
 
-bool is_token_character(char c) { return token_table[static_cast<unsigned char>(c)]; }
+bool is_token_character(char c) { return token_characters.contains(c); }
 
 bool is_token(std::string_view text) {
-  const auto is_token_byte = [](char c) { return is_token_character(c); };  // a pointer is a call
-  return !text.empty() && std::all_of(text.begin(), text.end(), is_token_byte);
+  return !text.empty() && token_characters.contains_all(text);
 }
 
 bool is_field_text(std::string_view text) {
-  // Eight bytes at a time, as long as none of them is in doubt: below 0x20, or 0x7f.
+  // Eight bytes at a time, as long as all are printable ASCII. Any other byte sets a top bit.
   constexpr std::uint64_t ones = 0x0101010101010101, tops = 0x8080808080808080;
   for (; text.size() >= 8; text.remove_prefix(8)) {
     std::uint64_t word = 0;
     std::memcpy(&word, text.data(), 8);
-    const std::uint64_t low = (word - 0x20 * ones) & ~word;
-    const std::uint64_t del = ((word ^ 0x7f * ones) - ones) & ~(word ^ 0x7f * ones);
-    if ((low | del) & tops) break;
+    if (((word - 0x20 * ones) | (word + ones)) & tops) break;
   }
-  return std::all_of(text.begin(), text.end(), [](char c) {
-    const auto byte = static_cast<unsigned char>(c);
-    return (byte >= 0x20 && byte != 0x7f) || byte == '\t';
-  });
+  return field_characters.contains_all(text);
 }
 
 const char* parse_field_line(std::string_view line, FieldLine& field) {
-  if (!line.empty() && (line.front() == ' ' || line.front() == '\t'))
-    return "a header field is folded over two lines; send each header on one line";
-  const std::size_t colon = line.find(':');
-  if (colon == std::string_view::npos) return "a header line has no colon";
+  const std::size_t colon = token_characters.span(line);
+  if (colon == 0 || colon == line.size() || line[colon] != ':') {
+    if (line.starts_with(' ') || line.starts_with('\t'))
+      return "a header field is folded over two lines; send each header on one line";
+    if (line.find(':') == std::string_view::npos) return "a header line has no colon";
+    // Also catches whitespace before the colon, which RFC 9112 §5.1 wants refused.
+    return "a header field's name is empty or has an invalid character";
+  }
   field.name = line.substr(0, colon);
-  // Also catches whitespace before the colon, which RFC 9112 §5.1 wants refused.
-  if (!is_token(field.name)) return "a header field's name is empty or has an invalid character";
   field.value = base::trim(line.substr(colon + 1));
   if (!is_field_text(field.value)) return "a header field's value has a control character";
   return nullptr;
@@ -71,14 +58,14 @@ const char* parse_field_line(std::string_view line, FieldLine& field) {
 bool Framing::note(const FieldLine& field) {
   switch (field.name.size()) {
     case 10:
-      if (base::equal_ignoring_case(field.name, "connection")) note_connection(field.value);
+      if (base::equal_ignoring_case(field.name, "Connection")) note_connection(field.value);
       break;
     case 14:
-      if (base::equal_ignoring_case(field.name, "content-length"))
+      if (base::equal_ignoring_case(field.name, "Content-Length"))
         return note_content_length(field.value);
       break;
     case 17:
-      if (base::equal_ignoring_case(field.name, "transfer-encoding"))
+      if (base::equal_ignoring_case(field.name, "Transfer-Encoding"))
         note_transfer_encoding(field.value);
       break;
     default: break;

@@ -147,7 +147,7 @@ RequestParser::Step RequestParser::take_field() {
 }
 
 bool RequestParser::note_field(const FieldLine& field) {
-  if (field.name.size() == 4 && base::equal_ignoring_case(field.name, "host")) {
+  if (field.name.size() == 4 && base::equal_ignoring_case(field.name, "Host")) {
     ++hosts_;
     if (!is_host(field.value)) {
       fail(400, "the Host header is malformed");

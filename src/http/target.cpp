@@ -1,8 +1,8 @@
 #include "http/target.hpp"
 
 #include <algorithm>
-#include <array>
 
+#include "base/character_set.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 
@@ -15,20 +15,10 @@ bool starts_with_ignoring_case(std::string_view text, std::string_view prefix) {
 
 // What is visible but '#': more than RFC 3986 allows ("|" and "ü", which curl sends as typed), and
 // nothing that could end a line or be read in two ways.
-bool is_target_text(std::string_view text) {
-  return std::all_of(text.begin(), text.end(),
-                     [](unsigned char c) { return c > 0x20 && c != 0x7f && c != '#'; });
-}
+constexpr auto target_characters = base::printable_ascii.without(" #").with_range(0x80, 0xff);
 
 // Of the name of a host: visible ASCII but what ends it, or what some readers take for its end.
-constexpr std::array<bool, 256> make_host_table() {
-  std::array<bool, 256> table{};
-  for (std::size_t c = 0x21; c < 0x7f; ++c) table[c] = true;
-  for (const char c : std::string_view("/?#@,[]\"\\<>^`{|}"))
-    table[static_cast<unsigned char>(c)] = false;
-  return table;
-}
-constexpr std::array<bool, 256> host_table = make_host_table();
+constexpr auto host_characters = base::printable_ascii.without(" :/?#@,[]\"\\<>^`{|}");
 
 }  // namespace
 
@@ -41,20 +31,14 @@ bool is_host(std::string_view text) {
     if (address.empty() || address.find_first_of("/?#@,[ \t\"\\") != std::string_view::npos)
       return false;
     port = text.substr(close + 1);
-    if (!port.empty() && port.front() != ':') return false;
   } else {
-    const std::size_t colon = std::min(text.find(':'), text.size());
-    const std::string_view name = text.substr(0, colon);
-    const bool clean = std::all_of(name.begin(), name.end(), [](char c) {
-      return host_table[static_cast<unsigned char>(c)];
-    });
-    if (!clean) return false;
-    if (name.empty() && !text.empty()) return false;
-    port = text.substr(colon);
+    const std::size_t name_bytes = host_characters.span(text);
+    if (name_bytes == 0 && !text.empty()) return false;
+    port = text.substr(name_bytes);
   }
-  if (!port.empty()) port.remove_prefix(1);
-  return port.size() <= 5 &&
-         std::all_of(port.begin(), port.end(), base::is_digit);
+  if (port.empty()) return true;
+  return port.front() == ':' && port.size() <= 6 &&
+         std::all_of(port.begin() + 1, port.end(), [](char c) { return base::is_digit(c); });
 }
 
 const char* parse_target(std::string_view target, Request& request) {
@@ -65,7 +49,8 @@ const char* parse_target(std::string_view target, Request& request) {
     request.path = "*";
     return nullptr;
   }
-  if (!is_target_text(target)) return "the request target contains an invalid character";
+  if (!target_characters.contains_all(target))
+    return "the request target contains an invalid character";
   if (!base::is_utf8(target)) return "the request target is not UTF-8: percent-encode it as UTF-8";
   if (target.empty() || target.front() != '/') {
     const bool plain = starts_with_ignoring_case(target, "http://");

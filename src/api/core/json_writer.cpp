@@ -1,9 +1,9 @@
 #include "api/core/json_writer.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "base/assert.hpp"
+#include "base/character_set.hpp"
 #include "base/unicode.hpp"
 
 namespace api {
@@ -39,20 +39,13 @@ char* put_escape(char* at, unsigned char c) {
 }
 
 // ASCII that stands for itself.
-constexpr std::array<bool, 256> make_plain_table() {
-  std::array<bool, 256> table{};
-  for (std::size_t c = 0x20; c < 0x7f; ++c) table[c] = c != '"' && c != '\\';
-  return table;
-}
-constexpr std::array<bool, 256> plain_table = make_plain_table();
-
-bool is_plain(char c) { return plain_table[static_cast<unsigned char>(c)]; }
+constexpr auto unescaped_characters = base::printable_ascii.without("\"\\");
 
 char* put_escaped(char* at, std::string_view text) {
   for (std::size_t i = 0; i < text.size();) {
     const auto c = static_cast<unsigned char>(text[i]);
     if (c < 0x80) {
-      if (is_plain(text[i])) *at++ = text[i];
+      if (unescaped_characters.contains(text[i])) *at++ = text[i];
       else at = put_escape(at, c);
       ++i;
       continue;
@@ -68,8 +61,7 @@ char* put_escaped(char* at, std::string_view text) {
 
 void JsonWriter::text(std::string_view value) {
   // Mostly all of it is plain.
-  const bool all_plain =
-      std::all_of(value.begin(), value.end(), [](char c) { return is_plain(c); });
+  const bool all_plain = unescaped_characters.contains_all(value);
   char* at = begin_value((all_plain ? 1 : escape_bytes_max) * value.size() + 2);
   *at++ = '"';
   if (all_plain) {

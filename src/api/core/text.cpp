@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
+#include "base/character_set.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/address.hpp"
@@ -13,12 +12,9 @@ namespace api {
 
 namespace {
 
-bool is_hostname_character(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-         c == '.' || c == '_';
-}
-
-bool is_control(unsigned char c) { return c < 0x20 || c == 0x7f; }
+constexpr auto hostname_characters = base::letters_and_digits.with("-._");
+constexpr auto tag_characters = base::printable_ascii.with_range(0x80, 0xff);
+constexpr auto text_characters = tag_characters.with("\t\n");
 
 Complaint check_utf8_and_size(std::string_view field, std::string_view text,
                               std::size_t bytes_max) {
@@ -43,10 +39,7 @@ std::optional<std::uint64_t> parse_whole_number(std::string_view text) {
 
 Complaint check_text(std::string_view field, std::string_view text, std::size_t bytes_max) {
   if (auto complaint = check_utf8_and_size(field, text, bytes_max)) return complaint;
-  const auto refused = [](char c) {
-    return is_control(static_cast<unsigned char>(c)) && c != '\t' && c != '\n';
-  };
-  if (std::any_of(text.begin(), text.end(), refused))
+  if (!text_characters.contains_all(text))
     return fmt::format("{} must not contain control characters other than tab and newline", field);
   return std::nullopt;
 }
@@ -54,7 +47,7 @@ Complaint check_text(std::string_view field, std::string_view text, std::size_t 
 Complaint check_hostname(std::string_view field, std::string_view text) {
   if (auto complaint = check_utf8_and_size(field, text, ipam::hostname_bytes_max))
     return complaint;
-  if (!std::all_of(text.begin(), text.end(), is_hostname_character))
+  if (!hostname_characters.contains_all(text))
     return fmt::format("{} may contain only letters, digits, '-', '.' and '_': {}", field,
                        quoted(text));
   return std::nullopt;
@@ -68,8 +61,7 @@ std::string_view without_root(std::string_view hostname) {
 Complaint check_tag(std::string_view field, std::string_view text) {
   if (text.empty()) return fmt::format("{} must not be empty", field);
   if (auto complaint = check_utf8_and_size(field, text, ipam::tag_bytes_max)) return complaint;
-  const auto refused = [](char c) { return is_control(static_cast<unsigned char>(c)); };
-  if (std::any_of(text.begin(), text.end(), refused))
+  if (!tag_characters.contains_all(text))
     return fmt::format("{} must not contain control characters", field);
   return std::nullopt;
 }
@@ -85,8 +77,7 @@ Complaint check_host_and_port(std::string_view field, std::string_view text) {
     if (host.back() != ']') return expected;
     const auto address = ipam::parse_address(host.substr(1, host.size() - 2));
     if (!address || address->family != ipam::Family::ipv6) return expected;
-  } else if (host.size() > ipam::hostname_bytes_max ||
-             !std::all_of(host.begin(), host.end(), is_hostname_character)) {
+  } else if (host.size() > ipam::hostname_bytes_max || !hostname_characters.contains_all(host)) {
     return expected;
   }
   const auto port = parse_whole_number(text.substr(colon + 1));

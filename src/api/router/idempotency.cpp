@@ -2,11 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "api/core/conditions.hpp"
 #include "api/core/problems.hpp"
 #include "base/assert.hpp"
+#include "base/character_set.hpp"
 #include "ipam/model/digest.hpp"
 
 namespace api {
@@ -31,7 +30,7 @@ std::uint64_t hash_of_request(const http::Request& request, const Caller& caller
 
 bool is_idempotency_key(std::string_view key) {
   return !key.empty() && key.size() <= ipam::idempotency_key_bytes_max &&
-         std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; });
+         base::printable_ascii.contains_all(key);
 }
 
 }  // namespace
