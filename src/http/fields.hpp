@@ -22,10 +22,7 @@ bool is_token(std::string_view text);
 // HTAB, SP, VCHAR and obs-text: no CR, LF, NUL or other control character.
 bool is_field_text(std::string_view text);
 
-struct FieldLine {
-  std::string_view name;
-  std::string_view value;  // trimmed
-};
+using FieldLine = HeaderView;  // The value is trimmed.
 // `line` without its CRLF. Returns nullptr and fills `field`, or the reason as a text.
 const char* parse_field_line(std::string_view line, FieldLine& field);
 

@@ -96,6 +96,10 @@ const std::string* Response::header(std::string_view name) const {
   return find_header(headers, name);
 }
 
+void Response::add_header(std::string_view name, std::string_view value) {
+  headers.emplace_back(HeaderView{name, value});
+}
+
 Response with_rendered_body(Response response) {
   if (response.deferred_body && response.body.empty())
     response.body = response.deferred_body->render();

@@ -22,6 +22,15 @@ struct Header {
   std::string value;
 };
 
+// A header whose strings belong to the caller. emplace_back() converts it in place, which is
+// cheaper than moving two short strings.
+struct HeaderView {
+  std::string_view name;
+  std::string_view value;
+
+  operator Header() const { return {std::string(name), std::string(value)}; }
+};
+
 struct Request {
   Method method = Method::get;
   // Percent-decoded, without query and double slashes; starts with '/', or is "*" (OPTIONS only).
@@ -86,6 +95,7 @@ struct Response {
 
   // The first field of that name; nullptr where there is none.
   const std::string* header(std::string_view name) const;
+  void add_header(std::string_view name, std::string_view value);
 };
 
 // Renders a deferred body into `body`, unless that has already been done.

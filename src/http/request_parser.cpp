@@ -142,7 +142,7 @@ RequestParser::Step RequestParser::take_field() {
   FieldLine field;
   if (const char* reason = parse_field_line(line.text, field)) return fail(400, reason);
   if (!note_field(field)) return Step::error;
-  request_.headers.push_back({std::string(field.name), std::string(field.value)});
+  request_.headers.emplace_back(field);
   return Step::request;
 }
 

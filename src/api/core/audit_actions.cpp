@@ -8,14 +8,14 @@
 namespace api {
 
 bool is_undoable_action(std::string_view action) {
-  bool is_about_record = false;
+  static constexpr std::array<std::string_view, 5> others = {
+      "ip_allocated", "ip_released", "ip_renewed", ipam::restored_action, ipam::undone_action};
+  bool is_undoable =
+      std::ranges::any_of(others, [&](std::string_view one) { return action.starts_with(one); });
   ipam::PlanKinds::for_each([&]<class Record>() {
-    is_about_record = is_about_record || action.starts_with(ipam::RecordKind<Record>::name);
+    is_undoable = is_undoable || action.starts_with(ipam::RecordKind<Record>::name);
   });
-  constexpr std::array<std::string_view, 5> others = {"ip_allocated", "ip_released", "ip_renewed",
-                                                      ipam::restored_action, ipam::undone_action};
-  return is_about_record ||
-         std::ranges::any_of(others, [&](std::string_view one) { return action.starts_with(one); });
+  return is_undoable;
 }
 
 bool is_threshold_action(std::string_view action) { return action.starts_with("threshold_"); }

@@ -51,7 +51,7 @@ class JsonWriter {
     comma_needed_ = false;
   }
 
-  void text(std::string_view value);
+  [[gnu::noinline]] void text(std::string_view value);
   void boolean(bool value) { raw(value ? "true" : "false"); }
   void null() { raw("null"); }
   void number(std::uint64_t value) {
@@ -136,8 +136,8 @@ class JsonWriter {
     comma_needed_ = true;
     if (--depth_ == 0) settle();
   }
-  void grow(std::size_t bytes);
-  void settle();
+  [[gnu::noinline]] void grow(std::size_t bytes);
+  [[gnu::noinline]] void settle();
 
   std::string& out_;
   char* at_ = nullptr;   // in out_, where the next byte goes; nullptr while nothing is open

@@ -3,6 +3,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <array>
+#include <charconv>
+
 #include "api/core/problems.hpp"
 #include "api/core/records/record_json.hpp"
 #include "ipam/model/addresses/mac.hpp"
@@ -11,8 +14,8 @@ namespace api {
 
 namespace {
 
-// ETag, Location and X-Ipam-Revision.
-constexpr std::size_t json_headers_usual = 3;
+// ETag, Location, X-Ipam-Revision and X-Ipam-Undo-Revision.
+constexpr std::size_t json_headers_usual = 4;
 
 void write_time_or_null(JsonWriter& json, std::string_view name,
                         const std::optional<ipam::TimeMs>& time) {
@@ -78,7 +81,7 @@ void write_warning(JsonWriter& json, const NodeStatus& status) {
   json.text("warning", fmt::format("{}", fmt::join(status.warnings, "; ")));
 }
 
-void write_extras(JsonWriter& json, const ipam::AllocationExtras& extras) {
+[[gnu::noinline]] void write_extras(JsonWriter& json, const ipam::AllocationExtras& extras) {
   if (!extras.name.empty()) json.text("name", extras.name);  // It has always come first.
   for (const ipam::Attribute& one : ipam::attributes)
     if (one.name != "name" && !(extras.*one.member).empty())
@@ -87,7 +90,7 @@ void write_extras(JsonWriter& json, const ipam::AllocationExtras& extras) {
 }
 
 // What is not the default.
-void write_extras(JsonWriter& json, const ipam::NetworkExtras& extras) {
+[[gnu::noinline]] void write_extras(JsonWriter& json, const ipam::NetworkExtras& extras) {
   if (extras.strategy != ipam::Strategy::first)
     json.text("strategy", to_string(extras.strategy));
   if (extras.gateway) json.address("gateway", *extras.gateway);
@@ -130,7 +133,8 @@ void write_vrf(JsonWriter& json, const ipam::Vrf& vrf, std::uint64_t network_cou
 
 namespace {
 
-void write_fields(JsonWriter& json, const ipam::Network& network) {
+// Flattening turns the copy of each key into a few stores.
+[[gnu::flatten]] void write_fields(JsonWriter& json, const ipam::Network& network) {
   json.id("id", network.id);
   json.prefix("cidr", network.prefix);
   json.text("description", network.description);
@@ -201,7 +205,8 @@ void write_allocation(JsonWriter& json, const ipam::Allocation& allocation) {
   json.end_object();
 }
 
-void write_allocation_fields(JsonWriter& json, const ipam::Allocation& allocation) {
+[[gnu::flatten]] void write_allocation_fields(JsonWriter& json,
+                                              const ipam::Allocation& allocation) {
   json.id("id", allocation.id);
   json.id("network_id", allocation.network_id);
   json.address("ip", allocation.first);
@@ -343,11 +348,8 @@ std::string duration_text(std::int64_t seconds) {
 }
 
 http::Response json_response(int status, std::string body) {
-  http::Response response;
-  response.status = status;
-  response.content_type = "application/json";
+  http::Response response{status, "application/json", {}, std::move(body), nullptr};
   response.headers.reserve(json_headers_usual);
-  response.body = std::move(body);
   return response;
 }
 
@@ -364,10 +366,10 @@ http::Response no_content() {
 }
 
 std::string entity_tag(ipam::Revision revision) {
-  std::string tag = "\"";
-  tag += fmt::format_int(revision.value()).str();
-  tag += '"';
-  return tag;
+  std::array<char, 22> tag{'"'};  // A revision has at most 20 digits.
+  char* end = std::to_chars(&tag[1], &tag.back(), revision.value()).ptr;
+  *end++ = '"';
+  return {tag.data(), end};
 }
 
 std::string digest_text(std::uint64_t digest) { return fmt::format("{:016x}", digest); }

@@ -33,11 +33,12 @@ namespace {
 
 // ---- revisions ----
 
-constexpr const char* undo_revision_header = "X-Ipam-Undo-Revision";
+constexpr std::string_view undo_revision_header = "X-Ipam-Undo-Revision";
 
-void set_revision_header(http::Response& response, const char* name, ipam::Revision revision) {
+void set_revision_header(http::Response& response, std::string_view name, ipam::Revision revision) {
   std::erase_if(response.headers, [name](const http::Header& one) { return one.name == name; });
-  response.headers.push_back({name, fmt::format_int(revision.value()).str()});
+  const fmt::format_int digits(revision.value());
+  response.add_header(name, {digits.data(), digits.size()});
 }
 
 // The audit entry of a crossed threshold follows those of the change that caused it.
