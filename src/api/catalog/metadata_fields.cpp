@@ -36,9 +36,10 @@ GivenVlan read_vlan_field(Fields& fields) {
 
 // Reads and validates the field `mac`. An empty string is treated as null.
 std::optional<std::string> read_mac_field(Fields& fields) {
-  const std::string text = fields.unchecked_text("mac").value_or("");
+  const std::string_view text = fields.unchecked_view("mac").value_or("");
+  if (text.empty()) return std::nullopt;
   auto mac = ipam::parse_mac(text);
-  if (!mac && !text.empty())
+  if (!mac)
     fields.complain(Problem::invalid_field,
                     fmt::format("\"mac\" must be a MAC address such as 00:1c:c4:78:ec:46, not {}",
                                 quoted(text)));
@@ -162,13 +163,13 @@ void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command) {
     fields.complain(Problem::invalid_field, std::string(mac_on_block));
 }
 
-Write checking_mac(Fields& fields, Write write) {
-  if (!fields.has("mac")) return write;
+Body checking_mac(Fields& fields, Write&& write) {
+  if (!fields.has("mac")) return std::move(write);
   ASSERT(!write.run);
   write.run = [sets_mac = read_mac_field(fields).has_value()](Steps& steps, Write& running) {
     return run_with_mac(steps, running, sets_mac);
   };
-  return write;
+  return std::move(write);
 }
 
 }  // namespace api

@@ -29,6 +29,6 @@ void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command);
 // allocation in the network already has that MAC address. The warning is not in the body, because a
 // retry must get the same body as the first request.
 // REQUIRES: the command is an Allocate or an UpdateAllocation that was read from `fields`.
-Write checking_mac(Fields& fields, Write write);
+Body checking_mac(Fields& fields, Write&& write);
 
 }  // namespace api

@@ -10,7 +10,7 @@ template <class Value>
 std::optional<Value> read_parsed(Fields& fields, std::string_view name,
                                  std::optional<Value> (*parse)(std::string_view),
                                  std::string_view expected) {
-  const auto text = fields.unchecked_text(name);
+  const auto text = fields.unchecked_view(name);
   if (!text) return std::nullopt;
   const auto value = parse(*text);
   if (!value)

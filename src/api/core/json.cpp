@@ -4,15 +4,18 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json/basic_parser_impl.hpp>
 #include <boost/json/monotonic_resource.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <boost/json/value_stack.hpp>
 #include <cmath>
+#include <map>
 #include <set>
 
 #include "api/core/route_table.hpp"
+#include "base/character_set.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/model.hpp"
@@ -36,7 +39,6 @@ class StrictHandler {
   explicit StrictHandler(json::storage_ptr storage) {
     stack_.reset(std::move(storage));
     keys_.reserve(usual_keys);
-    open_.reserve(usual_depth);
   }
 
   json::value release() { return stack_.release(); }
@@ -50,12 +52,12 @@ class StrictHandler {
     return true;
   }
   bool on_object_begin(ErrorCode&) {
-    open_.push_back({keys_.size(), {}});
+    first_keys_.at(depth_++) = keys_.size();
     return true;
   }
   bool on_object_end(std::size_t size, ErrorCode&) {
-    keys_.resize(open_.back().first_key);
-    open_.pop_back();
+    if (size > compared_keys_max) many_keys_.erase(depth_);
+    keys_.resize(first_keys_[--depth_]);
     stack_.push_object(size);
     return true;
   }
@@ -64,14 +66,15 @@ class StrictHandler {
     return true;
   }
   bool on_key(json::string_view part, std::size_t, ErrorCode& ec) {
-    key_.append(part.data(), part.size());
-    if (is_known_key()) {
-      duplicate_key_ = key_;
+    std::string_view key(part.data(), part.size());
+    if (!key_.empty()) key = key_.append(key);
+    if (is_known_key(key)) {
+      duplicate_key_ = key;
       ec = json::error::syntax;
       return false;
     }
-    stack_.push_key(key_);
-    keys_.push_back(std::move(key_));
+    stack_.push_key({key.data(), key.size()});
+    keys_.emplace_back(key);
     key_.clear();
     return true;
   }
@@ -117,20 +120,14 @@ class StrictHandler {
   // made.
   static constexpr std::size_t compared_keys_max = 32;
   static constexpr std::size_t usual_keys = 8;
-  static constexpr std::size_t usual_depth = 4;
-  struct OpenObject {
-    std::size_t first_key;  // in keys_
-    std::set<std::string> many;
-  };
 
-  // Whether the innermost object has key_ already.
-  bool is_known_key() {
-    OpenObject& object = open_.back();
-    const auto first = keys_.begin() + static_cast<std::ptrdiff_t>(object.first_key);
-    if (keys_.end() - first < static_cast<std::ptrdiff_t>(compared_keys_max))
-      return std::find(first, keys_.end(), key_) != keys_.end();
-    if (object.many.empty()) object.many.insert(first, keys_.end());
-    return !object.many.insert(key_).second;
+  // Whether the innermost object has the key already.
+  bool is_known_key(std::string_view key) {
+    const auto known = std::span(keys_).subspan(first_keys_[depth_ - 1]);
+    if (known.size() < compared_keys_max) return std::ranges::find(known, key) != known.end();
+    std::set<std::string>& many = many_keys_[depth_];
+    if (many.empty()) many.insert(known.begin(), known.end());
+    return !many.emplace(key).second;
   }
 
   static constexpr std::size_t stack_bytes = 1024;  // more is allocated where it is needed
@@ -138,7 +135,9 @@ class StrictHandler {
   json::value_stack stack_{{}, stack_memory_, stack_bytes};
   std::string key_;
   std::vector<std::string> keys_;  // of all open objects
-  std::vector<OpenObject> open_;
+  std::size_t depth_ = 0;          // the number of open objects
+  std::array<std::size_t, json_depth_max> first_keys_;      // where each one begins in keys_
+  std::map<std::size_t, std::set<std::string>> many_keys_;  // by depth
   std::optional<std::string> duplicate_key_;
 };
 
@@ -165,9 +164,10 @@ std::string media_type(std::string_view content_type) {
 
 std::optional<http::Response> check_content_type(const http::Request& request) {
   const std::string* header = request.header("Content-Type");
-  if (!header || *header == "application/json") return std::nullopt;  // as nearly all clients say
+  constexpr std::string_view usual_type = "application/json";
+  if (!header || *header == usual_type) return std::nullopt;
   const std::string type = media_type(*header);
-  if (type == "application/json" || std::string_view(type).ends_with("+json")) return std::nullopt;
+  if (type == usual_type || std::string_view(type).ends_with("+json")) return std::nullopt;
   return problem(Problem::unsupported_media_type,
                  fmt::format("the body must be application/json, not {}; with curl, add "
                              "-H 'Content-Type: application/json'",
@@ -190,7 +190,8 @@ std::string joined(std::span<const BodyField> fields, std::span<const std::strin
 }
 
 bool is_blank(std::string_view body) {
-  return body.find_first_not_of(" \t\r\n") == std::string_view::npos;
+  static constexpr auto blank_characters = base::CharacterSet().with(base::white_space);
+  return blank_characters.contains_all(body);
 }
 
 // Of a body that is no JSON: what shells and editors of Windows make of one.
@@ -305,7 +306,7 @@ struct Fields::Memory {
 
 Fields::Fields() = default;
 Fields::Fields(http::Response problem) : problem_(std::move(problem)) {}
-Fields::Fields(std::unique_ptr<Memory> memory, json::object object)
+Fields::Fields(std::unique_ptr<Memory> memory, json::object&& object)
     : memory_(std::move(memory)), object_(std::move(object)) {}
 Fields::Fields(Fields&&) noexcept = default;
 Fields::~Fields() = default;
@@ -383,6 +384,13 @@ bool Fields::given(std::string_view name) const { return member(name) != nullptr
 
 bool Fields::is_text(std::string_view name) const { return has(name) && find(name)->is_string(); }
 
+bool Fields::has_only(std::span<const std::string_view> names) const {
+  return std::ranges::all_of(object_, [names](const auto& member) {
+    const std::string_view name(member.key().data(), member.key().size());
+    return std::ranges::find(names, name) != names.end();
+  });
+}
+
 void Fields::complain(Problem problem, std::string_view detail) {
   if (!problem_) problem_ = api::problem(problem, detail);
 }
@@ -397,22 +405,27 @@ void Fields::refuse_if(std::string_view name, const Complaint& complaint) {
 }
 
 std::optional<std::string> Fields::unchecked_text(std::string_view name) {
+  return std::optional<std::string>(unchecked_view(name));
+}
+
+std::optional<std::string_view> Fields::unchecked_view(std::string_view name) {
   const json::value* value = find(name);
   if (!value) return std::nullopt;
   if (const json::string* text = value->if_string())
-    return std::string(text->data(), text->size());
+    return std::string_view(text->data(), text->size());
   refuse(name, fmt::format("\"{}\" must be a string, not {}", name, kind_name(*value)));
   return std::nullopt;
 }
 
 std::string Fields::text(std::string_view name, std::size_t bytes_max) {
-  std::string value = unchecked_text(name).value_or("");
-  refuse_if(name, check_text(name, value, bytes_max));
-  return value;
+  const auto value = unchecked_view(name);
+  if (!value) return {};
+  refuse_if(name, check_text(name, *value, bytes_max));
+  return std::string(*value);
 }
 
 std::string Fields::hostname(std::string_view name) {
-  std::string value = unchecked_text(name).value_or("");
+  const std::string_view value = unchecked_view(name).value_or("");
   if (auto complaint = check_hostname(name, value))
     refuse(name, *complaint + "; use the field \"name\" for free-form text");
   return std::string(without_root(value));
@@ -485,6 +498,7 @@ ipam::MetadataPatch Fields::metadata_patch(std::string_view name) {
 }
 
 ipam::Metadata Fields::metadata(std::string_view name) {
+  if (!has(name)) return {};
   const ipam::MetadataPatch patch = metadata_patch(name);
   if (patch.entries.size() > ipam::metadata_entries_max)
     refuse(name, fmt::format("{} must have at most {} entries, not {}", name,

@@ -60,6 +60,7 @@ class Fields {
   // Also where it is null: for a merge patch (RFC 7396), in which that is a wish.
   bool given(std::string_view name) const;
   bool is_text(std::string_view name) const;
+  bool has_only(std::span<const std::string_view> names) const;
 
   // Empty where the field is left out.
   std::string text(std::string_view name, std::size_t bytes_max);
@@ -76,6 +77,8 @@ class Fields {
   const boost::json::object* object(std::string_view name);  // nullptr if it is left out
   // Of any content: for values that have a parser of their own.
   std::optional<std::string> unchecked_text(std::string_view name);
+  // The same without a copy. The view is valid as long as these fields are.
+  std::optional<std::string_view> unchecked_view(std::string_view name);
   // From 1 to `max`, as a JSON number or as a decimal string (for those beyond 2^53).
   std::optional<std::uint64_t> whole_number(std::string_view name, std::uint64_t max);
 
@@ -88,7 +91,7 @@ class Fields {
   struct Memory;
 
   explicit Fields(http::Response problem);
-  Fields(std::unique_ptr<Memory> memory, boost::json::object object);
+  Fields(std::unique_ptr<Memory> memory, boost::json::object&& object);
   const boost::json::value* member(std::string_view name) const;
   const boost::json::value* find(std::string_view name) const;  // nullptr also where it is null
   void refuse_if(std::string_view name, const Complaint& complaint);

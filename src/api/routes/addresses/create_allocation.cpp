@@ -17,6 +17,9 @@ namespace {
 
 constexpr std::uint64_t count_max = std::numeric_limits<std::uint64_t>::max();
 constexpr std::uint64_t align_max = 1ull << 63;
+// Most requests have no other fields than these, none of which sets an option.
+constexpr std::string_view basic_allocation_fields[] = {
+    "network_id", "hostname", "description", "cidr", "vrf", "count", "tags", "ttl", "ttl_hours"};
 
 http::Response render_created_allocation(const ipam::Outcome& outcome) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome)) return problem(*error);
@@ -37,8 +40,8 @@ http::Response render_created_allocation(const ipam::Outcome& outcome) {
 // like one that does not.
 void read_network(Fields& fields, ipam::Allocate& command) {
   // Clients that always send both leave the other one empty.
-  const std::string id_text = fields.unchecked_text("network_id").value_or("");
-  const std::string cidr = fields.unchecked_text("cidr").value_or("");
+  const std::string_view id_text = fields.unchecked_view("network_id").value_or("");
+  const std::string_view cidr = fields.unchecked_view("cidr").value_or("");
   command.where = read_network_selector(fields);
   if (command.where && (!id_text.empty() || !cidr.empty() || fields.has("vrf")))
     fields.complain(Problem::invalid_field, "where cannot be combined with network_id, cidr or "
@@ -63,7 +66,7 @@ void read_network(Fields& fields, ipam::Allocate& command) {
   const auto id = ipam::parse_network_id(id_text);
   if (!id)
     return fields.complain(Problem::network_not_found,
-                           "network not found: " + id_text.substr(0, quoted_bytes_max));
+                           "network not found: " + std::string(id_text, 0, quoted_bytes_max));
   command.network = *id;
 }
 
@@ -170,7 +173,8 @@ Body create_allocation(const Call& call) {
   command.description = fields.text("description", ipam::description_bytes_max);
   command.tags = fields.tags("tags");
   command.ttl_seconds = read_ttl(fields);
-  command.options = read_options(fields, command.count);
+  if (!fields.has_only(basic_allocation_fields))
+    command.options = read_options(fields, command.count);
   refuse_mac_on_block(fields, command);
   if (command.ttl_seconds && command.options && command.options->expires_at)
     fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
