@@ -82,7 +82,8 @@ Identity person(const http::Request& request, Identity identity) {
 // Identifies the caller when authentication is off. Writes from other websites are refused, because
 // a web page could otherwise attack any server that its visitor can reach.
 Identity anybody(const http::Request& request, Origins origins) {
-  if (!is_of_foreign_page(request) || is_of_named_origin(origins, request)) return Caller();
+  if (!is_of_foreign_page(request) || is_of_named_origin(origins, request))
+    return Identity(std::in_place_type<Caller>);
   return Forbidden{fmt::format("a web page from {} may not make changes while authentication is "
                                "off. Start the server with --auth required, list the origin in "
                                "--cors-origins, or omit the Origin header",
@@ -92,8 +93,11 @@ Identity anybody(const http::Request& request, Origins origins) {
 }  // namespace
 
 Authentication::Authentication(const SignInRules& rules, const http::Request& request)
-    : rules_(rules), request_(request), peer_(peer_of(rules.proxy, request)) {
-  const Route* const route = find_route(request);
+    : rules_(rules),
+      request_(request),
+      match_(match_native_route(request.method, request.path)),
+      peer_(peer_of(rules.proxy, request)) {
+  const Route* const route = match_.route;
   is_open_ = route != nullptr && !route->access.role;
   // A node that is catching up may begin to require authentication while the request waits.
   secret_hash_ = presented_hash(request);
@@ -155,7 +159,7 @@ Identity Authentication::identify_owner(const ipam::Token& token,
                 .personal_token_seconds = rules_.sessions.personal_token_seconds};
   if (caller.take_permissions(state)) return caller;
   // Allow /whoami and signing out, even though the person has lost all grants.
-  const Route* const route = has_cookie_ ? find_route(request_) : nullptr;
+  const Route* const route = has_cookie_ ? match_.route : nullptr;
   const bool asks_who = route != nullptr && route->pattern == "/whoami" && request_.query.empty();
   // Clear `has_grants`, so that the later check of grants does not refuse the request.
   caller.has_grants = false;

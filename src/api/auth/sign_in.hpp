@@ -8,6 +8,7 @@
 
 #include "api/auth/proxy_sign_in.hpp"
 #include "api/auth/session_cookie.hpp"
+#include "api/core/route_table.hpp"
 
 namespace api {
 
@@ -37,6 +38,7 @@ class Authentication {
   // token, or else the client's address.
   http::Sender sender(const Identity& identity) const;
   const std::string& source() const { return peer_.source; }
+  const RouteMatch& match() const { return match_; }  // Returns the route in the native API.
   bool is_open() const { return is_open_; }  // Returns true if the route needs no authentication.
   // Adds session headers to the response where needed. These headers offer sign-in, delete the
   // session cookie, or forbid caching of a person's data.
@@ -47,6 +49,7 @@ class Authentication {
 
   const SignInRules& rules_;
   const http::Request& request_;
+  RouteMatch match_;
   Peer peer_;
   std::optional<base::Sha256> secret_hash_;
   bool is_open_ = false;

@@ -151,6 +151,7 @@ std::string entity_tag_for(const Conditions::Condition& if_none_match,
 }
 
 base::Result<Conditions, http::Response> Conditions::read(const http::Request& request) {
+  if (!request.header("If-Match") && !request.header("If-None-Match")) return Conditions();
   auto if_match = read_condition(request, "If-Match");
   if (!if_match) return base::fail(std::move(if_match.error()));
   auto if_none_match = read_condition(request, "If-None-Match");

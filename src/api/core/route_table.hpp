@@ -160,6 +160,13 @@ struct Route {
 
 using Routes = std::vector<Route>;
 
+struct RouteMatch {
+  const Route* route = nullptr;  // nullptr if no route matches
+  // The values of the placeholders, which are views into the path. Unused ones are empty.
+  std::string_view id = {};
+  std::string_view inner_id = {};
+};
+
 // Returns the route with added filter parameters: the metadata filters that all object types share,
 // and the filters in `more`.
 Route filtered(Route route, std::initializer_list<std::string_view> more);
@@ -177,6 +184,11 @@ std::span<const Route> route_table();
 const Route* find_route(http::Method method, std::string_view path);
 const Route* find_route(const http::Request& request);
 
+// These are the two halves of route(), for a caller that needs the route before the body arrives.
+RouteMatch match_native_route(http::Method method, std::string_view path);
+Action route_matched(const RouteMatch& found, const http::Request& request,
+                     const Identity& identity, std::optional<ipam::TimeMs> now);
+
 // Performs the checks that all routes share, and then calls the route's handler. The route need not
 // be in route_table().
 Action action_of(const Route& route, const http::Request& request, const Caller& caller,
@@ -188,6 +200,6 @@ Fields read_fields(const Route& route, const Call& call);
 
 // Refuses unknown fields, reads `dry_run` and calls the handler. Handlers must be called only
 // through this function.
-Body call_handler(const Route& route, Call call, Fields fields);
+Body call_handler(const Route& route, Call call, Fields&& fields);
 
 }  // namespace api

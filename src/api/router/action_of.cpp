@@ -132,14 +132,20 @@ void set_caller(const Caller& caller, Body& body) {
 
 // Adds the caller, the message, the conditional headers and the idempotency key to the action that
 // the handler returned.
-Body finish_action(const Route& route, const Conditions& conditions, const http::Request& request,
-                   const Caller& caller, Body body) {
+void finish_action(const Route& route, const Conditions& conditions, const http::Request& request,
+                   const Caller& caller, Body& body) {
   set_caller(caller, body);
   set_write_message(request, body);
   if (conditions.are_given())
     body = route.method == http::Method::get ? with_conditions(route, conditions, std::move(body))
                                              : with_precondition(conditions, std::move(body));
   set_idempotency_key(route, request, caller, body);
+}
+
+Body finished_action(const Route& route, const Conditions& conditions, const Call& call,
+                     Fields&& fields) {
+  Body body = call_handler(route, call, std::move(fields));
+  finish_action(route, conditions, call.request, call.caller, body);
   return body;
 }
 
@@ -162,8 +168,7 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
   if (query->find("vrf") != nullptr && route.has_vrf_for_cidr())
     return Answer{invalid_parameter(
         "vrf can be used only if the network is given by its CIDR, not by its id")};
-  return finish_action(route, *conditions, request, caller,
-                       call_handler(route, call, std::move(fields)));
+  return finished_action(route, *conditions, call, std::move(fields));
 }
 
 }  // namespace
@@ -175,12 +180,16 @@ Action action_of(const Route& route, const http::Request& request, const Caller&
     return {0, Answer{*std::move(refused)}, &route};
   const auto revision = min_revision(request);
   if (!revision) return {0, Answer{revision.error()}, &route};
-  Action action{*revision,
-                body_of_action(route, request, caller, id, inner_id, now, is_netbox_strict), &route,
-                caller.token};
-  if (caller.has_grants && !proposes_command(action.body))
-    action.grantee = std::make_shared<const Caller>(caller);
-  return action;
+  // A function with one return statement builds the large result in place.
+  const auto accepted = [&] {
+    Action action{*revision,
+                  body_of_action(route, request, caller, id, inner_id, now, is_netbox_strict),
+                  &route, caller.token};
+    if (caller.has_grants && !proposes_command(action.body))
+      action.grantee = std::make_shared<const Caller>(caller);
+    return action;
+  };
+  return accepted();
 }
 
 }  // namespace api

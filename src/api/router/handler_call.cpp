@@ -17,13 +17,27 @@ bool has_fields(const Route& route, const Call& call) {
           call.request.body.find("dry_run") != std::string::npos);
 }
 
+// This has one return statement, so that the large result is not moved.
+Body run_handler(const Route& route, const Call& call) {
+  Body body = route.handler(call);
+  const bool has_responded = std::holds_alternative<Answer>(body);
+  if (!has_responded && call.fields().problem()) {
+    body = Answer{*call.fields().problem()};
+  } else if (!has_responded && call.is_dry_run) {
+    auto* const write = std::get_if<Write>(&body);
+    ASSERT(write != nullptr);
+    write->is_dry_run = true;
+  }
+  return body;
+}
+
 }  // namespace
 
 Fields read_fields(const Route& route, const Call& call) {
   return has_fields(route, call) ? Fields::read(route, call) : Fields();
 }
 
-Body call_handler(const Route& route, Call call, Fields fields) {
+Body call_handler(const Route& route, Call call, Fields&& fields) {
   // Record unknown fields, but do not respond yet. An unknown id in the path takes precedence, and
   // the handler reports it.
   fields.refuse_unknown(route, call);
@@ -33,14 +47,7 @@ Body call_handler(const Route& route, Call call, Fields fields) {
     if (!in_query) return Answer{in_query.error()};
     call.is_dry_run = fields.boolean("dry_run").value_or(false) || *in_query;
   }
-  Body body = route.handler(call);
-  if (std::holds_alternative<Answer>(body)) return body;
-  if (fields.problem()) return Answer{*fields.problem()};
-  if (!call.is_dry_run) return body;
-  auto* const write = std::get_if<Write>(&body);
-  ASSERT(write != nullptr);
-  write->is_dry_run = true;
-  return body;
+  return run_handler(route, call);
 }
 
 }  // namespace api

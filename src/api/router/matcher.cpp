@@ -23,15 +23,17 @@ RouteMatcher::RouteMatcher(Routes routes, IsId* is_id) : routes_(std::move(route
     route = with_implied_parts(std::move(route));
     ASSERT(route.handler != nullptr);
     ASSERT(std::ranges::count(route.pattern, '{') <= 2);
-    patterns_.push_back({route.method, split(route.pattern)});
-    ASSERT(patterns_.back().segments.count <= Segments::count_max);
+    const Segments segments = split(route.pattern);
+    ASSERT(segments.count <= Segments::count_max && !segments.parts[1].starts_with('{'));
+    by_first_segment_[segments.parts[1]].push_back(patterns_.size());
+    patterns_.push_back({route.method, segments});
   }
 }
 
 RouteMatch RouteMatcher::find(http::Method method, std::string_view path) const {
   if (method == http::Method::head) method = http::Method::get;
   const Segments segments = split(path);
-  for (std::size_t i = 0; i < patterns_.size(); ++i) {
+  for (const std::size_t i : candidates(segments)) {
     if (patterns_[i].method != method || patterns_[i].segments.count != segments.count) continue;
     if (const RouteMatch found = match(i, segments); found.route != nullptr) return found;
   }
@@ -41,7 +43,7 @@ RouteMatch RouteMatcher::find(http::Method method, std::string_view path) const 
 std::string RouteMatcher::allowed_methods(std::string_view path) const {
   const Segments segments = split(path);
   std::string allowed;
-  for (std::size_t i = 0; i < patterns_.size(); ++i) {
+  for (const std::size_t i : candidates(segments)) {
     const http::Method method = patterns_[i].method;
     if (method == http::Method::options || match(i, segments).route == nullptr) continue;
     allowed += http::to_string(method);
@@ -62,6 +64,12 @@ RouteMatcher::Segments RouteMatcher::split(std::string_view path) {
   }
   ++segments.count;
   return segments;
+}
+
+std::span<const std::size_t> RouteMatcher::candidates(const Segments& path) const {
+  const auto found = by_first_segment_.find(path.parts[1]);
+  if (found == by_first_segment_.end()) return {};
+  return found->second;
 }
 
 RouteMatch RouteMatcher::match(std::size_t index, const Segments& path) const {

@@ -8,24 +8,19 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "api/core/route_table.hpp"
 
 namespace api {
 
-struct RouteMatch {
-  const Route* route = nullptr;  // nullptr if no route matches
-  // The values of the placeholders, which are views into the path. Unused ones are empty.
-  std::string_view id = {};
-  std::string_view inner_id = {};
-};
-
 class RouteMatcher {
  public:
   using IsId = bool(const Route& route, std::string_view segment);
 
   // The first matching route wins. Without `is_id`, a placeholder matches any nonempty segment.
+  // REQUIRES: no pattern begins with a placeholder.
   explicit RouteMatcher(Routes routes, IsId* is_id = nullptr);
   RouteMatcher(const RouteMatcher&) = delete;
   RouteMatcher& operator=(const RouteMatcher&) = delete;
@@ -48,19 +43,20 @@ class RouteMatcher {
     std::size_t count = 0;
     std::array<std::string_view, count_max> parts{};
   };
-  // The method and the path pattern of one route. The method is stored next to the segment count,
-  // because the search compares these two first.
   struct Pattern {
     http::Method method;
     Segments segments;
   };
 
   static Segments split(std::string_view path);
+  std::span<const std::size_t> candidates(const Segments& path) const;
   RouteMatch match(std::size_t index, const Segments& path) const;
 
   Routes routes_;
   // One pattern for each route. Its segments point into that route.
   std::vector<Pattern> patterns_;
+  // The indexes of the routes, in ascending order, by the segment after the first slash.
+  std::unordered_map<std::string_view, std::vector<std::size_t>> by_first_segment_;
   IsId* is_id_;
 };
 

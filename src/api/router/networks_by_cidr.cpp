@@ -130,13 +130,14 @@ class RequestWithCidrs {
     const Query query(std::move(parameters_));
     // The lookup has passed the read barrier, so a read need not wait for it again.
     const Call call{with_ids, id_, query, Consistency::stale, caller_, inner_id_, nullptr, now_};
-    Body body = call_handler(route_, call, std::move(fields_));
+    Body body = call_handler(route_, call, Fields(std::move(fields_)));
     auto* const write = std::get_if<Write>(&body);
     if (failure && write != nullptr)
       write->early_response = failure;
     else if (failure && !std::holds_alternative<Answer>(body))
       body = Answer{*failure};
-    return finish_(request_, caller_, std::move(body));
+    finish_(request_, caller_, body);
+    return body;
   }
 
  private:

@@ -16,7 +16,7 @@ bool has_cidrs(const Route& route, const Call& call, Fields& fields);
 
 // Completes the action that a handler has returned. It receives the original request, which still
 // has the CIDRs.
-using FinishAction = std::function<Body(const http::Request&, const Caller&, Body)>;
+using FinishAction = std::function<void(const http::Request&, const Caller&, Body&)>;
 
 // Returns the action of a request with CIDRs, which is usually a Run. The handler is called
 // once. The action keeps a reference to the route. REQUIRES: has_cidrs().

@@ -21,11 +21,6 @@ std::optional<std::string_view> below_prefix(std::string_view path) {
   return path.substr(api_prefix.size());
 }
 
-RouteMatch match_native_route(http::Method method, std::string_view full_path) {
-  const auto path = below_prefix(full_path);
-  return path ? native_routes().find(method, *path) : RouteMatch();
-}
-
 http::Response no_such_route(std::string_view path) {
   std::string hint = "GET /api/v1 lists the routes";
   if (!below_prefix(path) && !native_routes().allowed_methods(path).empty())
@@ -61,6 +56,11 @@ http::Response server_options() {
 
 }  // namespace
 
+RouteMatch match_native_route(http::Method method, std::string_view path) {
+  const auto relative = below_prefix(path);
+  return relative ? native_routes().find(method, *relative) : RouteMatch();
+}
+
 const Route* find_route(http::Method method, std::string_view path) {
   return match_native_route(method, path).route;
 }
@@ -71,14 +71,18 @@ const Route* find_route(const http::Request& request) {
 
 Action route(const http::Request& request, const Identity& identity,
              std::optional<ipam::TimeMs> now) {
-  const RouteMatch found = match_native_route(request.method, request.path);
+  return route_matched(match_native_route(request.method, request.path), request, identity, now);
+}
+
+Action route_matched(const RouteMatch& found, const http::Request& request,
+                     const Identity& identity, std::optional<ipam::TimeMs> now) {
   // Report a failed authentication first, even if the route does not exist.
   if (const auto* const denial = std::get_if<Denial>(&identity))
     return {0, Answer{denied(*denial)}, found.route};
   if (const auto* const forbidden = std::get_if<Forbidden>(&identity))
     return {0, Answer{problem(Problem::forbidden, forbidden->why)}, found.route};
-  if (request.path == "*") return {0, Answer{server_options()}};
-  if (found.route == nullptr) return {0, Answer{response_without_route(request)}};
+  if (found.route == nullptr)
+    return {0, Answer{request.path == "*" ? server_options() : response_without_route(request)}};
   return action_of(*found.route, request, std::get<Caller>(identity), found.id, found.inner_id,
                    now);
 }
