@@ -83,7 +83,7 @@ class Executor::Effects {
     timer->async_wait([*this, timer](const std::error_code&) { step_in_turn(); });
   }
 
-  void perform(api::effect::Ask ask) const {
+  void perform(api::effect::Ask&& ask) const {
     if (ask.may_fail) return ask_for_write(std::move(ask.query));
     const auto charge = std::make_shared<http::Charge>(
         reply().client().charge(http::Lane::lists, cost_of(ask.query)));
@@ -148,7 +148,7 @@ class Executor::Effects {
     resume();
   }
 
-  void perform(http::Response response) const {
+  void perform(http::Response&& response) const {
     if (runner().is_write()) reply().skip_access_check();
     if (!on_piece_) return reply()(std::move(response));
     // The status has been sent, so only a truncated body can report an error.

@@ -73,30 +73,28 @@ double seconds_since(std::chrono::steady_clock::time_point began) {
 
 // What was read is told to nobody whose token went meanwhile: at the latest by the read barrier
 // this node has heard of it. A write was checked where it was applied.
-Executor::Reply::Reply(Executor& executor, const api::Action& action, Done done,
-                       http::Client client)
-    : executor_(&executor),
-      token_(action.token),
-      grantee_(action.grantee),
-      route_(action.route),
-      done_(std::move(done)),
-      client_(std::move(client)) {
+Executor::Reply::Reply(Executor& executor, const api::Action& action, Done&& done,
+                       const http::Client& client)
+    : state_(new State{executor, action.token, action.grantee, action.route,
+                       std::chrono::steady_clock::now(), std::move(done), client, std::nullopt}) {
   if (api::proposes_command(action.body) || is_of_cluster(action.body)) skip_access_check();
 }
 
 void Executor::Reply::skip_access_check() {
-  token_ = {};
-  grantee_.reset();
+  state_->token = {};
+  state_->grantee.reset();
 }
 
-void Executor::Reply::operator()(http::Response response) {
-  if (const auto denial = executor_->denial_of(token_, grantee_.get(), route_))
+void Executor::Reply::operator()(http::Response&& response) {
+  State& state = *state_;
+  Executor& executor = state.executor;
+  if (const auto denial = executor.denial_of(state.token, state.grantee.get(), state.route))
     response = api::denied(*denial);
-  executor_->metrics_.on_answered(route_, response.status, seconds_since(began_));
+  executor.metrics_.on_answered(state.route, response.status, seconds_since(state.began));
   if (!response.header("X-Ipam-Revision"))  // a list is of its own
-    response.headers.push_back(executor_->revision_header());
-  executor_->keep_until_stored(*std::move(cost_));
-  executor_->deliver(std::move(done_), std::move(response));
+    response.headers.push_back(executor.revision_header());
+  if (state.cost) executor.keep_until_stored(*std::move(state.cost));
+  executor.deliver(std::move(state.done), std::move(response));
 }
 
 // Or one client could fill the queue of state.db for all. Any question stands behind the changes.
@@ -113,8 +111,8 @@ http::Header Executor::revision_header() const {
 
 // Answers leave by way of the queue of the io thread: a session that goes on with its next request
 // does not run inside the loop that applies entries. Those of one turn go through it together.
-void Executor::deliver(Done done, http::Response response) {
-  deliveries_.push_back({std::move(done), std::move(response)});
+void Executor::deliver(Done&& done, http::Response&& response) {
+  deliveries_.emplace_back(std::move(done), std::move(response));
   if (deliveries_.size() > 1) return;
   asio::post(io_, [this] {
     delivering_.swap(deliveries_);
@@ -123,7 +121,7 @@ void Executor::deliver(Done done, http::Response response) {
   });
 }
 
-void Executor::perform(api::Action action, Done done, const http::Client& client,
+void Executor::perform(api::Action&& action, Done&& done, const http::Client& client,
                        std::size_t body_bytes) {
   Reply reply(*this, action, std::move(done), client);
   reply.charge(cost_of(action.body, body_bytes, replica_.state_machine()));

@@ -7,6 +7,7 @@
 #include <asio/steady_timer.hpp>
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <vector>
 
 #include "api/core/action.hpp"
@@ -37,10 +38,10 @@ class Executor {
         past_plans_timer_(io),
         backups_(replica.store(), replica.store_waits(), std::move(on_backup_ended)) {}
 
-  using Done = base::UniqueFunction<void(http::Response)>;
+  using Done = base::UniqueFunction<void(http::Response&&)>;
   // `done` is called once, on the io thread, never from within this call.
   // All steps but the first wait for a turn of `client`; `body_bytes` are those of its request.
-  void perform(api::Action action, Done done, const http::Client& client = {},
+  void perform(api::Action&& action, Done&& done, const http::Client& client = {},
                std::size_t body_bytes = 0);
   http::Header revision_header() const;  // X-Ipam-Revision: what is applied
   // Nothing: there is none, or it is there still and has not expired.
@@ -56,29 +57,38 @@ class Executor {
   // What is to be done with an answer before its client gets it. Called once.
   class Reply {
    public:
-    Reply(Executor& executor, const api::Action& action, Done done, http::Client client);
-    void operator()(http::Response response);
+    Reply(Executor& executor, const api::Action& action, Done&& done, const http::Client& client);
+    void operator()(http::Response&& response);
     // A write needs no check of its response, because the state machine has checked its command.
     void skip_access_check();
-    const http::Client& client() const { return client_; }
-    const api::Route* route() const { return route_; }
-    std::size_t cost() const { return cost_->records(); }
-    void charge(std::size_t records) { cost_.emplace(client_.charge(http::Lane::writes, records)); }
+    const http::Client& client() const { return state_->client; }
+    const api::Route* route() const { return state_->route; }
+    std::size_t cost() const { return state_->cost ? state_->cost->records() : 0; }
+    void charge(std::size_t records) {
+      state_->cost.emplace(client().charge(http::Lane::writes, records));
+    }
 
    private:
-    Executor* executor_;
-    ipam::TokenId token_;  // without which the answer is not for the client any more
-    std::shared_ptr<const api::Caller> grantee_;  // The same holds for its grants.
-    const api::Route* route_;
-    std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
-    Done done_;
-    http::Client client_;
-    std::optional<http::Charge> cost_{std::in_place};  // never empty
+    struct State {
+      Executor& executor;
+      ipam::TokenId token;  // without which the answer is not for the client any more
+      std::shared_ptr<const api::Caller> grantee;  // The same holds for its grants.
+      const api::Route* route;
+      std::chrono::steady_clock::time_point began;
+      Done done;
+      http::Client client;
+      std::optional<http::Charge> cost;
+    };
+    // A reply moves from callback to callback, so it is only a pointer.
+    std::unique_ptr<State> state_;
   };
   class Effects;
   // The pointer is valid only during the call that receives it.
   using Proposed = api::Refusable<Decided*>;
   struct Delivery {
+    Delivery(Done&& receiver, http::Response&& result)
+        : done(std::move(receiver)), response(std::move(result)) {}
+
     Done done;
     http::Response response;
   };
@@ -119,7 +129,7 @@ class Executor {
   // For a reply that waits for a lengthy job of state.db.
   std::function<void(http::Response)> limited(Reply&& reply);
   void keep_until_stored(http::Charge cost);
-  void deliver(Done done, http::Response response);
+  void deliver(Done&& done, http::Response&& response);
   http::Response problem_of(WriteFailure failure) const;
 
   asio::io_context& io_;

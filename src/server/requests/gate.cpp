@@ -25,6 +25,11 @@ std::int64_t steady_ms() {
       .count();
 }
 
+bool is_denied_as(const api::Identity& identity, api::Denial reason) {
+  const auto* const denial = std::get_if<api::Denial>(&identity);
+  return denial != nullptr && *denial == reason;
+}
+
 bool is_service_report(const api::Action& action) {
   return std::holds_alternative<api::UseServices>(action.body) &&
          action.route->method == http::Method::put;
@@ -47,8 +52,9 @@ bool may_change_cluster(const http::Request& request, const api::Body& body) {
 }
 
 bool creates_token_or_grant(const api::Route* route) {
-  return route != nullptr && route->method == http::Method::post &&
-         (route->pattern == "/tokens" || route->pattern == "/grants");
+  if (route == nullptr || route->method != http::Method::post) return false;
+  const std::string_view pattern = route->pattern;
+  return pattern == "/tokens" || pattern == "/grants";
 }
 
 http::Response problem_of_barrier(const raft::Node& node) {
@@ -89,7 +95,7 @@ http::Admission Gate::admit(const http::Request& request) {
   return {std::move(sender), std::move(handler)};
 }
 
-void Gate::line_up(const Visit& visit, Executor::Done done) {
+void Gate::line_up(const Visit& visit, Executor::Done&& done) {
   const http::Request& request = visit.request;
   const api::Origins origins = options_.sign_in.origins;
   if (visit.is_netbox || sign_ins_ || !origins.empty() || !api::forwarded_prefix(request).empty())
@@ -111,11 +117,11 @@ void Gate::line_up(const Visit& visit, Executor::Done done) {
   request.client.in_turn(reads ? http::Lane::reads : http::Lane::writes, std::move(begin));
 }
 
-void Gate::respond(http::Response response, Executor::Done done) {
+void Gate::respond(http::Response response, Executor::Done&& done) {
   executor_.perform({0, api::Answer{std::move(response)}}, std::move(done));
 }
 
-void Gate::perform(const Visit& visit, Executor::Done done) {
+void Gate::perform(const Visit& visit, Executor::Done&& done) {
   if (sign_ins_ && visit.request.path == "/")
     sign_in_log_.note_redirect(visit.request.query, visit.authentication.source(), steady_ms());
   if (options_.has_page)
@@ -129,8 +135,8 @@ void Gate::perform(const Visit& visit, Executor::Done done) {
       perform_as(visit, identify(visit), std::move(done), is_up_to_date);
     });
   // The session may be as new as a token, but a wrong cookie never counts as a failed attempt.
-  const bool has_unknown_token = identity == api::Identity(api::Denial::unknown_token);
-  if (!has_unknown_token && identity != api::Identity(api::Denial::unknown_session))
+  const bool has_unknown_token = is_denied_as(identity, api::Denial::unknown_token);
+  if (!has_unknown_token && !is_denied_as(identity, api::Denial::unknown_session))
     return perform_as(visit, identity, std::move(done));
   if (has_unknown_token && attempts_.are_too_many(visit.authentication.source(), steady_ms()))
     return perform_as(visit, api::Denial::too_many_attempts, std::move(done));
@@ -140,28 +146,19 @@ void Gate::perform(const Visit& visit, Executor::Done done) {
   node_.read([this, &visit, done = std::move(done)](bool is_up_to_date) mutable {
     if (!is_up_to_date) return respond(problem_of_barrier(node_), std::move(done));
     const api::Identity latest = identify(visit);
-    if (latest == api::Identity(api::Denial::unknown_token))
+    if (is_denied_as(latest, api::Denial::unknown_token))
       attempts_.note(visit.authentication.source(), steady_ms());
     perform_as(visit, latest, std::move(done));
   });
 }
 
-void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done,
+void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executor::Done&& done,
                       bool are_grants_current) {
   const http::Request& request = visit.request;
   if (is_too_fast(visit, identity))
     return perform_as(visit, api::Denial::too_many_requests, std::move(done));
   if (const auto* denial = std::get_if<api::Denial>(&identity)) count(*denial);
-  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
-      std::chrono::system_clock::now().time_since_epoch());
-  api::Action action;
-  try {
-    action = visit.is_netbox ? netbox::route(request, identity, &bookmarks_,
-                                             options_.is_netbox_strict)
-                             : api::route(request, identity, now.count());
-  } catch (const std::exception& error) {  // no session is below a turn to catch it
-    action.body = api::Answer{api::problem_for_status(500, error.what())};
-  }
+  api::Action action = route(visit, identity);
   auto* const answer = std::get_if<api::Answer>(&action.body);
   if (!are_grants_current && answer != nullptr && answer->response.status == 403)
     answer->response = problem_of_barrier(node_);
@@ -179,9 +176,21 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
   executor_.perform(std::move(action), std::move(done), request.client, request.body.size());
 }
 
+api::Action Gate::route(const Visit& visit, const api::Identity& identity) {
+  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  try {
+    if (visit.is_netbox)
+      return netbox::route(visit.request, identity, &bookmarks_, options_.is_netbox_strict);
+    return api::route_matched(visit.authentication.match(), visit.request, identity, now.count());
+  } catch (const std::exception& error) {  // no session is below a turn to catch it
+    return {0, api::Answer{api::problem_for_status(500, error.what())}};
+  }
+}
+
 // While the node is undecided, a change waits for the decision. A read proceeds, but its response
 // is withheld if the data has turned out to require authentication by then.
-void Gate::perform_anonymously(const Visit& visit, api::Action action, Executor::Done done) {
+void Gate::perform_anonymously(const Visit& visit, api::Action&& action, Executor::Done&& done) {
   const http::Request& request = visit.request;
   if (auth_.mode() == AuthMode::undecided) {
     if (may_change_cluster(request, action.body))

@@ -55,13 +55,14 @@ class Gate {
     bool is_netbox_open = false;  // netbox::is_open()
   };
 
-  void line_up(const Visit& visit, Executor::Done done);
-  void perform(const Visit& visit, Executor::Done done);
+  void line_up(const Visit& visit, Executor::Done&& done);
+  void perform(const Visit& visit, Executor::Done&& done);
   // If the grants may be outdated, the response is 503 instead of 403.
-  void perform_as(const Visit& visit, const api::Identity& identity, Executor::Done done,
+  void perform_as(const Visit& visit, const api::Identity& identity, Executor::Done&& done,
                   bool are_grants_current = true);
-  void perform_anonymously(const Visit& visit, api::Action action, Executor::Done done);
-  void respond(http::Response response, Executor::Done done);
+  void perform_anonymously(const Visit& visit, api::Action&& action, Executor::Done&& done);
+  api::Action route(const Visit& visit, const api::Identity& identity);
+  void respond(http::Response response, Executor::Done&& done);
   bool is_too_fast(const Visit& visit, const api::Identity& identity);
   api::Identity identify(const Visit& visit) const;
   void count(api::Denial denial);

@@ -31,9 +31,9 @@ Steps::Wait<void> Steps::end_step(Effect effect) {
   return Wait<void>(*this);
 }
 
-void Steps::start_query(ipam::HistoryQuery query) {
+void Steps::start_query(ipam::HistoryQuery&& query) {
   ASSERT(!effect_ && !answer_);
-  effect_.emplace(effect::Ask{std::move(query)});
+  effect_.emplace(std::in_place_type<effect::Ask>, std::move(query));
 }
 
 ipam::HistoryAnswer Steps::take_answer() {

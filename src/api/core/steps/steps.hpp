@@ -100,7 +100,7 @@ class Steps {
   // Queries state.db. The result reflects the state as of this step.
   template <class Answer>
   Wait<Answer> ask(const auto& query) {
-    start_query(query);
+    start_query(ipam::HistoryQuery(query));
     return Wait<Answer>(*this);
   }
   // Sends the body of `response` as the next piece, and clears it. The first call also sends the
@@ -122,7 +122,7 @@ class Steps {
   friend class WriteSteps;
 
   Wait<void> end_step(Effect effect);
-  void start_query(ipam::HistoryQuery query);
+  void start_query(ipam::HistoryQuery&& query);
   ipam::HistoryAnswer take_answer();
 
   const View* view_ = nullptr;       // This is nullptr between steps.
