@@ -72,6 +72,10 @@ std::vector<std::string> groups_with_grants(std::vector<std::string> groups,
 }
 
 Peer peer_of(const ProxyRules& rules, const http::Request& request) {
+  // An IPv4 address has only one notation, so it need not be parsed unless it may be a proxy's.
+  const bool has_proxies = !rules.addresses.empty() || rules.secret_hash.has_value();
+  if (!has_proxies && request.client_address.find(':') == std::string::npos)
+    return {false, request.client_address};
   auto address = ipam::parse_address(request.client_address);
   const bool is_proxy = is_trusted(rules, request, address);
   if (is_proxy) {
