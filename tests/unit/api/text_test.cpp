@@ -127,6 +127,10 @@ TEST_CASE("strict JSON refuses what RFC 8259 leaves to the reader") {
     CAPTURE(bad);
     CHECK(error_of(bad) != "");
   }
+  std::string objects = "1";
+  for (std::size_t i = 0; i < json_depth_max; ++i) objects = fmt::format(R"({{"a":{}}})", objects);
+  CHECK(error_of(objects) == "");
+  CHECK(error_of("{\"a\":" + objects + "}") != "");
   const std::string deep(json_depth_max, '[');
   const std::string closing(json_depth_max, ']');
   CHECK(error_of(deep + closing) == "");
@@ -142,6 +146,7 @@ TEST_CASE("a key is noticed again among few and among many, in its own object al
     std::string keys;
     for (std::size_t i = 0; i < count; ++i) keys += fmt::format("\"k{}\":{{\"k0\":1}},", i);
     CHECK(error_of("{" + keys + "\"last\":1}") == "");
+    CHECK(error_of(fmt::format(R"([{{{0}"x":1}},{{{0}"x":{{{0}"x":1}}}}])", keys)) == "");
     CHECK(error_of("{" + keys + "\"k0\":1}") == "the field \"k0\" is given twice");
     CHECK(error_of(fmt::format("[{{{}\"k{}\":1}}]", keys, count - 1)) ==
           fmt::format("the field \"k{}\" is given twice", count - 1));

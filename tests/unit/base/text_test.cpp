@@ -8,9 +8,21 @@
 #include <string_view>
 #include <vector>
 
+#include "base/character_set.hpp"
+
 namespace {
 
 using Parts = std::vector<std::string_view>;
+
+TEST_CASE("a character set has exactly the bytes that it was given") {
+  constexpr auto set = base::CharacterSet().with_range(0xf0, 0xff).with("abc").without("b\xf1");
+  for (int c = 0; c < 256; ++c)
+    CHECK(set.contains(static_cast<char>(c)) == (c == 'a' || c == 'c' || c == 0xf0 || c > 0xf1));
+  CHECK(set.span("acacaba") == 5);
+  CHECK(set.contains_all(""));
+  CHECK(set.contains_all("ca\xff"));
+  CHECK_FALSE(set.contains_all("cab"));
+}
 
 TEST_CASE("parse_integer accepts only a complete number") {
   CHECK(base::parse_integer<unsigned>("0") == 0U);

@@ -8,6 +8,14 @@
 
 namespace {
 
+TEST_CASE("is_utf8 checks every position of a long ASCII string") {
+  for (std::size_t at = 0; at <= 20; ++at) {
+    CAPTURE(at);
+    CHECK(base::is_utf8(std::string(20, 'a').insert(at, "\xc3\xbc")));
+    CHECK_FALSE(base::is_utf8(std::string(20, 'a').insert(at, "\x80")));
+  }
+}
+
 TEST_CASE("code points at the limits of each UTF-8 length are written and read back") {
   std::size_t index = 0;
   for (const char32_t c :
