@@ -86,6 +86,11 @@ def marked(text, is_met):
     return text if is_met else f'**{text}**'
 
 
+def verdict(is_met):
+    """Stands in the report for a figure that is on the performance page."""
+    return marked('Met' if is_met else 'Missed', is_met)
+
+
 def table(titles, rows):
     lines = ['| ' + ' | '.join(titles) + ' |', '|' + '---|' * len(titles)]
     return '\n'.join(lines + ['| ' + ' | '.join(row) + ' |' for row in rows]) + '\n' if rows else ''
@@ -113,84 +118,97 @@ def writers_at(results, place, clients):
             for name, (work, system) in WRITERS.items()}
 
 
-def multiple(ours, theirs, goal):
-    """Formats the ratios of the rates in each round."""
-    if ours is None or theirs is None:
+def ratios_of(ours, theirs, field='rates'):
+    """Returns the ratio in each round, or nothing if a system was not measured."""
+    return [a / b for a, b in zip(ours[field], theirs[field])] if ours and theirs else []
+
+
+def multiple(ratios, goal=None):
+    if not ratios:
         return '–'
-    ratios = [a / b for a, b in zip(ours['rates'], theirs['rates'])]
     if goal is None:
         return spread(ratios)
     return marked(spread(ratios), statistics.median(ratios) >= goal) + f', goal {goal:g}'
 
 
+def p99_of(result):
+    return number(statistics.median(result['p99_ms'])) if result else '–'
+
+
 def writes_of(results):
-    """Returns three tables: the rate with keys and its multiples, the other rates, and p99."""
-    headline, others, latencies = [], [], []
+    """Returns two tables: the goals of writes with keys, and the writes without keys."""
+    with_keys, without_keys = [], []
     for (place, clients), goals in WRITE_GOALS.items():
         found = writers_at(results, place, clients)
-        if found['keyed'] is None:
-            continue
+        keyed, unkeyed = found['keyed'], found['unkeyed']
         name = f'At {place}, {connections_of(clients)}'
-        rates = {key: spread(one['rates']) if one else '–' for key, one in found.items()}
-        *keyed, unkeyed_to_etcd, keyed_to_bare = (
-            multiple(found[a], found[b], goals.get((a, b)))
-            for a, b in (('keyed', 'postgres'), ('keyed', 'etcd'), ('keyed', 'unkeyed'),
-                         ('unkeyed', 'etcd'), ('keyed', 'bare')))
-        headline.append((name, rates['keyed'], *keyed, keyed_to_bare))
-        others.append((name, rates['postgres'], rates['etcd'], rates['unkeyed'], unkeyed_to_etcd))
-        p99 = {key: statistics.median(one['p99_ms']) for key, one in found.items() if one}
-        is_lowest = all(p99['keyed'] < p99[key] for key in ('postgres', 'etcd') if key in p99)
-        latencies.append((name, marked(number(p99['keyed']), is_lowest),
-                          *(number(p99[key]) if key in p99 else '–'
-                            for key in ('unkeyed', 'postgres', 'etcd'))))
-    if not headline:
+        if keyed:
+            ratios, goal = ratios_of(keyed, found['postgres']), goals.get(('keyed', 'postgres'))
+            tails = [statistics.median(ratios_of(keyed, found[other], 'p99_ms'))
+                     for other in ('postgres', 'etcd') if found[other]]
+            with_keys.append((
+                name,
+                f'{verdict(statistics.median(ratios) >= goal)}, goal {goal:g}'
+                if ratios and goal else '–',
+                verdict(max(tails) < 1) if tails else '–',
+                *(multiple(ratios_of(keyed, found[other]), goals.get(('keyed', other)))
+                  for other in ('unkeyed', 'bare'))))
+        if unkeyed:
+            to_etcd = multiple(ratios_of(unkeyed, found['etcd']), goals.get(('unkeyed', 'etcd')))
+            without_keys.append((name, spread(unkeyed['rates']), to_etcd, p99_of(unkeyed)))
+    if not with_keys:
         return ''
     return '\n'.join((
-        table(('Requests', 'ipam allocations/s with keys', 'Multiple of PostgreSQL',
-               'Multiple of etcd', 'Multiple of ipam without keys', 'Multiple of bare server'),
-              headline),
-        table(('Requests', 'PostgreSQL inserts/s', 'etcd puts/s', 'ipam allocations/s without keys',
-               'ipam without keys as a multiple of etcd'), others),
-        table(('Requests', 'ipam p99 with keys (ms)', 'ipam p99 without keys (ms)',
-               'PostgreSQL p99 (ms)', 'etcd p99 (ms)'), latencies)))
+        table(('Requests with keys', 'Multiple of PostgreSQL', 'p99 below PostgreSQL and etcd',
+               'Multiple of ipam without keys', 'Multiple of bare server'), with_keys),
+        table(('Requests without keys', 'Allocations/s', 'Multiple of etcd', 'p99 (ms)'),
+              without_keys)))
 
 
 def comparison_of(results):
-    """Returns the table for users: ipam with keys beside PostgreSQL and etcd, without goals."""
-    rows = []
+    """Returns the rates and the p99 of ipam with keys, PostgreSQL and etcd, without goals."""
+    rates, latencies = [], []
     for place, clients in WRITE_GOALS:
         found = writers_at(results, place, clients)
         ours, *others = systems = [found[key] for key in ('keyed', 'postgres', 'etcd')]
         if ours is not None:
-            rows.append((f'At {place}, {connections_of(clients)}',
-                         *(spread(one['rates']) if one else '–' for one in systems),
-                         *(multiple(ours, other, None) for other in others),
-                         ' / '.join(number(statistics.median(one['p99_ms'])) if one else '–'
-                                    for one in systems)))
-    return table(('Requests', 'ipam allocations/s', 'PostgreSQL inserts/s', 'etcd puts/s',
-                  'Multiple of PostgreSQL', 'Multiple of etcd',
-                  'p99 of ipam / PostgreSQL / etcd (ms)'), rows)
+            name = f'At {place}, {connections_of(clients)}'
+            rates.append((name, *(spread(one['rates']) if one else '–' for one in systems),
+                          *(multiple(ratios_of(ours, other)) for other in others)))
+            latencies.append((name, *map(p99_of, systems),
+                              multiple(ratios_of(ours, found['postgres'], 'p99_ms'))))
+    if not rates:
+        return ''
+    return '\n'.join((
+        table(('Requests', 'ipam allocations/s', 'PostgreSQL inserts/s', 'etcd puts/s',
+               'Multiple of PostgreSQL', 'Multiple of etcd'), rates),
+        table(('Requests', 'ipam p99 (ms)', 'PostgreSQL p99 (ms)', 'etcd p99 (ms)',
+               "Multiple of PostgreSQL's p99"), latencies)))
 
 
-# The title, the measurement, its work and the unit of each figure that users plan with.
-SIZING = (
-    ('Memory of an idle node', 'idle', 'the largest node', ' MiB'),
-    ('Memory for each of 10 million allocations', 'memory', 'memory for each, as they came',
-     ' bytes'),
-    ('Linearizable address lookups at the leader, 64 connections', 'reads of an address',
-     'linearizable at leader, 64', '/s'),
-    ('Import of 1 million prefixes', 'import', 'the whole command', ' s'),
-    ('Restart with 10 million allocations', 'memory', 'from the start of the process to ready',
-     ' s'),
-    ('Failover after the leader is killed', 'failover', 'kill -9', ' ms'),
-    ('Leadership transfer when the leader is stopped with SIGTERM', 'failover', 'SIGTERM', ' ms'),
-)
+# The title and the unit of each figure that users plan with, by its measurement and work. In a
+# title, {} is the number of samples.
+SIZING = {
+    ('idle', 'the largest node'): ('Memory of an idle node', ' MiB'),
+    ('memory', 'memory for each, as they came'): ('Memory for each of 10 million hosts', ' bytes'),
+    ('memory', 'from the start of the process to ready'): ('Restart with 10 million hosts', ' s'),
+    ('reads of an address', 'linearizable at leader, 64'):
+        ('Linearizable address lookups at the leader, 64 connections', '/s'),
+    ('import', 'the whole command'): ('Import of 1 million prefixes', ' s'),
+    ('failover', 'kill -9'): ('Failover after the leader is killed, {} kills', ' ms'),
+    ('failover', 'SIGTERM'): ('Leadership transfer after SIGTERM, {} transfers', ' ms'),
+}
 
 
 def sizing_of(results):
     return table(('Measurement', 'Result'),
-                 [(title, spread(values, unit)) for title, measurement, work, unit in SIZING
-                  if (values := results.values(measurement, work))])
+                 [(title.format(len(values)), spread(values, unit))
+                  for key, (title, unit) in SIZING.items() if (values := results.values(*key))])
+
+
+def reported(key, values, is_met, unit=''):
+    """Formats a figure for the report, which does not repeat those of the performance page."""
+    return verdict(is_met) if key in SIZING else marked(spread(values, unit), is_met)
 
 
 def reads_of(results):
@@ -203,7 +221,8 @@ def reads_of(results):
         if leader and follower and stale and bare:
             part = 100 * statistics.median(stale) / statistics.median(bare)
             rows.append((kind.capitalize(),
-                         marked(spread(leader), statistics.median(leader) >= 40000),
+                         reported((f'reads of {kind}', 'linearizable at leader, 64'), leader,
+                                  statistics.median(leader) >= 40000),
                          marked(spread(follower), statistics.median(follower) >= 25000),
                          marked(f'{part:.0f} %', part >= 75), spread(stale)))
     return table(('Lookup', 'Linearizable reads/s at the leader (goal: 40,000)',
@@ -219,13 +238,16 @@ class Goals:
         self.results = results
         self.rows = []
 
-    def add(self, goal, values, is_met, unit=''):
+    def add(self, goal, values, is_met, unit='', key=None):
         """A goal for one number: `is_met` gets the values of all tries."""
-        measured = marked(spread(values, unit), is_met(values)) if values else 'not measured'
+        measured = reported(key, values, is_met(values), unit) if values else 'not measured'
         self.rows.append((goal, measured))
 
     def value(self, goal, what, work, is_met, unit=''):
-        self.add(goal, self.results.values(what, work), is_met, unit)
+        values = self.results.values(what, work)
+        if what == 'failover' and values:
+            goal += f', in {len(values)} tries'
+        self.add(goal, values, is_met, unit, (what, work))
 
     def retries(self):
         """Adds the row for `bench retries`. A check that did not finish counts as failed."""
@@ -278,12 +300,12 @@ def goals_of(results):
                 'idle', 'the busiest node', median_at_most(1), ' %')
     goals.value('An idle node uses at most 30 MB of memory', 'idle', 'the largest node',
                 lambda values: statistics.median(values) <= 30e6 / 2**20, ' MiB')
-    goals.value('Each of 10 million allocations uses at most 120 bytes of memory', 'memory',
+    goals.value('Each of 10 million hosts uses at most 120 bytes of memory', 'memory',
                 'memory for each, as they came', median_at_most(120), ' bytes')
-    goals.value('After a restart, each allocation uses at most 120 bytes of memory',
+    goals.value('After a restart, each host uses at most 120 bytes of memory',
                 'memory', 'memory for each, after a restart',
                 median_at_most(120), ' bytes')
-    goals.value('A restart with 10 million allocations takes at most 10 s', 'memory',
+    goals.value('A restart with 10 million hosts takes at most 10 s', 'memory',
                 'from the start of the process to ready', median_at_most(10), ' s')
     return table(('Goal', 'Measured'), goals.rows)
 
@@ -347,11 +369,6 @@ def disk_sync_of(runs):
     return f'One disk sync (fdatasync) took {spread(syncs, " µs")}.\n'
 
 
-def machine_of(results):
-    hardware = ' and on '.join(dict.fromkeys(map(hardware_of, results.runs)))
-    return f'The benchmarks ran on {hardware}.\n' + disk_sync_of(results.runs)
-
-
 def runs_of(all_runs):
     """A paragraph for each machine and commit."""
     places = {}
@@ -388,7 +405,7 @@ def main():
     parts = {'writes': writes_of(results), 'reads': reads_of(results), 'goals': goals_of(results),
              'nodes': nodes_of(results), 'costs': costs_of(results), 'runs': runs_of(results.runs),
              'comparison': comparison_of(results), 'sizing': sizing_of(results),
-             'machine': machine_of(results), 'long': long_goals_of(results)}
+             'long': long_goals_of(results)}
     parts = {name: part for name, part in parts.items() if part is not None}
     if arguments.write is None:
         print('\n'.join(parts.values()))

@@ -37,7 +37,8 @@ def benchmark_results_fill_both_documents(env):
                'system': system, 'rates': [rate], 'p99_ms': [p99], 'cpu_us': {'all': 1}}
               for work, system, rate, p99 in (('allocate with keys', 'ipam', 600, 20),
                                               ('PostgreSQL insert', 'pg', 200, 30))]
-    failover = {'measurement': 'failover', 'work': 'kill -9', 'system': 'ipam', 'values': [111]}
+    failover = {'measurement': 'failover', 'work': 'kill -9', 'system': 'ipam',
+                'values': [111] * 29 + [555]}
     machine = {'cores': 4, 'processor': 'Z80', 'memory': '1048576 kB', 'kernel': 'Linux',
                'fdatasync': {'overwritten': {'p50_us': 100}}}
     with open(env.path('results.json'), 'w', encoding='utf-8') as file:
@@ -48,12 +49,15 @@ def benchmark_results_fill_both_documents(env):
     check('no place for' in env.run([*command, '--write', page], expect=1).stderr, 'one document')
     check_equal(read_document(page), read_document(USER_PAGE), 'the page after a failure')
     env.run([*command, '--write', report, page])
-    for path, line in ((page, '| 600 | 200 | – | 3.00 | – | 20.0 / 30.0 / – |'),
-                       (page, '| Failover after the leader is killed | 111 ms |'),
-                       (page, 'ran on 4 cores of Z80, 1 GiB, Linux.'),
-                       (report, '| 600 | 3.00, goal 3 |'),
-                       (report, 'commit abc123 on 4 cores of Z80')):
+    for path, line in ((page, '| 600 | 200 | – | 3.00 | – |'),
+                       (page, '| 20.0 | 30.0 | – | 0.67 |'),
+                       (page, 'the leader is killed, 30 kills | 111 ms (111–555) |'),
+                       (page, 'commit abc123 on 4 cores of Z80, 1 GiB, Linux.'),
+                       (report, '64 connections | Met, goal 3 | Met |'),
+                       (report, '(maximum), in 30 tries | **Missed** |')):
         check(line in read_document(path), f'{path} lacks {line}')
+    for figure in ('| 600 |', '| 200 |', '| 3.00', '| 20.0 |', '111 ms', 'Z80'):
+        check(figure not in read_document(report), f'the report repeats {figure}')
     before, after = (read_document(path).partition('<!-- long: begin -->')[2].partition('<!--')[0]
                      for path in (DOCUMENT, report))
     check(before and before == after, 'the results of the long benchmarks were not kept')
@@ -65,14 +69,15 @@ def benchmarks_compare_with_a_baseline(env):
         raise Skip('build/tools/bench is not built')
     with open(env.path('prefixes'), 'w', encoding='utf-8') as file:
         file.write('192.0.2.0/24\n')
-    for ratio, *arguments in (
-            ('with keys / baseline', 'writes', '--etcd=none', '--clients=4', '--seconds=1'),
-            ('time / baseline', 'memory', '--records', '1000'),
-            ('time / baseline', 'import', '--file', env.path('prefixes'))):
+    for ratios, *arguments in (
+            (['with keys', 'p99 with keys'], 'writes', '--etcd=none', '--clients=4', '--seconds=1'),
+            (['time'], 'memory', '--records', '1000'),
+            (['time'], 'import', '--file', env.path('prefixes'))):
         printed = env.run([BENCH, *arguments, '--ipam', env.binary, '--baseline', env.binary,
                            '--nodes', '1', '--rounds', '1', '--folder', env.directory]).stdout
-        found = re.search(rf'^{ratio} +\w+ +([\d.]+)', printed, re.M)
-        check(found and float(found[1]) > 0, printed)
+        for ratio in ratios:
+            found = re.search(rf'^{ratio} / baseline +\w+ +([\d.]+)', printed, re.M)
+            check(found and float(found[1]) > 0, printed)
 
 
 @test()
@@ -125,7 +130,7 @@ def performance_document(env):
     measured = next(result['cpu_us']['all'] for result in results['results']
                     if result['work'] == 'allocate with keys, 64 connections')
     check(f'| 64 connections, with keys | {number(measured)} |' in text, text)
-    runs = text.partition('<!-- runs: begin -->')[2].partition('<!-- runs: end -->')[0]
+    runs = read_document(page).partition('<!-- runs: begin -->')[2].partition('<!--')[0]
     check_equal(re.findall(r'commit \w+|^`.*`', runs, re.M),
                 ['commit abc123', '`writes --clients 1,64 --seconds 1 --rounds 2`'], 'runs')
     drawn = sorted(os.listdir(env.path('plots')))
@@ -150,7 +155,8 @@ def writes_are_compared_with_postgresql(env):
     keyed, postgres = results[0]['rates'][0], results[2]['rates'][0]
     tables = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'),
                       env.path('results.json')]).stdout.replace('*', '')
-    check(f'| {number(keyed)} | {number(keyed / postgres)}, goal 1.2 |' in tables, tables)
+    check(f'| {number(keyed)} | {number(postgres)} | – | {number(keyed / postgres)} |' in tables,
+          tables)
     check_equal(glob.glob(env.path('ipam-bench-*')), [], 'directories left behind')
 
 
