@@ -15,7 +15,7 @@ constexpr std::size_t number_bytes_max = 20;
 // Content-Type: each of them once.
 constexpr std::size_t own_bytes_max = 256;
 
-char* put(char* at, std::string_view bytes) {
+inline char* put(char* at, std::string_view bytes) {
   bytes.copy(at, bytes.size());
   return at + bytes.size();
 }

@@ -57,7 +57,7 @@ void Scheduler::want(const Pointer& account) {
   if (!std::exchange(account->is_wanting, true)) wanting_.push_back(account);
 }
 
-void Scheduler::take(const Pointer& account, Lane lane, Account::Waiting work) {
+void Scheduler::take(const Pointer& account, Lane lane, Account::Waiting&& work) {
   Account::Queue& queue = queue_of(*account, lane);
   const bool is_next = queue.waiting.empty() && !is_at_limit(queue);
   if (is_next && working_ == account.get() && work.bytes == 0) return work.work();

@@ -11,7 +11,6 @@
 #pragma once
 
 #include <array>
-#include <deque>
 #include <functional>
 #include <list>
 #include <map>
@@ -104,7 +103,7 @@ class Scheduler {
   friend class Charge;
   friend class Client;
 
-  void take(const Pointer& account, Lane lane, Account::Waiting work);
+  void take(const Pointer& account, Lane lane, Account::Waiting&& work);
   void settle(Account& account, Lane lane, std::size_t records, Time began);
   void perform(Account& account, Account::Queue& lane, Account::Waiting& work);
   void charge(Account& account, Account::Queue& lane, Time cost, Time now) const;
@@ -118,7 +117,7 @@ class Scheduler {
   const std::function<void(Time)> wake_;
   std::map<std::string, Pointer, std::less<>> accounts_;
   std::vector<Pointer> wanting_;
-  std::deque<Pointer> waiting_;
+  std::vector<Pointer> waiting_;
   // The offset of the virtual clock from the real clock. The virtual clock jumps forward whenever
   // all clients would otherwise pause at once.
   Time leapt_{};

@@ -180,9 +180,21 @@ asio::awaitable<void> Session::serve() {
           const bool goes_on = co_await admit_body();
           if (!goes_on) co_return;
         }
-        const bool received = co_await receive();
-        if (!received) co_return;
-        break;
+        if (parser_.between_requests() && context_->stopping && !context_->patient) co_return;
+        if (begin_receiving()) {
+          const std::span<char> room = parser_.prepare();
+          const asio::mutable_buffer buffer(room.data(), room.size());
+          const auto outcome = co_await stream_.read_some(buffer);
+          const auto& [ec, bytes] = outcome;
+          if (!ec) {
+            parser_.commit(bytes);
+            break;
+          }
+        }
+        if (!expired_ || phase_ != Phase::receiving) co_return;
+        ++context_->counts.slow_senders;
+        co_await refuse(408, request_timeout_text);
+        co_return;
       }
       case RequestParser::Step::request: {
         if (!begin_request()) {
@@ -226,10 +238,10 @@ asio::awaitable<bool> Session::admit_body() {
   co_return true;
 }
 
-// Waits for bytes. False: the session is over.
-asio::awaitable<bool> Session::receive() {
+// Sets the deadline for the next read. Returns false if the request has already missed it, which
+// happens if its bytes come so fast that the sweep never finds a wait to cancel.
+bool Session::begin_receiving() {
   if (parser_.between_requests()) {
-    if (context_->stopping && !context_->patient) co_return false;
     enter(Phase::idle, context_->limits.idle_timeout);
   } else if (phase_ != Phase::receiving) {
     // Not anew with each byte that trickles in.
@@ -239,24 +251,8 @@ asio::awaitable<bool> Session::receive() {
                               paced_bytes(context_->limits, context_->limits.request_timeout)) {
     enter(Phase::receiving, context_->limits.request_timeout);
     paced_body_bytes_ = parser_.body_bytes();
-  } else if (expired_) {  // its bytes come so fast that the sweep never met a wait to cancel
-    ++context_->counts.slow_senders;
-    co_await refuse(408, request_timeout_text);
-    co_return false;
   }
-  const std::span<char> room = parser_.prepare();
-  const asio::mutable_buffer buffer(room.data(), room.size());
-  const auto outcome = co_await stream_.read_some(buffer);
-  const auto& [ec, bytes] = outcome;
-  if (!ec) {
-    parser_.commit(bytes);
-    co_return true;
-  }
-  if (expired_ && phase_ == Phase::receiving) {
-    ++context_->counts.slow_senders;
-    co_await refuse(408, request_timeout_text);
-  }
-  co_return false;
+  return !expired_;
 }
 
 // Has the parsed request answered. False: the session is over.
@@ -347,7 +343,7 @@ asio::awaitable<void> Session::refuse(int status, std::string_view detail) {
 }
 
 // Queues a response; flush() sends it.
-void Session::put(Response response, bool keep_alive) {
+void Session::put(Response&& response, bool keep_alive) {
   const Request& request = parser_.request();
   const WriteOptions options{request.method, request.minor_version, keep_alive,
                              context_->date.now()};

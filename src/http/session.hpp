@@ -95,7 +95,7 @@ class Session {
   asio::awaitable<bool> secure();
   asio::awaitable<void> serve();
   asio::awaitable<bool> admit_body();
-  asio::awaitable<bool> receive();
+  bool begin_receiving();
   asio::awaitable<bool> answer();
   asio::awaitable<bool> flush();
   asio::awaitable<bool> stream(std::shared_ptr<BodySource> source,
@@ -104,7 +104,7 @@ class Session {
   void reset_on_close(bool resets);
   asio::awaitable<void> refuse(int status, std::string_view detail);
   asio::awaitable<void> linger();
-  void put(Response response, bool keep_alive);
+  void put(Response&& response, bool keep_alive);
   void enter(Phase phase, std::chrono::milliseconds timeout);
   void enter_handling();
   bool begin_request();
