@@ -7,6 +7,7 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "base/text.hpp"
 #include "netbox/core/changelog_message.hpp"
 #include "netbox/core/counted_walk.hpp"
 #include "netbox/core/handlers.hpp"
@@ -56,7 +57,7 @@ std::span<const api::Route> route_table() { return netbox_routes().routes(); }
 
 bool has_path(std::string_view path) {
   constexpr std::string_view versioned = "/api/v";
-  if (path.starts_with(versioned) && api::parse_whole_number(path.substr(versioned.size(), 1)))
+  if (path.starts_with(versioned) && path != versioned && base::is_digit(path[versioned.size()]))
     return false;
   return path == root || path.starts_with("/api/");
 }

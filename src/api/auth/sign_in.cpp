@@ -8,6 +8,7 @@
 #include "api/core/route_table.hpp"
 #include "api/core/text.hpp"
 #include "base/ascii.hpp"
+#include "base/assert.hpp"
 #include "ipam/index/access/permissions.hpp"
 #include "ipam/index/access/token_table.hpp"
 
@@ -79,17 +80,6 @@ Identity person(const http::Request& request, Identity identity) {
                                quoted(std::get<Caller>(identity).actor))};
 }
 
-// Identifies the caller when authentication is off. Writes from other websites are refused, because
-// a web page could otherwise attack any server that its visitor can reach.
-Identity anybody(const http::Request& request, Origins origins) {
-  if (!is_of_foreign_page(request) || is_of_named_origin(origins, request))
-    return Identity(std::in_place_type<Caller>);
-  return Forbidden{fmt::format("a web page from {} may not make changes while authentication is "
-                               "off. Start the server with --auth required, list the origin in "
-                               "--cors-origins, or omit the Origin header",
-                               quoted(*request.header("Origin")))};
-}
-
 }  // namespace
 
 Authentication::Authentication(const SignInRules& rules, const http::Request& request)
@@ -114,9 +104,19 @@ Authentication::Authentication(const SignInRules& rules, const http::Request& re
   secret_hash_ = base::sha256(*cookie);
 }
 
+Identity Authentication::anybody() const {
+  ASSERT(!rules_.is_required);
+  if (!is_of_foreign_page(request_) || is_of_named_origin(rules_.origins, request_))
+    return Identity(std::in_place_type<Caller>);
+  return Forbidden{fmt::format("a web page from {} may not make changes while authentication is "
+                               "off. Start the server with --auth required, list the origin in "
+                               "--cors-origins, or omit the Origin header",
+                               quoted(*request_.header("Origin")))};
+}
+
 Identity Authentication::identify(const ipam::StateMachine& state,
                                   const ipam::ExpiryClock& clock) const {
-  if (!rules_.is_required) return anybody(request_, rules_.origins);
+  if (!rules_.is_required) return anybody();
   if (is_open_) return Caller{"nobody", ipam::Role::viewer};
   // The proxy's user header takes precedence over a token, because some proxies also send their own
   // token.

@@ -30,6 +30,9 @@ class Authentication {
   // Returns the Caller that the credentials identify in this state, or the reason why
   // authentication failed.
   Identity identify(const ipam::StateMachine& state, const ipam::ExpiryClock& clock) const;
+  // Identifies the caller when authentication is off. Writes from other websites are refused,
+  // because a web page could otherwise attack any server that its visitor can reach.
+  Identity anybody() const;
   // Returns the key under which the request counts for rate limits. The key names the user or the
   // token, or the client's address if authentication is off. It is empty if the request is not
   // limited.

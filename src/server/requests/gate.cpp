@@ -239,6 +239,7 @@ bool Gate::is_too_fast(const Visit& visit, const api::Identity& identity) {
 
 api::Identity Gate::identify(const Visit& visit) const {
   if (visit.is_netbox_open) return api::Caller{"nobody", ipam::Role::viewer};
+  if (!options_.sign_in.is_required) return visit.authentication.anybody();  // It needs no clock.
   return visit.authentication.identify(replica_.state_machine(), replica_.expiry_clock());
 }
 
