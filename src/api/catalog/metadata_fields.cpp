@@ -163,13 +163,12 @@ void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command) {
     fields.complain(Problem::invalid_field, std::string(mac_on_block));
 }
 
-Body checking_mac(Fields& fields, Write&& write) {
-  if (!fields.has("mac")) return std::move(write);
+void add_mac_checks(Fields& fields, Write& write) {
+  if (!fields.has("mac")) return;
   ASSERT(!write.run);
   write.run = [sets_mac = read_mac_field(fields).has_value()](Steps& steps, Write& running) {
     return run_with_mac(steps, running, sets_mac);
   };
-  return std::move(write);
 }
 
 }  // namespace api

@@ -25,10 +25,10 @@ void read_mac(Fields& fields, ipam::Metadata& metadata);
 void read_mac(Fields& fields, std::optional<ipam::MetadataPatch>& patch);
 // Refuses `mac` for a new block of addresses, because only a single address can have a MAC address.
 void refuse_mac_on_block(Fields& fields, const ipam::Allocate& command);
-// Returns a Write that refuses `mac` for an existing block, and adds a Warning header if another
+// Makes the write refuse `mac` for an existing block, and add a Warning header if another
 // allocation in the network already has that MAC address. The warning is not in the body, because a
 // retry must get the same body as the first request.
 // REQUIRES: the command is an Allocate or an UpdateAllocation that was read from `fields`.
-Body checking_mac(Fields& fields, Write&& write);
+void add_mac_checks(Fields& fields, Write& write);
 
 }  // namespace api

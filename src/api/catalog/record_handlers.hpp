@@ -32,7 +32,7 @@ http::Response render_written(const ipam::Outcome& outcome) {
   if (std::is_same_v<Command, typename Kind::Update>)
     return with_entity_tag(json_response(200, std::move(body)), record->revision);
   std::string path = fmt::format("/api/v1/{}/{}", Kind::collection, ipam::to_string(record->id));
-  return with_entity_tag(created(std::move(path), std::move(body)), record->revision);
+  return with_entity_tag(created(path, std::move(body)), record->revision);
 }
 
 // Wraps the command in a Write. The router discards the Write if a request field was invalid.

@@ -353,9 +353,9 @@ http::Response json_response(int status, std::string body) {
   return response;
 }
 
-http::Response created(std::string location, std::string body) {
+http::Response created(std::string_view location, std::string body) {
   http::Response response = json_response(201, std::move(body));
-  response.headers.push_back({"Location", std::move(location)});
+  response.add_header("Location", location);
   return response;
 }
 

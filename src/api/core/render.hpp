@@ -53,7 +53,7 @@ std::string duration_text(std::int64_t seconds);
 
 http::Response json_response(int status, std::string body);
 // 201 with Location.
-http::Response created(std::string location, std::string body);
+http::Response created(std::string_view location, std::string body);
 http::Response no_content();
 
 // "17", with the quotes: an object is what it is since the revision of its last change.

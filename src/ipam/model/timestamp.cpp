@@ -34,13 +34,17 @@ Date date_of(std::int64_t days) {
   return {era * 400 + year_of_era + (month <= 2 ? 1 : 0), month, day};
 }
 
-char digit_of(unsigned number) { return static_cast<char>('0' + number); }
+constexpr char digit_of(unsigned number) { return static_cast<char>('0' + number); }
+
+constexpr auto digit_pairs = [] {
+  std::array<std::array<char, 2>, 100> pairs{};
+  for (unsigned i = 0; i < pairs.size(); ++i) pairs[i] = {digit_of(i / 10), digit_of(i % 10)};
+  return pairs;
+}();
 
 // REQUIRES: number < 100.
-char* write_two(char* at, unsigned number) {
-  *at++ = digit_of(number / 10);
-  *at++ = digit_of(number % 10);
-  return at;
+inline char* write_two(char* at, unsigned number) {
+  return std::copy_n(digit_pairs[number].data(), 2, at);
 }
 
 // The inverse of date_of(), from the same paper. REQUIRES: year > 0.

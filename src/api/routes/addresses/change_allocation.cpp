@@ -39,7 +39,9 @@ Body update_allocation(const Call& call) {
   command.unique_hostname = fields.boolean("unique_hostname").value_or(false);
   command.fence = fields.whole_number("fence", UINT64_MAX);
   if (fields.problem()) return Answer{*fields.problem()};
-  return checking_mac(fields, {{.body = std::move(command)}, render_changed});
+  Write write{{.body = std::move(command)}, render_changed};
+  add_mac_checks(fields, write);
+  return write;
 }
 
 Body renew_allocation(const Call& call) {

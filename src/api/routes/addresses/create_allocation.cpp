@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <limits>
 
 #include "api/catalog/metadata_fields.hpp"
@@ -31,8 +32,10 @@ http::Response render_created_allocation(const ipam::Outcome& outcome) {
   }
   const auto* allocation = std::get_if<ipam::Allocation>(&outcome);
   ASSERT(allocation);
-  return with_entity_tag(created("/api/v1/allocations/" + ipam::to_string(allocation->id),
-                                 allocation_json(*allocation)),
+  constexpr std::string_view collection = "/api/v1/allocations/";
+  std::array<char, collection.size() + ipam::id_bytes_max> location;
+  char* const end = ipam::write(std::ranges::copy(collection, location.data()).out, allocation->id);
+  return with_entity_tag(created({location.data(), end}, allocation_json(*allocation)),
                          allocation->revision);
 }
 
@@ -167,7 +170,10 @@ ipam::AllocateOptions read_options(Fields& fields, std::uint64_t count) {
 
 Body create_allocation(const Call& call) {
   Fields& fields = call.fields();
-  ipam::Allocate command;
+  // This is the most frequent write, so its command is built in place.
+  Body body(std::in_place_type<Write>);
+  auto& write = std::get<Write>(body);
+  auto& command = write.command.body.emplace<ipam::Allocate>();
   command.count = fields.whole_number("count", count_max).value_or(1);
   command.hostname = fields.hostname("hostname");
   command.description = fields.text("description", ipam::description_bytes_max);
@@ -179,9 +185,9 @@ Body create_allocation(const Call& call) {
   if (command.ttl_seconds && command.options && command.options->expires_at)
     fields.complain(Problem::invalid_field, "give ttl or expires_at, not both");
   read_network(fields, command);
-  if (fields.problem()) return Answer{*fields.problem()};
-  Write write{{.body = std::move(command)}, render_created_allocation};
-  return checking_mac(fields, std::move(write));
+  write.render = render_created_allocation;
+  add_mac_checks(fields, write);
+  return body;  // The router responds with the problem of the fields, if they have one.
 }
 
 }  // namespace
