@@ -122,8 +122,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
   std::optional<CommandKey> key;
   if (!command.idempotency.key.empty())
     key.emplace(command, version, plan.tokens().find(command.token));
-  // A key adds its own record, and usually displaces one.
-  applied.changes.reserve(changes_per_operation + (key ? 2 : 0));
+  applied.changes.reserve(changes_per_operation + (key ? changes_per_key : 0));
   keys.expire(clock, applied.changes);
   const bool is_known = key && keys.replay(*key, clock, applied);
   if (!is_known && beyond_limits) {

@@ -24,6 +24,8 @@ inline constexpr std::size_t leases_per_expiry_max = 10'000;
 
 // What most operations of a transaction make: an object is put, and the audit log told.
 inline constexpr std::size_t changes_per_operation = 2;
+// An idempotency key adds its own record, and usually displaces one.
+inline constexpr std::size_t changes_per_key = 2;
 
 struct Decision {
   AddressPlan& plan;

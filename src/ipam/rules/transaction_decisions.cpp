@@ -228,7 +228,8 @@ Outcome Decision::decide(const Transaction& command) {
   Attempt attempt(*this);
   Outcomes outcomes;
   outcomes.of_operations.reserve(command.operations.size());
-  changes.reserve(changes.size() + changes_per_operation * command.operations.size());
+  changes.reserve(changes.size() + changes_per_operation * command.operations.size() +
+                  changes_per_key);
   EarlierChoices choices;
   earlier_choices = &choices;
   std::vector<Observation> left_behind;

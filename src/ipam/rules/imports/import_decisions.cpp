@@ -389,7 +389,7 @@ Error named_network_not_found(const Prefix& network, const Address& address) {
 Outcome Decision::decide(const Import& command) {
   const RowTerms no_terms;
   ImportReport report;
-  changes.reserve(changes.size() + changes_per_operation * command.rows.size());
+  changes.reserve(changes.size() + changes_per_operation * command.rows.size() + changes_per_key);
   is_importing = true;
   matches_rows = command.on_conflict != OnConflict::fail;
   const std::vector<RowAge> ages = ages_of_rows(*this, command);
