@@ -2,7 +2,9 @@
 // come apart; it is no protection against somebody who wants two states to look alike. Pure.
 #pragma once
 
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string_view>
 #include <type_traits>
@@ -27,8 +29,13 @@ class Digest {
 
   void add(std::string_view text) {
     add(text.size());
-    for (; text.size() >= 8; text.remove_prefix(8)) add(word_of(text, 8));
-    if (!text.empty()) add(word_of(text, text.size()));
+    const char* at = text.data();
+    const char* const end = at + text.size();
+    for (; end - at >= 8; at += 8) add(word_at(at));
+    if (at == end) return;
+    std::uint64_t rest = 0;
+    for (; at != end; ++at) rest = rest << 8 | static_cast<unsigned char>(*at);
+    add(rest);
   }
 
   // A number, an enum, an id, a text, or all fields() of a struct (base/fields.hpp).
@@ -127,12 +134,12 @@ class Digest {
     add(field.value);
   }
 
-  // Its first bytes as a number, the highest one first.
-  static std::uint64_t word_of(std::string_view text, std::size_t bytes) {
+  // Reads eight bytes as a big-endian number.
+  static std::uint64_t word_at(const char* at) {
+    static_assert(std::endian::native == std::endian::little);
     std::uint64_t word = 0;
-    for (std::size_t i = 0; i < bytes; ++i)
-      word = word << 8 | static_cast<unsigned char>(text[i]);
-    return word;
+    std::memcpy(&word, at, sizeof word);
+    return __builtin_bswap64(word);
   }
 
   std::uint64_t value_;
