@@ -108,6 +108,7 @@ class Record {
   // "" where it is missing or says that there is nothing. Columns must not contradict one another;
   // of "10.0.0.0" and "10.0.0.0/24" it is the second, which says more.
   std::string take(std::string_view name) {
+    if (std::ranges::find(fields_, name, &Field::name) == fields_.end()) return {};
     const std::string_view first = value_of(name);
     std::string value = first.empty() ? std::string() : cleaned(base::trim(first));
     for (std::size_t i = 0; i < fields_.size(); ++i) {
@@ -142,18 +143,19 @@ class Record {
   }
   std::uint32_t take_number(std::string_view name) {
     const std::string text = without_point(take(name));
+    if (text.empty()) return 0;
     const auto parsed = base::parse_integer<std::uint32_t>(text);
     const std::uint32_t number = parsed.value_or(0);
-    if (!text.empty() && !parsed)
-      refuse(name, fmt::format("this must be a whole number, not {:?}", text));
-    if (!text.empty() && number == 0) reading_.resets.emplace_back(name);
+    if (!parsed) refuse(name, fmt::format("this must be a whole number, not {:?}", text));
+    if (number == 0) reading_.resets.emplace_back(name);
     return number;
   }
 
   bool take_flag(std::string_view name) {
     const std::string text = take(name);
+    if (text.empty()) return false;
     const bool is_set = is_one_of(word_of(text), {"true", "yes", "1"});
-    if (!text.empty() && !is_set) reading_.resets.emplace_back(name);
+    if (!is_set) reading_.resets.emplace_back(name);
     return is_set;
   }
   std::optional<ipam::TimeMs> take_time(std::string_view name) {
@@ -166,6 +168,7 @@ class Record {
 
   // Of these fields, which the object has, those that are empty empty them.
   void clear(std::initializer_list<std::string_view> names) {
+    if (std::ranges::none_of(fields_, &Field::clears)) return;
     for (const std::string_view name : names)
       if (is_empty(name)) reading_.resets.emplace_back(name);
   }
@@ -302,6 +305,7 @@ bool is_active(std::string_view word) {
 
 // Words that a status is called by elsewhere; another one is refused later, and named.
 std::string network_status_of(std::string_view text) {
+  if (text.empty()) return {};
   const std::string word = word_of(text);
   if (is_one_of(word, {"in use", "used", "live", "online", "up", "enabled"}) || is_active(word))
     return "active";
@@ -561,12 +565,13 @@ Reading object_of(std::vector<Field> fields) {
   Reading reading;
   std::string revision;
   std::erase_if(fields, [&](const Field& field) {
-    if (field.name == "revision" && !says_nothing(field.value))
+    const std::string_view name = field.name;
+    if (name == "revision" && !says_nothing(field.value))
       revision = ipam::parse_export_stamp(field.value) ? field.value : unknown_revision;
-    if (field.name == derived_field_name) reading.derived = split_tags(field.value);
+    if (name == derived_field_name) reading.derived = split_tags(field.value);
     if (const auto id = field.label == "id" ? parse_netbox_id(field.value) : std::nullopt)
       reading.netbox_id = id;
-    return field.name == derived_field_name || field.name == "revision";
+    return name == derived_field_name || name == "revision";
   });
   if (std::ranges::any_of(fields, is_end_of_lease)) reading.derived = lease_fields();
   Record record(std::move(fields), reading);

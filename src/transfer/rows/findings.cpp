@@ -53,7 +53,7 @@ base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
                                 "not {:?}", text));
 }
 
-void Findings::add(std::uint64_t position, Object object, std::vector<std::string> resets,
+void Findings::add(std::uint64_t position, Object&& object, std::vector<std::string> resets,
                    std::vector<std::string> derived, std::optional<ipam::NetboxId> netbox_id) {
   if (is_over_) return;
   if (rows_.size() >= rows_max_)

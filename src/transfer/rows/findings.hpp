@@ -98,7 +98,7 @@ class Findings {
       : rows_max_(rows_max), clears_empty_(clears_empty) {}
 
   void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
-  void add(std::uint64_t position, Object object, std::vector<std::string> resets = {},
+  void add(std::uint64_t position, Object&& object, std::vector<std::string> resets = {},
            std::vector<std::string> derived = {}, std::optional<ipam::NetboxId> netbox_id = {});
   // Adds `bytes` to the total size of the column names that were copied into fields, and stops the
   // import if the total is too large. The limit exists because copying takes time even if no row
