@@ -42,13 +42,17 @@ bool ByteReader::boolean() {
 std::uint64_t ByteReader::varint() {
   if (!in_.empty() && (in_.front() & 0x80) == 0) return u8();
   std::uint64_t v = 0;
-  for (int shift = 0; shift < 64; shift += 7) {
-    const std::uint8_t byte = u8();
-    if (!ok_) return 0;
+  int shift = 0;
+  for (const char& next : in_) {
+    const auto byte = static_cast<std::uint8_t>(next);
     if (shift == 63 && byte > 1) break;  // would not fit into 64 bits
-    if (shift > 0 && byte == 0) break;   // longer than it need be
+    if (byte == 0) break;                // longer than it need be
     v |= static_cast<std::uint64_t>(byte & 0x7f) << shift;
-    if ((byte & 0x80) == 0) return v;
+    if ((byte & 0x80) == 0) {
+      in_.remove_prefix(static_cast<std::size_t>(&next - in_.data()) + 1);
+      return v;
+    }
+    shift += 7;
   }
   fail();
   return 0;
