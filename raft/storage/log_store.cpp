@@ -397,7 +397,7 @@ std::optional<sqlite::Space> LogStore::space() const {
 
 void LogStore::checkpoint_if_due() {
   Implementation& self = *implementation_;
-  if (self.connection.wal_pages() >= self.files.tuning().wal_pages_max) checkpoint();
+  if (self.connection.wal_pages() >= self.files.tuning().raft_wal_pages_max) checkpoint();
 }
 
 void LogStore::checkpoint() {

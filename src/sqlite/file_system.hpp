@@ -47,10 +47,12 @@ struct FileId {
 // Sizes that bound how long one piece of work takes. They change nothing but how often things
 // happen; the simulator draws small ones, so that what is rare is common there.
 struct Tuning {
-  // What a commit may leave in the write-ahead log before its owner checkpoints (README.md).
+  // What a commit may leave in the write-ahead log of state.db before a checkpoint (README.md).
   int wal_pages_max = 256;  // 1 MiB
   // Of a copy of a database in one go, between which its thread serves others.
   int backup_pages_per_step = 256;  // 1 MiB: a few milliseconds
+  // Like wal_pages_max, but for raft.db, where each checkpoint delays a write.
+  int raft_wal_pages_max = 1024;  // 4 MiB
 };
 
 // Of a disk.
@@ -61,7 +63,7 @@ struct Space {
 
 // What should stay free on a disk: a twentieth, within these bounds. Copies (backups, snapshots)
 // are not begun where less would be left, and a node with less does not lead where another can.
-// The least has room for what both databases write before they reuse it (Tuning::wal_pages_max),
+// The least has room for what both databases write before they reuse it (see Tuning),
 // the most is minutes of the heaviest writing.
 inline constexpr std::uint64_t reserve_bytes_min = 16 << 20;
 inline constexpr std::uint64_t reserve_bytes_max = 256 << 20;

@@ -55,6 +55,7 @@ NodeSettings draw_settings(std::uint64_t seed) {
     driver.core.catch_up_bytes_per_tick = random.below(2000);
   }
   settings.tuning.wal_pages_max = static_cast<int>(2 + random.below(100));
+  settings.tuning.raft_wal_pages_max = settings.tuning.wal_pages_max;
   settings.tuning.backup_pages_per_step = static_cast<int>(1 + random.below(20));
   settings.lazy_turns = random.chance(50);
   if (random.chance(50)) settings.up_ms = 3'600'000;

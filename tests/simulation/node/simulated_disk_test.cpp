@@ -125,7 +125,7 @@ TEST_CASE("a log survives a power cut after any call of a write: with the batch 
       CAPTURE(call);
       CAPTURE(seed);
       SimulatedDisk disk(seed);
-      SimulatedFiles files(disk, "sim", {.wal_pages_max = 1, .backup_pages_per_step = 4});
+      SimulatedFiles files(disk, "sim", {.raft_wal_pages_max = 1});
       std::unique_ptr<raft::LogStore> store = make_log(files);
       for (std::uint64_t index = 1; index <= 5; ++index) {
         store->persist(batch(index, 1));
