@@ -8,7 +8,9 @@
 namespace state {
 namespace {
 
-// An append without changes still moves the position.
+constexpr std::size_t tasks_per_yield = 8;
+
+// Only a job weighs nothing, because an append without changes still moves the position.
 std::size_t weight(const Worker::Task& task) {
   const auto* append = std::get_if<Worker::Append>(&task);
   return append != nullptr ? 1 + append->changes->size() : 0;
@@ -33,6 +35,7 @@ ThreadQueue::~ThreadQueue() {
 void ThreadQueue::push(Worker::Task task) {
   const std::size_t changes = weight(task);
   queued_changes_ += changes;
+  if (changes == 0) ++queued_jobs_;
   bool wakes = false;
   {
     const std::lock_guard lock(mutex_);
@@ -53,16 +56,24 @@ void ThreadQueue::run() {
   ::pthread_setname_np(::pthread_self(), "state.db");  // as `top -H` and the bench show it
   std::deque<Worker::Task> tasks;
   while (take_tasks(tasks)) {
-    for (Worker::Task& task : tasks) {
+    for (std::size_t performed = 0; Worker::Task& task : tasks) {
       const std::size_t taken = weight(task);
       worker_->perform(std::move(task), begin_step());
       queued_changes_ -= taken;
+      if (taken == 0) --queued_jobs_;
+      if (++performed % tasks_per_yield == 0) yield_unless_awaited();
     }
     tasks.clear();
     worker_->advance(begin_step());
     step_began_.store(Moment::max(), std::memory_order_relaxed);
   }
   worker_->finish();
+}
+
+// Clients wait for the io and raft.db threads, which may need this core. Lowering this thread's
+// priority instead would starve it on a busy machine, and the systemd units forbid that call.
+void ThreadQueue::yield_unless_awaited() const {
+  if (queued_jobs_ == 0 && queued_changes_ < changes_per_wake) std::this_thread::yield();
 }
 
 Moment ThreadQueue::begin_step() {

@@ -42,6 +42,7 @@ class ThreadQueue : public TaskQueue {
 
  private:
   void run();
+  void yield_unless_awaited() const;
   Moment begin_step();
   bool take_tasks(std::deque<Worker::Task>& tasks);
   bool wants_wake(const Worker::Task& task) const;
@@ -55,6 +56,7 @@ class ThreadQueue : public TaskQueue {
   bool is_woken_ = false;
   bool stopping_ = false;
   std::atomic<std::size_t> queued_changes_ = 0;
+  std::atomic<std::size_t> queued_jobs_ = 0;
   std::atomic<Moment> step_began_ = Moment::max();  // the maximum while the thread is idle
   std::thread thread_;
 };
