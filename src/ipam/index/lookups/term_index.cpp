@@ -173,7 +173,7 @@ void TermIndex::finish_batch() {
     std::sort(sorted.begin(), sorted.end());
     for (auto it = sorted.begin(); it != sorted.end();) {
       U128 entry = *it;
-      while (++it != sorted.end() && KeyOf()(*it) == KeyOf()(entry)) entry |= *it;
+      for (; it != sorted.end() && KeyOf()(*it) == KeyOf()(entry); ++it) entry |= *it;
       entries_.insert(entry);
     }
   }
