@@ -143,6 +143,8 @@ CI = [
     simulator('mutants core', f'mutants --known {KILLING_SEEDS} --seeds 500'),
     simulator('mutants nodes', f'mutants --known {KILLING_SEEDS} --level node --seeds 300'),
     ALONE,
+    Check('instruction counts', f'python3 tools/bench/instructions.py build/{BINARY} --check',
+          (SET_UP, BUILD), is_alone=True),
     Check('coverage of the API',
           f'python3 tests/api_coverage.py <(cat {LOGS}/{{unit,e2e,alone}}.record)',
           (UNIT, END_TO_END, ALONE)),

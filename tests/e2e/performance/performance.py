@@ -11,6 +11,7 @@ from harness import ROOT, Skip, check, check_equal, test
 from operations.documents import commands_in, read_document
 
 sys.path.insert(0, os.path.join(ROOT, 'tools', 'bench'))
+from instructions import rises  # noqa: E402
 from results import number  # noqa: E402
 
 DOCUMENT = 'tools/bench/README.md'
@@ -98,6 +99,14 @@ def unreadable_benchmark_results_are_named(env):
         error = env.run(['python3', os.path.join(ROOT, 'tools/bench/results.py'), env.path(name)],
                         expect=1).stderr
         check(error.startswith(f'Cannot read benchmark results from {env.path(name)}: '), error)
+
+
+@test()
+def instruction_counts_may_rise_by_five_percent(env):
+    recorded = {'allocation': 1000, 'lookup': 200}
+    check_equal(rises({'allocation': 1050, 'lookup': 100}, recorded), [], 'rises within the limit')
+    [message] = rises({'allocation': 900, 'lookup': 211}, recorded)
+    check('"lookup" rose from 200 to 211' in message, message)
 
 
 @test(seconds_max=180)

@@ -1,0 +1,206 @@
+#!/usr/bin/env python3
+"""Counts the instructions that each thread of a standalone server executes for one operation.
+
+It needs valgrind. The README in this folder describes the method.
+"""
+import argparse
+import collections
+import http.client
+import json
+import os
+import pathlib
+import random
+import re
+import shutil
+import signal
+import sys
+import uuid
+from collections.abc import Callable
+
+HERE = pathlib.Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent.parent / 'tests' / 'e2e'))
+from harness import Client, Environment, check_equal, free_port, wait_until  # noqa: E402
+
+RECORD = HERE / 'instructions.json'
+RISE_MAX = 0.05
+ROUNDS = 3
+CONNECTIONS = 64
+REQUESTS = 32 * CONNECTIONS
+ROWS = 10_000
+SECONDS_MAX = 300
+# Callgrind only numbers the threads, so a function that a thread has run identifies it.
+THREAD_FUNCTIONS = {'raft.db': 'raft::StorageThread::run', 'state.db': 'state::ThreadQueue::run'}
+THREADS = ['io', *THREAD_FUNCTIONS, 'other']
+
+Counts = collections.Counter[str]
+Request = tuple[str, str, bytes | None, dict[str, str]]
+
+
+class Server:
+    """A standalone server that runs under callgrind."""
+
+    def __init__(self, env: Environment, database: str, profiles: str | None) -> None:
+        self.env, self.profiles, self.port = env, profiles, free_port()
+        self.process = env.start(database, [
+            'valgrind', '--tool=callgrind', '--separate-threads=yes',
+            f'--callgrind-out-file=profile{self.port}', f'--vgdb-prefix={env.path("vgdb")}',
+            './ipam', 'server', '--address', f'127.0.0.1:{self.port}', '--db', database])
+        self.client = Client(self.port, seconds_max=SECONDS_MAX)
+        wait_until('ipam is healthy', self.is_healthy, SECONDS_MAX)
+
+    def is_healthy(self) -> bool:
+        check_equal(self.process.popen.poll(), None, 'the exit code of the server')
+        return bool(self.client.request('GET', '/health').status == 200)
+
+    def take_counts(self, name: str) -> Counts:
+        """Returns the instructions since the last call, including those that store the writes."""
+        self.client.get('/audit?limit=1')
+        self.env.run(['vgdb', f'--vgdb-prefix={self.env.path("vgdb")}',
+                      f'--pid={self.process.popen.pid}', 'dump'], seconds_max=SECONDS_MAX)
+        counts = Counts()
+        for path in pathlib.Path(self.env.directory).glob(f'profile{self.port}.*-*'):
+            text, number = path.read_text(), path.name.rpartition('-')[2]
+            named = [thread for thread, function in THREAD_FUNCTIONS.items() if function in text]
+            thread = 'io' if int(number) == 1 else [*named, 'other'][0]
+            counts[thread] += int(re.findall(r'^totals: (\d+)', text, re.MULTILINE)[0])
+            if self.profiles:
+                shutil.copy(path, f'{self.profiles}/{name}-{number}-{thread}')
+            path.unlink()
+        if not counts:
+            raise RuntimeError('callgrind wrote no profile')
+        return counts
+
+    def least_counts(self, name: str, work: Callable[[int], None]) -> Counts:
+        """Timers add instructions to a slow round, so the round with the fewest counts."""
+        rounds = []
+        for number in range(1 + ROUNDS):
+            work(number)
+            rounds.append(self.take_counts(name))
+        return min(rounds[1:], key=lambda counts: counts.total())
+
+    def send(self, connections: list[http.client.HTTPConnection], requests: list[Request],
+             status: int) -> None:
+        """Pauses the server while a batch arrives, so that timing does not change the batches."""
+        for first in range(0, len(requests), len(connections)):
+            self.process.popen.send_signal(signal.SIGSTOP)
+            for connection, request in zip(connections, requests[first:]):
+                connection.request(*request)
+            self.process.popen.send_signal(signal.SIGCONT)
+            for connection in connections:
+                response = connection.getresponse()
+                check_equal(response.status, status, repr(response.read()))
+
+
+def per_operation(counts: Counts, operations: int) -> Counts:
+    return Counts({thread: round(count / operations) for thread, count in counts.items()})
+
+
+def count_requests(env: Environment, profiles: str | None) -> dict[str, Counts]:
+    server = Server(env, 'requests', profiles)
+    server.client.post('/networks', {'cidr': '10.0.0.0/8'})
+    connections = [http.client.HTTPConnection('127.0.0.1', server.port, timeout=SECONDS_MAX)
+                   for _ in range(CONNECTIONS)]
+    keys = random.Random(1)
+
+    def allocate(_: int) -> None:
+        server.send(connections, [
+            ('POST', '/api/v1/allocations', b'{"network_id":"net-1","hostname":"bench"}',
+             {'Content-Type': 'application/json',
+              'Idempotency-Key': str(uuid.UUID(int=keys.getrandbits(128)))})
+            for _ in range(REQUESTS)], 201)
+
+    def look_up(_: int) -> None:
+        server.send(connections, [('GET', f'/api/v1/addresses/10.0.{n >> 8}.{n & 255}', None, {})
+                                  for n in range(1, REQUESTS + 1)], 200)
+
+    found = {name: per_operation(server.least_counts(name, work), REQUESTS)
+             for name, work in (('allocation', allocate), ('lookup', look_up))}
+    server.process.kill()
+    return found
+
+
+def count_import(env: Environment, profiles: str | None) -> Counts:
+    server = Server(env, 'import', profiles)
+
+    def import_prefixes(number: int) -> None:
+        pathlib.Path(env.path('prefixes.txt')).write_text(
+            ''.join(f'{20 + number}.{n >> 8}.{n & 255}.0/24\n' for n in range(ROWS)))
+        env.ipam('import', 'prefixes.txt', '--server', f'http://127.0.0.1:{server.port}',
+                 seconds_max=SECONDS_MAX)
+
+    counts = server.least_counts('import', import_prefixes)
+    server.process.kill()
+    return per_operation(counts, ROWS)
+
+
+def count_load(env: Environment, profiles: str | None) -> Counts:
+    """Subtracts a start with few hosts from a start with many."""
+    env.ipam('network', 'add', '10.0.0.0/8', '--db', 'load')
+    starts = []
+    for numbers in (range(1, 1 + ROWS), range(1 + ROWS, 1 + 4 * ROWS)):
+        pathlib.Path(env.path('hosts.csv')).write_text(
+            'ip,hostname,mac,owner,description\n' + ''.join(
+                f'10.0.{n >> 8}.{n & 255},host-{n}.berlin.example.com,'
+                f'02:00:00:00:{n & 255:02x}:{n >> 8:02x},team-{n % 50},Server in rack {n}\n'
+                for n in numbers))
+        env.ipam('import', 'hosts.csv', '--db', 'load', seconds_max=SECONDS_MAX)
+        server = Server(env, 'load', profiles)
+        counts = server.take_counts('load')
+        # The threads of the databases reuse the numbers of the threads that loaded the rows.
+        starts.append(Counts(io=counts['io'], other=counts.total() - counts['io']))
+        server.process.stop(SECONDS_MAX)
+    return per_operation(starts[1] - starts[0], 3 * ROWS)
+
+
+def count(binary: str, profiles: str | None) -> dict[str, Counts]:
+    env = Environment('instructions', os.path.abspath(binary))
+    try:
+        return {**count_requests(env, profiles), 'imported row': count_import(env, profiles),
+                'loaded row': count_load(env, profiles)}
+    except Exception:
+        env.print_logs(print)
+        raise
+    finally:
+        env.end_processes()
+        env.remove()
+
+
+def totals(counts: dict[str, Counts]) -> dict[str, int]:
+    return {name: threads.total() for name, threads in counts.items()}
+
+
+def rises(found: dict[str, int], recorded: dict[str, int]) -> list[str]:
+    """Returns a message for each count that is too far above its recorded value."""
+    return [f'The count of "{name}" rose from {recorded[name]:,} to {total:,} instructions. '
+            'Find the cause with --profiles, or accept the rise with --record.'
+            for name, total in found.items() if total > recorded[name] * (1 + RISE_MAX)]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('binary', help='the ipam binary, with its symbols')
+    parser.add_argument('--profiles', metavar='DIR', help="keep callgrind's files here")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument('--check', action='store_true',
+                      help=f'fail if a total is more than {RISE_MAX:.0%}% above {RECORD.name}')
+    mode.add_argument('--record', action='store_true', help=f'write the totals to {RECORD.name}')
+    options = parser.parse_args()
+    if not shutil.which('valgrind'):
+        parser.error('valgrind is missing; run scripts/setup.sh ci')
+    if options.profiles:
+        os.makedirs(options.profiles, exist_ok=True)
+    counts = count(options.binary, options.profiles)
+    print(f'{"":14}', *(f'{thread:>9}' for thread in (*THREADS, 'total')))
+    for name, threads in counts.items():
+        print(f'{name:14}', *(f'{threads[thread]:9,}' for thread in THREADS),
+              f'{threads.total():9,}')
+    if options.record:
+        RECORD.write_text(json.dumps(totals(counts), indent=2) + '\n')
+    problems = rises(totals(counts), json.loads(RECORD.read_text())) if options.check else []
+    for problem in problems:
+        print(problem, file=sys.stderr)
+    return 1 if problems else 0
+
+
+if __name__ == '__main__':
+    sys.exit(main())
