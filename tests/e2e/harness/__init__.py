@@ -400,16 +400,13 @@ class Node:
         return self.get('/cluster/status').json()
 
     def healthy(self):
-        check(self.process.alive(), f'node {self.id} has ended by itself')
-        return self.get('/health').status == 200
+        check(self.process.alive(),
+              f'node {self.id} has ended by itself with {self.process.popen.returncode}')
+        with self.connected() as client:
+            return client.request('GET', '/health').status == 200
 
     def wait_healthy(self, seconds_max=START_SECONDS_MAX):
-        def healthy():
-            check(self.process.alive(),
-                  f'node {self.id} has ended by itself with {self.process.popen.returncode}')
-            with self.connected() as client:
-                return client.request('GET', '/health').status == 200
-        wait_until(f'node {self.id} is healthy', healthy, seconds_max)
+        wait_until(f'node {self.id} is healthy', self.healthy, seconds_max)
 
 
 class Cluster:

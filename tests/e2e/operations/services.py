@@ -129,7 +129,7 @@ class Machine:
             name, unit.confined(self.env), env={'PATH': '/usr/sbin:/usr/bin', **unit.variables()})
         if name == 'ipam':
             wait_until('ipam is ready', lambda: os.path.exists('/run/ipam/server/server.json')
-                       and Client(8080).get('/health'))
+                       and Client(8080).request('GET', '/health').status == 200)
 
     def follow(self, text):
         """Runs the shell blocks of a document, and returns the number of outputs compared."""
