@@ -185,6 +185,8 @@ def main() -> int:
                       help=f'fail if a total is more than {RISE_MAX:.0%}% above {RECORD.name}')
     mode.add_argument('--record', action='store_true', help=f'write the totals to {RECORD.name}')
     options = parser.parse_args()
+    if not shutil.which(os.path.abspath(options.binary)):
+        parser.error(f'{options.binary} is not a program; build ipam with scripts/build.sh')
     if not shutil.which('valgrind'):
         parser.error('valgrind is missing; run scripts/setup.sh ci')
     if options.profiles:
