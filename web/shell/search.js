@@ -205,18 +205,22 @@ export class Search {
   async find(asked) {
     const text = this.input.value.trim();
     if (!text) return this.close();
-    let found = await this.suggest(text);
+    const [found, rest] = await this.suggest(text);
     if (found.length === 0 && asked === this.asked) {
       const best = await Promise.all(termsIn(text).map(async (term) =>
-        (await this.suggest(term)).slice(0, 1)));
-      found = [...new Map(best.flat().map((one) => [`${one.text} ${one.vrf}`, one])).values()];
+        (await this.suggest(term)).flat().slice(0, 1)));
+      found.push(...new Map(best.flat().map((one) => [`${one.text} ${one.vrf}`, one])).values());
     }
     if (asked !== this.asked) return undefined;
-    [this.text, this.found, this.active] = [text, found, 0];
+    [this.text, this.found, this.active] = [text, [...found, ...rest], 0];
     return this.draw();
   }
 
-  /** @param {string} text @returns {Promise<Suggestion[]>} */
+  /**
+   * Returns the matches, and the suggestion that leads to all results if there may be more.
+   * @param {string} text
+   * @returns {Promise<[Suggestion[], Suggestion[]]>}
+   */
   async suggest(text) {
     // For an address, request more results than are shown. The server searches one VRF after
     // another, and a later VRF may have the allocation.
@@ -236,12 +240,12 @@ export class Search {
         ...named.map(labelPage), ...direct);
     found.push(...sites.filter(({id}) => !named.some((one) => one.id === id)).slice(0, sitesMax)
         .map(labelPage));
-    if (!isComplete || objects.length > 1)
-      found.push({text: 'Show all results',
-        open: () => go({view: 'search', cidr: '', q: text}),
-        more: isComplete ? String(objects.length) :
-          objects.length < suggestionsMax ? 'continue the search' : `more than ${objects.length}`});
-    return found.length > 0 ? found : traces(text, this.actions);
+    // Finding a former host reads the whole history, which takes too long in a large address plan.
+    if (isComplete && objects.length <= 1)
+      return [found.length > 0 ? found : await traces(text, this.actions), []];
+    return [found, [{text: 'Show all results', open: () => go({view: 'search', cidr: '', q: text}),
+      more: isComplete ? String(objects.length) :
+        objects.length < suggestionsMax ? `for ${text}` : `more than ${objects.length}`}]];
   }
 
   /**
