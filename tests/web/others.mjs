@@ -1,6 +1,5 @@
 // Tests how the web UI handles concurrent changes by other users.
-import {api, check, flow, heading, live, newPage, row, servers, until, url,
-  watchTasks} from './browser.mjs';
+import {api, check, flow, heading, live, newPage, row, servers, until, url} from './browser.mjs';
 import {answer, dialog, openMore, press} from './steps.mjs';
 
 const {id} = await api('networks', {cidr: '10.5.0.0/24', description: 'Shared'});
@@ -110,26 +109,6 @@ await flow('a click is none the less one where the page is drawn anew meanwhile'
   await until('it is another button', async () => await button.textContent() !== then);
   await page.keyboard.press('Enter'); // The same button must still have the focus.
   await page.getByRole('dialog', {name: /^Reserve/}).waitFor();
-}, {hash});
-
-await flow('however much others write, the page asks four times a second at most', async (page) => {
-  await live(page);
-  const {id: busy} = await api('networks', {cidr: '172.16.0.0/12'});
-  const operations = Array.from({length: 100}, () => ({op: 'allocation.create', network_id: busy}));
-  await page.goto(`${url}/#/vrf/default/net/172.16.0.0/12`);
-  await heading(page, '172.16.0.0/12');
-  await page.locator('#network .row.gap').first().waitFor();
-  const longestTask = await watchTasks(page);
-  let asked = 0;
-  page.on('request', () => ++asked);
-  const begin = Date.now();
-  // A reload sends its requests in a burst, so the average needs several reloads.
-  while (Date.now() < begin + 8000) await api('transactions', {operations});
-  const perSecond = (1000 * asked) / (Date.now() - begin);
-  check(perSecond > 0.5 && perSecond < 5,
-      `${perSecond.toFixed(1)} a second`); // The last requests come slightly early.
-  console.log(`   ${perSecond.toFixed(1)} requests a second, the longest task`,
-      await longestTask(), 'ms');
 }, {hash});
 
 await flow('what could not be read is there once the server is', async (page) => {

@@ -1,0 +1,42 @@
+// Tests a server that others fill as fast as they can. This part must be the last one on its
+// server, because it leaves more objects than one search request examines.
+import {api, check, flow, heading, live, watchTasks} from './browser.mjs';
+import {untilEqual} from './steps.mjs';
+
+const cidr = '172.16.0.0/12';
+const hash = `#/vrf/default/net/${cidr}`;
+const {id} = await api('networks', {cidr});
+const operations = Array.from({length: 100}, () => ({op: 'allocation.create', network_id: id}));
+
+await flow('however much others write, the page asks four times a second at most', async (page) => {
+  await live(page);
+  await heading(page, cidr);
+  await page.locator('#network .row.gap').first().waitFor();
+  const longestTask = await watchTasks(page);
+  let asked = 0;
+  page.on('request', () => ++asked);
+  const begin = Date.now();
+  // A reload sends its requests in a burst, so the average needs several reloads.
+  while (Date.now() < begin + 8000) await api('transactions', {operations});
+  const perSecond = (1000 * asked) / (Date.now() - begin);
+  check(perSecond > 0.5 && perSecond < 5,
+      `${perSecond.toFixed(1)} a second`); // The last requests come slightly early.
+  console.log(`   ${perSecond.toFixed(1)} requests a second, the longest task`,
+      await longestTask(), 'ms');
+}, {hash});
+
+while (!(await api('search?q=absent')).next_cursor)
+  await Promise.all(Array.from({length: 20}, () => api('transactions', {operations})));
+const {ip} = await api('allocations', {network_id: id, hostname: 'newest'});
+
+await flow('the search reads pasted text if it cannot examine every object', async (page) => {
+  const box = page.getByRole('combobox', {name: 'Search'});
+  const options = page.locator('#found [role=option]');
+  const line = `Deny tcp inside:${ip}/4431`;
+  await box.fill(line);
+  await untilEqual(() => options.allTextContents(),
+      [`${ip}newest`, `Show all resultsfor ${line}`]);
+  await box.fill('https://newest/status');
+  await options.getByText('for newest', {exact: true}).click();
+  await page.getByRole('row', {name: ip}).waitFor();
+}, {hash});
