@@ -64,7 +64,7 @@ def violations(operations):
             for address in range(first, last + 1):
                 holders[address].append(operation)
     for of_address in holders.values():
-        of_address.sort(key=lambda operation: operation.answer.revision)
+        of_address.sort(key=lambda operation: operation.revision)
         for earlier, later in itertools.pairwise(of_address):
             if later.answer.fence <= earlier.answer.fence:
                 yield (f'the fencing token does not rise:\n  {earlier.describe()}\n'

@@ -337,7 +337,8 @@ class Leases(Expectations):
         def with_fences(*fences):
             recorded = LeaseHistory().reuse(6)
             for revision, (operation, fence) in enumerate(zip(recorded.operations[1:], fences)):
-                operation.answer = operation.answer._replace(fence=fence, revision=revision)
+                operation.answer = operation.answer._replace(fence=fence)
+                operation.revision = revision
             return recorded
         self.accept(with_fences(7, 8))
         self.reject(with_fences(7, 7), 'does not rise')
