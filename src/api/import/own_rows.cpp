@@ -1,6 +1,9 @@
 #include "api/import/own_rows.hpp"
 
+#include <array>
 #include <map>
+#include <string>
+#include <utility>
 #include <vector>
 
 namespace api {
@@ -10,20 +13,23 @@ ipam::ExportStamp stamp_of_version(const ipam::PlanObject& version) {
   return std::visit([](const auto& record) { return ipam::export_stamp_of(record); }, version);
 }
 
-// Returns whether `version`, which was in the VRF `vrf`, has the addresses of the row.
-bool is_at_row(const ipam::StateMachine& state, const ipam::PlanObject& version, ipam::VrfId vrf,
-               const ipam::CommandBody& body) {
-  // A VRF that does not exist yet holds a copy, unless the exported VRF has been deleted.
-  const auto is_in_vrf = [&](const auto* row) {
-    return row != nullptr && state.vrf(row->vrf) == state.vrf(vrf);
-  };
+// Returns nullptr if the row's object is in no VRF.
+const ipam::VrfReference* vrf_of_row(const ipam::CommandBody& body) {
+  if (const auto* const network = std::get_if<ipam::CreateNetwork>(&body)) return &network->vrf;
+  if (const auto* const range = std::get_if<ipam::CreateReservation>(&body)) return &range->vrf;
+  const auto* const host = std::get_if<ipam::Allocate>(&body);
+  return host != nullptr ? &host->vrf : nullptr;
+}
+
+// Returns whether `version` has the addresses of the row, in whichever VRF.
+bool is_at_row(const ipam::PlanObject& version, const ipam::CommandBody& body) {
   if (const auto* const network = std::get_if<ipam::Network>(&version)) {
     const auto* const row = std::get_if<ipam::CreateNetwork>(&body);
-    return is_in_vrf(row) && row->prefix == network->prefix;
+    return row != nullptr && row->prefix == network->prefix;
   }
   if (const auto* const range = std::get_if<ipam::Reservation>(&version)) {
     const auto* const row = std::get_if<ipam::CreateReservation>(&body);
-    return is_in_vrf(row) && row->first == range->first && row->last == range->last;
+    return row != nullptr && row->first == range->first && row->last == range->last;
   }
   if (const auto* const vlan = std::get_if<ipam::Vlan>(&version)) {
     const auto* const row = std::get_if<ipam::CreateVlan>(&body);
@@ -31,20 +37,57 @@ bool is_at_row(const ipam::StateMachine& state, const ipam::PlanObject& version,
   }
   const auto* const host = std::get_if<ipam::Allocation>(&version);
   const auto* const row = std::get_if<ipam::Allocate>(&body);
-  return host != nullptr && is_in_vrf(row) && row->options->ip == host->first;
+  return host != nullptr && row != nullptr && row->options->ip == host->first;
 }
 
 // Returns whether the stamp can belong to this database, and its object may have left the row's
-// addresses. The contents of a network keep their revisions when it moves to another VRF.
-bool may_have_left(const View& view, const ipam::ExportStamp& stamp) {
+// place. The contents of a network or a VRF keep their revisions when it is moved or renamed.
+bool may_have_left(const View& view, const ipam::ExportStamp& stamp,
+                   const ipam::VrfReference* named) {
   if (stamp.revision > view.applied || stamp.id.number >= ipam::number_max) return false;
   const auto current = view.state.find(stamp.id);
   if (!current) return true;
   if (!stamp_of_version(*current).is_same_object(stamp)) return false;
   if (ipam::revision_of(*current) != stamp.revision) return true;
   const auto container = ipam::container_of(*current);
-  return container && container->kind == ipam::ObjectKind::network &&
-         view.state.network(ipam::NetworkId(container->number))->revision > stamp.revision;
+  if (!container || named == nullptr) return false;
+  const ipam::Network* const network = container->kind == ipam::ObjectKind::network
+                                           ? view.state.network(ipam::NetworkId(container->number))
+                                           : std::get_if<ipam::Network>(&*current);
+  if (network == nullptr) return false;
+  const ipam::Vrf* const vrf = view.state.vrf(network->vrf);
+  return network->revision > stamp.revision ||
+         (vrf->revision > stamp.revision && vrf != view.state.vrf(*named));
+}
+
+// The part of a VRF's history that has been read so far, from the present backwards.
+struct FormerNames {
+  ipam::Revision next_change;
+  std::map<std::string, ipam::Revision> last_used_until = {};
+};
+using FormerNamesOfVrfs = std::map<ipam::VrfId, FormerNames>;
+
+// Returns whether `named` refers to the VRF now, or did at some time after the revision `since`.
+Task<bool> has_referred_to(Steps& steps, const ipam::VrfReference& named, ipam::VrfId id,
+                           ipam::Revision since, FormerNamesOfVrfs& known) {
+  const ipam::Vrf* const vrf = steps.state().vrf(id);
+  // A VRF that does not exist yet holds a copy, unless the exported VRF has been deleted.
+  if (vrf == steps.state().vrf(named)) co_return true;
+  const auto* const name = std::get_if<std::string>(&named);
+  if (vrf == nullptr || name == nullptr) co_return false;
+  FormerNames& former = known.try_emplace(id, FormerNames{vrf->revision}).first->second;
+  while (former.next_change > since) {
+    const ipam::Revision change = std::exchange(former.next_change, ipam::Revision());
+    ipam::ChangesQuery query;
+    query.objects.emplace_back(ipam::object_id_of(id), change);
+    const auto answer = co_await steps.ask<ipam::ObjectChanges>(query);
+    if (const auto& before = answer.changes.at(0).before) {
+      former.last_used_until.emplace(std::get<ipam::Vrf>(*before).name, change);
+      former.next_change = ipam::revision_of(*before);
+    }
+  }
+  const auto found = former.last_used_until.find(*name);
+  co_return found != former.last_used_until.end() && found->second > since;
 }
 
 using ExportedVrfs = std::map<ipam::NetworkId, ipam::VrfId>;
@@ -65,12 +108,14 @@ ipam::VrfId vrf_at_export(const ipam::StateMachine& state, const ipam::ObjectCha
 
 Task<> recognize_own_rows(Steps& steps, ipam::Import& command) {
   ExportedVrfs exported;
+  FormerNamesOfVrfs names;
   for (std::size_t next = 0; next < command.terms.size();) {
     ipam::ChangesQuery query;
     std::vector<std::pair<std::size_t, ipam::ExportStamp>> asked;
     for (; next < command.terms.size() && asked.size() < list_objects_max; ++next) {
       const std::optional<ipam::ExportStamp>& stamp = command.terms[next].stamp;
-      if (!stamp || !may_have_left(steps.view(), *stamp)) continue;
+      if (!stamp || !may_have_left(steps.view(), *stamp, vrf_of_row(command.rows[next].body)))
+        continue;
       query.objects.emplace_back(stamp->id, stamp->revision);
       asked.emplace_back(next, *stamp);
     }
@@ -82,11 +127,16 @@ Task<> recognize_own_rows(Steps& steps, ipam::Import& command) {
       if (!change.after || !stamp_of_version(*change.after).is_same_object(stamp)) continue;
       if (const auto* const network = std::get_if<ipam::Network>(&*change.after))
         exported[network->id] = network->vrf;
-      const ipam::StateMachine& state = steps.state();
       const ipam::CommandBody& body = command.rows[row].body;
-      command.terms[row].is_from_here =
-          is_at_row(state, *change.after, change.vrf_after, body) ||
-          is_at_row(state, *change.after, vrf_at_export(state, change, exported), body);
+      if (!is_at_row(*change.after, body)) continue;
+      const ipam::VrfReference* const named = vrf_of_row(body);
+      bool is_in_vrf = named == nullptr;
+      for (const ipam::VrfId vrf :
+           std::array{change.vrf_after, vrf_at_export(steps.state(), change, exported)}) {
+        if (is_in_vrf) break;
+        is_in_vrf = co_await has_referred_to(steps, *named, vrf, stamp.revision, names);
+      }
+      command.terms[row].is_from_here = is_in_vrf;
     }
   }
 }

@@ -85,6 +85,48 @@ TEST_CASE("outdated rows: an export takes back no later write") {
     }
 }
 
+TEST_CASE("outdated rows: an export copies nothing to a former name of its VRF") {
+  const auto renaming = [](const std::string& name) {
+    return patch("vrfs/vrf-2", R"({"name":")" + name + R"("})");
+  };
+  const std::vector<std::vector<http::Request>> histories = {
+      {renaming("grey")},
+      {renaming("grey"), patch("vrfs/grey", R"({"description":"lab"})"), renaming("black")},
+      {renaming("grey"), post("vrfs", R"({"name":"green"})")},
+      {renaming("grey"), first_release()},
+      {patch("networks/net-1", R"({"vrf":"default"})"), renaming("grey")}};
+  for (const std::vector<http::Request>& writes : histories)
+    for (const std::string format : {"json", "csv", "xlsx"}) {
+      INFO(format, " ", writes.size(), " ", writes.back().path, " ", writes.back().body);
+      ExportingWorld world;
+      succeed(world, patch("networks/net-1", R"({"vrf":"blue"})"));
+      succeed(world, renaming("green"));
+      const std::string old = world.file(format);
+      for (const http::Request& write : writes) succeed(world, write);
+      const auto lists = [&] {
+        return succeed(world, get("networks")) + succeed(world, get("allocations"));
+      };
+      const std::string expected = lists();
+      for (const char* mode : {"update", "skip"})
+        CHECK(world.warnings_of(old, mode).find("after the export") != std::string::npos);
+      CHECK(lists() == expected);
+    }
+}
+
+TEST_CASE("outdated rows: a copy of a renamed VRF may have a new name or one from before") {
+  ExportingWorld world;
+  succeed(world, patch("vrfs/blue", R"({"name":"green"})"));
+  succeed(world, post("networks", R"({"cidr":"10.8.0.0/24","vrf":"green"})"));
+  const std::string old = world.file("csv");
+  succeed(world, patch("vrfs/green", R"({"name":"grey"})"));
+  for (const std::string name : {"red", "blue"}) {
+    std::string copy = old;
+    while (copy.find("green") != std::string::npos) copy = edited_file(copy, "green", name);
+    CHECK(world.warnings_of(copy) == "[]");
+    CHECK(world.state.network_count_in(world.state.vrf(name)->id) == 1);
+  }
+}
+
 TEST_CASE("outdated rows: a write between the request and its log entry stands") {
   for (const auto& writes : {std::vector{first_renewal()}, {first_release(), next_holder()}}) {
     ExportingWorld world;

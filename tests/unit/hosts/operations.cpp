@@ -472,6 +472,8 @@ std::vector<Sequence> sequence_table() {
        {"POST allocations/alloc-1/release",
         {[](Draw& draw) { draw.release(ipam::AllocationId(1)); }}},
        {"POST import?on_conflict=update @json(1)", {has_steps}}},
+      {blue, top, new_host(1), edit(1, R"("vrf":"blue")"), {R"(PATCH vrfs/blue {"name":"grey"})"},
+       {"POST import?on_conflict=update @json(1)", {has_steps}}},
   };
 }
 
