@@ -31,6 +31,11 @@ bool is_usable_in(const UsableRange& usable, const Allocation& allocation) {
   return usable.first <= allocation.first && allocation.last <= usable.last;
 }
 
+// Returns whether the host was allocated after the write that is undone.
+bool is_later(const Allocation& host, const Undo& command) {
+  return host.allocated_at >= command.time && host.revision > command.revision;
+}
+
 // The command has no earlier versions of the surrounding networks, so the gateway of one that has
 // changed since the `undone` write may or may not be new.
 void warn_of_outer_gateways(Decision& decision, const Network& home, const Allocation& restored,
@@ -289,10 +294,17 @@ bool Undoing::take(const Allocation& allocation, const Allocation& subject,
 }
 
 void Undoing::put_back(const Allocation& allocation, const Displaced& from) {
-  if (home_for(allocation, false) == nullptr) return;
+  const NetworkState* const home = home_for(allocation, false);
+  if (home == nullptr) return;
   Overrides overrides = overrides_of_records;
   overrides.usable_range =
       !decision_.rules.undo_checks_surroundings || !is_usable_in(from.usable, allocation);
+  // A host that is older than the write had this address in the earlier network too.
+  if (!overrides.usable_range && !is_usable_in(home->usable, allocation) &&
+      decision_.rules.undo_respects_later_hosts && !is_later(allocation, command_)) {
+    overrides.usable_range = true;
+    warn(allocation, "is not among the usable addresses of " + name_of(home->network));
+  }
   take(allocation, allocation, overrides);
 }
 
@@ -305,8 +317,7 @@ void Undoing::warn_of_later_hosts(const NetworkState& state, const AddressRange&
     const PackedAllocation held = state.first_allocation_in(from, range.last.value);
     if (!held) return;
     const Allocation host = held.unpacked();
-    if (host.allocated_at >= command_.time && host.revision > command_.revision &&
-        host.revision != decision_.revision)
+    if (is_later(host, command_) && host.revision != decision_.revision)
       warn(host, fmt::format("was allocated{}{} in the meantime, and is now {}",
                              host.hostname.empty() ? "" : " to ", host.hostname, what));
     if (host.last >= range.last) return;

@@ -221,6 +221,21 @@ TEST_CASE("the undo of a resize obeys the rules of a resize") {
   }
 }
 
+TEST_CASE("the undo of a resize returns an older host to the broadcast address, with a warning") {
+  RulesWorld world;
+  add_network(world, "10.0.0.0/25");
+  world.write(post("import", R"({"ip":"10.0.0.127"})"));
+  const http::Request undo = world.undoable(patch("networks/net-1", R"({"cidr":"10.0.0.0/24"})"));
+  SUBCASE("the host is unchanged") {}
+  SUBCASE("the host has been edited") {
+    world.write(patch("allocations/alloc-1", R"({"hostname":"edited"})"));
+  }
+  CHECK(succeed(world, undo).find("alloc-1 (10.0.0.127) is not among the usable") !=
+        std::string::npos);
+  CHECK(world.state.network(ipam::NetworkId(1))->prefix.length == 25);
+  CHECK(world.state.allocation_count() == 1);
+}
+
 TEST_CASE("a released address is restored only past the checks that it had passed before") {
   RulesWorld world;
   add_network(world, "10.0.0.0/24");

@@ -562,13 +562,17 @@ int run_undo_model(std::uint64_t seed) {
       ++world.now;
       const http::Response response =
           send(world, post(fmt::format("revisions/{}/undo", writes.back().first.value())));
-      // Stop if a quarantine blocks this undo. Undoing a later allocation of the same address
-      // releases the address, which starts a new quarantine.
-      if (!done.empty() && response.body.find("is in quarantine") != std::string::npos) break;
+      const auto says = [&](const char* text) {
+        return response.body.find(text) != std::string::npos;
+      };
+      // Stop if a quarantine blocks this undo. Undoing a later allocation starts a new quarantine,
+      // which keeps an earlier holder from the address and a network from shrinking past it.
+      if (!done.empty() && (says("is in quarantine") || says("would end before"))) break;
       // Stop if the undo would shorten a lease. An extended lease stays extended, so the earlier
       // address plans cannot be restored.
-      if (response.body.find("keeps the end of its lease") != std::string::npos) break;
-      REQUIRE_MESSAGE(response.status == 200, response.body);
+      if (says("keeps the end of its lease")) break;
+      REQUIRE_MESSAGE(response.status == 200, response.body, "\nin the undo of revision ",
+                      writes.back().first.value(), "\n", succeed(world, get("audit?limit=20")));
       std::string differences;
       std::vector<std::string> lines;
       std::ranges::set_symmetric_difference(plan_without_ids(world.state), writes.back().second,
