@@ -40,6 +40,15 @@ bool differs_only_in_expiry(const ipam::PlanObject& now, ipam::PlanObject create
   return ipam::has_same_content(now, created);
 }
 
+// An implicit label ends with its last use, and the next use of its name creates it with a new id.
+ipam::ObjectId successor_of(const ipam::StateMachine& state, const ipam::ObjectId& id,
+                            const std::optional<ipam::PlanObject>& left) {
+  const auto* const label = left ? std::get_if<ipam::Label>(&*left) : nullptr;
+  if (label == nullptr || !label->is_implicit || state.find(id)) return id;
+  const auto next = state.catalog().labels().find_name(label->kind, label->name);
+  return next && next->is_implicit ? ipam::object_id_of(next->id) : id;
+}
+
 std::string_view why_not_undoable(std::string_view action) {
   if (action == "ip_expired") return "it is the expiry of a lease. Allocate the address again";
   if (action.starts_with("token_")) return "it changed a token. Create or revoke the token instead";
@@ -298,7 +307,8 @@ class UndoBuilder {
       if (const auto container = ipam::container_of(**version))
         ipam::set_container(**version, latest_ids.at(*container).number);
     }
-    ipam::Reversal reversal{latest_ids.at(id), {}, std::move(change.before)};
+    ipam::Reversal reversal{
+        successor_of(state, latest_ids.at(id), change.after), {}, std::move(change.before)};
     const auto now = state.find(reversal.id);
     // Set a precondition, unless the object is an implicit record that no longer exists. Such a
     // record is deleted together with the last object that uses it, which is not a conflict.

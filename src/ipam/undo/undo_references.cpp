@@ -92,9 +92,10 @@ bool Undoing::has_other_networks(const VlanPlace& place) const {
 }
 
 // Keeps the network linked to the VLAN that had the group and VID `place` before the write, even if
-// that VLAN has changed since.
+// that VLAN has changed since. `left` is the network's group and VID after the write.
 // REQUIRES: the label names in `network` have already been updated.
-void Undoing::follow_vlan(Network& network, const VlanPlace& place) {
+void Undoing::follow_vlan(Network& network, const VlanPlace& place,
+                          const std::optional<VlanPlace>& left) {
   const Catalog& catalog = plan_.catalog();
   const auto is_listed = [this](const Vlan& vlan) {
     return listed_.contains({ObjectKind::vlan, vlan.id.value()});
@@ -107,7 +108,10 @@ void Undoing::follow_vlan(Network& network, const VlanPlace& place) {
     // a VLAN group does not move a VLAN that belongs to a site with the same name.
     const auto followed = vlan_place_of(metadata_of(network));
     const bool has_strayed = followed != place && followed != same->place();
-    if (has_strayed || (same->revision > command_.revision &&
+    // The write itself moved such a VLAN. It has a later revision if another undo has restored it.
+    const bool moves_back = decision_.rules.undo_follows_merged_vlans && !is_permanent(*same) &&
+                            same->place() == left;
+    if (has_strayed || (same->revision > command_.revision && !moves_back &&
                         (same->place() != before->place() || same->name != before->name)))
       edit_names(network,
                  [&](Metadata& metadata, auto&) { stay_in_vlan(decision_, *same, metadata); });
@@ -137,12 +141,12 @@ void Undoing::follow_references(PlanObject& earlier, PlanObject* later) {
     return network != nullptr ? vlan_place_of(metadata_of(*network)) : std::nullopt;
   };
   const auto place = place_of(&earlier);
-  const bool changes_vlan = place && place != place_of(later);
+  const auto left = place_of(later);
   if (later != nullptr) static_cast<void>(follow_labels(*later));
   if (!follow_labels(earlier))
     conflict(earlier, "had a site, tenant, role or VLAN group whose name now belongs to another");
-  else if (changes_vlan)
-    follow_vlan(std::get<Network>(earlier), *place);
+  else if (place && place != left)
+    follow_vlan(std::get<Network>(earlier), *place, left);
 }
 
 // Recreates the deleted implicit VLANs that restored networks belong to. Each gets an audit entry

@@ -105,7 +105,7 @@ class Undoing {
   // different label.
   bool follow_labels(PlanObject& object) const;
   std::string name_now(LabelKind kind, const std::string& name, bool& is_lost) const;
-  void follow_vlan(Network& network, const VlanPlace& place);
+  void follow_vlan(Network& network, const VlanPlace& place, const std::optional<VlanPlace>& left);
   bool has_other_networks(const VlanPlace& place) const;
   void restore_ended_vlans();
   void update_vlan_names();

@@ -242,3 +242,25 @@ TEST_CASE("a history page, an undo and a replay can be abandoned after any step"
     }
   }
 }
+
+TEST_CASE("an undo follows an implicit label that has ended and was created again") {
+  World world;
+  const http::Request creation =
+      undo_of(world, post("networks", R"({"cidr":"10.0.0.0/24","tags":["lab"]})"));
+  const http::Request edit = undo_of(world, patch("labels/label-1", R"({"description":"new"})"));
+  const http::Request edit_again = undo_of(world, edit);
+  succeed(world, undo_of(world, creation));
+  succeed(world, edit_again);
+  CHECK(text_at(world.perform(get("labels/label-2")), "description") == "new");
+}
+
+TEST_CASE("the undo of a site's new name takes back a VLAN that another undo has restored") {
+  World world;
+  succeed(world,
+          post("networks", R"({"cidr":"10.0.0.0/24","metadata":{"site":"north","vlan":"7"}})"));
+  const std::string metadata = text_at(world.perform(get("networks/net-1")), "metadata");
+  const http::Request renaming = undo_of(world, patch("labels/label-1", R"({"name":"east"})"));
+  succeed(world, undo_of(world, del("networks/net-1")));
+  succeed(world, renaming);
+  CHECK(text_at(world.perform(get("networks/net-2")), "metadata") == metadata);
+}
