@@ -6,6 +6,8 @@
 // - point-in-time reads, later pages and pinned views show what was read at their revision;
 // - a retry with an idempotency key gets its first response.
 // A second test checks that undoing the writes gives the earlier address plan.
+#include <fmt/ranges.h>
+
 #include <deque>
 #include <set>
 
@@ -14,6 +16,7 @@
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/pinned_view.hpp"
+#include "ipam/rules/addresses/gateways.hpp"
 #include "tests/unit/catalog_commands.hpp"
 #include "tests/unit/rounds.hpp"
 
@@ -535,7 +538,10 @@ std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
     object.revision = {};
     ipam::Digest digest;
     digest.add(object);
-    return lines.insert(fmt::format("{} {:x}", line, digest.value())), true;
+    line += fmt::format(" {:x}", digest.value());
+    if constexpr (requires { object.reason; })
+      if (ipam::stands_for_gateway(object)) line += " gateway";
+    return lines.insert(line), true;
   };
   state.visit_vrfs({}, add);
   state.visit_networks({}, add);
@@ -555,6 +561,15 @@ int run_undo_model(std::uint64_t seed) {
   WriteGenerator generator(random, lists, seed % 2 ? ipam::Family::ipv4 : ipam::Family::ipv6);
   using Stack = std::vector<std::pair<ipam::Revision, std::multiset<std::string>>>;
   int undos = 0;
+  const auto latest_entries = [&] {
+    std::string lines;
+    const json::value audit = json::parse(succeed(world, get("audit?limit=30")));
+    for (const json::value& entry : audit.as_array())
+      lines.insert(0, fmt::format("\n{} {} {}", json::serialize(entry.at("revision")),
+                                  string_in(entry.as_object(), "resource"),
+                                  string_in(entry.as_object(), "details")));
+    return lines;
+  };
   const auto undo_all = [&](Stack writes) {
     Stack done;
     for (; !writes.empty(); writes.pop_back(), ++undos) {
@@ -571,14 +586,21 @@ int run_undo_model(std::uint64_t seed) {
       // Stop if the undo would shorten a lease. An extended lease stays extended, so the earlier
       // address plans cannot be restored.
       if (says("keeps the end of its lease")) break;
-      REQUIRE_MESSAGE(response.status == 200, response.body, "\nin the undo of revision ",
-                      writes.back().first.value(), "\n", succeed(world, get("audit?limit=20")));
-      std::string differences;
-      std::vector<std::string> lines;
-      std::ranges::set_symmetric_difference(plan_without_ids(world.state), writes.back().second,
-                                            std::back_inserter(lines));
-      for (const std::string& line : lines) differences += "\n" + line;
-      REQUIRE_MESSAGE(differences.empty(), response.body, differences);
+      REQUIRE_MESSAGE(response.status == 200, response.body, latest_entries());
+      const auto now = plan_without_ids(world.state);
+      std::vector<std::string> extra, missing;
+      std::ranges::set_difference(now, writes.back().second, std::back_inserter(extra));
+      std::ranges::set_difference(writes.back().second, now, std::back_inserter(missing));
+      // Like every write, an undo reserves the unprotected gateways in the ranges that it changes,
+      // even if someone had deleted such a reservation. The earlier address plans then differ.
+      const auto is_gateway = [](const std::string& line) { return line.ends_with(" gateway"); };
+      if (missing.empty() && !extra.empty() && std::ranges::all_of(extra, is_gateway)) {
+        const std::string entries = latest_entries();
+        if (entries.find(" Reserved ", entries.rfind("Undid revision")) != std::string::npos)
+          return Stack();
+      }
+      REQUIRE_MESSAGE(extra.size() + missing.size() == 0, response.body,
+                      fmt::format("\nextra: {}\nmissing: {}", extra, missing), latest_entries());
       done.emplace_back(world.revision(), std::move(plan));
     }
     return done;
