@@ -175,6 +175,11 @@ class Client:
             self.connection.close()
             self.connection = None
 
+    def close_if_idle(self):
+        if time.monotonic() - self.used_at > IDLE_SECONDS_MAX:
+            self.close()
+        self.used_at = time.monotonic()
+
     def connect(self):
         self.connection = http.client.HTTPConnection(self.host, self.port,
                                                      timeout=self.seconds_max)
@@ -191,9 +196,7 @@ class Client:
             body = json.dumps(body).encode()
         if body is not None:
             headers.setdefault('Content-Type', 'application/json')
-        if time.monotonic() - self.used_at > IDLE_SECONDS_MAX:
-            self.close()
-        self.used_at = time.monotonic()
+        self.close_if_idle()
         if self.connection is None:
             self.connect()
         try:

@@ -273,6 +273,7 @@ class TortureClient:
         if node not in self.connections:
             self.connections[node] = (node.client(seconds_max=self.patience), None)
         client, life = self.connections[node]
+        client.close_if_idle()  # Otherwise, request() would connect without recording the life.
         if client.connection is None:
             before = node.life
             client.connect()
