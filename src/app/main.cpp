@@ -23,6 +23,7 @@
 #include "cli/common/help_text.hpp"
 #include "cli/run.hpp"
 #include "cli/support/drawing.hpp"
+#include "cli/support/imports/xls_cells.hpp"
 #include "cni/gc_command.hpp"
 #include "cni/plugin.hpp"
 #include "scan/command.hpp"
@@ -91,6 +92,7 @@ void hide_secrets(char** first, char** last) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc > 0 && argv[0] == cli::xls_reader_name) cli::run_xls_reader();
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   hide_secrets(argv + 1, argv + argc);
   cli::Environment environment;

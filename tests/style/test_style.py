@@ -100,6 +100,8 @@ IMPURE = [
     ('randomness', re.compile(CALL + r's?rand\s*\(|\brandom_device\b|\bmt19937|\bgetrandom\b')),
 ]
 TEST_SLEEP = re.compile(r'\bsleep_(?:for|until)\b|' + CALL + r'(?:usleep|sleep|nanosleep)\s*\(')
+# After a fork, a lock of the allocator that another thread held stays locked in the child.
+FORK = re.compile(CALL + r'v?fork\s*\(')
 
 # Code that sees command versions names a rule of versions.hpp. Only that table and the code for
 # stored formats compare versions.
@@ -250,6 +252,10 @@ def check_cpp(path, text):
         for number, line in enumerate(code, 1):
             if TEST_SLEEP.search(line):
                 yield number, 'a test sleeps'
+    if path.startswith(('src/', 'raft/')):
+        for number, line in enumerate(code, 1):
+            if FORK.search(line):
+                yield number, 'a fork can deadlock in a program with threads; use posix_spawn'
 
 
 def check_text(path, text):
@@ -296,6 +302,8 @@ def violations_of_tree():
 
 # ---- the canaries: path, text, and how many violations it must give ----
 CANARIES = [
+    ('src/cli/a.cpp', 'const pid_t child = ::fork();', 1),
+    ('src/cli/a.cpp', 'Random other = random.fork();', 0),
     ('raft/core/a.cpp', '#include "ipam/model/address.hpp"', 1),
     ('raft/core/a.cpp', '#include <sqlite3.h>', 1),
     ('raft/core/a.cpp', '#include "base/bytes.hpp"\n#include "raft/core/types.hpp"\n#include <map>', 0),

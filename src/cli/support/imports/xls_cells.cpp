@@ -2,14 +2,16 @@
 
 #include <fmt/format.h>
 #include <freexl.h>
+#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
-#include <csignal>
 #include <fstream>
+#include <iostream>
 #include <system_error>
 
 #include "transfer/workbook/cell_text.hpp"
@@ -36,6 +38,7 @@ class AnonymousFile {
     if (descriptor_ >= 0) ::close(descriptor_);
   }
 
+  int descriptor() const { return descriptor_; }
   std::string path() const { return fmt::format("/proc/self/fd/{}", descriptor_); }
   bool write(std::string_view bytes) const {
     std::ofstream file(path(), std::ios::binary);
@@ -57,10 +60,10 @@ std::string freexl_text(const FreeXL_CellValue& cell) {
 // Converts the workbook to text in the child process, and returns the child's exit code. Each
 // output record has the form "ROW COLUMN TEXT" and ends with a NUL byte. A record with row 0 begins
 // a sheet, and its text is the sheet's name.
-int convert_with_freexl(const AnonymousFile& input, const AnonymousFile& output) {
+int convert_with_freexl() {
   const void* book = nullptr;
   unsigned sheet_count = 0;
-  if (freexl_open(input.path().c_str(), &book) != FREEXL_OK ||
+  if (freexl_open("/proc/self/fd/0", &book) != FREEXL_OK ||
       freexl_get_info(book, FREEXL_BIFF_SHEET_COUNT, &sheet_count) != FREEXL_OK)
     return freexl_failed;
   std::string lines;
@@ -83,21 +86,24 @@ int convert_with_freexl(const AnonymousFile& input, const AnonymousFile& output)
         if (lines.size() > freexl_output_bytes_max) return freexl_too_large;
       }
   }
-  return output.write(lines) ? 0 : freexl_failed;
+  return (std::cout << lines).flush().good() ? 0 : freexl_failed;
 }
 
-// Sets the child process's resource limits, runs the conversion and exits. The function is noexcept
-// so that an exception terminates the child and never unwinds into the parent's code.
-[[noreturn]] void run_freexl(const AnonymousFile& input, const AnonymousFile& output) noexcept {
-  ::close(STDERR_FILENO);
-  rlim_t pages = 0;
-  std::ifstream("/proc/self/statm") >> pages;
-  const rlim_t bytes = pages * static_cast<rlim_t>(::getpagesize()) + freexl_memory_bytes_max;
-  const rlimit memory{bytes, bytes}, no_core_file{0, 0};
-  ::setrlimit(RLIMIT_AS, &memory);
-  ::setrlimit(RLIMIT_CORE, &no_core_file);
-  ::alarm(freexl_seconds_max);
-  ::_exit(convert_with_freexl(input, output));
+// Starts this program again as the child process, and returns 0 or an error number. A plain fork
+// would not do: another thread may hold a lock of the allocator, which then stays locked in the
+// child forever.
+int spawn_xls_reader(pid_t& child, const AnonymousFile& input, const AnonymousFile& output) {
+  posix_spawn_file_actions_t files;
+  ::posix_spawn_file_actions_init(&files);
+  ::posix_spawn_file_actions_adddup2(&files, input.descriptor(), STDIN_FILENO);
+  ::posix_spawn_file_actions_adddup2(&files, output.descriptor(), STDOUT_FILENO);
+  ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO);
+  std::string name(xls_reader_name);
+  const std::array<char*, 2> arguments{name.data(), nullptr};
+  const int error =
+      ::posix_spawn(&child, "/proc/self/exe", &files, nullptr, arguments.data(), environ);
+  ::posix_spawn_file_actions_destroy(&files);
+  return error;
 }
 
 std::vector<XlsSheet> read_freexl_output(const AnonymousFile& output) {
@@ -115,13 +121,24 @@ std::vector<XlsSheet> read_freexl_output(const AnonymousFile& output) {
 
 }  // namespace
 
+void run_xls_reader() {
+  rlim_t pages = 0;
+  std::ifstream("/proc/self/statm") >> pages;
+  const rlim_t bytes = pages * static_cast<rlim_t>(::getpagesize()) + freexl_memory_bytes_max;
+  const rlimit memory{bytes, bytes}, no_core_file{0, 0};
+  ::setrlimit(RLIMIT_AS, &memory);
+  ::setrlimit(RLIMIT_CORE, &no_core_file);
+  ::alarm(freexl_seconds_max);
+  ::_exit(convert_with_freexl());
+}
+
 base::Result<std::vector<XlsSheet>, std::string> read_xls_cells(std::string_view bytes) {
   const AnonymousFile input, output;
-  const pid_t child = input.write(bytes) ? ::fork() : -1;
-  if (child < 0)
+  pid_t child = 0;
+  if (const int error = input.write(bytes) ? spawn_xls_reader(child, input, output) : errno;
+      child == 0)
     return base::fail(fmt::format("cannot start the process that reads .xls files ({}): save the "
-                                  "workbook as .xlsx", std::generic_category().message(errno)));
-  if (child == 0) run_freexl(input, output);
+                                  "workbook as .xlsx", std::generic_category().message(error)));
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }

@@ -11,6 +11,11 @@
 
 namespace cli {
 
+// The child process is the same program. If argv[0] is this name, main must call run_xls_reader(),
+// which reads a workbook from standard input and writes its cells to standard output.
+inline constexpr std::string_view xls_reader_name = "ipam-xls-reader";
+[[noreturn]] void run_xls_reader();
+
 base::Result<std::vector<transfer::workbook::XlsSheet>, std::string> read_xls_cells(
     std::string_view bytes);
 
