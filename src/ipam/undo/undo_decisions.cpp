@@ -24,6 +24,22 @@ std::string sentence_about(const PlanObject& object, std::string_view text) {
   return line;
 }
 
+// Returns true if the label is a VLAN group whose only users are networks in the VLANs of a site
+// with the same name. A renaming of the group leaves those networks unchanged.
+bool only_links_to_site(AddressPlan& plan, const Label& label) {
+  if (label.kind != LabelKind::vlan_group) return false;
+  const Catalog& catalog = plan.catalog();
+  std::uint64_t links = 0;
+  catalog.terms(Table::networks).visit(Term::label(label.kind, label.name), 0, [&](auto id) {
+    plan.note_steps(1);
+    const Vlan* const vlan = catalog.vlan_of(plan.network(NetworkId(id))->network);
+    const bool is_link = vlan != nullptr && is_grouped_by_site(plan, *vlan);
+    links += is_link ? 1 : 0;
+    return is_link;
+  });
+  return links > 0 && catalog.use_count(label.kind, label.name, links) == links;
+}
+
 }  // namespace
 
 bool Undoing::may_use(VrfId vrf) const {
@@ -275,7 +291,10 @@ void Undoing::check_records_unused() {
       if (const Grant* const grant = grant_with(label->id))
         conflict(*label, "is now used by " + to_string(grant->id));
     if (label == nullptr || catalog.labels().find_name(label->kind, label->name)) continue;
-    if (decision_.implied.is_used({label->kind, label->name}))
+    if (decision_.rules.group_labels_follow_links && step.target &&
+        only_links_to_site(plan_, *label))
+      plan_.touch(LabelName{label->kind, label->name});
+    else if (decision_.implied.is_used({label->kind, label->name}))
       conflict(*label, "is now used by other objects");
   }
 }

@@ -111,6 +111,10 @@ void Undoing::follow_vlan(Network& network, const VlanPlace& place,
     // The write itself moved such a VLAN. It has a later revision if another undo has restored it.
     const bool moves_back = decision_.rules.undo_follows_merged_vlans && !is_permanent(*same) &&
                             same->place() == left;
+    // It ends with this undo and is created again at its old place.
+    if (moves_back && followed == place && catalog.vlan(place) == nullptr &&
+        !has_other_networks(same->place()))
+      ended_vlans_.emplace(place, before);
     if (has_strayed || (same->revision > command_.revision && !moves_back &&
                         (same->place() != before->place() || same->name != before->name)))
       edit_names(network,

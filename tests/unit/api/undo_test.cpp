@@ -264,3 +264,58 @@ TEST_CASE("the undo of a site's new name takes back a VLAN that another undo has
   succeed(world, renaming);
   CHECK(text_at(world.perform(get("networks/net-2")), "metadata") == metadata);
 }
+
+TEST_CASE("the renaming of a VLAN group is redone while a network links to a site by that name") {
+  World world;
+  succeed(world, post("vlans", R"({"vid":7,"metadata":{"site":"north"}})"));
+  succeed(world, post("networks", R"({"cidr":"10.0.0.0/24",
+                                      "metadata":{"vlan":"7","vlan_group":"north"}})"));
+  REQUIRE(text_at(world.perform(get("labels/label-2")), "kind") == "vlan_group");
+  const http::Request renaming = undo_of(world, patch("labels/label-2", R"({"name":"campus"})"));
+  const http::Request renaming_again = undo_of(world, renaming);
+
+  SUBCASE("the network keeps its VLAN, and the old name keeps a label") {
+    succeed(world, renaming_again);
+    CHECK(text_at(world.perform(get("labels/label-2")), "name") == "campus");
+    CHECK(text_at(world.perform(get("labels/label-4")), "name") == "north");
+    CHECK(text_at(world.perform(get("vlans/vlan-1")), "network_count") == "1");
+  }
+  SUBCASE("a later VLAN of the group is still a conflict") {
+    succeed(world, post("vlans", R"({"vid":8,"group":"north"})"));
+    CHECK(send(world, renaming_again).status == 409);
+  }
+}
+
+TEST_CASE("a named VLAN stays in its group when a network joins it by a site and is undone") {
+  World world;
+  succeed(world, post("networks", R"({"cidr":"10.0.0.0/24",
+      "metadata":{"vlan":"7","vlan_name":"users","vlan_group":"east"}})"));
+  succeed(world, del("networks/net-1"));
+  bool keeps_label = true;
+  SUBCASE("without metadata, the label shows that the group is no site") {}
+  SUBCASE("with a site of its own") {
+    succeed(world, patch("vlans/vlan-1", R"({"metadata":{"site":"north"}})"));
+    keeps_label = false;
+  }
+  const auto has_group = [&] {
+    return succeed(world, get("labels?kind=vlan_group")).find("east") != std::string::npos;
+  };
+  REQUIRE(has_group());
+  const http::Request joining = undo_of(
+      world, post("networks", R"({"cidr":"10.0.1.0/24","metadata":{"site":"east","vlan":"7"}})"));
+  CHECK(has_group() == keeps_label);
+  succeed(world, joining);
+  CHECK(has_group());
+}
+
+TEST_CASE("a deleted network returns to its VLAN after a renaming of the site was undone") {
+  World world;
+  for (const char* cidr : {"10.0.0.0/24", "10.0.1.0/24"})
+    succeed(world, post("networks", fmt::format(
+                        R"({{"cidr":"{}","metadata":{{"site":"north","vlan":"7"}}}})", cidr)));
+  const http::Request deletion = undo_of(world, del("networks/net-1"));
+  succeed(world, undo_of(world, patch("labels/label-1", R"({"name":"east"})")));
+  succeed(world, deletion);
+  CHECK(text_at(world.perform(get("networks/net-3")), "metadata") ==
+        text_at(world.perform(get("networks/net-2")), "metadata"));
+}

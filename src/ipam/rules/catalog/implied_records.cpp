@@ -150,8 +150,15 @@ void ImpliedRecords::delete_if_unused(const LabelName& name) {
 }
 
 void ImpliedRecords::delete_if_unused(const VlanPlace& place) {
-  if (plan_.catalog().terms(Table::networks).first(Term::link(place)) != 0) return;
   const Vlan* const vlan = plan_.catalog().vlan(place);
+  if (plan_.catalog().terms(Table::networks).first(Term::link(place)) != 0) {
+    // A VLAN with an inherited name keeps the label of its group only while it has no network.
+    // If it has no metadata, keep_site() still needs that label to tell a group from a site.
+    if (rules_.group_labels_follow_links && vlan != nullptr && has_inherited_name(*vlan) &&
+        !vlan->metadata.empty())
+      delete_if_unused(LabelName{LabelKind::vlan_group, place.group});
+    return;
+  }
   if (vlan == nullptr || !may_change(*vlan) || (rules_.named_vlans_stay && is_permanent(*vlan)))
     return;
   const VlanId id = plan_.remove_record(vlan->id).id;
