@@ -86,6 +86,18 @@ std::string skipped_warning_text(std::string_view location, std::string_view add
       location, addresses);
 }
 
+void pack_address(base::ByteWriter& out, const ipam::Address& address) {
+  out.boolean(address.family == ipam::Family::ipv6);
+  out.varint(static_cast<std::uint64_t>(address.value >> 64));
+  out.varint(static_cast<std::uint64_t>(address.value));
+}
+
+ipam::Address unpack_address(base::ByteReader& in) {
+  ipam::Address address{in.boolean() ? ipam::Family::ipv6 : ipam::Family::ipv4, in.varint()};
+  address.value = address.value << 64 | in.varint();
+  return address;
+}
+
 }  // namespace
 
 bool is_secret_name(std::string_view name) {
@@ -105,11 +117,14 @@ std::string range_text(const Range& range) {
 class SkippedAddresses::Plan {
  public:
   void add(const Rows& rows) {
-    for (const auto& [prefix, is_pool] : rows.networks) {
-      networks_.emplace(prefix, is_pool);
+    for (base::ByteReader in(rows.networks); in.remaining() > 0;) {
+      const ipam::Prefix prefix{unpack_address(in), in.u8()};
+      networks_.emplace(prefix, in.boolean());
       lengths_.insert(prefix.length);
     }
-    for (const Range& range : rows.taken) taken_.add(range);
+    for (base::ByteReader in(rows.taken); in.remaining() > 0;)
+      taken_.add({unpack_address(in), unpack_address(in)});
+    if (rows.last_taken) taken_.add(*rows.last_taken);
   }
 
   // Returns the addresses in `range` that need a warning, and marks them as taken. Each address is
@@ -161,21 +176,27 @@ class SkippedAddresses::Plan {
 
 void SkippedAddresses::add_row(const Object& object) {
   const auto take = [this](const std::string& vrf, const Range& range) {
-    std::vector<Range>& taken = rows_[vrf].taken;
+    Rows& rows = rows_[vrf];
+    std::optional<Range>& latest = rows.last_taken;
     // Consecutive addresses are merged into one range, which saves memory because most files list
     // their hosts in order.
-    const bool is_next = !taken.empty() && taken.back().last.family == range.first.family &&
-                         range.first.value > 0 && taken.back().last.value == range.first.value - 1;
-    if (is_next)
-      taken.back().last = range.last;
-    else
-      taken.push_back(range);
+    if (latest && latest->last.family == range.first.family && range.first.value > 0 &&
+        latest->last.value == range.first.value - 1) {
+      latest->last = range.last;
+    } else if (const auto ended = std::exchange(latest, range)) {
+      base::ByteWriter out(rows.taken);
+      pack_address(out, ended->first);
+      pack_address(out, ended->last);
+    }
   };
   const auto is_range = [](const auto* row) {
     return row != nullptr && row->first.family == row->last.family && row->first <= row->last;
   };
   if (const auto* const network = std::get_if<NetworkRow>(&object)) {
-    rows_[network->vrf].networks.emplace_back(network->prefix, network->is_pool);
+    base::ByteWriter out(rows_[network->vrf].networks);
+    pack_address(out, network->prefix.base);
+    out.u8(static_cast<std::uint8_t>(network->prefix.length));
+    out.boolean(network->is_pool);
     if (network->gateway) take(network->vrf, {*network->gateway, *network->gateway});
   }
   if (const auto* const host = std::get_if<AllocationRow>(&object); is_range(host))

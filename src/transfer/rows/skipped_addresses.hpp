@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/bytes.hpp"
 #include "transfer/rows/row.hpp"
 #include "transfer/rows/values.hpp"
 
@@ -69,10 +70,11 @@ class SkippedAddresses {
     std::uint64_t position = 0;
     std::string addresses;
   };
+  // These lists grow with the file, so they are packed into bytes.
   struct Rows {
-    // Each imported network, with its NetworkRow::is_pool flag.
-    std::vector<std::pair<ipam::Prefix, bool>> networks;
-    std::vector<Range> taken;
+    base::Bytes networks;  // Each imported network, with its NetworkRow::is_pool flag.
+    base::Bytes taken;     // The ranges before `last_taken`.
+    std::optional<Range> last_taken;
   };
   using Notes = std::map<std::tuple<Kind, ipam::Address, ipam::Address>, Note>;
   // Groups the findings by the ID of their location in locations_, and by whether they are dropped

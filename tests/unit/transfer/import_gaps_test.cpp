@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "transfer/reader.hpp"
+#include "transfer/rows/skipped_addresses.hpp"
 
 namespace import_gaps_tests {
 namespace {
@@ -57,6 +58,23 @@ failover peer "a" { peer address 10.7.0.6; })",
   check_warnings(R"({"Dhcp4": {"subnet4": [{"subnet": "10.7.0.0/24"}],
 "hooks-libraries": [{"parameters": {"url": "http://10.7.0.4:8000/", "password": "10.7.0.5"}}]}})",
                  {"names 10.7.0.4,"});
+}
+
+TEST_CASE("scattered hosts of both families are remembered for the check of skipped addresses") {
+  transfer::SkippedAddresses skipped;
+  for (const char* cidr : {"2001:db8:0:1::/64", "10.0.0.0/24"})
+    skipped.add_row(transfer::NetworkRow{.prefix = *ipam::parse_prefix(cidr)});
+  for (const char* ip : {"2001:db8:0:1:8000::9", "10.0.0.9", "10.0.0.5", "10.0.0.6", "10.0.0.3"}) {
+    transfer::AllocationRow host;
+    host.first = host.last = ipam::parse_address(ip).value();
+    skipped.add_row(host);
+    skipped.add_text({1, "", "a note", std::nullopt}, ip, false);
+  }
+  skipped.add_text({2, "", "a note", std::nullopt},
+                   "10.0.0.7 2001:db8:0:1::9 2001:db8:0:2::9 10.0.1.7", false);
+  const auto warnings = skipped.warnings(10);
+  REQUIRE(warnings.size() == 2);
+  check_parts(warnings[0].text + warnings[1].text, {"10.0.0.7,", "2001:db8:0:1::9,"});
 }
 
 TEST_CASE("the skipped commands of RouterOS name free addresses, but secrets do not") {

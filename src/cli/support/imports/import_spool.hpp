@@ -1,6 +1,6 @@
 // Buffers validated import rows in dependency order until they are sent. Rows that do not fit in
 // one request go to private temporary files, which disappear when the process exits. The memory
-// use of an import therefore does not depend on the size of the file, apart from an index of the
+// use of the spool therefore does not depend on the size of the file, apart from an index of the
 // rows from NetBox. Those are sorted by ID, because the server can keep only ascending IDs.
 #pragma once
 
