@@ -179,8 +179,12 @@ SetBack::Outcome SetBack::advance() {
     case Stage::apart:
       if (!has_gone_on()) {
         // After 15 seconds, force a write to the rolled-back nodes. The random commands may all
-        // have been refused, or sent to nodes that are not members.
-        if (world_.now >= stage_began_ + 15 * second) workload_.insist_on(nodes_);
+        // have been refused, or sent to nodes that are not members. Without clients, the nodes may
+        // have nothing to record.
+        if (world_.now >= stage_began_ + 15 * second) {
+          workload_.insist_on(nodes_);
+          if (!std::exchange(has_clients_, true)) workload_.go_on();
+        }
         // The limit of 35 seconds also leaves time for a power cut.
         if (world_.now < stage_began_ + 35 * second) return Outcome::under_way;
         throw Violation("liveness", "nodes that were set back are a quorum, and do nothing");
