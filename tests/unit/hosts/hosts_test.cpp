@@ -129,6 +129,12 @@ TEST_CASE("an undo follows a VLAN that another write renumbers while the undo is
   if (const auto violation = first_violation(driver)) FAIL_CHECK(std::string(violation->what()));
 }
 
+TEST_CASE("an undo returns a reservation to the VRF from which it was moved") {
+  Driver driver(259507363, ipam::command_version_latest);
+  INFO(driver.trace());
+  if (const auto violation = first_violation(driver)) FAIL_CHECK(std::string(violation->what()));
+}
+
 TEST_CASE("an undo keeps a network in a site's VLAN after a group of that name was renamed") {
   Driver driver(223, ipam::command_version_latest, Delegation::on);
   INFO(driver.trace());

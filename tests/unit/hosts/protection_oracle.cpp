@@ -32,10 +32,25 @@ bool is_obsolete_gateway(const Step& step, const Spot& spot) {
   });
 }
 
+bool has_same_id(const auto* one, const auto* other) {
+  return one != nullptr && other != nullptr && one->id == other->id;
+}
+
+// Returns true if the undone write moved a reservation here from a network in another VRF.
+bool came_from_other_vrf(const Step& step, const Spot& spot) {
+  const Plan& past = *step.intent.undoes->before;
+  const ipam::Reservation* const range = step.intent.undoes->after->reservation_of(spot);
+  const ipam::Reservation* const old = range ? lookup(past.reservations, range->id) : nullptr;
+  return old != nullptr && old->network_id != range->network_id &&
+         past.networks.at(old->network_id).vrf != spot.vrf &&
+         has_same_id(range, step.before.reservation_of(spot));
+}
+
 bool was_requested(const Step& step, const Spot& spot, Kind kind) {
   // An undo is a request to end what the undone write added.
   if (const auto& undone = step.intent.undoes) {
     if (kind == Kind::gateway && is_obsolete_gateway(step, spot)) return true;
+    if (kind == Kind::reservation && came_from_other_vrf(step, spot)) return true;
     if (kind == Kind::pool && was_requested(step, spot, Kind::reservation)) return true;
     if (kind == Kind::period) {
       const ipam::NetworkId home = step.before.network_of(spot)->id;
@@ -89,10 +104,6 @@ std::set<std::pair<ipam::NetworkId, ipam::Address>> exposed_gateways(const Plan&
       if (!protects_router(plan.protection_of({network.vrf, *gateway})))
         exposed.emplace(id, *gateway);
   return exposed;
-}
-
-bool has_same_id(const auto* one, const auto* other) {
-  return one != nullptr && other != nullptr && one->id == other->id;
 }
 
 // Compares one address before and after the step.
