@@ -8,6 +8,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/text.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 
 namespace api {
 namespace {

@@ -1,6 +1,7 @@
 // Tests which settings of a Kea configuration an import stores, and which it reports.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <string>
 
 #include "read.hpp"
