@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "ipam/index/lookups/term_index.hpp"
 #include "netbox/core/objects.hpp"
 
 namespace netbox {

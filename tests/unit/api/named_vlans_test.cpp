@@ -1,5 +1,6 @@
 // Tests VLANs that take their name from a network, and references between labels, in both APIs.
 #include "both_apis.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 
 using namespace api_test;
 
