@@ -28,8 +28,11 @@ TEST_CASE("allocations with audit per second (printed)" * doctest::skip()) {
     return std::chrono::duration<double>(now - std::exchange(start, now)).count();
   };
   std::uint64_t index = 0;
-  for (auto& [counters, changes] : stream)
-    store->append(counters, state::Position{++index, 1, {}}, ipam::share(std::move(changes)));
+  for (auto& [counters, changes] : stream) {
+    state::Position position{++index, 1, {}};
+    position.command_version = ipam::command_version_latest;
+    store->append(counters, position, ipam::share(std::move(changes)));
+  }
   CHECK(flush(loop, *store) == count + 1);
   MESSAGE("written: " << static_cast<double>(count) / seconds() << " allocations with audit/s");
   const auto made = loop.get<base::Result<state::StateStore::SnapshotFile, std::string>>(

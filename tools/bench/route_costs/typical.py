@@ -129,7 +129,7 @@ GET /addresses?limit=100&vlan_id=$vlan
 GET /addresses?limit=100&hostname=host-0-$site
 GET /addresses?limit=100&mac=$mac
 GET /addresses?limit=100&tag=tag-3-$site
-GET /addresses?limit=100&discovery=silent
+GET /addresses?limit=100&discovery=silent => nothing
 GET /addresses/$ip
 GET /addresses/$pool_ip
 GET /search?q=$ip
