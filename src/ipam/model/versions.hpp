@@ -118,7 +118,7 @@ struct Rules {
   bool undo_respects_later_hosts = version >= 5;
   bool undo_follows_merged_labels = version >= 5;
   bool undo_follows_merged_vlans = version >= 5;
-  // The implicit label of a VLAN group exists exactly while a VLAN or a network needs it.
+  // A network that links to a VLAN by its site affects the label of a group with that name.
   bool group_labels_follow_links = version >= 5;
   // Earlier versions require an editor to undo a release that began a quarantine.
   bool allocators_undo_releases = version >= 5;

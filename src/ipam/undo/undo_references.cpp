@@ -111,7 +111,7 @@ void Undoing::follow_vlan(Network& network, const VlanPlace& place,
     // The write itself moved such a VLAN. It has a later revision if another undo has restored it.
     const bool moves_back = decision_.rules.undo_follows_merged_vlans && !is_permanent(*same) &&
                             same->place() == left;
-    // It ends with this undo and is created again at its old place.
+    // This undo deletes the moved VLAN, so restore_ended_vlans() must create it at its old place.
     if (moves_back && followed == place && catalog.vlan(place) == nullptr &&
         !has_other_networks(same->place()))
       ended_vlans_.emplace(place, before);

@@ -152,8 +152,8 @@ void ImpliedRecords::delete_if_unused(const LabelName& name) {
 void ImpliedRecords::delete_if_unused(const VlanPlace& place) {
   const Vlan* const vlan = plan_.catalog().vlan(place);
   if (plan_.catalog().terms(Table::networks).first(Term::link(place)) != 0) {
-    // A VLAN with an inherited name keeps the label of its group only while it has no network.
-    // If it has no metadata, keep_site() still needs that label to tell a group from a site.
+    // A VLAN with an inherited name stops keeping the label of its group when a network joins it.
+    // The exception is one without metadata, whose group keep_site() recognizes by that label.
     if (rules_.group_labels_follow_links && vlan != nullptr && has_inherited_name(*vlan) &&
         !vlan->metadata.empty())
       delete_if_unused(LabelName{LabelKind::vlan_group, place.group});
