@@ -53,6 +53,7 @@ asio::awaitable<Handshake> Stream::handshake(std::string host) {
         char byte = 0;
         const std::size_t peeked =
             socket_.receive(asio::buffer(&byte, 1), asio::socket_base::message_peek, ec);
+        if (is_would_block(ec)) continue;  // Asio can wake a socket that has nothing to read.
         if (peeked == 1) is_first = false;
         if (peeked == 1 && begins_like_http(byte)) {
           drop_tls();

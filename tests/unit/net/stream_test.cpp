@@ -232,6 +232,28 @@ TEST_CASE("a handshake that breaks off, is cancelled or is no handshake fails an
   }
 }
 
+TEST_CASE("a handshake keeps waiting if it is woken before the client has sent anything") {
+  StreamPair pair(true);
+  // Asio can wake a new socket with the event of a closed one. To imitate that, an earlier waiter
+  // takes away the byte that wakes the handshake.
+  char byte = 0;
+  pair.server.socket().async_wait(tcp::socket::wait_read, [&](const std::error_code&) {
+    pair.server.socket().receive(asio::buffer(&byte, 1));
+  });
+  Handshake at_server = Handshake::failed, at_client = Handshake::failed;
+  pair.spawn(StreamPair::shake(pair.server, "", at_server));
+  pair.io.poll();
+  pair.client.socket().send(asio::buffer("x", 1));
+  while (byte == 0) REQUIRE(pair.io.run_one_for(std::chrono::seconds(60)) == 1);
+  pair.io.poll();
+  REQUIRE_MESSAGE(pair.running == 1, pair.server.failure());
+
+  pair.spawn(StreamPair::shake(pair.client, "localhost", at_client));
+  REQUIRE(pair.run());
+  CHECK(at_server == Handshake::done);
+  CHECK(at_client == Handshake::done);
+}
+
 TEST_CASE("after plain HTTP at a TLS port the stream is plain, and the client can be answered") {
   const Pki pki;
   StreamPair pair(pki.server_context(), nullptr);
