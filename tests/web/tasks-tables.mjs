@@ -1,5 +1,5 @@
 // Everyday tasks with the tables, the search and the layout. Each result is compared with the API.
-import {api, check, flow, heading, live, newPage, row, until, way} from './browser.mjs';
+import {api, check, flow, heading, live, newPage, row, until, url, way} from './browser.mjs';
 import {boxOf, dialog, exported, pick, press, untilEqual} from './steps.mjs';
 
 const vrf = 't-main';
@@ -365,6 +365,21 @@ await flow('an address with a prefix length opens the address', async (page) => 
   await page.keyboard.press('Enter');
   await page.getByRole('complementary').getByText('desk-005').waitFor();
 }, {hash: `${home}/networks`});
+
+await flow('Enter works while the code of the search is still loading', async (page) => {
+  // The browser finishes imports of one module in a random order, so one attempt proves little.
+  for (let attempt = 0; attempt < 5; ++attempt) {
+    let release;
+    const released = new Promise((done) => (release = done));
+    await page.route('**/search.js', (route) => released.then(() => route.continue()), {times: 1});
+    await page.goto('about:blank');
+    await page.goto(`${url}/${home}/networks`);
+    await search(page, '10.10.20.5');
+    await page.keyboard.press('Enter');
+    release();
+    await heading(page, '10.10.20.5');
+  }
+}, {isAlone: true});
 
 await flow('a search shows all its results in a table', async (page) => {
   await (await search(page, 'desk-0')).getByText('Show all results').click();

@@ -478,8 +478,8 @@ async function readEvents(body, changed) {
 
 /** How often each screen's module has failed to load. @type {Map<string, number>} */
 const losses = new Map();
-/** @type {Partial<Modules>} */
-const loaded = {};
+/** @type {Map<string, Promise<unknown>>} */
+const modules = new Map();
 const styleNames = ['screens.css', 'forms.css', 'start.css', 'panel.css'];
 /** @type {Map<string, Promise<unknown>>} */
 const styles = new Map();
@@ -508,16 +508,14 @@ function loadStyle(/** @type {string} */ name) {
  * @returns {Promise<Modules[Name]>}
  */
 export async function screenOf(name) {
-  const known = /** @type {Modules[Name] | undefined} */ (loaded[name]);
-  if (styles.size === styleNames.length && known) return known;
   const lost = losses.get(name) ?? 0;
-  try {
-    const [code] = await Promise.all([import(`../${name}.js${lost ? `?${lost}` : ''}`),
-      ...styleNames.map(loadStyle)]);
-    loaded[name] = code;
-    return code;
-  } catch (error) {
-    losses.set(name, lost + 1);
-    throw error;
-  }
+  // Callers share one import, so that they continue in order. Separate imports finish in any order.
+  if (!modules.has(name))
+    modules.set(name, import(`../${name}.js${lost ? `?${lost}` : ''}`).catch((error) => {
+      modules.delete(name);
+      losses.set(name, lost + 1);
+      throw error;
+    }));
+  const [code] = await Promise.all([modules.get(name), ...styleNames.map(loadStyle)]);
+  return /** @type {Modules[Name]} */ (code);
 }
