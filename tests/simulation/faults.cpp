@@ -122,6 +122,17 @@ bool FaultInjector::may_lose_tail(NodeId id) {
   if (leader == nullptr || (tail_loser_ && tail_loser_ != id)) return false;
   const raft::Configuration& configuration = leader->core().configuration();
   if (configuration.joint || configuration.voter_count() < 3) return false;
+  // A node may still have an earlier leader's uncommitted change, and then needs its quorum.
+  const auto is_other = [&](NodeId voter) { return voter != id; };
+  for (const auto& [member, unused] : configuration.members) {
+    const Disk& disk = cluster_.host(member).disk();
+    const raft::Index settled =
+        std::max(disk.compacted().index, world_.invariants.committed_last());
+    for (raft::Index index = settled + 1; index <= disk.last_index(); ++index)
+      if (disk.at(index).kind == raft::EntryKind::configuration &&
+          !raft::has_quorum(raft::decode_configuration(*disk.at(index).data).value(), is_other))
+        return false;
+  }
   return !any_wiped();
 }
 

@@ -56,6 +56,11 @@ TEST_CASE("three hundred clusters keep every invariant under faults and live aft
   CHECK(sum.writes >= unit::of_clusters(1000u));
 }
 
+TEST_CASE("a node keeps its log if an uncommitted membership change needs its vote") {
+  const Outcome outcome = run(730655888, 600 * second);
+  if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
+}
+
 TEST_CASE("the same seed gives the same trace, another seed another one") {
   const Outcome first = run(7, 120 * second);
   const Outcome second_run = run(7, 120 * second);
