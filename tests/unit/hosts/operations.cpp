@@ -432,6 +432,8 @@ std::vector<Sequence> sequence_table() {
       after_merge({routed("~0/30", 1), deletion(1)}),
       {blue, top, scan, network("~0/28", R"(,"vrf":"blue")"),
        {R"(PATCH networks/net-2 {"vrf":"default"})"}, undo(1)},
+      {blue, routed("~0/28", 1), network("~0/30", R"(,"vrf":"blue")"),
+       {R"(PATCH networks/net-2 {"vrf":"default","gateway":"~1"})"}, undo(1)},
       {top, network("~0/27"), network("~0/28"), edit(40, R"("gateway":"~1")"),
        edit(20, R"("gateway":"~1")"), undo(2)},
       {top, routed("~0/27", 1), new_host(20), network("~0/28"), dissolution(20), undo(2)},

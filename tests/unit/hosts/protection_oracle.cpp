@@ -46,10 +46,20 @@ bool came_from_other_vrf(const Step& step, const Spot& spot) {
          has_same_id(range, step.before.reservation_of(spot));
 }
 
+// Returns true if the undone write moved a network here from another VRF and gave it this gateway.
+bool got_gateway_with_move(const Step& step, const Spot& spot) {
+  const ipam::NetworkId home = step.before.network_of(spot)->id;
+  const ipam::Network* const old = lookup(step.intent.undoes->before->networks, home);
+  const ipam::Network* const edited = lookup(step.intent.undoes->after->networks, home);
+  return old != nullptr && edited != nullptr && old->vrf != edited->vrf &&
+         old->gateway() != spot.address && edited->gateway() == spot.address;
+}
+
 bool was_requested(const Step& step, const Spot& spot, Kind kind) {
   // An undo is a request to end what the undone write added.
   if (const auto& undone = step.intent.undoes) {
     if (kind == Kind::gateway && is_obsolete_gateway(step, spot)) return true;
+    if (kind == Kind::gateway && got_gateway_with_move(step, spot)) return true;
     if (kind == Kind::reservation && came_from_other_vrf(step, spot)) return true;
     if (kind == Kind::pool && was_requested(step, spot, Kind::reservation)) return true;
     if (kind == Kind::period) {
