@@ -170,14 +170,17 @@ std::optional<Allocation> PinnedView::allocation_of(NetworkId id, const Address&
   if (const auto* const old = old_range_of<Allocation>(id, address)) return *old;
   const Network* const now = state_.network(id);
   auto held = now ? state_.allocation_of(address, now->vrf) : std::nullopt;
-  return held && version_of<Allocation>(held->id, &*held) == &*held ? held : std::nullopt;
+  // The network may have moved to a VRF in which another network has this address.
+  if (!held || held->network_id != id) return std::nullopt;
+  return version_of<Allocation>(held->id, &*held) == &*held ? held : std::nullopt;
 }
 
 const Reservation* PinnedView::reservation_of(NetworkId id, const Address& address) const {
   if (const auto* const old = old_range_of<Reservation>(id, address)) return old;
   const Network* const now = state_.network(id);
   const Reservation* const one = now ? state_.reservation_of(address, now->vrf) : nullptr;
-  return one && version_of<Reservation>(one->id, one) == one ? one : nullptr;
+  if (one == nullptr || one->network_id != id) return nullptr;
+  return version_of<Reservation>(one->id, one) == one ? one : nullptr;
 }
 
 NetworkContext PinnedView::context(const Network& network) const {

@@ -118,3 +118,21 @@ TEST_CASE("the oldest view is invalidated when the old versions take too much me
   CHECK(newer.is_valid());
   CHECK(state.superseded()->bytes() < (3u << 20));
 }
+
+TEST_CASE("a view does not show what another network has in the VRF to which a network moves") {
+  World world;
+  succeed(world, post("vrfs", R"({"name":"blue"})"));
+  succeed(world, post("networks", R"({"cidr":"10.0.0.0/23","vrf":"blue"})"));
+  succeed(world, post("networks", R"({"cidr":"10.0.1.0/24"})"));
+  succeed(world, post("allocations", R"({"network_id":"net-2","ip":"10.0.1.5"})"));
+  succeed(world, post("networks/net-2/reservations", R"({"start":"10.0.1.6","end":"10.0.1.6"})"));
+  const ipam::PinnedView view(world.state);
+  succeed(world, patch("networks/net-1", R"({"cidr":"10.0.0.0/24"})"));
+  succeed(world, patch("networks/net-1", R"({"vrf":"default"})"));
+  const ipam::Address host = ipam::parse_address("10.0.1.5").value();
+  const ipam::Address reserved = ipam::parse_address("10.0.1.6").value();
+  CHECK(view.allocation_of(ipam::NetworkId(2), host).has_value());
+  CHECK(view.reservation_of(ipam::NetworkId(2), reserved) != nullptr);
+  CHECK_FALSE(view.allocation_of(ipam::NetworkId(1), host).has_value());
+  CHECK(view.reservation_of(ipam::NetworkId(1), reserved) == nullptr);
+}
