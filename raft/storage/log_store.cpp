@@ -560,9 +560,11 @@ void LogStore::Implementation::delete_compacted() {
 }
 
 void LogStore::Implementation::note_durable() {
-  if (regressed_from && up_to_date(last, *regressed_from)) regressed_from.reset();
+  const bool has_recovered = regressed_from && up_to_date(last, *regressed_from);
+  if (has_recovered) regressed_from.reset();
   if (NODE_MUTANT(side_file_not_written)) return;
   side_file->write({regressed_from.value_or(last), meta.hard_state.term, meta.hard_state.vote});
+  if (has_recovered) side_file->sync();  // see side_file.hpp
 }
 
 }  // namespace raft

@@ -57,6 +57,11 @@ TEST_CASE("twenty clusters of whole nodes keep every invariant and live after th
   CHECK(base::coverage::counts[static_cast<std::size_t>(in_failover)] >= 5);
 }
 
+TEST_CASE("a power cut does not bring back a loss from which the log has recovered") {
+  const Outcome outcome = run(256181043, 120 * second);
+  if (outcome.failure) FAIL_CHECK(outcome.failure->text << "\n" << outcome.failure->trace_tail);
+}
+
 TEST_CASE("the same seed of whole nodes gives the same trace, another seed another one") {
   const Outcome first = run(7, 60 * second);
   const Outcome again = run(7, 60 * second);
