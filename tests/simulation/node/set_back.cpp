@@ -163,6 +163,14 @@ bool SetBack::has_gone_on() const {
                       : other_->oracle.has_own_record(world_.oracle);
 }
 
+// Returns whether each rolled-back node has an entry from a leader elected after the rollback.
+bool SetBack::have_all_followed() {
+  raft::Term copied;
+  for (const NodeId id : nodes_) copied = std::max(copied, copies_.at(id).model.last().term);
+  return std::ranges::all_of(
+      nodes_, [&](NodeId id) { return cluster_.node(id).model().last().term > copied; });
+}
+
 void SetBack::meet() {
   workload_.insist_on({});
   is_undecided_ = others_forget_ && other_->oracle.has_own_client_write(world_.oracle);
@@ -189,6 +197,9 @@ SetBack::Outcome SetBack::advance() {
         if (world_.now < stage_began_ + 35 * second) return Outcome::under_way;
         throw Violation("liveness", "nodes that were set back are a quorum, and do nothing");
       }
+      // A node that still waits for a snapshot has not diverged, and could rejoin the others.
+      if (!have_all_followed() && world_.now < stage_began_ + 35 * second)
+        return Outcome::under_way;
       meet();
       return Outcome::under_way;
     case Stage::meeting:

@@ -39,6 +39,7 @@ class SetBack {
   std::vector<raft::NodeId> draw_nodes();
   bool may_go_on(const std::vector<raft::NodeId>& nodes);
   bool has_gone_on() const;
+  bool have_all_followed();
   void meet();
   void restart();
   void part();
