@@ -230,7 +230,13 @@ void NodeSimulation::check_liveness() {
                                     "the end of a boot with a wrong clock"};
   if (stage_ == Stage::electing && cluster_.leader() != nullptr) {
     if (world_.random.chance(50)) faults_.end_amid_snapshot();
-    enter(Stage::converging, 60 * second);
+    // The leader sends one snapshot at a time, and each takes up to 30 s in the smallest chunks.
+    const raft::RaftCore& leader = cluster_.leader()->core();
+    Time snapshots_take = 0;
+    for (const auto& [id, member] : leader.configuration().members)
+      if (cluster_.node(id).model().last_index() < leader.log().compacted().index)
+        snapshots_take += 30 * second;
+    enter(Stage::converging, std::max(60 * second, snapshots_take + 10 * second));
   }
   if (stage_ == Stage::converging && cluster_.converged()) {
     faults_.snapshot_faults().begin_series();
