@@ -5,7 +5,8 @@
 // It is written after each commit without fsync. Invariant: whatever of it survives a crash is
 // never ahead of what is durable in raft.db. Only a cut at the end of the log could break that, so
 // LogStore moves the position back to the cut, with fsync, before it commits such a cut. It also
-// syncs the file when the log has recovered from a loss, because the lost entry may never return.
+// syncs the file when the log has recovered from a loss. Otherwise a crash could bring back the
+// position of a lost entry that a leader has replaced, which would look like a new loss.
 //
 // Format version 1, 56 bytes: u32 "RLS1", u64 cluster id, u64 incarnation, u64 index, u64 term of
 // the last entry, u64 term and u64 vote of the hard state, u32 CRC32C of all before it.

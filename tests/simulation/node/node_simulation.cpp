@@ -230,7 +230,7 @@ void NodeSimulation::check_liveness() {
                                     "the end of a boot with a wrong clock"};
   if (stage_ == Stage::electing && cluster_.leader() != nullptr) {
     if (world_.random.chance(50)) faults_.end_amid_snapshot();
-    // The leader sends one snapshot at a time, and each takes up to 30 s in the smallest chunks.
+    // The leader sends one snapshot at a time, and 2.6 MB take 27 s in chunks of 1,100 bytes.
     const raft::RaftCore& leader = cluster_.leader()->core();
     Time snapshots_take = 0;
     for (const auto& [id, member] : leader.configuration().members)
