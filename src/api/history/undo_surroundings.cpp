@@ -29,6 +29,16 @@ void UndoSurroundings::note_place(const ipam::StateMachine& state, const ipam::A
   state.visit_reservations_in(network_now, released.first.value, note_reservation);
 }
 
+// A host at the first or last address of the earlier network is in the way only if it came after
+// the resize. If an undo has restored that host since, only history shows that it is older.
+void UndoSurroundings::note_ends(const ipam::StateMachine& state, const ipam::Network& before,
+                                 ipam::VrfId vrf_now) {
+  for (const ipam::Address& end : {before.prefix.base, before.prefix.last()})
+    if (const auto host = state.allocation_of(end, vrf_now); host && host->revision > write_)
+      ends_.push_back({.address = end, .limit = 1, .at = write_ - 1,
+                       .networks = {.only_of = std::set{before.id}}});
+}
+
 void UndoSurroundings::note_label(const ipam::Catalog& catalog, ipam::LabelKind kind,
                                   const std::string& name) {
   const auto label = catalog.labels().find_name(kind, name);
@@ -67,6 +77,12 @@ void UndoSurroundings::note(const ipam::StateMachine& state, const ipam::PlanObj
                             const std::optional<ipam::PlanObject>& after,
                             const std::map<ipam::ObjectId, ipam::ObjectId>& latest_ids) {
   note_names(state.catalog(), before);
+  const auto* const earlier = std::get_if<ipam::Network>(&before);
+  const auto* const left = after ? std::get_if<ipam::Network>(&*after) : nullptr;
+  if (earlier != nullptr && left != nullptr && left->prefix != earlier->prefix) {
+    const ipam::ObjectId vrf{ipam::ObjectKind::vrf, left->vrf.value()};
+    note_ends(state, *earlier, ipam::VrfId(latest_ids.at(vrf).number));
+  }
   const auto* const allocation = std::get_if<ipam::Allocation>(&before);
   if (allocation == nullptr || after) return;
   const ipam::ObjectId network{ipam::ObjectKind::network, allocation->network_id.value()};
@@ -79,6 +95,7 @@ std::optional<ipam::HistoryQuery> UndoSurroundings::next_query() const {
     return ipam::AtQuery<ipam::Vlan>{.at = before, .from = next_vlan_, .only_superseded = true};
   if (!names_.empty())
     return ipam::AtQuery<ipam::Label>{.at = before, .from = next_label_, .only_superseded = true};
+  if (!ends_.empty()) return ends_.back();
   if (unread_.empty()) return std::nullopt;
   ipam::ChangesQuery query{.with_latest_ids = true};
   const std::size_t count = std::min(unread_.size(), list_objects_max);
@@ -99,6 +116,11 @@ void UndoSurroundings::take(const ipam::HistoryAnswer& answer) {
         want({ipam::ObjectKind::label, label.id.value()});
     next_label_ = labels->next;
     if (next_label_.value() == ipam::number_max) names_.clear();
+  } else if (const auto* const hosts = std::get_if<std::vector<ipam::Allocation>>(&answer)) {
+    ends_.pop_back();
+    for (const ipam::Allocation& host : *hosts)
+      if (host.status == ipam::AllocationStatus::allocated)
+        want({ipam::ObjectKind::allocation, host.id.value()});
   } else {
     const auto& found = std::get<ipam::ObjectChanges>(answer);
     unread_.resize(unread_.size() - found.changes.size());

@@ -1,7 +1,7 @@
 // Reads the objects that an undo depends on, as they were before the write. These are the networks
-// of the changed objects, the reservations that covered them, and the VLANs and labels that they
-// named. A history query is needed only for an object that has changed since, so most undos need
-// none. UndoBuilder owns this object. This code does no I/O.
+// of the changed objects, the reservations that covered them, the VLANs and labels that they named,
+// and the hosts at both ends of a network. A history query is needed only for an object that has
+// changed since, so most undos need none. UndoBuilder owns this object. This code does no I/O.
 #pragma once
 
 #include <map>
@@ -43,6 +43,7 @@ class UndoSurroundings {
  private:
   void note_place(const ipam::StateMachine& state, const ipam::Allocation& released,
                   ipam::NetworkId network_now);
+  void note_ends(const ipam::StateMachine& state, const ipam::Network& before, ipam::VrfId vrf_now);
   void note_label(const ipam::Catalog& catalog, ipam::LabelKind kind, const std::string& name);
   void note_names(const ipam::Catalog& catalog, const ipam::PlanObject& before);
   void want(const ipam::ObjectId& id);
@@ -54,6 +55,7 @@ class UndoSurroundings {
   std::set<ipam::LabelName> names_;
   ipam::VlanId next_vlan_{1};
   ipam::LabelId next_label_{1};
+  std::vector<ipam::AddressQuery> ends_;
   std::set<ipam::ObjectId> wanted_;  // every id that was passed to want()
   std::vector<ipam::ObjectId> unread_;
   std::vector<ipam::PlanObject> objects_;

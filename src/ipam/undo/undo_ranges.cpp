@@ -299,9 +299,12 @@ void Undoing::put_back(const Allocation& allocation, const Displaced& from) {
   Overrides overrides = overrides_of_records;
   overrides.usable_range =
       !decision_.rules.undo_checks_surroundings || !is_usable_in(from.usable, allocation);
-  // A host that is older than the write had this address in the earlier network too.
+  // A host that is older than the write had this address in the earlier network too. If another
+  // undo has restored it, it has a new date, but the command has its earlier version.
+  const ObjectId id{ObjectKind::allocation, allocation.id.value()};
   if (!overrides.usable_range && !is_usable_in(home->usable, allocation) &&
-      decision_.rules.undo_respects_later_hosts && !is_later(allocation, command_)) {
+      decision_.rules.undo_respects_later_hosts &&
+      (!is_later(allocation, command_) || before_write<Allocation>(id) != nullptr)) {
     overrides.usable_range = true;
     warn(allocation, "is not among the usable addresses of " + name_of(home->network));
   }

@@ -236,6 +236,25 @@ TEST_CASE("the undo of a resize returns an older host to the broadcast address, 
   CHECK(world.state.allocation_count() == 1);
 }
 
+TEST_CASE("a restored host returns to the broadcast address only if it is older than the resize") {
+  for (const bool is_older : {false, true}) {
+    CAPTURE(is_older);
+    RulesWorld world;
+    add_network(world, "10.0.0.0/25");
+    world.write(post("import", R"({"ip":"10.0.0.127"})"));
+    const http::Request undo = world.undoable(patch("networks/net-1", R"({"cidr":"10.0.0.0/24"})"));
+    if (!is_older) {
+      world.write(post("allocations/alloc-1/release"));
+      world.write(post("import", R"({"ip":"10.0.0.127"})"));
+    }
+    world.write(world.undoable(post("networks/net-1/release")));
+    const http::Response response = world.perform(undo);
+    CHECK_MESSAGE(response.status == (is_older ? 200 : 409), response.body);
+    CHECK(response.body.find("among the usable addresses") != std::string::npos);
+    CHECK(world.state.allocation_count() == 1);
+  }
+}
+
 TEST_CASE("a released address is restored only past the checks that it had passed before") {
   RulesWorld world;
   add_network(world, "10.0.0.0/24");

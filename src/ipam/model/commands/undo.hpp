@@ -31,8 +31,8 @@ struct Undo {
   Revision revision;
   TimeMs time = 0;                       // of that write
   std::vector<Reversal> reversals = {};  // 1 to undo_objects_max, each for another object
-  // The networks, reservations, VLANs and labels around the restored objects, as they were before
-  // the write. It lists only those that have changed since then, at most undo_objects_max.
+  // The networks, hosts, reservations, VLANs and labels around the restored objects, as they were
+  // before the write. It lists only those that have changed since then, at most undo_objects_max.
   std::vector<PlanObject> surroundings = {};
 
   static void fields(auto& it, auto visit) {
