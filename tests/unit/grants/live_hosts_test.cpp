@@ -36,8 +36,8 @@ struct LiveWorld : GuardedWorld {
   std::string next_free() {
     return text_at(perform(get("networks/net-1/stats")), "first_available");
   }
-  std::size_t count_of(const std::string& status) {
-    return parsed(perform(get("allocations?discovery=" + status))).as_array().size();
+  std::size_t count_of(const std::string& wanted) {
+    return parsed(perform(get("allocations?discovery=" + wanted))).as_array().size();
   }
 };
 
