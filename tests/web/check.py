@@ -23,7 +23,7 @@ import api_types  # noqa: E402
 import harness  # noqa: E402
 from api import sign_in  # noqa: E402
 from cli import demo, standalone  # noqa: E402
-from cluster import leases  # noqa: E402
+from cluster import preloads  # noqa: E402
 from harness.programs import copy_of_binary, install_from_npm, need  # noqa: E402
 from imports import workbook_files  # noqa: E402
 
@@ -72,8 +72,8 @@ def start_disposable(env):
 
 
 def run_days_ago(env, days, directory, command):
-    env.run(['env', f'LD_PRELOAD={leases.preload_of_faketime()}', f'FAKETIME=-{days}d',
-             'FAKETIME_DONT_FAKE_MONOTONIC=1', './ipam', *command, '--db', directory])
+    clock = [f'{name}={value}' for name, value in preloads.own_wall_clock(env).items()]
+    env.run(['env', *clock, f'FAKETIME=-{days}d', './ipam', *command, '--db', directory])
 
 
 def start_aged(env):

@@ -6,7 +6,7 @@ import subprocess
 import time
 
 from cluster.clocks import HOUR, seconds_off
-from cluster.leases import preload_of_faketime
+from cluster.preloads import own_wall_clock
 from harness import Client, Skip, check, check_equal, free_port, test, wait_until
 
 GUARD_SECONDS = 600
@@ -27,8 +27,8 @@ class Machine:
     def __init__(self, env):
         self.env, self.port, self.process, self.client = env, free_port(), None, None
         env.variables.update({
-            'LD_PRELOAD': preload_of_faketime(), 'FAKETIME_TIMESTAMP_FILE': env.path('clock'),
-            'FAKETIME_NO_CACHE': '1', 'FAKETIME_DONT_FAKE_MONOTONIC': '1'})
+            **own_wall_clock(env), 'FAKETIME_TIMESTAMP_FILE': env.path('clock'),
+            'FAKETIME_NO_CACHE': '1'})
 
     def set_clock(self, seconds):
         with open(self.env.path('clock.new'), 'w', encoding='ascii') as file:

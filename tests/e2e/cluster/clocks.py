@@ -3,7 +3,7 @@ import datetime
 import os
 import re
 
-from cluster.leases import preload_of_faketime
+from cluster.preloads import own_wall_clock
 from harness import Cluster, check, check_equal, test, wait_until
 from operations.monitoring import scrape, value
 
@@ -16,9 +16,8 @@ def set_clock(node, seconds):
     with open(path + '.new', 'w', encoding='ascii') as file:
         file.write(f'{seconds:+d}\n')
     os.replace(path + '.new', path)
-    node.variables = {**node.env.variables, 'LD_PRELOAD': preload_of_faketime(),
-                      'FAKETIME_TIMESTAMP_FILE': path, 'FAKETIME_NO_CACHE': '1',
-                      'FAKETIME_DONT_FAKE_MONOTONIC': '1'}
+    node.variables = {**node.env.variables, **own_wall_clock(node.env),
+                      'FAKETIME_TIMESTAMP_FILE': path, 'FAKETIME_NO_CACHE': '1'}
 
 
 def form_with_clocks(env, size=3, seconds=0):

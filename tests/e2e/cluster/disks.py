@@ -4,6 +4,7 @@ import shutil
 import subprocess
 
 from cluster.cluster import make_networks
+from cluster.preloads import build_preload
 from harness import Cluster, Skip, check, check_equal, private_network, test, wait_until
 from harness.retrying import RetryingLoad, verify_exactly_once
 
@@ -97,17 +98,6 @@ def disk_full_on_the_leader_and_on_a_follower(env):
     verify_exactly_once(cluster.nodes, [load])
     env.notes.append(f'{load.count()} requests, none failed; longest gaps {gaps}; '
                      f'retries {dict(load.retries)}; {reason.split("server: ")[-1]}')
-
-
-def build_preload(env, name):
-    """Compiles NAME.c of this folder for LD_PRELOAD, and returns the path of the library."""
-    library = env.path(f'{name}.so')
-    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), f'{name}.c')
-    compiler = next((name for name in ('cc', 'gcc', 'clang') if shutil.which(name)), None)
-    if compiler is None:
-        raise Skip('no C compiler')
-    env.run([compiler, '-shared', '-fPIC', '-o', library, source, '-ldl'])
-    return library
 
 
 def preload_io_error(env, cluster):

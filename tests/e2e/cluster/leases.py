@@ -1,17 +1,16 @@
 """Leases end when they should, whoever leads and whatever the nodes' wall clocks say."""
 import email.utils
-import glob
 import random
 import threading
 import time
 
-from harness import Broken, Cluster, NotSent, Skip, check, test, wait_until
+from cluster.preloads import own_wall_clock
+from harness import Broken, Cluster, NotSent, check, test, wait_until
 
 SECONDS_LATE_MAX = 2.0   # after the TTL and after there is a leader
 SECONDS_IDLE_MAX = 0.3   # between two writes of the tenant
 POLL_SECONDS = 0.05
 CLOCKS = ('-4m', '+0', '+5m')  # of the three nodes; minutes apart
-FAKETIME = '/usr/lib/*/faketime/libfaketimeMT.so.1'
 
 
 class Lease:
@@ -106,19 +105,11 @@ class Tenant:
         check(not self.held(), f'{len(self.held())} of {len(self.leases)} leases do not end')
 
 
-def preload_of_faketime():
-    found = glob.glob(FAKETIME)
-    if not found:
-        raise Skip(f'{FAKETIME} is not there (Debian: faketime)')
-    return found[0]
-
-
 def start_with_clocks(cluster, clocks):
     """Each node with a wall clock of its own; its monotonic clock runs as it does."""
-    library = preload_of_faketime()
     for node, offset in zip(cluster.nodes, clocks):
-        node.variables = {**cluster.env.variables, 'LD_PRELOAD': library, 'FAKETIME': offset,
-                          'FAKETIME_DONT_FAKE_MONOTONIC': '1'}
+        node.variables = {**cluster.env.variables, **own_wall_clock(cluster.env),
+                          'FAKETIME': offset}
         node.start()
     cluster.wait_healthy()
 

@@ -2,7 +2,7 @@
 finish."""
 import os
 
-from cluster.disks import build_preload
+from cluster.preloads import build_preload
 from harness import Cluster, check, check_equal, test, wait_until
 
 HANGS_MS = 3_600_000

@@ -5,16 +5,15 @@ Processes that read this data run with the date of the recording. Otherwise, lea
 keys and history would have expired.
 """
 import datetime
-import glob
 import json
 import os
 import shutil
 import socket
 from typing import Any, Dict, Iterator, List
 
-from cluster.leases import FAKETIME
+from cluster.preloads import own_wall_clock
 from cluster.restarts import Made, paths_of_data
-from harness import Client, Cluster, Skip, check, check_equal, free_port, wait_until
+from harness import Client, Cluster, check, check_equal, free_port, wait_until
 
 from compat.differences import Difference, differences, text_differences, value_of
 from compat.replay import PROBLEM_TEXTS, Conversation
@@ -36,11 +35,7 @@ def time_before(span: datetime.timedelta) -> str:
 
 def belong_to_the_day(env: Any, time: str) -> None:
     """Makes the clock of every process that the test starts later begin at `time`, in UTC."""
-    library = next(iter(glob.glob(FAKETIME)), None)
-    if library is None:
-        raise Skip(f'{FAKETIME} is not there (Debian: faketime)')
-    env.variables.update({'LD_PRELOAD': library, 'FAKETIME': f'@{time}', 'TZ': 'UTC',
-                          'FAKETIME_DONT_FAKE_MONOTONIC': '1'})
+    env.variables.update({**own_wall_clock(env), 'FAKETIME': f'@{time}', 'TZ': 'UTC'})
 
 
 def continue_after_the_recording(env: Any, time: str) -> None:

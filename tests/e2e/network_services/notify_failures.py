@@ -9,7 +9,7 @@ import types
 
 from cli.standalone import complains, start_server
 from cluster.clocks import HOUR, set_clock
-from cluster.leases import preload_of_faketime
+from cluster.preloads import preload_of_faketime
 from compat.rolling_update import released_program
 from harness import Client, check, check_equal, free_port, test, wait_until
 from network_services.notify_lab import (Receiver, allocate, follow, gauges, history, ids_in,

@@ -5,7 +5,7 @@ Those for access, TLS and upgrades are in deployment_*.py.
 import os
 from pathlib import Path
 
-from cluster.disks import build_preload
+from cluster.preloads import build_preload
 from cluster.slow_disks import HANGS_MS
 from harness import ROOT, Client, check, check_equal, free_port, test, wait_until
 from harness.programs import need

@@ -1,7 +1,7 @@
 """Follows docs/run/tls.md on the cluster of the deployment guide."""
 import shlex
 
-from cluster.leases import preload_of_faketime
+from cluster.preloads import preload_of_faketime
 from harness import check, check_equal, test, wait_until
 from operations.deployed import NODES, Deployment, blocks
 
