@@ -35,4 +35,5 @@ if [ ! -f "$build/build.ninja" ]; then
     -Dunity_size=100 -Db_lundef=false -Dportable=false -Dbuildtype=plain -Doptimization=0 \
     "${options[@]}"
 fi
-ninja -C "$build" -j "$(nproc)" "${@:2}"
+jobs=$(scripts/jobs.sh)
+ninja -C "$build" -j "$jobs" "${@:2}"

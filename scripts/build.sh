@@ -29,6 +29,7 @@ Sources are compiled in groups, which takes a third of the time for all of them.
 BUILD_DIR compiles each by itself, which is quicker for whoever changes one file at a time.
 
 The ordinary build uses -O1, which compiles sooner. With IPAM_WERROR=1, warnings are errors.
+One compiler runs for each processor and 1.5 GiB of available memory, unless IPAM_JOBS sets a number.
 
 --optimized makes a faster binary with -O2, profile-guided and link-time optimization, in BUILD_DIR
 (default: build-optimized). It builds ipam, runs a mixed load on loopback, and builds it again, so
@@ -47,6 +48,8 @@ for tool in meson ninja; do
   command -v $tool >/dev/null || { echo "build: $tool is missing; run scripts/setup.sh" >&2; exit 1; }
 done
 
+jobs=$(scripts/jobs.sh)
+
 if [ ! -f "$build/build.ninja" ]; then
   if [ -z "${CXX_LD:-}" ] && command -v mold >/dev/null; then
     export CXX_LD=mold
@@ -59,6 +62,7 @@ if [ ! -f "$build/build.ninja" ]; then
     echo "build: meson setup failed; scripts/setup.sh installs what a build needs" >&2
     exit 1
   fi
+  sed -n 's/^Message: note:/build:/p' "$log" >&2
 elif [ ${#instrument[@]} -gt 0 ]; then
   meson configure "$build" -Doptimization=$level "${groups[@]}" "${instrument[@]}"
 elif [ ${#tests[@]} -gt 0 ] &&
@@ -73,15 +77,15 @@ fi
 export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}
 # Or ccache would preprocess each source once more, and keep nothing that has the precompiled header.
 export CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros
-ninja -C "$build" -j "$(nproc)" "${targets[@]}"
+ninja -C "$build" -j "$jobs" "${targets[@]}"
 
 # Both builds use one directory, because g++ looks for each profile beside its object file.
 if [ ${#instrument[@]} -gt 0 ]; then
   echo "build: training the instrumented binary"
   find "$build" -name '*.gcda' -delete
   tools/train.py "$build/src/server/ipam"
-  meson configure "$build" -Db_pgo=use -Db_lto=true -Db_lto_threads="$(nproc)"
-  ninja -C "$build" -j "$(nproc)" "${targets[@]}"
+  meson configure "$build" -Db_pgo=use -Db_lto=true -Db_lto_threads="$jobs"
+  ninja -C "$build" -j "$jobs" "${targets[@]}"
 fi
 
 if [ -x "$build/src/server/ipam" ]; then

@@ -26,7 +26,8 @@ if [[ ! -e $build/build.ninja ]]; then
     '-Dcpp_args=-fprofile-instr-generate -fcoverage-mapping -DRAFT_MUTANTS' \
     '-Dcpp_link_args=-fprofile-instr-generate'
 fi
-ninja -C "$build" "${tests[@]}" >> build-logs/coverage.log
+jobs=$(scripts/jobs.sh)
+ninja -C "$build" -j "$jobs" "${tests[@]}" >> build-logs/coverage.log
 
 profiles=() objects=()
 for test in "${tests[@]}"; do
