@@ -4,6 +4,17 @@ app_main = files('main.cpp')
 if allocator.found()
   app_main += files('huge_pages.cpp')
 endif
+
+# A static build with glibc 2.35 to 2.37 needs three functions to run with 2.34. With a later glibc,
+# the static libraries use too many newer ones. Link-time optimization would discard the functions
+# before the linker sees libgcc call them.
+old_glibc = []
+if portable and host_machine.cpu_family() in ['x86_64', 'aarch64']
+  if cpp.get_define('__GLIBC_MINOR__', prefix: '#include <features.h>') in ['35', '36', '37']
+    old_glibc = static_library('old_glibc', 'old_glibc.cpp', cpp_args: '-fno-lto')
+  endif
+endif
+
 app_sources = files(
   'recovery/backup_facts.cpp', 'cluster_commands.cpp', 'embedded.cpp', 'explain.cpp',
   'recovery/forced_recovery.cpp',

@@ -45,7 +45,7 @@ app = declare_dependency(dependencies: server,
   link_with: static_library('app', app_sources, dependencies: [usual_api, server],
     cpp_args: not_fuzzed))
 
-ipam_binary = executable('ipam', app_main, link_with: commit_lib,
+ipam_binary = executable('ipam', app_main, link_with: commit_lib, link_whole: old_glibc,
   dependencies: [usual, app, syncer, scan, cni, boost_options, allocator], install: true)
 install_symlink('ipam-cni', install_dir: 'lib/cni',
   pointing_to: get_option('prefix') / get_option('bindir') / 'ipam')
