@@ -96,6 +96,15 @@ endif
 # The release binary is one file to copy: everything but glibc is linked in. A library leaves that to
 # the program that it becomes a part of.
 portable = get_option('portable') and not meson.is_subproject()
+# If one static library is missing, all are shared. In a mixture, a shared library would bring a
+# second copy of libstdc++ or OpenSSL into the process.
+foreach name : ['stdc++', 'sqlite3', 'ssl', 'crypto', 'boost_json', 'boost_program_options',
+    'freexl', 'minizip', 'z', 'expat', 'ldns']
+  if portable and not cpp.find_library(name, static: true, required: false).found()
+    message('note: lib@0@.a is missing, so the binary uses shared libraries'.format(name))
+    portable = false
+  endif
+endforeach
 if portable
   add_project_link_arguments('-static-libstdc++', '-static-libgcc', language: 'cpp')
 endif
@@ -104,15 +113,14 @@ threads = dependency('threads')
 sqlite = dependency('sqlite3', version: '>=3.40', static: portable,
   fallback: ['sqlite3', 'sqlite3_dep'])
 openssl = dependency('openssl', version: '>=3.0', static: portable)
-# In every file that formats a text, fmt's code would be the larger half of what is compiled: it takes
-# twice as long so. Debian has no static library of it, and where its headers are not those of fmt 9,
-# it is compiled into every file after all.
+# Compiling fmt into every file is slow, and Debian has no static library of it, so we make one from
+# the headers of the versions that we know. Only a static build with another version goes without.
 fmt_version = cpp.has_header('fmt/format.h') ? cpp.compute_int('FMT_VERSION',
   prefix: '#include <fmt/core.h>') : 0
 fmt_arguments = []
-if fmt_version >= 90000 and fmt_version < 100000
+if fmt_version >= 90000 and fmt_version < 110000
   fmt = declare_dependency(link_with: static_library('fmt', 'src/precompiled/fmt_library.cpp'))
-elif fmt_version > 0
+elif fmt_version > 0 and (portable or not dependency('fmt', required: false).found())
   fmt_arguments = ['-DFMT_HEADER_ONLY']
   fmt = declare_dependency(compile_args: fmt_arguments)
 else
@@ -168,7 +176,7 @@ file_libraries += [cpp.find_library('ldns', static: portable, has_headers: 'ldns
 
 # The binary's malloc. What the io thread allocates the databases' threads free: glibc's is slow at
 # that. Sanitizers bring their own.
-if portable and get_option('b_sanitize') == 'none'
+if get_option('portable') and get_option('b_sanitize') == 'none'
   allocator = cpp.find_library('tcmalloc_minimal', static: true, required: false)
   if not allocator.found()
     message('without tcmalloc the binary is slower under load: install libgoogle-perftools-dev')

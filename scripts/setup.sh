@@ -81,7 +81,7 @@ setup: $tool is missing, and this script cannot install packages on '$system'.
 Install the equivalents of these Debian packages, and run the command again:
 $(fold -s -w 100 <<<"${packages[*]}")
 The build needs at least g++ 12, Asio 1.22, Boost 1.81, SQLite 3.40, OpenSSL 3 and fmt 9.
-It links the libraries statically. ccache and mold are optional. The tests need Python 3.11.
+Static libraries, ccache and mold are optional. The tests need Python 3.11.
 TEXT
     exit 1
   done
