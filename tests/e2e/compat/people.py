@@ -81,3 +81,13 @@ def released_sessions_and_personal_tokens_stay_valid(env: Any, release: str) -> 
     for node in nodes:
         found += credential_breaks(node, facts, 'cluster')
     check(not found, '\n'.join(map(str, found)))
+
+
+@for_each_release(commands_min=5)
+def released_data_keeps_requiring_authentication(env: Any, release: str) -> None:
+    unpacked(env, release)
+    del env.variables['IPAM_AUTH']
+    servers = [stored.Alone(env, 'alone'), *stored.cluster_of(env).nodes]
+    start_all(servers)
+    for server in servers:
+        server.client().post('/networks', {'cidr': '10.99.0.0/24'}, expect=401)

@@ -16,7 +16,7 @@ from compat.api_document import document_breaks
 from compat.differences import Difference, differences, judge
 
 RELEASES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'releases')
-COMMAND_VERSIONS = {'fbfdfd0': 1, 'bb3df2f': 2, 'e8b47cd': 3, 'ade729a': 4}
+COMMAND_VERSIONS = {'fbfdfd0': 1, 'bb3df2f': 2, 'e8b47cd': 3, 'ade729a': 4, '05a12ea': 5}
 # The sections of corrected.json.
 PARTS = ('allowed', 'requests', 'commands', 'server', 'backup', 'cluster', 'log')
 KILLED_STARTS = 6
@@ -124,6 +124,7 @@ def unpacked(env: Any, release: str) -> Any:
         archive.extractall(env.directory)
     facts = read_json(env.path('facts.json'))
     stored.belong_to_the_day(env, facts['time'])
+    env.variables.update(facts.get('variables', {}))
     return facts
 
 

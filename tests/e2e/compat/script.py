@@ -335,6 +335,17 @@ REQUESTS: List[Request] = [
     ask('GET /services'), ask('DELETE /services/unknown'),
     ask('PUT /services/dns-1', {'kind': 'dns', 'state': 'ok'}),
 
+    # The filter language and the list of all tokens were added in 05a12ea.
+    ask('GET /networks?filter=site%3Dlondon+used%3C80'), ask('GET /networks?filter=used%3Emany'),
+    ask('GET /allocations?filter=10.50.0.0/16+hostname!%3Dnas'),
+    ask('GET /addresses?filter=within%3D10.50.8.0/24'), ask('GET /vlans?filter=storage'),
+    ask('GET /labels?filter=name%3Dparis'), ask('GET /search?filter=hostname%3Dnas'),
+    ask('GET /networks/net-1/reservations?filter=reason!%3D'),
+    ask('GET /observations?filter=family%3D4'), ask('GET /stats/totals?filter=site%3DLondon'),
+    ask('GET /export?format=hosts&filter=nas'), ask('GET /tokens?all=true'),
+    ask('POST /bulk', {'op': 'allocation.release', 'where': {'filter': 'hostname=nas'},
+                       'dry_run': True}),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -418,3 +429,10 @@ COMMANDS += [f'./ipam {words} --db third' for words in (
     'move 10.7.0.1 --to 10.7.1.50 --yes --message CHG-2', 'history --search CHG --output csv',
     'vlan add 300-302 --site London', 'site show London', 'totals --output csv',
     'export --format ansible')]
+
+# These commands were added in 05a12ea.
+COMMANDS += [f'./ipam {words} --db fourth' for words in (
+    'network add 10.8.0.0/24 --site London --gateway 10.8.0.1', 'network add 10.8.0.0/25',
+    'reservation list 10.8.0.0/25', 'allocate 10.8.0.0/25 -H web --metadata \'"rack=7,8"\'',
+    'network list --where "site!=Leeds used<80"', 'list --where "web family=4" --output json',
+    'release --where "hostname!=db" --dry-run', 'token list --all', 'export --output csv')]

@@ -21,7 +21,8 @@ class RandomCommands : RandomValues {
         DeleteReservation, CreateVlan, UpdateVlan, CreateLabel, UpdateLabel, SignIn>(3);
     add<CreateVrf, UpdateVrf, DeleteVrf, RevokeToken, TouchTokens, RecordEvent, AdvanceClock,
         ReleaseNetwork, StepClock, RecordRefusal, DeleteVlan, DeleteLabel, ForgetObservations,
-        CutAudit, SaveRecords, DeleteGrant, CreatePersonalToken, RevokeOwnToken, RevokePerson>(1);
+        CutAudit, SaveRecords, DeleteGrant, CreatePersonalToken, RevokeOwnToken, RevokePerson,
+        RequireAuthentication>(1);
   }
 
   Command next(CommandVersion version) {
@@ -45,8 +46,11 @@ class RandomCommands : RandomValues {
     const Objects before = std::exchange(objects_, {});
     PlanKinds::for_each([&]<class Record>() {
       const std::uint64_t end = state_.counters().*id_counter<IdOfRecord<Record>>;
-      for (ObjectId id{object_kind<Record>(), 1}; id.number < end; ++id.number)
+      for (ObjectId id{object_kind<Record>(), 1}; id.number < end; ++id.number) {
+        // An import from NetBox continues at a multiple of the step, and a run uses few ids.
+        if (id.number % spare_ids_step == 2000) id.number += spare_ids_step - 2000;
         if (const auto object = state_.find(id)) objects_.emplace(id, *object);
+      }
     });
     if (revision.value() > 1 && before != objects_)
       writes_.push_back({revision, now(), before, objects_});
@@ -249,6 +253,7 @@ class RandomCommands : RandomValues {
     const Reservation* const reservation = state_.reservation(it.id);
     if (reservation != nullptr && chance(30)) it.first = after(reservation->first, 1);
     if (reservation != nullptr && chance(30)) it.last = after(reservation->first, 4);
+    if (chance(20)) it.destination = id<Network>();
   }
   void fill(DeleteReservation& it) {
     it = {id<Reservation>(), chance(10) ? id<Network>() : NetworkId()};
@@ -308,9 +313,9 @@ class RandomCommands : RandomValues {
       it.operations.push_back(operation);
     }
   }
-  CommandBody host_row() {
+  CommandBody host_row(const Address& ip) {
     AllocateOptions options;
-    options.ip = address_in(prefix_of(id<Network>()));
+    options.ip = ip;
     options.force = chance(50);
     options.metadata = metadata();
     if (chance(40)) options.overrides = overrides_of_records;
@@ -328,12 +333,36 @@ class RandomCommands : RandomValues {
       add_row(make<CreateReservation>());
       std::get<CreateReservation>(it.rows.back().body).network_id = {};
     }
-    for (auto left = number(1, 2); left > 0; --left) add_row(host_row());
+    for (auto left = number(1, 2); left > 0; --left)
+      add_row(host_row(address_in(prefix_of(id<Network>()))));
     if (chance(40)) it.terms.resize(it.rows.size());
     for (RowTerms& terms : it.terms) {
       if (chance(15)) terms.network = prefix();
       if (chance(40)) terms.resets = {pick({"description", "tags", "metadata", "metadata.site"})};
       if (chance(30)) terms.derived = {pick({"description", "hostname", "metadata.mac"})};
+      if (chance(15)) terms.derived.push_back(pick({"gateway", "tags", "expires_at"}));
+      terms.is_generated = chance(30);
+      if (chance(1)) terms.netbox_id = NetboxId{number(1, 200), chance(10)};
+      if (terms.netbox_id) terms.highest_netbox_id = 200;
+    }
+    if (!writes_.empty() && chance(40)) add_exported_rows(it);
+  }
+  // Adds edited rows of an export that was made after one of the recent writes.
+  void add_exported_rows(Import& it) {
+    it.terms.resize(it.rows.size());
+    const std::size_t age = number(1, std::min<std::size_t>(writes_.size(), 20));
+    for (const auto& [id, object] : writes_.at(writes_.size() - age).after) {
+      if (chance(75)) continue;
+      RowTerms terms{.is_from_here = chance(80)};
+      if (const auto* network = std::get_if<Network>(&object)) {
+        terms.stamp = export_stamp_of(*network);
+        it.rows.push_back(
+            {CreateNetwork{network->prefix, text(), tags(), seconds(), network->vrf}, {}});
+      } else if (const auto* host = std::get_if<Allocation>(&object)) {
+        terms.stamp = export_stamp_of(*host);
+        it.rows.push_back({host_row(host->first), {}});
+      }
+      if (terms.stamp) it.terms.push_back(terms);
     }
   }
   void fill(Undo& it) {
@@ -389,9 +418,19 @@ class RandomCommands : RandomValues {
   void fill(RevokePerson& it) { it.name = person(); }
 
   // ---- commands that the server proposes ----
-  void fill(ExpireLeases&) {}
+  void fill(ExpireLeases& it) {
+    if (chance(25)) it.due_by = now() - 1000 * TimeMs{seconds()};
+    if (chance(75)) return;
+    it.grace_ms = 1000 * seconds();
+    it.created_before = any_id<AllocationId>();
+    if (chance(30)) it.changed_after = pick(all<Allocation>()).revision;
+  }
+  void fill(RequireAuthentication&) {}
   void fill(AdvanceClock& it) { it.to = deadline(); }
-  void fill(StepClock& it) { it.by = pick<TimeMs>({-3'600'000, -5000, 5000, 3'600'000}); }
+  void fill(StepClock& it) {
+    it.by = pick<TimeMs>({-3'600'000, -5000, 5000, 3'600'000});
+    it.keeps_stamps = it.by < 0 && chance(40);
+  }
   void fill(RecordEvent& it) { it = {"leader_elected", "node-1", text()}; }
   void fill(RecordRefusal& it) { it.response = name(); }
   void fill(CutAudit& it) { it.cut = pick(cuts_); }
