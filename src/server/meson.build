@@ -1,5 +1,6 @@
 # The longest first, so that the others are compiled beside it.
 server_sources = files(
+  'config/file_watch.cpp',
   'config/peer_tls.cpp', 'datadir/directory_lock.cpp', 'datadir/directory_use.cpp',
   'datadir/local_token.cpp', 'datadir/machine_servers.cpp', 'instance.cpp',
   'requests/auth_requirement.cpp',

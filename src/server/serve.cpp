@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <asio/io_context.hpp>
+#include <asio/post.hpp>
 #include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
 #include <cerrno>
@@ -15,6 +16,7 @@
 #include <filesystem>
 #include <memory>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "api/core/action.hpp"
@@ -23,6 +25,7 @@
 #include "http/server.hpp"
 #include "net/loopback.hpp"
 #include "net/tls_context.hpp"
+#include "server/config/file_watch.hpp"
 #include "server/config/peer_tls.hpp"
 #include "server/config/secret.hpp"
 #include "server/config/shared_settings.hpp"
@@ -179,6 +182,7 @@ class Process {
           return response;
         });
     instance_->status().count_connections([this] { return http_->counts(); });
+    watch_certificates();
     if (auto secured = load_tls(); !secured.ok()) return secured;
     if (auto listening = http_->listen(options_.host, options_.port); !listening.ok())
       return listening;
@@ -320,8 +324,8 @@ class Process {
                  options_.peer_tls_cert, context.fingerprint());
     if (peer_tls_.accepting && !accept_each_other(peer_tls_, loaded->tls))
       logger_.warning("server",
-                      "the new peer certificate and CA do not work with the previous ones. Reload "
-                      "all other nodes with new files too, because a node that still has the old "
+                      "the new peer certificate and CA do not work with the previous ones. Give "
+                      "all other nodes new files too, because a node that still has the old "
                       "files cannot reconnect to this node");
     instance_->status().certificates().raft = {context.lifetimes(),
                                                loaded->is_refused_for_date ? "" : loaded->refusal};
@@ -367,36 +371,54 @@ class Process {
     return base::Ok();
   }
 
-  // SIGHUP. What is not good is not taken: what was before it goes on.
-  void reload() {
+  // The watch begins before the files are first read, so that it misses no change.
+  void watch_certificates() {
+    if (options_.tls_cert.empty() && !has_peer_tls()) return;
+    certificate_watch_ = watch_files(
+        {options_.tls_cert, options_.tls_key, options_.tls_client_ca, options_.peer_tls_cert,
+         options_.peer_tls_key, options_.peer_tls_ca},
+        [this](bool have_changed) {
+          asio::post(io_, [this, have_changed] { reload(have_changed ? "files changed" : ""); });
+        });
+  }
+
+  // Without a cause, only refused files are read again, because a certificate may have become
+  // valid. Refused files leave the previous certificate in use.
+  void reload(std::string_view cause) {
     if (stopping_ || !instance_) return;
-    reload_tls();
-    if (const auto loaded = use_peer_tls(); !loaded.ok())
-      keep_certificate(instance_->status().certificates().raft, "peer certificate", loaded.error());
-    instance_->log_problems();
-    await_reload();
+    auto& ports = instance_->status().certificates();
+    const auto is_due = [cause](const PortCertificates& port) {
+      return !cause.empty() || !port.reload_failure.empty();
+    };
+    if (!options_.tls_cert.empty() && is_due(ports.http)) reload_tls(cause);
+    if (is_due(ports.raft))
+      if (const auto loaded = use_peer_tls(); !loaded.ok())
+        keep_certificate(ports.raft, cause, "peer certificate", loaded.error());
+    if (!cause.empty()) instance_->log_problems();
   }
 
-  void keep_certificate(PortCertificates& port, std::string_view kind, std::string_view error) {
+  void keep_certificate(PortCertificates& port, std::string_view cause, std::string_view kind,
+                        std::string_view error) {
     port.reload_failure = fmt::format("reload failed, so the old {} stays in use: {}", kind, error);
-    logger_.error("server", "SIGHUP: {}", port.reload_failure);
+    if (!cause.empty()) logger_.error("server", "{}: {}", cause, port.reload_failure);
   }
 
-  void reload_tls() {
-    if (options_.tls_cert.empty()) {
-      logger_.info("server", "SIGHUP: HTTPS is off, so there is no HTTPS certificate to reload");
-    } else if (const auto loaded = load_tls(); !loaded.ok()) {
-      keep_certificate(instance_->status().certificates().http, "certificate", loaded.error());
-    } else {
-      publish();
-      logger_.info("server", "SIGHUP: new connections get the certificate in {}, sha256 {}",
-                   options_.tls_cert, certificate_->fingerprint());
-    }
+  void reload_tls(std::string_view cause) {
+    if (const auto loaded = load_tls(); !loaded.ok())
+      return keep_certificate(instance_->status().certificates().http, cause, "certificate",
+                              loaded.error());
+    publish();
+    logger_.info("server", "{}: new connections get the certificate in {}, sha256 {}",
+                 cause.empty() ? "retry" : cause, options_.tls_cert, certificate_->fingerprint());
   }
 
   void await_reload() {
     reload_signal_.async_wait([this](const std::error_code& ec, int) {
-      if (!ec) reload();
+      if (ec || stopping_) return;
+      if (options_.tls_cert.empty())
+        logger_.info("server", "SIGHUP: HTTPS is off, so there is no HTTPS certificate to reload");
+      reload("SIGHUP");
+      await_reload();
     });
   }
 
@@ -430,6 +452,7 @@ class Process {
   std::unique_ptr<DirectoryLock> runtime_directory_;  // nullptr: systemd has given us none
   std::unique_ptr<Instance> instance_;
   std::unique_ptr<http::Server> http_;
+  std::jthread certificate_watch_;
   bool stopping_ = false;
   bool failed_ = false;
   bool has_warned_of_disk_ = false;

@@ -62,7 +62,7 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::certificate_expiring, "certificate_expiring", Effect::warning, renewal_advice},
     {Condition::certificate_invalid, "certificate_invalid", Effect::warning, renewal_advice},
     {Condition::certificate_not_reloaded, "certificate_not_reloaded", Effect::known_warning,
-     "Correct the files and send SIGHUP again, because a restart would use them as they are"},
+     "Correct the files, because a restart would use them as they are"},
 });
 
 constexpr bool is_in_order() {

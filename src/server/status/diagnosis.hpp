@@ -25,7 +25,7 @@ struct PortCertificates {
   std::vector<net::Lifetime> lifetimes = {};  // The node's own certificate comes first.
   // The reason why peers reject the certificate, other than its validity period.
   std::string defect = {};
-  // The reason why the last SIGHUP could not load a new certificate.
+  // The reason why the last reload refused a new certificate.
   std::string reload_failure = {};
 };
 struct Certificates {

@@ -2,6 +2,7 @@
 import http.client
 import json
 import os
+import shutil
 import signal
 import socket
 import ssl
@@ -222,6 +223,32 @@ def sighup_reads_the_certificate_anew(env):
     # The fingerprint that the CLI finds in the directory is the new one.
     env.ipam('network', 'add', '10.0.0.0/24', '--db', server.data)
     wait_until('the watch from before shows the network', lambda: '10.0.0.0/24' in watch.log())
+    check_equal(server.process.stop(), 0, 'exit code')
+
+
+@test()
+def renewed_certificate_is_used_without_a_signal(env):
+    """Kubernetes switches a link to a new folder, and other programs rewrite the files."""
+    first, second = make_certificates(env, 'first'), make_certificates(env, 'second')
+    shutil.copytree(first, env.path('mixed'))
+    shutil.copy(f'{second}/server.key', env.path('mixed'))
+    os.symlink('first', env.path('mounted'))
+    server = Server(env, env.path('mounted'))
+
+    def expect_refusal(words):
+        wait_until(f'the old certificate serves a warning with {words}',
+                   lambda: words in server.get('/health'))
+
+    os.symlink('mixed', env.path('next'))
+    os.replace(env.path('next'), env.path('mounted'))
+    expect_refusal(b'does not match')
+    os.truncate(env.path('mixed/server.pem'), 300)
+    expect_refusal(b'is malformed')
+    shutil.copy(f'{second}/server.pem', env.path('mixed'))
+    server.ca = f'{second}/ca.pem'
+    wait_until('the new certificate is used', lambda: 'new connections get' in server.process.log())
+    check(b'reload failed' not in server.get('/health'), 'the warning remains')
+    env.ipam('network', 'list', '--db', server.data)
     check_equal(server.process.stop(), 0, 'exit code')
 
 

@@ -144,8 +144,7 @@ def expiry_of_the_ca_is_reported(env):
         os.rename(env.path('short.pem'), env.path('ca.pem'))
     node = start_with_peer_tls(env).nodes[0]
     expect_no_condition(node)
-    reissue_ca(2)
-    reload(node)
+    reissue_ca(2)  # The node notices this without a signal.
     expect_condition(node, 'certificate_expiring', 200,
                      f"'CN = ca' in {env.path('ca.pem')} expires")
     left = value(scrape(node), 'ipam_tls_ca_expiry_seconds{port="raft"}') - time.time()
