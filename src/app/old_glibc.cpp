@@ -36,8 +36,6 @@ int look_in_object(dl_phdr_info* object, std::size_t, void* context) {
 
 }  // namespace
 
-// glibc dictates these names and types.
-// NOLINTBEGIN(*-reserved-identifier,*-declaration-parameter-name,*-identifier-naming,*-int-to-ptr)
 extern "C" {
 
 // Expat seeds its hash tables with this.
@@ -65,4 +63,3 @@ int _dl_find_object(void* address, dl_find_object* found) noexcept {
   return 0;
 }
 }
-// NOLINTEND(*-reserved-identifier,*-declaration-parameter-name,*-identifier-naming,*-int-to-ptr)

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <unistd.h>
 
+#include <cstdlib>
 #include <new>
 #include <utility>
 
@@ -15,6 +17,25 @@ namespace {
 // Of TLS 1.2: ephemeral keys and authenticated encryption (RFC 9325 §4.2). Those of TLS 1.3 are
 // all of that kind.
 constexpr const char* ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
+
+// A static OpenSSL knows only the folder of the system that built it. These are the bundles of
+// Debian, RHEL, recent Fedora and SUSE.
+constexpr const char* system_bundles[] = {
+    "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
+    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/ca-bundle.pem"};
+
+// SSL_CERT_FILE and SSL_CERT_DIR can narrow the trust, so no bundle is added to them.
+bool trust_system_cas(SSL_CTX* context) {
+  if (SSL_CTX_set_default_verify_paths(context) != 1) return false;
+  if (std::getenv(X509_get_default_cert_file_env()) != nullptr ||
+      std::getenv(X509_get_default_cert_dir_env()) != nullptr ||
+      ::access(X509_get_default_cert_file(), R_OK) == 0)
+    return true;
+  for (const char* const bundle : system_bundles)
+    if (SSL_CTX_load_verify_file(context, bundle) == 1) break;
+  ERR_clear_error();
+  return true;
+}
 
 }  // namespace
 
@@ -72,7 +93,7 @@ base::Result<TlsContext::Pointer, std::string> TlsContext::client(const ClientTl
   } else if (!tls.ca_file.empty()) {
     if (auto done = context->load_trusted(tls.ca_file, loaded); !done)
       return base::fail(done.error());
-  } else if (SSL_CTX_set_default_verify_paths(context->native_) != 1) {
+  } else if (!trust_system_cas(context->native_)) {
     return base::fail("cannot read the system's list of CAs: " + take_openssl_error());
   }
   if (!tls.certificate_file.empty()) {

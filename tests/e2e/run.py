@@ -60,6 +60,7 @@ MODULES = (
     'operations.deployment_access', 'operations.deployment_tls', 'operations.deployment_upgrades',
     'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',
     'operations.installing', 'operations.monitoring', 'operations.packaging',
+    'operations.portability',
     'operations.retention', 'operations.scheduled_backups', 'operations.tutorial',
     'performance.performance', 'performance.scale',
     'reference',

@@ -42,7 +42,8 @@ def main():
         def fails(path):
             return subprocess.run(f'{commands[path]} -fsyntax-only -fdiagnostics-color=never',
                                   shell=True, cwd=build).returncode != 0
-        with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        jobs = int(subprocess.check_output(os.path.join(ROOT, 'scripts/jobs.sh')))
+        with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
             failed = [path for path, bad in zip(paths, pool.map(fails, paths)) if bad]
     print(f'{len(failed)} of {len(paths)} sources do not compile separately')
     if failed:

@@ -77,7 +77,7 @@ SELECTIONS: dict[str, Callable[[Test], bool]] = {
     'short': lambda test: test.name in SHORT,
     # libfaketime crashes at its start, when the allocator of AddressSanitizer reads the clock.
     'sanitized': lambda test: test.name in SHORT and not uses(test, 'FAKETIME'),
-    'package': lambda test: test.name in (*SHORT, 'debian_package'),
+    'package': lambda test: test.name in (*SHORT, 'debian_package', 'binary_needs_only_glibc_2_34'),
     'timed': lambda test: uses(test, 'check_time'),
     'sized': lambda test: uses(test, 'full') and not SELECTIONS['released'](test),
 }

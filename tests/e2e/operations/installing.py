@@ -63,7 +63,8 @@ def counter_is_a_project_of_its_own(env):
     configured = env.run(['meson', 'setup', 'build', '--werror', '--warnlevel=3',
                           '-Doptimization=0', '-Ddebug=false'], cwd=project, seconds_max=300).stdout
     check('oost' not in configured, f'asks for Boost:\n{configured}')
-    built = env.run(['nice', 'ninja', '-C', 'build', '-j', str(os.cpu_count())], cwd=project,
+    jobs = env.run([os.path.join(ROOT, 'scripts/jobs.sh')]).stdout.strip()
+    built = env.run(['nice', 'ninja', '-C', 'build', '-j', jobs], cwd=project,
                     seconds_max=800).stdout
     check('tests/' not in built and 'src/ipam/' not in built, f'builds too much:\n{built}')
     env.notes.append(f'{re.findall(r"/([0-9]+)]", built)[-1]} steps')

@@ -61,7 +61,7 @@ def debian_package(env):
     fields = subprocess.run(['dpkg-deb', '-f', package], capture_output=True, text=True,
                             check=True).stdout
     check(f'\nVersion: {version.split()[1]}\n' in fields, fields)
-    check(re.search(r'\nDepends: .*libc6 \(>= ', fields), fields)
+    check(re.search(r'\nDepends: .*libc6 \(>= 2\.34\)', fields), fields)
 
     plugin = env.run([os.path.join(tree, 'usr/lib/cni/ipam-cni')])
     check('CNI IPAM plugin' in plugin.stderr, plugin.stderr)
