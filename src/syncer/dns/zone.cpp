@@ -194,6 +194,7 @@ bool Zone::is_misleading(std::string_view name, const State& state) const {
 }
 
 Zone::Verdict Zone::verdict_on_present(std::string_view name, const State& state) const {
+  if (state.verdict == Verdict::rejected && !state.is_wanted()) return Verdict::rejected;
   if (!state.is_owned && state.implied == 0) return Verdict::none;
   if (dhcp_names_.contains(name)) return Verdict::keep_dhcp;
   if (state.implied > 0) {
@@ -508,7 +509,8 @@ void Zone::retract(const Batch& batch) {
 void Zone::reject(const Record& record, const std::string& reason) {
   touch(record);
   set_verdict(*records_.find(line_of(record)), Verdict::rejected);
-  notes_.back().reason = conflicts_.at(line_of(record)) = reason;
+  conflicts_.at(line_of(record)) = reason;
+  if (!scope_.is_covered(record.name)) notes_.back().reason = reason;
   review();
 }
 

@@ -81,7 +81,8 @@ class Zone {
   // Marks the data from the zone transfer as possibly outdated. Later updates no longer require a
   // name to be completely unused, because other DNS clients may have added records of other types.
   void mark_stale() { is_fresh_ = false; }
-  // Marks the record as a conflict. Call this when the DNS server has refused to add the record.
+  // Marks the record as a conflict. Call this when the DNS server has refused to add or delete it.
+  // A record that is not implied loses its owner when the bookmark's revision advances.
   void reject(const Record& record, const std::string& reason);
 
   // Returns the report rows that were added since the last call. They describe conflicts, and

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "transfer/export/zone_record.hpp"
 
@@ -387,10 +388,10 @@ void ZoneSync::take_rejected(const Response& response, Now now) {
       (change.type == Type::cname ? ", perhaps because the key may not update CNAME records" : "");
   if (change.deletions.empty())
     return zone_->reject({change.name, change.type, change.additions.front()}, error);
-  fail(fmt::format("cannot delete {} {} {}: {}. Check the server's log, or delete the record "
-                   "manually", change.name, type_name(change.type), change.deletions.front(),
-                   error),
-       now);
+  zone_->reject({change.name, change.type, base::lower_case(change.deletions.front())},
+                fmt::format("the record could not be deleted ({}). Delete it manually", error));
+  // Giving up a record is final, so check at once that the server still accepts other updates.
+  is_probe_due_ = true;
 }
 
 void ZoneSync::take_served(const std::vector<Record>& records, Now now) {

@@ -364,6 +364,22 @@ def dns_name_that_the_server_refuses_does_not_block_the_others(env):
     check_records(dns.records(), plan.records() - refused, 'zones')
 
 
+@test()
+def dns_deletion_that_the_server_refuses_does_not_block_the_others(env):
+    dns = Bind(env, {FORWARD: 'mail A 10.8.0.5\n', REVERSE: ''},
+               policy=f'deny ipam name mail.{FORWARD} ANY;').start()
+    plan = Plan(env, '10.8.0.0/16')
+    plan.name({'10.8.0.5': 'mail', '10.8.0.6': 'old'})
+    sync = Sync(dns, plan.port)
+    sync.once()
+    plan.release('10.8.0.5')
+    plan.name({'10.8.0.6': 'web'})
+    refused = {(f'mail.{FORWARD}', 'A', '10.8.0.5')}
+    check_records(sync.once()['conflict'], refused, 'conflicts')
+    check_records(dns.records(), plan.records() | refused, 'zones')
+    check_records(sync.run('--dry-run')[0]['unknown'], refused, 'records without an owner')
+
+
 def exercise(env, server, wrong_secret_error):
     """Covers the behavior in which the DNS servers differ."""
     dns = server(env, {FORWARD: 'shop A 203.0.113.1\nstore CNAME shop\n',

@@ -78,13 +78,28 @@ TEST_CASE("halving isolates a rejected addition") {
   CHECK(site.server.updates < 40);
 }
 
-TEST_CASE("a rejected deletion or a rejected bookmark fails the zone") {
+TEST_CASE("a rejected deletion is reported and delays no other record") {
+  Site site;
+  site.write_many(10, "h");
+  site.run();
+  site.ipam.write({{2, ""}, {3, ""}, {4, ""}, {20, "late"}});
+  site.server.rejects = [](const RRsetChange& change) { return change.name.starts_with("h3."); };
+  const auto process = site.run();
+  CHECK(process->errors.empty());
+  CHECK(process->reported("conflict") == Lines{address_line("h3", 3)});
+  Lines expected = site.ipam.implied(forward_zone);
+  expected.insert(address_line("h3", 3));
+  CHECK(site.server.records(forward_zone) == expected);
+  site.server.updates = 0;
+  CHECK(site.run()->errors.empty());
+  CHECK(site.server.updates == 0);
+}
+
+TEST_CASE("a rejected bookmark fails the zone and gives up no record") {
   Site site;
   site.write_many(10, "h");
   site.run();
   site.ipam.write({{3, ""}, {20, "late"}});
-  site.server.rejects = [](const RRsetChange& change) { return change.name.starts_with("h3."); };
-  CHECK(has_error(*site.run(), "cannot delete h3.example.test A 10.0.0.3"));
   site.server.rejects = [](const RRsetChange&) { return true; };
   site.server.updates = 0;
   CHECK(has_error(*site.run(), "zone example.test: REFUSED"));
