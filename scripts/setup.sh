@@ -164,6 +164,8 @@ case $system in
   *) check_build_tools ;;
 esac
 if [[ $profile =~ ci|all && $system = "debian 1"[23] ]]; then
-  "$(dirname "$0")/fetch-kea3.sh" "$(dirname "$0")/../.cache/kea3" ||
-    echo "setup: Kea 3 could not be fetched, so its tests cannot run" >&2
+  for version in 2.6 3; do
+    "$(dirname "$0")/fetch-kea.sh" "$version" "$(dirname "$0")/../.cache/kea$version" ||
+      echo "setup: Kea $version could not be fetched, so its tests cannot run" >&2
+  done
 fi

@@ -55,6 +55,7 @@ MODULES = (
     'network_services.notify_delivery', 'network_services.notify_failures',
     'network_services.notify_guide',
     'network_services.dhcp_guard', 'network_services.dhcp_kea', 'network_services.dhcp_random',
+    'network_services.dhcp_packaged',
     'operations.addresses', 'operations.backups', 'operations.balancers',
     'operations.cluster_script', 'operations.damage', 'operations.deployment',
     'operations.deployment_access', 'operations.deployment_tls', 'operations.deployment_upgrades',

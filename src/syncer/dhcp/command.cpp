@@ -208,19 +208,19 @@ class Synchronizer {
     for (const ipam::Prefix& prefix : ignored ? *ignored : std::set<ipam::Prefix>())
       omissions.push_back(fmt::format("left out {}: DHCPv6 is not supported. Remove the tag from "
                                       "this network.", ipam::to_string(prefix)));
-    warn_of_volatile_leases();
     if (const auto base_file = arguments_.get("base")) {
       auto merged = merge_with_base(*text, *base_file, read_file);
       if (!merged) return unchanged(cli::failed(merged.error()));
       *text = std::move(merged->text);
       omissions.insert(omissions.end(), merged->warnings.begin(), merged->warnings.end());
     }
-    warn_of_new_omissions(std::move(omissions));
     const std::uint64_t revision = revision_.value_or(0);
     const Installer::Guard guard = [&](const std::string& present) {
       return refusal_of(present, *text, revision);
     };
     const auto installed = installer_.install(*text, arguments_.has("force") ? nullptr : guard);
+    for (const std::string& warning : installer_.setting_warnings()) omissions.push_back(warning);
+    warn_of_new_omissions(std::move(omissions));
     if (!installed) return base::fail(cli::failed(installed.error()));
     record_bookmark(revision);
     return *installed;
@@ -264,7 +264,7 @@ class Synchronizer {
     const bool is_applied = result && !result->is_pending() && result->kind != Kind::unchanged;
     if (is_new && !result) context_.io.err << "Error: " << problem << '\n';
     if (result && (is_new || is_applied)) report(*result);
-    postponement_ = result && result->is_postponed() ? std::optional(problem) : std::nullopt;
+    postponement_ = result && result->is_postponed() ? std::optional(result->reason) : std::nullopt;
     if (!revision_) return Schedule::Round::no_export;
     return result && (result->kind == Kind::unchanged || result->kind == Kind::updated)
                ? Schedule::Round::undisturbed
@@ -324,15 +324,6 @@ class Synchronizer {
     omissions_ = std::move(omissions);
   }
 
-  void warn_of_volatile_leases() {
-    const bool forgets = server_.format == transfer::ExportFormat::kea &&
-                         forgets_leases_at_reload(server_.configuration, read_file);
-    if (!std::exchange(forgets_leases_, forgets) && forgets)
-      warn(fmt::format("the lease-database of {} has \"persist\": false, so Kea forgets its leases "
-                       "at every reload and can lease one address to two clients. Remove that "
-                       "setting", server_.configuration));
-  }
-
   // Writes the metrics file. After a failed round, the time of the last success is read from the
   // existing file, so that it survives a restart.
   cli::CommandResult write_metrics(bool is_in_sync, std::size_t hosts) const {
@@ -357,7 +348,7 @@ class Synchronizer {
   ServiceReporter reporter_;
   // The revision of the export in the last round, or nullopt if that round received no export.
   std::optional<std::uint64_t> revision_;
-  // The sorted warnings about addresses that the last export left out.
+  // The sorted warnings about addresses that the last export left out, and about Kea's settings.
   std::vector<std::string> omissions_;
   // The error or the reason for a pending reload in the last round. This is an empty string after a
   // success, and nullopt before the first round.
@@ -367,8 +358,6 @@ class Synchronizer {
   std::optional<std::chrono::milliseconds> poll_interval_;  // Unset while the server is in sync.
   std::string stream_problem_;
   std::string bookmark_problem_;
-  // True if the last round found that Kea's configuration does not keep leases across a reload.
-  bool forgets_leases_ = false;
 };
 
 cli::CommandResult perform_sync(cli::Context& context) {

@@ -1,8 +1,10 @@
 #include "syncer/dhcp/installer.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <boost/json/serialize.hpp>
+#include <cerrno>
 #include <cstdlib>
 #include <deque>
 #include <filesystem>
@@ -14,6 +16,7 @@
 #include "cli/common/draft_file.hpp"
 #include "syncer/dhcp/config_text.hpp"
 #include "syncer/dhcp/kea_comparison.hpp"
+#include "syncer/dhcp/kea_requirements.hpp"
 #include "syncer/dhcp/lease_safety.hpp"
 #include "syncer/dhcp/processes.hpp"
 #include "syncer/dhcp/sync_state.hpp"
@@ -48,8 +51,8 @@ Done remove_file(const std::string& path) {
 // copies.
 class ConfigurationCopies {
  public:
-  ConfigurationCopies(const Server& server, const std::string& draft)
-      : file_(server.file), replacements_{{server.file, draft}} {}
+  ConfigurationCopies(const Server& server, const std::string& draft, std::optional<Account> reader)
+      : file_(server.file), reader_(std::move(reader)), replacements_{{server.file, draft}} {}
 
   // Copies a configuration file and returns the name of the copy. Returns nullopt if the file does
   // not include the generated file, directly or indirectly. Unreadable and circular includes are
@@ -66,7 +69,12 @@ class ConfigurationCopies {
         *original, [&](std::string_view included) { return copy_of(included, depth + 1); });
     if (!text) return std::nullopt;
     cli::DraftFile& copy = copies_.emplace_back(fmt::format("{}.check{}", file_, copies_.size()));
-    if (!copy.write(*text)) error_ = copy.error();
+    // The copy keeps the mode 0600, because a configuration can contain passwords.
+    if (!copy.write(*text))
+      error_ = copy.error();
+    else if (reader_ && ::lchown(copy.draft().c_str(), reader_->user, reader_->group) != 0)
+      error_ = fmt::format("{} cannot be given to Kea's user: {}", copy.draft(),
+                           std::generic_category().message(errno));
     entry->second = copy.draft();
     return entry->second;
   }
@@ -75,19 +83,29 @@ class ConfigurationCopies {
 
  private:
   const std::string file_;
+  const std::optional<Account> reader_;
   std::map<std::string, std::optional<std::string>> replacements_;
   std::deque<cli::DraftFile> copies_;
   std::string error_;
 };
 
+// Returns the user who will read Kea's files, or nullopt to check them as the current user. A check
+// as root would accept files that Kea cannot read. Under Debian's AppArmor profile, it would also
+// fail to open files that Kea can read.
+std::optional<Account> kea_account(const Server& server, const std::string& socket) {
+  if (auto owner = unprivileged_owner_of(socket)) return owner;
+  return unprivileged_owner_of(std::filesystem::path(server.file).parent_path());
+}
+
 // Runs the DHCP server's own configuration checker on the draft of the new file, because Kea stops
 // serving after a failed reload. The checker reads a copy of the main configuration that includes
 // the draft. Kea's config-test command is not used, because it would miss errors in the main
 // configuration on disk.
-Done check_draft(const Server& server, const std::string& draft) {
+Done check_draft(const Server& server, const std::string& socket, const std::string& draft) {
   if (server.configuration.empty()) return base::Ok{};
   const bool is_kea = server.format == transfer::ExportFormat::kea;
-  ConfigurationCopies copies(server, draft);
+  const auto reader = is_kea ? kea_account(server, socket) : std::nullopt;
+  ConfigurationCopies copies(server, draft, reader);
   const auto copy = copies.copy_of(server.configuration, 0);
   if (!copies.error().empty()) return base::fail(copies.error());
   if (!copy)
@@ -95,11 +113,17 @@ Done check_draft(const Server& server, const std::string& draft) {
         fmt::format("{} does not include the file. Add this line to it: {}", server.configuration,
                     is_kea ? fmt::format(R"("subnet4": <?include "{}"?>)", server.file)
                            : fmt::format(R"(include "{}";)", server.file)));
+  // The directory of Kea's log lock may be missing or read-only.
   const auto checked =
-      is_kea ? run_program({"kea-dhcp4", "-t", *copy}) : run_program({"dhcpd", "-t", "-cf", *copy});
+      is_kea ? run_program({"env", "KEA_LOCKFILE_DIR=none", "kea-dhcp4", "-t", *copy}, reader)
+             : run_program({"dhcpd", "-t", "-cf", *copy});
   if (checked) return base::Ok{};
-  return base::fail(fmt::format("the check of {} with the new file failed. `{} -t` {}",
-                                server.configuration, is_kea ? "kea-dhcp4" : "dhcpd",
+  std::string user;
+  if (reader)
+    user = fmt::format(" as the user {}",
+                       reader->name.empty() ? std::to_string(reader->user) : reader->name);
+  return base::fail(fmt::format("the check of {} with the new file failed. `{} -t`{} {}",
+                                server.configuration, is_kea ? "kea-dhcp4" : "dhcpd", user,
                                 checked.error()));
 }
 
@@ -143,6 +167,8 @@ struct Installer::Work {
   std::optional<boost::json::array> served = {};
   std::optional<KeaError> error = {};  // Why Kea did not say what it serves.
   std::string fault = {};              // What commands or a reload must correct in Kea.
+  std::optional<Outage> outage = {};   // What Kea's settings or status show to be wrong.
+  bool has_hooks = false;              // True if Kea can take changes as commands.
 };
 
 base::Result<Installed, std::string> Installer::install(const std::string& text,
@@ -153,12 +179,13 @@ base::Result<Installed, std::string> Installer::install(const std::string& text,
   Work work{text};
   if (const auto problem = prepare(work)) return refuse(*problem);
   ask_kea(work);
+  settings_.needs_unlimited_rejections = needs_unlimited_rejections(work);
   if (const auto refusal = refusal_of(work, guard)) return refuse(*refusal);
   if (!work.is_new) return apply(work);
 
   cli::DraftFile draft(server_.file);
   if (!draft.inherit_access() || !draft.write(text) || !draft.sync()) return refuse(draft.error());
-  if (const auto checked = check_draft(server_, draft.draft()); !checked)
+  if (const auto checked = check_draft(server_, socket(), draft.draft()); !checked)
     return refuse(checked.error());
   work.is_checked = true;
   const std::string marker = work.needs_reload ? "" : boost::json::serialize(work.former);
@@ -200,6 +227,7 @@ std::optional<std::string> Installer::prepare(Work& work) {
     return resolved_path(path) == server_.file;
   };
   settings_ = read_kea_settings(server_.configuration, is_file, read_file);
+  work.has_hooks = has_command_hooks(settings_.configured);
   return check_socket();
 }
 
@@ -209,6 +237,7 @@ void Installer::ask_kea(Work& work) {
   work.served.reset();
   work.error.reset();
   work.fault.clear();
+  work.outage.reset();
   if (!can_ask()) return;
   const auto status = read_kea_status(socket());
   if (!status) {
@@ -216,11 +245,15 @@ void Installer::ask_kea(Work& work) {
     return;
   }
   status_ = *status;
+  work.outage = status->outage;
   const auto running = read_kea_configuration(socket());
   if (!running) {
     work.error = running.error();
     return;
   }
+  if (const auto bad = bad_settings(Purpose::serving, *running, settings_))
+    work.outage = Outage{*bad};
+  work.has_hooks = has_command_hooks(*running);
   work.served = served_subnets(*running, work.wanted, work.former, settings_.other_subnets);
   if (const auto subnet = first_difference(*work.served, work.wanted))
     work.fault = fmt::format("Kea's subnet {} differs from the file", *subnet);
@@ -228,15 +261,35 @@ void Installer::ask_kea(Work& work) {
     work.fault = fmt::format("Kea has not opened the interface {}", status->recovered_interface);
 }
 
-// Both guards are reported together, because one --force confirms both.
+// The program is asked for its version, because the file also changes while Kea is stopped.
+bool Installer::needs_unlimited_rejections(const Work& work) const {
+  if (!settings_.is_paired) return false;
+  if (work.has_hooks && settings_.is_top_level && uses_socket()) return false;
+  const auto version = run_program({"kea-dhcp4", "-v"});
+  return !version || !predates_rejection_limit(*version);
+}
+
+std::vector<std::string> Installer::setting_warnings() const {
+  std::vector<std::string> warnings;
+  for (const Purpose purpose : {Purpose::reloading, Purpose::changing_subnets})
+    if (auto bad = bad_settings(purpose, settings_.configured, settings_))
+      warnings.push_back(*std::move(bad));
+  return warnings;
+}
+
+// The guards are reported together, because one --force confirms all of them.
 std::optional<std::string> Installer::refusal_of(const Work& work, const Guard& guard) const {
   if (auto refusal = check_pools(work.wanted, settings_)) return refusal;
   if (!guard) return std::nullopt;
   const auto losses = work.is_new && work.previous ? guard(*work.previous) : std::nullopt;
-  const auto ids =
-      check_subnet_ids(work.served ? *work.served : work.replaced, work.wanted, settings_);
-  if (losses && ids) return fmt::format("{}. In addition, {}", *losses, *ids);
-  return losses ? losses : ids;
+  // Without Kea's response or an earlier file, no change of subnets is known.
+  const auto& on_disk = work.is_new && work.previous ? work.replaced : work.wanted;
+  const auto& present = work.served ? *work.served : on_disk;
+  auto danger = check_subnet_ids(present, work.wanted, settings_);
+  // A change of IDs stops both members, so they cannot disagree about the subnets.
+  if (!danger) danger = check_partnership(present, work.wanted, settings_);
+  if (losses && danger) return fmt::format("{}. In addition, {}", *losses, *danger);
+  return losses ? losses : danger;
 }
 
 // Makes the DHCP server use the file, which is in place.
@@ -266,7 +319,7 @@ Installer::Outcome Installer::apply(Work& work) {
 std::optional<ReloadNeeded> Installer::send_commands(Work& work,
                                                      const std::vector<KeaCommand>& commands) {
   if (commands.empty()) return ReloadNeeded{work.fault};
-  work.is_checked = work.is_checked || check_draft(server_, server_.file).ok();
+  work.is_checked = work.is_checked || check_draft(server_, socket(), server_.file).ok();
   if (!work.is_checked) return ReloadNeeded{work.fault};
   for (const KeaCommand& command : commands)
     if (const auto sent = send_to_kea(socket(), command.name, command.arguments); !sent)
@@ -283,9 +336,12 @@ std::optional<ReloadNeeded> Installer::send_commands(Work& work,
 Installer::Outcome Installer::reload_when_due(Work& work) {
   const auto waiting = reason_to_wait();
   if (!waiting) return base::fail(not_reloaded(server_, still_pending, waiting.error()));
-  if (const std::optional<Installed>& pending = *waiting) return *pending;
+  if (std::optional<Installed> pending = *waiting) {
+    if (work.outage && !work.outage->is_temporary) pending->outage = work.outage;
+    return *pending;
+  }
   if (!work.is_checked)
-    if (const auto checked = check_draft(server_, server_.file); !checked)
+    if (const auto checked = check_draft(server_, socket(), server_.file); !checked)
       return base::fail(not_reloaded(server_, still_pending, checked.error()));
   auto reloaded = reload();
   if (!reloaded)
@@ -306,8 +362,8 @@ Installed Installer::finish(const Work& work, Installed::Kind kind) {
   Installed installed{.kind = kind, .is_verified = work.served.has_value()};
   if (work.error && uses_socket())
     installed.outage = Outage{work.error->message};
-  else if (status_ && status_->outage)
-    installed.outage = status_->outage;
+  else if (work.outage)
+    installed.outage = work.outage;
   else if (!work.fault.empty())
     installed.outage = Outage{fmt::format("{} even after a reload. Check that Kea runs with {}",
                                           work.fault, server_.configuration)};

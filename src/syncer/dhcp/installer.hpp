@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/result.hpp"
 #include "syncer/dhcp/kea_config.hpp"
@@ -66,8 +67,8 @@ class Installer {
   Installer(Server server, Warn warn) : server_(std::move(server)), warn_(std::move(warn)) {}
 
   // Installs `text` as the new file and makes the DHCP server use it. A null `guard` also
-  // confirms changed subnet IDs. The error says what failed and in which state the file and the
-  // server are.
+  // confirms dangerous changes of subnets. The error says what failed and in which state the file
+  // and the server are.
   base::Result<Installed, std::string> install(const std::string& text, const Guard& guard);
 
   // Checks whether the reload that install() postponed must still wait. Returns the reason as an
@@ -79,6 +80,9 @@ class Installer {
   // ended. This is also cheap.
   bool has_status_changed();
 
+  // Describes the settings that the last install() found to endanger later changes.
+  std::vector<std::string> setting_warnings() const;
+
  private:
   using Outcome = base::Result<Installed, std::string>;
   struct Work;
@@ -89,6 +93,7 @@ class Installer {
   std::optional<std::string> check_socket() const;
   std::optional<std::string> prepare(Work& work);
   void ask_kea(Work& work);
+  bool needs_unlimited_rejections(const Work& work) const;
   std::optional<std::string> refusal_of(const Work& work, const Guard& guard) const;
   Outcome apply(Work& work);
   Outcome reload_when_due(Work& work);

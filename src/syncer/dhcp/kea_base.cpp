@@ -102,24 +102,4 @@ base::Result<MergedSubnets, std::string> merge_with_base(std::string_view export
   return MergedSubnets{std::move(out), merger.warnings()};
 }
 
-bool forgets_leases_at_reload(const std::string& configuration_file, const ReadFile& read_file) {
-  const auto text = read_file(configuration_file);
-  if (!text) return false;
-  transfer::Findings findings(0);
-  findings.options().read_include = read_file;
-  findings.set_source(configuration_file);
-  transfer::dhcp::Includes includes(findings);
-  transfer::dhcp::KeaParser parser(findings, includes);
-  KeaNodes nodes = parser.parse(*text).children;
-  for (const std::string_view key : {"Dhcp4", "lease-database"}) {
-    KeaNodes members;
-    for (const KeaNode* const node : nodes)
-      for (const KeaNode* const member : node->children)
-        if (member->key == key) members.push_back(member);
-    nodes = std::move(members);
-  }
-  return !nodes.empty() && nodes.back()->text_of("type") == "memfile" &&
-         nodes.back()->text_of("persist") == "false";
-}
-
 }  // namespace syncer::dhcp

@@ -1,6 +1,5 @@
-// Reads two Kea files that the administrator maintains. The base file (--base) is a list of subnets
-// that is merged with the export. The main configuration says where Kea stores its leases. This
-// code does no I/O.
+// Merges the export with the base file (--base), a list of Kea subnets that the administrator
+// maintains. This code does no I/O.
 #pragma once
 
 #include <functional>
@@ -27,9 +26,5 @@ struct MergedSubnets {
 base::Result<MergedSubnets, std::string> merge_with_base(std::string_view exported,
                                                          const std::string& base_file,
                                                          const ReadFile& read_file);
-
-// Returns whether Kea keeps its leases only in memory, so that a reload loses them. Unreadable
-// parts of the configuration are skipped, because Kea's configuration checker reports them.
-bool forgets_leases_at_reload(const std::string& configuration_file, const ReadFile& read_file);
 
 }  // namespace syncer::dhcp

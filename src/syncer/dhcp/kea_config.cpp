@@ -156,8 +156,7 @@ KeaSettings read_kea_settings(const std::string& configuration_file,
     read_other_subnets(shared, settings);
   const std::string_view database = string_at(member(server, "lease-database"), "type");
   settings.has_lease_file = database.empty() || database == "memfile";
-  settings.fixes_leases =
-      string_at(member(server, "sanity-checks"), "lease-checks").starts_with("fix");
+  settings.configured = server;
   const auto default_ms = static_cast<std::uint64_t>(settings.heartbeat.count());
   std::optional<std::uint64_t> longest_ms;
   for (const auto& library : client::elements_of(member(server, "hooks-libraries"))) {

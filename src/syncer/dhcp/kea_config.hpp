@@ -54,8 +54,11 @@ struct KeaSettings {
   // The client classes that depend on which member of a pair serves the client.
   std::set<std::string> member_classes = {};
   bool has_lease_file = true;  // False if the leases are in an SQL database.
-  // True if Kea corrects the subnet IDs in its lease file when it loads that file.
-  bool fixes_leases = false;
+  // The value of "Dhcp4" on disk, without the generated file.
+  boost::json::value configured = nullptr;
+  // True if the members of a pair get new subnets by reloading in turn, and their version limits
+  // rejected leases. The installer sets this, because the configuration does not show it.
+  bool needs_unlimited_rejections = false;
 };
 
 // Reads the settings from Kea's main configuration. Returns the defaults if the configuration is

@@ -2,9 +2,30 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "client/json.hpp"
+#include "syncer/dhcp/kea_requirements.hpp"
 
 namespace syncer::dhcp {
+namespace {
+
+// Returns a subnet that no subnet of `others` contains.
+std::optional<ipam::Prefix> subnet_outside(const boost::json::array& subnets,
+                                           const boost::json::array& others) {
+  const SubnetsByPrefix index = subnets_by_prefix(others);
+  for (const auto& entry : subnets_by_prefix(subnets)) {
+    const auto contains_it = [&entry](const boost::json::value* other) {
+      const auto prefix = parse_kea_prefix(string_at(*other, "subnet"));
+      return prefix && prefix->contains(entry.first);
+    };
+    if (std::ranges::none_of(subnets_overlapping(index, entry.first), contains_it))
+      return entry.first;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 std::optional<std::string> check_pools(const boost::json::array& wanted,
                                        const KeaSettings& settings) {
@@ -46,20 +67,34 @@ std::optional<std::string> changed_subnet_id(const boost::json::array& present,
 std::optional<std::string> check_subnet_ids(const boost::json::array& present,
                                             const boost::json::array& wanted,
                                             const KeaSettings& settings) {
+  const auto bad = bad_settings(Purpose::changing_ids, settings.configured, settings);
   // A reload is not enough for a pair. The reloaded member copies leases with the former ID from
   // its partner, and each member rejects the other's updates.
-  if (settings.has_lease_file && settings.fixes_leases && !settings.is_paired) return std::nullopt;
+  if (settings.has_lease_file && !bad && !settings.is_paired) return std::nullopt;
   const auto change = changed_subnet_id(present, wanted);
   if (!change) return std::nullopt;
-  std::string remedy = R"(Kea's configuration needs "sanity-checks": {"lease-checks": "fix"})";
+  std::string remedy = bad.value_or("A reload cannot correct the leases of a pair");
   if (!settings.has_lease_file)
     remedy = "Stop Kea, run the command with --once --force, correct subnet_id in the table "
              "lease4, and start Kea";
   else if (settings.is_paired)
-    remedy += ". With that setting, stop both members of the pair, run the command with --once "
+    remedy += ". To apply the change, stop both members of the pair, run the command with --once "
               "--force on each, and start them";
   return fmt::format("{}, so its clients would lose their leases, even of reserved addresses. {}",
                      *change, remedy);
+}
+
+std::optional<std::string> check_partnership(const boost::json::array& present,
+                                             const boost::json::array& wanted,
+                                             const KeaSettings& settings) {
+  const auto bad = bad_settings(Purpose::changing_subnets, settings.configured, settings);
+  if (!bad) return std::nullopt;
+  auto subnet = subnet_outside(wanted, present);
+  // The primary reloads first, so a removed subnet matters only if its partner also grants leases.
+  if (!subnet && settings.balances_load) subnet = subnet_outside(present, wanted);
+  if (!subnet) return std::nullopt;
+  return fmt::format("the members of the pair would change the subnet {} at different times. {}",
+                     ipam::to_string(*subnet), *bad);
 }
 
 }  // namespace syncer::dhcp

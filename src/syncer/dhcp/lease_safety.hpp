@@ -28,4 +28,10 @@ std::optional<std::string> check_subnet_ids(const boost::json::array& present,
                                             const boost::json::array& wanted,
                                             const KeaSettings& settings);
 
+// Returns the reason for refusing a change after which one member of a pair would reject the
+// other's leases until its own reload, if that can end the partnership.
+std::optional<std::string> check_partnership(const boost::json::array& present,
+                                             const boost::json::array& wanted,
+                                             const KeaSettings& settings);
+
 }  // namespace syncer::dhcp

@@ -1,8 +1,11 @@
 #include "syncer/dhcp/processes.hpp"
 
 #include <fmt/format.h>
+#include <pwd.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 #include <array>
 #include <cerrno>
@@ -55,11 +58,26 @@ base::Result<std::string, std::string> receive_response(int socket) {
 
 }  // namespace
 
-base::Result<base::Ok, std::string> run_program(std::vector<std::string> words) {
+std::optional<Account> unprivileged_owner_of(const std::string& path) {
+  struct stat file {};
+  if (::geteuid() != 0 || ::stat(path.c_str(), &file) != 0 || file.st_uid == 0) return std::nullopt;
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 4096> strings{};
+  ::getpwuid_r(file.st_uid, &entry, strings.data(), strings.size(), &found);
+  if (found == nullptr) return Account{file.st_uid, file.st_gid};
+  return Account{entry.pw_uid, entry.pw_gid, entry.pw_name};
+}
+
+base::Result<std::string, std::string> run_program(std::vector<std::string> words,
+                                                   const std::optional<Account>& account) {
+  // posix_spawn cannot change the user, so setpriv from util-linux does it.
+  if (account)
+    words.insert(words.begin(), {"setpriv", fmt::format("--reuid={}", account->user),
+                                 fmt::format("--regid={}", account->group),
+                                 account->name.empty() ? "--clear-groups" : "--init-groups"});
   words.insert(words.begin(), {"/bin/sh", "-c", with_sbin, "sh"});
-  const auto output = run_to_end({.words = std::move(words)});
-  if (!output) return base::fail(output.error());
-  return base::Ok{};
+  return run_to_end({.words = std::move(words)});
 }
 
 base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket_path,

@@ -2,9 +2,12 @@
 // Every call blocks for at most `command_time_max`.
 #pragma once
 
+#include <sys/types.h>
+
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,10 +17,19 @@
 
 namespace syncer::dhcp {
 
-// Runs a program, which is looked up in PATH and in the sbin directories. On failure, returns a
-// phrase such as "exited with code 1", followed by the last lines of the program's output. The
-// caller puts the program's name before that phrase.
-base::Result<base::Ok, std::string> run_program(std::vector<std::string> words);
+struct Account {
+  uid_t user = 0;
+  gid_t group = 0;
+  std::string name = {};  // Empty if the user database has no entry.
+};
+
+// Returns the owner of a file, if this process is root and the owner is another user.
+std::optional<Account> unprivileged_owner_of(const std::string& path);
+
+// Runs a program, which is looked up in PATH and in the sbin directories, and returns the result of
+// run_to_end(). REQUIRES: only root passes an account.
+base::Result<std::string, std::string> run_program(std::vector<std::string> words,
+                                                   const std::optional<Account>& account = {});
 
 struct KeaError {
   enum class Kind : std::uint8_t { not_running, unsupported, failed };

@@ -2,9 +2,23 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+#include <string_view>
+
 #include "client/json.hpp"
 
 namespace syncer::dhcp {
+namespace {
+
+// In these high-availability states, a server does what its role requires.
+constexpr std::array<std::string_view, 7> working_states = {
+    "hot-standby",  "load-balancing",         "passive-backup",        "backup",
+    "partner-down", "partner-in-maintenance", "communication-recovery"};
+constexpr std::array<std::string_view, 4> rejoining_states = {"waiting", "syncing", "ready",
+                                                              "in-maintenance"};
+
+}  // namespace
 
 // All high-availability relationships of the server are examined, because a reload interrupts all
 // of them.
@@ -36,15 +50,20 @@ std::optional<Outage> outage_in(const boost::json::value& status) {
   const boost::json::value& sockets = member(status, "sockets");
   const std::string_view opening = client::view_of(member(sockets, "status"));
   if (opening == "retrying") return Outage{"Kea is still trying to open an interface", true};
-  if (opening == "failed")
+  // Versions before 2.2 do not report their sockets.
+  if (!opening.empty() && opening != "ready")
     return Outage{fmt::format("Kea could not open all of its interfaces ({}). Check the links and "
                               "\"interfaces-config\", and set \"service-sockets-max-retries\"",
                               client::text_of(sockets.get_object(), "errors"))};
   for (const auto& pair : client::elements_of(member(status, "high-availability"))) {
     const std::string_view state =
         client::view_of(member(member(member(pair, "ha-servers"), "local"), "state"));
-    if (state == "waiting" || state == "syncing" || state == "ready" || state == "in-maintenance")
+    if (std::ranges::count(rejoining_states, state) > 0)
       return Outage{"Kea serves no clients until it has rejoined its high-availability pair", true};
+    if (std::ranges::count(working_states, state) == 0)
+      return Outage{fmt::format("Kea's high-availability state is '{}', so failover may not work. "
+                                "Correct the cause that Kea's log names, and restart both members",
+                                state)};
   }
   if (member(member(status, "dhcp-state"), "globally-disabled") == boost::json::value(true))
     return Outage{"Kea's DHCP service is disabled", true};

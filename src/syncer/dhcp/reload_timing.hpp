@@ -35,7 +35,7 @@ struct Outage {
   friend bool operator==(const Outage&, const Outage&) = default;
 };
 
-// Finds an outage in the arguments of Kea's response to status-get.
+// Finds an outage in the arguments of Kea's response to status-get. An unknown state is an outage.
 std::optional<Outage> outage_in(const boost::json::value& status);
 
 struct Postponement {

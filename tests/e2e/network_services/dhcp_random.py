@@ -211,6 +211,16 @@ def dhcp_random_changes_with_kea2_load_balancing(env):
 
 
 @test(180)
+def dhcp_random_changes_with_kea26_standalone(env):
+    run(env, 2.6)
+
+
+@test(180)
+def dhcp_random_changes_with_kea26_hot_standby(env):
+    run(env, 2.6, 'hot-standby')
+
+
+@test(180)
 def dhcp_random_changes_with_kea3_standalone(env):
     run(env, 3)
 

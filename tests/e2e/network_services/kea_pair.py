@@ -1,6 +1,6 @@
 """Kea 2 and Kea 3 servers, standalone or as a pair, on the bridge of a Lab.
 
-Kea 2 is the installed one. Kea 3 is in .cache/kea3, where scripts/fetch-kea3.sh unpacks it.
+Version 2 is the installed Kea. scripts/fetch-kea.sh unpacks the versions 2.6 and 3 into .cache.
 """
 import contextlib
 import glob
@@ -13,8 +13,9 @@ import time
 
 from harness import ROOT, Skip, check, wait_until
 
-KEA3 = os.path.join(ROOT, '.cache', 'kea3')
+UNPACKED = {version: os.path.join(ROOT, '.cache', f'kea{version}') for version in (2.6, 3)}
 COMMAND_HOOKS = ('host_cmds', 'subnet_cmds')
+REJECTION_LIMIT = 'max-rejected-lease-updates'
 
 
 def exchange(path, request):
@@ -26,10 +27,10 @@ def exchange(path, request):
 
 
 def hooks_folder(version):
-    root = KEA3 if version == 3 else ''
+    root = UNPACKED.get(version, '')
     found = glob.glob(f'{root}/usr/lib/*/kea/hooks/libdhcp_ha.so')
     if not found:
-        raise Skip('Kea 3 is missing; run scripts/fetch-kea3.sh .cache/kea3' if version == 3
+        raise Skip(f'Kea {version} is missing; run scripts/fetch-kea.sh {version} {root}' if root
                    else "Kea's hooks are not installed")
     return os.path.dirname(found[0])
 
@@ -56,7 +57,7 @@ class Kea:
     def __init__(self, lab, version, number=1, heartbeat_ms=None, global_settings=None,
                  mode='hot-standby'):
         self.lab, self.env, self.name = lab, lab.env, f'kea{number}'
-        self.process, self.mode = None, mode
+        self.process, self.mode, self.version = None, mode, version
         hooks = hooks_folder(version)
         folder = self.env.path(self.name)
         os.mkdir(folder, 0o750)
@@ -73,8 +74,9 @@ class Kea:
             'lease-database': {'type': 'memfile', 'name': self.leases, 'lfc-interval': 0},
             'multi-threading': {'enable-multi-threading': True, 'thread-pool-size': 2},
             'hooks-libraries': [], 'subnet4': 'INCLUDE', **(global_settings or {})}
+        if version in UNPACKED:
+            self._add_to_path(folder, os.path.dirname(os.path.dirname(hooks)))
         if version == 3:
-            self._add_kea3_to_path(folder, os.path.dirname(os.path.dirname(hooks)))
             settings['control-sockets'] = [{**control, 'socket-name': 'socket'}]
             settings['hooks-libraries'] += [{'library': f'{hooks}/libdhcp_{name}.so'}
                                             for name in COMMAND_HOOKS]
@@ -87,10 +89,10 @@ class Kea:
         lab.write(self.file, self.env.ipam('export', '--format', 'kea').stdout)
         self._connect(number)
 
-    def _add_kea3_to_path(self, folder, libraries):
+    def _add_to_path(self, folder, libraries):
         loader = glob.glob(f'{libraries}/ld-linux*')[0]
         self.lab.write(f'{folder}/kea-dhcp4', f'#!/bin/sh\nexec {loader} --library-path '
-                       f'{libraries} {KEA3}/usr/sbin/kea-dhcp4 "$@"\n')
+                       f'{libraries} {UNPACKED[self.version]}/usr/sbin/kea-dhcp4 "$@"\n')
         os.chmod(f'{folder}/kea-dhcp4', 0o755)
         self.variables['PATH'] = f'{folder}:{self.variables["PATH"]}'
 
@@ -98,9 +100,13 @@ class Kea:
         partner = 'standby' if self.mode == 'hot-standby' else 'secondary'
         peers = [{'name': f'kea{number}', 'url': f'http://10.77.0.25{number}:8001/', 'role': role}
                  for number, role in enumerate(('primary', partner), 1)]
+        # Kea 2.2 lacks this setting, and Kea 3 with the command hooks must work without it.
+        with open(f'{hooks}/libdhcp_ha.so', 'rb') as library:
+            has_limit = REJECTION_LIMIT.encode() in library.read()
+        limit = {REJECTION_LIMIT: 0} if has_limit and self.version != 3 else {}
         return [{'library': f'{hooks}/libdhcp_lease_cmds.so'},
                 {'library': f'{hooks}/libdhcp_ha.so', 'parameters': {'high-availability': [{
-                    'this-server-name': self.name, 'mode': self.mode, 'peers': peers,
+                    'this-server-name': self.name, 'mode': self.mode, 'peers': peers, **limit,
                     'heartbeat-delay': heartbeat_ms, 'multi-threading': {
                         'enable-multi-threading': True, 'http-dedicated-listener': True}}]}}]
 

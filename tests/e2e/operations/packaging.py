@@ -12,7 +12,8 @@ from harness import ROOT, Skip, check, check_equal, free_port, test, wait_until
 from harness.programs import need
 
 EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
-ROOT_EXPOSURE_MAX = '22'  # The DHCP synchronization must run as root to reload the DHCP server.
+# The DHCP synchronization reloads its server as root, and runs Kea's check as another user.
+ROOT_EXPOSURE_MAX = '25'
 SYNC_UNITS = ('ipam-dns-sync.service', 'ipam-dhcp-sync.service')
 UNITS = ('ipam.service', 'ipam-cluster@.service', *SYNC_UNITS, 'ipam-scan.service',
          'ipam-backup.service', 'ipam-notify@.service')

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "syncer/dhcp/config_text.hpp"
-#include "syncer/dhcp/kea_base.hpp"
+#include "syncer/dhcp/kea_requirements.hpp"
 
 using namespace syncer::dhcp;
 
@@ -68,12 +68,14 @@ TEST_CASE("the time of the last success is read back from the metrics") {
 
 TEST_CASE("a lease database that is only in memory is found, also in an included file") {
   const auto forgets = [](const std::string& database) {
-    return forgets_leases_at_reload(
-        "main", [&](std::string_view path) -> base::Result<std::string, std::string> {
+    const KeaSettings settings = read_kea_settings(
+        "main", [](std::string_view) { return false; },
+        [&](std::string_view path) -> base::Result<std::string, std::string> {
           if (path == "main") return R"({"Dhcp4": {"lease-database": )" + database + "}}";
           if (path == "leases") return std::string(R"({"type":"memfile","persist":false})");
           return base::fail(std::string("missing"));
         });
+    return bad_settings(Purpose::reloading, settings.configured, settings).has_value();
   };
   CHECK(forgets(R"({"type": "memfile", "persist": false})"));
   CHECK(forgets(R"(<?include "leases"?>)"));

@@ -1,12 +1,20 @@
 #!/usr/bin/env bash
-# Unpacks Kea 3 from Debian's trixie-backports into DIRECTORY, for the tests of `ipam dhcp sync`.
+# Unpacks Debian 13's Kea 2.6, or Kea 3 from its backports, for the tests of `ipam dhcp sync`.
 # It uses the Debian mirror that apt is configured with, and it installs nothing on the machine.
 # The packages bring their own C library, so they also run on an older Debian.
 #
-# usage: scripts/fetch-kea3.sh DIRECTORY
+# usage: scripts/fetch-kea.sh 2.6|3 DIRECTORY
 set -euo pipefail
 
-target=$(realpath -m "${1:?usage: scripts/fetch-kea3.sh DIRECTORY}")
+case $#:${1:-} in
+  2:2.6) release=trixie ;;
+  2:3) release=trixie-backports ;;
+  *)
+    echo "usage: scripts/fetch-kea.sh 2.6|3 DIRECTORY" >&2
+    exit 2
+    ;;
+esac
+target=$(realpath -m "$2")
 if [ -x "$target/usr/sbin/kea-dhcp4" ]; then
   exit 0
 fi
@@ -15,7 +23,7 @@ fi
 mirror=$(apt-get indextargets --no-release-info --format '$(RELEASE) $(REPO_URI)' |
   awk '$1 ~ /^(bookworm|trixie)$/ && $2 ~ /\/debian\/?$/ && !found++ { print $2 }')
 if [ -z "$mirror" ]; then
-  echo "Kea 3 was not fetched, because the sources of apt name no mirror of Debian 12 or 13." >&2
+  echo "Kea $1 was not fetched, because the sources of apt name no mirror of Debian 12 or 13." >&2
   exit 1
 fi
 
@@ -36,7 +44,7 @@ private_apt() {
 }
 
 private_apt update
-private_apt install --download-only --no-install-recommends -t trixie-backports kea-dhcp4-server
+private_apt install --download-only --no-install-recommends -t "$release" kea-dhcp4-server
 for package in "$work"/cache/archives/*.deb; do
   dpkg-deb -x "$package" "$work/root"
 done

@@ -1,0 +1,118 @@
+#include "syncer/dhcp/kea_requirements.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+
+#include "base/text.hpp"
+#include "client/json.hpp"
+
+namespace syncer::dhcp {
+namespace {
+
+bool flag_at(const boost::json::value& owner, std::string_view key, bool fallback) {
+  const bool* const flag = client::member(owner, key).if_bool();
+  return flag != nullptr ? *flag : fallback;
+}
+
+bool has_interfaces(const boost::json::value& server, const KeaSettings& /*settings*/) {
+  return !list_at(client::member(server, "interfaces-config"), "interfaces").empty();
+}
+
+bool identifies_by_mac(const boost::json::value& server, const KeaSettings& /*settings*/) {
+  const auto& names = client::member(server, "host-reservation-identifiers");
+  return names.is_null() || std::ranges::count(client::elements_of(names),
+                                               std::string_view("hw-address"), client::view_of) > 0;
+}
+
+// A subnet inherits the setting from its shared network, which inherits it from the server.
+bool uses_reservations(const boost::json::value& server, const KeaSettings& settings) {
+  static constexpr std::string_view key = "reservations-in-subnet";
+  const auto uses_all = [&](const boost::json::value& owner) {
+    const bool inherited = flag_at(owner, key, flag_at(server, key, true));
+    const SubnetsByPrefix subnets = subnets_by_prefix(list_at(owner, "subnet4"));
+    return std::ranges::all_of(subnets, [&](const auto& entry) {
+      return flag_at(*entry.second, key, inherited) ||
+             list_at(*entry.second, "reservations").empty() ||
+             settings.other_subnets.contains(entry.first);
+    });
+  };
+  return uses_all(server) && std::ranges::all_of(list_at(server, "shared-networks"), uses_all);
+}
+
+bool stores_leases(const boost::json::value& server, const KeaSettings& settings) {
+  return !settings.has_lease_file ||
+         flag_at(client::member(server, "lease-database"), "persist", true);
+}
+
+bool tolerates_rejections(const boost::json::value& server, const KeaSettings& settings) {
+  if (!settings.needs_unlimited_rejections) return true;
+  for (const auto& library : list_at(server, "hooks-libraries"))
+    for (const auto& pair : list_at(client::member(library, "parameters"), "high-availability"))
+      if (string_at(pair, "mode") != "passive-backup" &&
+          client::whole_number_of(client::member(pair, "max-rejected-lease-updates")) != 0U)
+        return false;
+  return true;
+}
+
+bool fixes_leases(const boost::json::value& server, const KeaSettings& /*settings*/) {
+  return string_at(client::member(server, "sanity-checks"), "lease-checks").starts_with("fix");
+}
+
+struct Requirement {
+  Purpose purpose;
+  bool (*is_met)(const boost::json::value& server, const KeaSettings& settings);
+  std::string_view message;
+};
+
+constexpr std::array<Requirement, 6> kea_requirements{{
+    {Purpose::serving, has_interfaces,
+     R"(Kea listens on no interface. List one in "interfaces-config", and restart Kea)"},
+    {Purpose::serving, identifies_by_mac,
+     R"(Kea ignores reservations for MAC addresses. Add "hw-address" to )"
+     R"("host-reservation-identifiers", and restart Kea)"},
+    {Purpose::serving, uses_reservations,
+     R"(Kea ignores the reservations of a subnet. Set "reservations-in-subnet": true, and )"
+     "restart Kea"},
+    {Purpose::reloading, stores_leases,
+     "Kea forgets its leases at every reload and can lease one address to two clients. Remove "
+     R"("persist": false from "lease-database")"},
+    {Purpose::changing_subnets, tolerates_rejections,
+     "Kea can end its high-availability partnership while only one member has a subnet. Set "
+     R"("max-rejected-lease-updates": 0 in "high-availability" on both members)"},
+    {Purpose::changing_ids, fixes_leases,
+     R"(Kea's configuration needs "sanity-checks": {"lease-checks": "fix"})"},
+}};
+
+}  // namespace
+
+std::optional<std::string> bad_settings(Purpose purpose, const boost::json::value& server,
+                                        const KeaSettings& settings) {
+  std::string text;
+  for (const Requirement& requirement : kea_requirements)
+    if (requirement.purpose == purpose && !requirement.is_met(server, settings))
+      text.append(text.empty() ? "" : ". ").append(requirement.message);
+  if (text.empty()) return std::nullopt;
+  return text;
+}
+
+bool has_command_hooks(const boost::json::value& server) {
+  const auto loads = [&server](std::string_view name) {
+    return std::ranges::any_of(list_at(server, "hooks-libraries"), [name](const auto& hook) {
+      return string_at(hook, "library").ends_with(name);
+    });
+  };
+  return loads("libdhcp_host_cmds.so") && loads("libdhcp_subnet_cmds.so");
+}
+
+bool predates_rejection_limit(std::string_view version) {
+  constexpr std::array<int, 3> first_with_limit{2, 3, 1};
+  const auto parts = base::split_list(version, " \n.-");
+  for (std::size_t i = 0; i < std::min(parts.size(), first_with_limit.size()); ++i) {
+    const auto number = base::parse_integer<int>(parts[i]);
+    if (number != first_with_limit.at(i)) return number && *number < first_with_limit.at(i);
+  }
+  return false;
+}
+
+}  // namespace syncer::dhcp

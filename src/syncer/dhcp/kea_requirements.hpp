@@ -1,0 +1,31 @@
+// Checks the settings of Kea that ipam depends on. One table lists them with their remedies. This
+// code does no I/O.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "syncer/dhcp/kea_config.hpp"
+
+namespace syncer::dhcp {
+
+// What a setting is needed for.
+enum class Purpose : std::uint8_t { serving, reloading, changing_subnets, changing_ids };
+
+// Describes the bad settings for one purpose, with their remedies. `server` is a value of "Dhcp4".
+// For `serving`, pass that of the running Kea. Otherwise pass the one on disk, which a reload
+// applies together with the change.
+std::optional<std::string> bad_settings(Purpose purpose, const boost::json::value& server,
+                                        const KeaSettings& settings);
+
+// Returns whether Kea loads both hooks that let it take changes without a reload.
+bool has_command_hooks(const boost::json::value& server);
+
+// Returns whether the output of `kea-dhcp4 -v` names a version before 2.3.1. Those versions never
+// end a partnership because of rejected leases.
+bool predates_rejection_limit(std::string_view version);
+
+}  // namespace syncer::dhcp
