@@ -28,8 +28,8 @@ std::optional<PeerRefusal> check_founding(const Handshake& self, const Handshake
   return PeerRefusal{
       RefusalReason::other_cluster,
       fmt::format("node {} has data of another cluster, created {}. The cluster of this node (node "
-                  "{}) was created {}. A node can join only with an empty data directory. Save the "
-                  "data of the joining node with `ipam export`, empty its data directory, and "
+                  "{}) was created {}. A node can join only with an empty data directory. Export "
+                  "the data of the joining node, empty its data directory, and "
                   "import the file after the node has joined",
                   other.node_id.value(), time_text(its.time_ms), self.node_id.value(),
                   time_text(own.time_ms))};
@@ -157,8 +157,8 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
         fmt::format("the other node has cluster epoch {}, but this node has epoch {}. The epoch "
                     "changes when a cluster is recovered or restored, so the two nodes now belong "
                     "to separate clusters. Each cluster may have data that the other lacks. Choose "
-                    "the cluster to keep, and save the data of the other cluster with `ipam "
-                    "export`. Then add the nodes of the other cluster again with empty data "
+                    "the cluster to keep, and export the data of the other cluster. "
+                    "Then add the nodes of the other cluster again with empty data "
                     "directories (see docs/run/recovery.md)",
                     other.cluster_epoch, self.cluster_epoch));
   if (other.node_id == self.node_id)

@@ -195,7 +195,7 @@ std::string describe(const fs::path& path, const Format& format, const Error& er
       return fmt::format("{}: cannot be opened ({}). Check the owner and permissions of the file "
                          "and its directory.", path.string(), error.what());
     case SQLITE_FULL:
-      return fmt::format("{}: cannot be written ({}). Free some disk space and start ipam again.",
+      return fmt::format("{}: cannot be written ({}). Free some disk space and start again.",
                          path.string(), error.what());
     case SQLITE_IOERR:
       return fmt::format("{}: cannot be read or written ({}). Check the disk.", path.string(),

@@ -36,7 +36,7 @@ std::string read_bytes(sqlite3_file& file, std::int64_t offset, std::int64_t siz
   throw FileLost(fmt::format(
       "{}: was {} while the server was running. The server stops, because further writes would be "
       "lost. Find out what changed the data directory. If files are missing, put them back or "
-      "restore a backup with `ipam restore` before you start the server again. A cluster node can "
+      "restore a backup before you start the server again. A cluster node can "
       "get its data from the other nodes instead.",
       path.string(), what));
 }
