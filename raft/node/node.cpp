@@ -36,15 +36,25 @@ double seconds(std::chrono::nanoseconds time) {
   return std::chrono::duration<double>(time).count();
 }
 
+NodeOptions with_incarnation(NodeOptions options, const LogStore& store) {
+  options.driver.core.process.incarnation = store.identity().incarnation;
+  return options;
+}
+
+DurableState with_loss(DurableState durable, const LogStore& store) {
+  durable.lost = store.lost().value_or(durable.lost);
+  return durable;
+}
+
 }  // namespace
 
 Node::Node(asio::io_context& io, base::Logger& logger, const NodeOptions& options,
            std::unique_ptr<LogStore> store, DurableState durable, Host& host)
     : io_(io),
       logger_(logger),
-      options_(options),
+      options_(with_incarnation(options, *store)),
       host_(host),
-      loop_(logger, options.driver, std::move(durable), host, *this),
+      loop_(logger, options_.driver, with_loss(std::move(durable), *store), host, *this),
       storage_(io, std::move(store), [this](const std::string& reason) { loop_.fail(reason); },
                [&host](const std::string& damage) { host.on_log_damage(damage); }),
       tick_timer_(io),
@@ -254,7 +264,7 @@ void Node::watch_disk_space() {
 }
 
 void Node::watch_clocks() {
-  if (ticks_until_clock_check_-- > 0) return;
+  if (!options_.warns_about_clocks || ticks_until_clock_check_-- > 0) return;
   ticks_until_clock_check_ = clock_check_ticks;
   std::map<NodeId, std::int64_t> offsets_ms;
   for (const auto& [id, member] : core().configuration().members)

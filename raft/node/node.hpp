@@ -48,11 +48,16 @@ struct NodeOptions {
   NodeObserver* observer = nullptr;  // outlives the node
   // It is called on the io thread with the bytes that another member passed to Node::broadcast().
   std::function<void(NodeId from, base::BytesView data)> on_broadcast = {};
+  bool warns_about_clocks = true;  // A host that does not use replicated time can turn this off.
 };
 
 class Node : public Proposer, private HostLoop::Shell {
  public:
-  // `durable` was loaded from `store`; io, logger and host outlive the node.
+  // `durable` was loaded from `store`; io, logger and host outlive the node. The node takes its
+  // incarnation and any loss of entries from the store.
+  //
+  // Set options.driver.core.founders_all_vote. Without it, an initial member with an emptied disk
+  // and one that has received no entry yet can elect a leader that lacks committed entries.
   Node(asio::io_context& io, base::Logger& logger, const NodeOptions& options,
        std::unique_ptr<LogStore> store, DurableState durable, Host& host);
   ~Node() override;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/mutant.hpp"
 
 namespace raft {
 
@@ -74,6 +75,21 @@ Founding plan_founding(const SnapshotMeta& state, NodeId self, std::string addre
   founding.batch.entries.push_back({state.last.index + 1, term, EntryKind::configuration,
                                     base::share(encode(founding.after))});
   return founding;
+}
+
+PersistBatch finish_installation(LoadedLog& log, const SnapshotMeta& applied) {
+  if (applied.last.term > log.hard_state.term) {
+    log.hard_state.term = applied.last.term;
+    log.hard_state.vote = NodeId();
+  }
+  if (NODE_MUTANT(reconcile_forgets_vote)) log.hard_state.vote = NodeId();
+  log.hard_state.commit = applied.last.index;
+  PersistBatch batch;
+  batch.snapshot = applied;
+  batch.hard_state = log.hard_state;
+  log.compacted = applied.last;
+  log.entries.clear();
+  return batch;
 }
 
 }  // namespace raft

@@ -46,4 +46,9 @@ struct Founding {
 Founding plan_founding(const SnapshotMeta& state, NodeId self, std::string address,
                        std::uint64_t epochs);
 
+// A start calls this if the previous process died after it had stored a received snapshot, but
+// before it had emptied the log. It makes `log` begin after `applied`, and returns the batch that
+// does the same to raft.db. Unlike the recoveries above, it loses nothing.
+PersistBatch finish_installation(LoadedLog& log, const SnapshotMeta& applied);
+
 }  // namespace raft

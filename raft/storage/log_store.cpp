@@ -153,7 +153,7 @@ base::Result<base::Ok, std::string> LogStore::create(sqlite::FileSystem& files,
   const fs::path path = path_in(directory);
   if (exists(files, directory))
     return base::fail(fmt::format("{}: the data directory already contains the Raft log of a node, "
-                                  "or part of one. ipam never overwrites a Raft log. Use another "
+                                  "or part of one. A Raft log is never overwritten. Use another "
                                   "data directory, or move this directory away.", path.string()));
   try {
     if (!sqlite::create_database(files, path, format,
@@ -217,6 +217,10 @@ LogStore::~LogStore() {
     // The mark stays, as it does after a crash.
   }
 }
+
+const Identity& LogStore::identity() const { return implementation_->meta.identity; }
+
+std::optional<LogPosition> LogStore::lost() const { return implementation_->regressed_from; }
 
 // The table `in_use` has a row from the first write of a process until it closes the store. The row
 // tells a start that raft.db is incomplete without its write-ahead log. Earlier versions ignore it.

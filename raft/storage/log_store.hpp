@@ -92,6 +92,10 @@ class LogStore {
   // Reads everything; to be called once, after open() and before persist(). The same errors.
   base::Result<LoadedLog, std::string> load();
 
+  const Identity& identity() const;
+  // Returns the end of the log that load() found to be lost (LoadedLog::regressed), if any.
+  std::optional<LogPosition> lost() const;
+
   // Throws StorageFailure.
   void persist(const PersistBatch& batch);
 

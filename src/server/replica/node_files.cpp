@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/mutant.hpp"
+#include "raft/node/recovery.hpp"
 #include "server/replica/set_aside.hpp"
 #include "server/replica/storage_advice.hpp"
 
@@ -100,22 +101,11 @@ base::Result<base::Ok, Error> reconcile(const NodeSpec& spec, raft::LogStore& st
         "in state.db and term {3} in raft.db. {4}",
         spec.data_dir.string(), applied.last.index.value(), applied.last.term.value(),
         term->value(), advice_for_lost_log(spec)));
-  if (applied.last.term > log.hard_state.term) {
-    log.hard_state.term = applied.last.term;
-    log.hard_state.vote = raft::NodeId();
-  }
-  if (NODE_MUTANT(reconcile_forgets_vote)) log.hard_state.vote = raft::NodeId();
-  log.hard_state.commit = applied.last.index;
-  raft::PersistBatch batch;
-  batch.snapshot = applied;
-  batch.hard_state = log.hard_state;
   try {
-    store.persist(batch);
+    store.persist(raft::finish_installation(log, applied));
   } catch (const raft::StorageFailure& failure) {
     return base::fail(std::string(failure.what()));
   }
-  log.compacted = applied.last;
-  log.entries.clear();
   return base::Ok();
 }
 

@@ -27,7 +27,7 @@ TEST_CASE("create never takes the place of what is there") {
   const auto again = LogStore::create(files, directory.path(), identity);
   REQUIRE_FALSE(again.ok());
   CHECK(contains(again.error(), "raft.db"));
-  CHECK(contains(again.error(), "never overwrites"));
+  CHECK(contains(again.error(), "never overwritten"));
   CHECK(open(directory.path()).loaded.entries.size() == 5);
   // Also where only the side file is left.
   fs::remove(directory.path() / "raft.db");
