@@ -158,7 +158,7 @@ subdir('src/net')
 subdir('raft')
 
 # All that another project gets: see examples/counter.
-meson.override_dependency('ipam-raft', raft_node)
+meson.override_dependency('ipam-raft', raft_replica)
 if meson.is_subproject()
   subdir_done()
 endif

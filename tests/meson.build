@@ -5,6 +5,7 @@ if get_option('b_sanitize') == 'thread'
   executable('race_canary', 'race_canary.cpp', dependencies: threads)
 endif
 subdir('unit')
+subdir('library')
 subdir('simulation')
 subdir('search')
 subdir('fuzz')

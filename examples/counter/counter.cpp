@@ -1,132 +1,136 @@
-// A replicated counter on raft/ alone: each line on stdin adds to it, an empty line reads it.
-//   mkdir a b c
-//   counter 1 a localhost:7001 localhost:7002 localhost:7003    (2 b …, 3 c … in two more shells)
-// The counter itself is only in memory: a restarted node counts its log again.
-#include <fmt/format.h>
+// A replicated counter. Start three nodes, each in its own terminal:
+//
+//   members="localhost:7001 localhost:7002 localhost:7003"
+//   counter 1 data1 localhost:7001 $members
+//   counter 2 data2 localhost:7002 $members
+//   counter 3 data3 localhost:7003 $members
+//
+// Then type `add 5` or `get` on any node. For a fourth node, start `counter 4 data4 localhost:7004`
+// and type `add-member 4 localhost:7004` on one of the others.
+#include "raft/replica/replica.hpp"
 
-#include <asio/io_context.hpp>
-#include <asio/posix/stream_descriptor.hpp>
-#include <asio/read_until.hpp>
-#include <charconv>
-#include <random>
 #include <unistd.h>
 
-#include "raft/node/node.hpp"
-#include "sqlite/posix_file_system.hpp"
+#include <asio/co_spawn.hpp>
+#include <asio/posix/stream_descriptor.hpp>
+#include <asio/read_until.hpp>
+#include <asio/redirect_error.hpp>
+#include <asio/use_awaitable.hpp>
+#include <cstdlib>
+#include <iostream>
+#include <sstream>
 
 namespace {
 
-class Counter : public raft::Host {
- public:
+struct Counter : raft::StateMachine {
   std::int64_t value = 0;
 
-  void apply(const raft::AppliedEntry& entry) override {
-    if (entry.kind != raft::EntryKind::command) return;
-    std::int64_t step = 0;
-    std::from_chars(entry.content.data(), entry.content.data() + entry.content.size(), step);
-    value += step;
-    fmt::print("entry {}: {:+} gives {}\n", entry.position.index.value(), step, value);
-    std::fflush(stdout);
+  std::string apply(std::string_view command) override {
+    std::int64_t sum = 0;
+    if (__builtin_add_overflow(value, std::stoll(std::string(command)), &sum))
+      return "failed: the counter would overflow";
+    value = sum;
+    return std::to_string(value);
   }
-  void on_proposal_failed(const raft::FailedProposal& failed) override {
-    fmt::print("{}\n", failed.failure != raft::ProposalFailure::unknown
-                           ? "not added: there is no leader"
-                           : "timed out: the number may or may not have been added");
-  }
-  void on_became_leader(raft::Term term, const std::string& why) override {
-    fmt::print("this node leads in term {}: {}\n", term.value(), why);
-    std::fflush(stdout);
-  }
-  void on_removed() override { std::exit(0); }
-  void on_failure(const std::string& reason) override {
-    fmt::print(stderr, "{}\n", reason);
-    std::exit(1);
-  }
-  // Nothing of the state is kept on disk, so the log is never cut and nobody needs a snapshot.
-  void make_snapshot(Made done) override { done(std::nullopt, 0); }
-  void read_snapshot(std::uint64_t, std::size_t, Bytes done) override { done(std::nullopt); }
-  void drop_snapshot() override {}
-  void begin_receive(std::uint64_t, Done done) override { done(false); }
-  void drop_received() override {}
-  void write_chunk(std::uint64_t, base::SharedBytes, Done done) override { done(false); }
-  void install_snapshot(const raft::SnapshotMeta&, Done done) override { done(false); }
+  std::string save() const override { return std::to_string(value); }
+  void load(std::string_view saved) override { value = std::stoll(std::string(saved)); }
 };
 
-// Reads lines until the end of the input.
-class Console {
- public:
-  Console(asio::io_context& io, raft::Node& node, Counter& counter)
-      : input_(io, ::dup(STDIN_FILENO)), node_(node), counter_(counter) {}
+std::string describe(const raft::ReplicaError& error) {
+  return (error.may_be_committed() ? "unknown: " : "failed: ") + error.message;
+}
 
-  void read_line() {
-    asio::async_read_until(input_, asio::dynamic_buffer(text_, 1 << 16), '\n',
-                           [this](const std::error_code& ec, std::size_t size) {
-                             if (ec) return node_.stop([] {});
-                             const std::string line = text_.substr(0, size - 1);
-                             text_.erase(0, size);
-                             line.empty() ? read_counter() : add(line);
-                             read_line();
-                           });
-  }
+// Returns true if the line consists of exactly this verb and these arguments.
+bool parse(const std::string& line, std::string_view verb, auto&... arguments) {
+  std::istringstream words(line);
+  std::string word;
+  return ((words >> word) >> ... >> arguments) && word == verb && !(words >> word);
+}
 
- private:
-  void read_counter() {
-    node_.read([this](bool ok) {
-      fmt::print("{}\n", ok ? std::to_string(counter_.value) : "not read: no leader");
-      std::fflush(stdout);
-    });
+// The references that these coroutines take outlive io.run().
+asio::awaitable<std::string> execute(raft::Replica& replica, const Counter& counter,
+                                     std::string line) {
+  std::int64_t step = 0;
+  std::uint64_t id = 0;
+  std::string address;
+  if (parse(line, "add", step)) {
+    const auto sum = co_await replica.propose(std::to_string(step));
+    co_return sum ? *sum : describe(sum.error());
   }
-  void add(const std::string& line) {
-    if (!node_.propose(base::share(line))) fmt::print("not added: the node is busy, try again\n");
+  if (parse(line, "get")) {
+    const auto current = co_await replica.read_barrier();
+    co_return current ? std::to_string(counter.value) : describe(current.error());
   }
+  if (parse(line, "add-member", id, address)) {
+    const auto added = co_await replica.add_member(id, address);
+    co_return added ? "ok" : describe(added.error());
+  }
+  if (parse(line, "remove-member", id)) {
+    const auto removed = co_await replica.remove_member(id);
+    co_return removed ? "ok" : describe(removed.error());
+  }
+  if (parse(line, "voters")) {
+    std::string list = "voters:";
+    for (const auto& voter : replica.voters()) list += " " + std::to_string(voter.first);
+    co_return list;
+  }
+  co_return "failed: type add NUMBER, get, add-member ID ADDRESS, remove-member ID or voters";
+}
 
-  asio::posix::stream_descriptor input_;
-  raft::Node& node_;
-  Counter& counter_;
-  std::string text_;
-};
+asio::awaitable<void> serve(raft::Replica& replica, const Counter& counter,
+                            asio::posix::stream_descriptor& input) {
+  std::string buffer;
+  std::error_code ec;
+  while (!ec) {
+    co_await asio::async_read_until(input, asio::dynamic_buffer(buffer), '\n',
+                                    asio::redirect_error(asio::use_awaitable, ec));
+    const std::string line = buffer.substr(0, buffer.find('\n'));
+    buffer.erase(0, line.size() + 1);
+    if (line.empty()) continue;
+    const std::string response = co_await execute(replica, counter, line);
+    std::cout << response << '\n' << std::flush;
+  }
+  replica.stop();
+}
+
+// The replica also stops if its disk fails or its node is removed. It logs the cause.
+asio::awaitable<void> close_when_stopped(raft::Replica& replica,
+                                         asio::posix::stream_descriptor& input, int& exit_code) {
+  const auto stopped = co_await replica.stopped();
+  exit_code = stopped ? 0 : 1;
+  input.close();
+}
+
+void rethrow(const std::exception_ptr& error) {
+  if (error) std::rethrow_exception(error);
+}
 
 }  // namespace
 
 int main(int argc, char** argv) {
   if (argc < 4) {
-    fmt::print(stderr, "usage: {} ID DIRECTORY ADDRESS_OF_NODE_1 ADDRESS_OF_NODE_2 …\n", argv[0]);
+    std::cerr << "usage: counter ID DIRECTORY ADDRESS [ADDRESS_OF_NODE_1 ADDRESS_OF_NODE_2 ...]\n";
     return 2;
   }
-  raft::NodeOptions options;
-  options.identity = {1, raft::NodeId(std::stoull(argv[1])), std::random_device()()};
-  sqlite::PosixFileSystem files;
-  if (!raft::LogStore::exists(files, argv[2])) {
-    if (auto made = raft::LogStore::create(files, argv[2], options.identity); !made)
-      return fmt::print(stderr, "{}\n", made.error()), 1;
-  }
-  auto store = raft::LogStore::open(files, argv[2]);
-  if (!store) return fmt::print(stderr, "{}\n", store.error()), 1;
-  auto log = (*store)->load();
-  if (!log) return fmt::print(stderr, "{}\n", log.error()), 1;
-
-  raft::DurableState durable{log->hard_state, log->compacted, std::move(log->entries), {}, {},
-                             log->clock_offset_ms};
-  for (int i = 3; i < argc; ++i) {
-    raft::Member member;
-    member.address = argv[i];
-    member.voter = true;
-    durable.applied.configuration.members[raft::NodeId(static_cast<std::uint64_t>(i - 2))] = member;
-  }
-  options.identity = log->identity;
-  options.address = durable.applied.configuration.members.at(options.identity.node_id).address;
-  options.driver.core.id = options.identity.node_id;
-  options.driver.core.seed = options.driver.origin = std::random_device()();
-  options.driver.core.election_timeout_ticks = 20;
-  options.driver.core.heartbeat_ticks = 2;
+  raft::ReplicaOptions options;
+  options.id = std::strtoull(argv[1], nullptr, 10);
+  options.directory = argv[2];
+  options.address = argv[3];
+  for (int i = 4; i < argc; ++i) options.initial_members[i - 3] = argv[i];
+  options.snapshot_interval_entries = 20;    // Saving one number is cheap.
+  options.log_level = base::LogLevel::info;  // This shows elections and snapshot transfers.
 
   asio::io_context io;
-  base::Logger logger(base::LogLevel::warning, base::LogFormat::text);
   Counter counter;
-  raft::Node node(io, logger, options, std::move(*store), std::move(durable), counter);
-  if (auto started = node.start(); !started)
-    return fmt::print(stderr, "{}\n", started.error()), 1;
-  Console console(io, node, counter);
-  console.read_line();
+  auto replica = raft::Replica::open(io, counter, options);
+  if (!replica) {
+    std::cerr << replica.error() << '\n';
+    return 1;
+  }
+  asio::posix::stream_descriptor input(io, ::dup(STDIN_FILENO));
+  int exit_code = 0;
+  asio::co_spawn(io, serve(*replica, counter, input), rethrow);
+  asio::co_spawn(io, close_when_stopped(*replica, input, exit_code), rethrow);
   io.run();
+  return exit_code;
 }

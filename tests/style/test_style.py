@@ -23,6 +23,7 @@ LAYERS = {
     'raft/storage': {'raft/core', 'sqlite', 'sqlite3'},
     'raft/transport': {'raft/core', 'net', 'asio'},
     'raft/node': {'raft/core', 'raft/storage', 'raft/transport', 'raft/node', 'asio'},
+    'raft/replica': {'raft/core', 'raft/storage', 'raft/transport', 'raft/node', 'sqlite', 'asio'},
     'src/ipam': set(),
     'src/state': {'ipam', 'sqlite', 'sqlite3'},
     'src/transfer': {'ipam', 'boost/json'},

@@ -42,11 +42,11 @@ def meson_installs_what_the_package_has(env):
     env.notes.append(f'{len(found)} files')
 
 
-@test(900)
+@test(1500)
 def counter_is_a_project_of_its_own(env):
     """Builds examples/counter outside the source tree, against the committed version of ipam, and
-    runs three nodes. Each source file of the library is compiled separately, so a missing include
-    that the unity build hides fails here."""
+    runs it under faults. Each source file of the library is compiled separately, so a missing
+    include that the unity build hides fails here."""
     if not os.path.exists(os.path.join(ROOT, '.git')):
         raise Skip('this is no clone: there is nothing to wrap')
     project = env.path('counter')
@@ -69,23 +69,9 @@ def counter_is_a_project_of_its_own(env):
     check('tests/' not in built and 'src/ipam/' not in built, f'builds too much:\n{built}')
     env.notes.append(f'{re.findall(r"/([0-9]+)]", built)[-1]} steps')
 
-    ports = [free_port() for _ in range(3)]
-    addresses = ' '.join(f'localhost:{port}' for port in ports)
-    inputs, nodes = [], []
-    for number in (1, 2, 3):
-        os.mkdir(env.path(f'node{number}'))
-        os.mkfifo(env.path(f'input{number}'))
-        inputs.append(open(env.path(f'input{number}'), 'r+b', buffering=0))
-        nodes.append(env.start(f'counter{number}', [
-            'bash', '-c', f'exec counter/build/counter {number} node{number} {addresses} '
-                          f'<input{number}']))
-    wait_until('one of them leads', lambda: any('this node leads' in node.log() for node in nodes))
-    inputs[0].write(b'5\n')
-    wait_until('the others count too', lambda: all('+5 gives 5\n' in node.log() for node in nodes))
-    inputs[1].write(b'\n')
-    wait_until('a follower reads it', lambda: nodes[1].log().endswith('gives 5\n5\n'))
-    for file in inputs:
-        file.close()
+    kept = env.run([os.path.join(ROOT, 'tests/library/counters.py'), 'build/counter',
+                    '--rounds', '10'], cwd=project, seconds_max=600)
+    env.notes.append(kept.stdout.strip())
 
 
 def service(env, *options):
