@@ -21,6 +21,9 @@ constexpr int keepalive_idle_seconds = 5;
 constexpr int keepalive_interval_seconds = 2;
 constexpr int keepalive_probes = 3;
 constexpr int unacknowledged_milliseconds_max = 10000;
+// Without this limit, a writer wakes only when a third of the send buffer is free. On a slow link,
+// that can take longer than the write timeout.
+constexpr int unsent_bytes_max = 128 << 10;
 
 }  // namespace
 
@@ -80,6 +83,7 @@ void Connection::set_options() {
   set(TCP_KEEPINTVL, keepalive_interval_seconds);
   set(TCP_KEEPCNT, keepalive_probes);
   set(TCP_USER_TIMEOUT, unacknowledged_milliseconds_max);
+  set(TCP_NOTSENT_LOWAT, unsent_bytes_max);
 }
 
 std::chrono::milliseconds Connection::unacknowledged_for() {

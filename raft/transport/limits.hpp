@@ -20,7 +20,7 @@ struct TransportLimits {
   // From the connection to the end of the introduction, on both sides: four journeys of a distant
   // region, and what a stranger may stay.
   Duration handshake_timeout{3000};
-  // For each write_slice_bytes handed to the kernel: 100 kB/s is the slowest useful link.
+  // For each write_slice_bytes handed to the kernel.
   Duration write_timeout{10000};
   // An idle connection carries an empty frame this often, ...
   Duration keepalive_interval{1000};

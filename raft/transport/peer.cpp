@@ -12,8 +12,9 @@
 namespace raft {
 namespace {
 
-// What one write deadline covers. At 100 kB/s, it takes about half of the deadline.
-constexpr std::size_t write_slice_bytes = 512u << 10;
+// What one write deadline covers. It is small, because a link that times out while it makes
+// progress must send a large entry again from its start, and would never deliver it.
+constexpr std::size_t write_slice_bytes = 64u << 10;
 // Beyond it, an emptied buffer is given back.
 constexpr std::size_t idle_link_buffer_bytes_max = 4u << 20;
 
