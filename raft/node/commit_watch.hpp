@@ -38,6 +38,11 @@ class CommitWatch {
   void on_leader_stalled() { reported_ticks_left_ = 3 * interval_ticks_; }
 
   bool is_stalled() const { return waiting_ticks_ >= patience_ticks_ || reported_ticks_left_ > 0; }
+  // Returns true if entries have waited for one interval without any commit. Proposals then stay
+  // out of the log, so that its timestamps show the host when nothing could be written.
+  bool holds_proposals(const RaftCore& core) const {
+    return core.commit() == commit_ && (waiting_ticks_ >= interval_ticks_ || is_stalled());
+  }
 
  private:
   const std::uint64_t patience_ticks_, interval_ticks_;

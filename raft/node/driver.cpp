@@ -403,7 +403,7 @@ base::Result<LogPosition, Refusal> Driver::append(const std::vector<Proposal>& p
 void Driver::route_proposals(const ClockReading& now) {
   append_forwarded(now);
   proposals_.leader_is(core_.leader(), options_.core.election_timeout_ticks / 2);
-  bool moving = true;
+  bool moving = !commit_watch_.holds_proposals(core_);
   if (core_.is_leader() && !time_.can_stamp()) return;  // for a moment after the election
   while (moving && proposals_.has_queued() && core_.leader()) {
     auto proposals = proposals_.take_queued(options_.proposals_per_message_max,
@@ -448,7 +448,9 @@ void Driver::append_forwarded(const ClockReading& now) {
   if (forwarded_to_us_.empty()) return;
   const bool takes_them = core_.is_leader() && !hands_over;
   if (takes_them && !time_.can_stamp()) return;
-  if (takes_them && !host_behind_ && append(forwarded_to_us_.proposals(), now).ok())
+  const bool is_held = takes_them && commit_watch_.holds_proposals(core_);
+  if (is_held && !commit_watch_.is_stalled()) return;
+  if (takes_them && !is_held && !host_behind_ && append(forwarded_to_us_.proposals(), now).ok())
     return forwarded_to_us_.appended();
   if (takes_them || !forwarded_to_us_.passes_on())
     return forwarded_to_us_.refuse(output_.messages);
