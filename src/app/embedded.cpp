@@ -4,15 +4,19 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
 #include <chrono>
+#include <filesystem>
 #include <optional>
+#include <system_error>
 #include <utility>
 
 #include "api/core/action.hpp"
 #include "app/unmade_database.hpp"
 #include "base/log.hpp"
 #include "client/http_connection.hpp"
+#include "server/datadir/directory_use.hpp"
 #include "server/instance.hpp"
 
 namespace server {
@@ -23,6 +27,10 @@ std::string user_name() {
   const passwd* const entry = ::getpwuid(::geteuid());
   if (entry == nullptr) return fmt::format("uid-{}", ::geteuid());
   return std::string(entry->pw_name).substr(0, ipam::actor_bytes_max);
+}
+
+bool saves_or_verifies(const http::Request& request) {
+  return request.path == "/api/v1/cluster/backup" || request.path == "/api/v1/audit/verify";
 }
 
 class EmbeddedConnection : public client::Connection {
@@ -42,13 +50,13 @@ class EmbeddedConnection : public client::Connection {
                                    std::move(events));
     if (!instance.ok()) return base::fail(instance.error());
     connection->instance_ = std::move(*instance);
-    if (auto started = connection->instance_->start(); !started.ok())
-      return base::fail(started.error());
+    connection->use_ = use;
+    connection->server_marker_ = std::filesystem::path(data_dir) / server_marker_name;
     return std::unique_ptr<client::Connection>(std::move(connection));
   }
 
   ~EmbeddedConnection() override {
-    if (!instance_) return;
+    if (mode_ == Mode::unstarted) return;
     bool stopped = false;
     instance_->stop([&stopped] { stopped = true; });
     while (!stopped && io_.run_one() > 0) {
@@ -72,8 +80,10 @@ class EmbeddedConnection : public client::Connection {
   base::Result<http::Response, client::ConnectionError> stream(const http::Request& request,
                                                                Wait /*wait*/,
                                                                const TakeBytes& take) override {
+    if (mode_ == Mode::unstarted) start_for(request);
     // A server does that four times a second.
-    while (failure_.empty() && instance_->expire_due_leases() && io_.run_one() > 0) {
+    while (mode_ == Mode::running && failure_.empty() && instance_->expire_due_leases()) {
+      io_.run_one();
     }
     std::optional<http::Response> answer;
     const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
@@ -106,6 +116,23 @@ class EmbeddedConnection : public client::Connection {
   }
 
  private:
+  enum class Mode : unsigned char { unstarted, read_only, running };
+
+  // Any new command in the log would hide the outage from the server's next start.
+  void start_for(const http::Request& request) {
+    std::error_code ignored;
+    if (use_ == cli::DataUse::read &&
+        (saves_or_verifies(request) || std::filesystem::exists(server_marker_, ignored))) {
+      mode_ = Mode::read_only;
+      instance_->start_read_only();
+    } else if (const auto started = instance_->start(); started.ok()) {
+      mode_ = Mode::running;
+      std::filesystem::remove(server_marker_, ignored);
+    } else {
+      failure_ = started.error();
+    }
+  }
+
   static client::ConnectionError no_answer(std::string message) {
     return {.kind = client::ConnectionError::Kind::no_answer,
             .message = std::move(message),
@@ -113,6 +140,11 @@ class EmbeddedConnection : public client::Connection {
   }
 
   asio::io_context io_{1};
+  // A read-only instance has no timer that would keep run_one() waiting for state.db.
+  asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
+  cli::DataUse use_ = cli::DataUse::write;
+  std::filesystem::path server_marker_;
+  Mode mode_ = Mode::unstarted;
   base::Logger logger_{base::LogLevel::error, base::LogFormat::text};
   // Who may open the files may do everything: no token is asked for.
   const api::Caller caller_{.actor = user_name()};

@@ -136,7 +136,9 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
       instance->services_->table());
   instance->last_backup_ =
       std::make_unique<LastBackup>(logger, options.node.data_dir, instance->metrics_);
-  const auto backup_ended = [self](const BackupReport& end) { self->last_backup_->note(end); };
+  const auto backup_ended = [self](const BackupReport& end) {
+    if (!self->is_read_only_) self->last_backup_->note(end);
+  };
   instance->shared_settings_ = options.shared_settings;
   instance->ignored_settings_ = options.ignored_settings;
   instance->status_->use_settings(options.ignored_settings, node.note);
@@ -164,6 +166,14 @@ base::Result<base::Ok, std::string> Instance::start() {
   schedule_keep_alive();
   schedule_upkeep();
   return base::Ok();
+}
+
+void Instance::start_read_only() {
+  is_read_only_ = true;
+  const raft::Log& log = node_->core().log();
+  while (replica_->failure().empty() && replica_->applied() < log.last_index())
+    apply_stored_entry(*replica_, log.at(replica_->applied() + 1));
+  executor_->skip_barriers();
 }
 
 void Instance::apply_auth_mode() {
@@ -256,6 +266,7 @@ void Instance::stop(std::function<void()> done) {
   status_->stop();
   gate_->stop();
   executor_->stop();
+  if (is_read_only_) return replica_->flush(std::move(done));
   services_->send_news();
   auto stopped = [this, done = std::move(done)] {
     // Only now: a watcher that has all that was applied can go on here after the restart.

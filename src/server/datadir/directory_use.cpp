@@ -84,6 +84,10 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
       files.open(directory / cluster_marker_name, sqlite::FileMode::create);
       files.sync_directory(directory);
     }
+    if (spec.is_server && !files.exists(directory / server_marker_name)) {
+      files.open(directory / server_marker_name, sqlite::FileMode::create);
+      files.sync_directory(directory);
+    }
     // Several initial members need each other's votes, but nobody would stop a single one.
     const bool founds_alone = spec.cluster_mode && spec.initial_members.size() == 1 &&
                               spec.initial_members.contains(spec.node_id);

@@ -15,6 +15,10 @@ namespace server {
 // before it changes the data directory, and removes the file at the end.
 inline constexpr const char* recovery_marker_name = "recovering";
 
+// The name of the file that marks a directory as last used by a server, whose next start gives
+// leases a grace period. A command that writes without a server removes the file.
+inline constexpr const char* server_marker_name = "used-by-server";
+
 // True if the directory was prepared for a cluster node, whether or not that node ever ran.
 bool is_cluster_directory(sqlite::FileSystem& files, const std::filesystem::path& directory);
 

@@ -7,6 +7,17 @@
 
 namespace server {
 
+void apply_stored_entry(Replica& replica, const raft::Entry& entry) {
+  raft::AppliedEntry next{{entry.index, entry.term}, entry.kind, {}, 0, entry.data, *entry.data};
+  if (entry.kind == raft::EntryKind::command) {
+    const auto envelope = raft::open_envelope(*entry.data);
+    if (!envelope) return replica.on_failure("raft.db contains an unreadable log entry");
+    next.timestamp_ms = envelope->timestamp_ms;
+    next.content = envelope->command;
+  }
+  replica.apply(next);
+}
+
 base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const NodeSpec& spec,
                                                     NodeFiles& files, state::Execution execution) {
   ReplicaEvents events;
@@ -16,14 +27,7 @@ base::Result<base::Ok, std::string> apply_whole_log(base::Logger& logger, const 
   Replica replica(logger, spec, 0, files, std::move(events));
   for (const raft::Entry& entry : files.durable.entries) {
     if (entry.index <= replica.applied()) continue;
-    raft::AppliedEntry next{{entry.index, entry.term}, entry.kind, {}, 0, entry.data, *entry.data};
-    if (entry.kind == raft::EntryKind::command) {
-      const auto envelope = raft::open_envelope(*entry.data);
-      if (!envelope) return base::fail(std::string("raft.db contains an unreadable log entry"));
-      next.timestamp_ms = envelope->timestamp_ms;
-      next.content = envelope->command;
-    }
-    replica.apply(next);
+    apply_stored_entry(replica, entry);
     if (!replica.failure().empty()) return base::fail(replica.failure());
     replica.store().perform_due(state::Moment());
   }

@@ -238,6 +238,10 @@ http::Response Executor::problem_without_leader() const {
 http::Response Executor::problem_of(WriteFailure failure) const {
   switch (failure) {
     case WriteFailure::refused:
+      if (node_.is_commit_stalled())
+        return api::problem(api::Problem::no_leader,
+                            "the leader is still waiting for a majority of the nodes to store an "
+                            "earlier write: nothing was changed; try again in a moment");
       return api::problem_no_leader(missing_voters(status_.surroundings()));
     case WriteFailure::overloaded: return api::problem_overloaded();
     case WriteFailure::stopping: return api::problem_shutting_down();
@@ -263,7 +267,8 @@ void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then t
     if (replica_.is_replacing_state()) return now(api::problem_installing_snapshot());
     then(std::move(now));
   };
-  if (consistency == api::Consistency::stale) return with_state(std::move(reply));
+  if (consistency == api::Consistency::stale || skips_barriers_)
+    return with_state(std::move(reply));
   if (is_over()) return reply(api::problem_shutting_down());
   if (status_.is_second_cluster())
     return reply(api::problem(api::Problem::not_ready, status_.two_histories()));

@@ -50,6 +50,8 @@ class Executor {
   std::optional<api::Denial> denial_of_watch(const api::Caller& caller) const;
   // The response to a change that was not proposed, because a read barrier failed before it.
   http::Response problem_without_leader() const;
+  // Lets reads proceed without Raft. REQUIRES: the whole log is applied, and nobody can write.
+  void skip_barriers() { skips_barriers_ = true; }
   // Long answers under way are cut.
   void stop();
 
@@ -142,6 +144,7 @@ class Executor {
   api::PastPlans past_plans_;
   asio::steady_timer past_plans_timer_;
   bool is_stopping_ = false;
+  bool skips_barriers_ = false;
   BackupPerformer backups_;
   std::vector<Delivery> deliveries_;  // leave together, in their order
   std::vector<Delivery> delivering_;  // empty; keeps its memory

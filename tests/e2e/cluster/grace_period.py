@@ -2,6 +2,7 @@
 the one that leases get after an outage."""
 import datetime
 import os
+import pathlib
 import time
 
 from cli.standalone import complains, says, start_server
@@ -86,6 +87,54 @@ def lease_ends_with_the_grace_period_of_a_restore(env):
     check_equal(machine.current(made[0])['expires_at'], report['grace_ends_at'], 'its end')
 
 
+def run_without_server(env, *words):
+    command = env.start('command', [*with_uptime(10 * HOUR), './ipam', *words])
+    check_equal(command.popen.wait(60), 0, f'the exit code of {words}')
+
+
+def stored_files(env):
+    return {path.name: path.read_bytes() for path in pathlib.Path(env.path('ipam-data')).iterdir()}
+
+
+@test()
+def reads_of_a_stopped_server_change_nothing_and_keep_the_grace_period(env):
+    machine = Machine(env)
+    machine.boot(uptime=10 * HOUR, clock=0)
+    short = fill(machine.client)[0]
+    machine.process.kill()
+    machine.set_clock(HOUR)
+    run_without_server(env, 'backup', 'crashed.db')
+    report = ipam_json(env, 'restore', 'crashed.db', '--data-dir', 'restored')
+    check_equal((report['extended_leases'], report['extended_quarantines']), (1, 1), 'the backup')
+    before = stored_files(env)
+    for words in (('audit', 'verify'), ('backup', 'again.db'), ('export',), ('list',), ('stats',),
+                  ('network', 'add', '10.1.0.0/24', '--dry-run')):
+        run_without_server(env, *words)
+        changed = {name for name, _ in stored_files(env).items() ^ before.items()}
+        check_equal(changed, set(), f'the files that {words} changed')
+    machine.boot(uptime=10 * HOUR, clock=HOUR)
+    machine.wait_for_end(machine.lease(1))
+    left = seconds_until(machine.current(short)['expires_at']) - HOUR
+    check(left > HOUR - 90, f'the lease has {left:.0f} s left')
+
+
+@test()
+def reads_expire_leases_without_a_grace_period_once_a_command_has_written(env):
+    machine = Machine(env)
+    machine.boot(uptime=10 * HOUR, clock=0)
+    short = fill(machine.client)[0]
+    machine.process.stop()
+    run_without_server(env, 'network', 'add', '10.1.0.0/24')
+    machine.set_clock(HOUR)
+    before = stored_files(env)
+    run_without_server(env, 'audit', 'verify')
+    run_without_server(env, 'backup', 'ipam.db')
+    check(stored_files(env) == before, 'a verification or a backup changed the directory')
+    run_without_server(env, 'list')
+    machine.boot(uptime=10 * HOUR, clock=HOUR)
+    check_equal(machine.current(short)['status'], 'expired', 'the lease')
+
+
 @test()
 def command_without_a_server_grants_no_grace_period(env):
     machine = Machine(env)
@@ -93,8 +142,7 @@ def command_without_a_server_grants_no_grace_period(env):
     short = fill(machine.client)[0]
     machine.process.stop()
     machine.set_clock(HOUR)
-    env.start('command', [*with_uptime(10 * HOUR), './ipam', 'network', 'add',
-                          '10.1.0.0/24']).popen.wait(30)
+    run_without_server(env, 'network', 'add', '10.1.0.0/24')
     machine.boot(uptime=10 * HOUR, clock=HOUR)
     found = machine.current(short)
     check_equal((found['status'], found['expires_at']), ('expired', short['expires_at']), 'lease')
