@@ -30,7 +30,7 @@ server_config = declare_dependency(link_with: server_config_lib,
 # What the simulator runs too: it knows no socket and no thread.
 server_node_sources = files(
   'replica/audit_records.cpp', 'replica/no_history.cpp', 'replica/node_files.cpp',
-  'replica/lease_expiry.cpp',
+  'replica/large_writes.cpp', 'replica/lease_expiry.cpp',
   'replica/replica.cpp', 'replica/restoration.cpp', 'replica/set_aside.cpp',
   'replica/replica_upkeep.cpp', 'replica/store_waits.cpp',
   'replica/storage_advice.cpp', 'replica/whole_log.cpp')

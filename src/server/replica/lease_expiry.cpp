@@ -21,26 +21,18 @@ ipam::TimeMs next_entry_due(const ipam::StateMachine& plan, ipam::TimeMs last) {
 
 }  // namespace
 
-void LeaseExpiry::before_apply(const ipam::StateMachine& plan, ipam::Revision revision,
-                               ipam::TimeMs timestamp, const ipam::VersionedCommand& logged) {
+void LeaseExpiry::before_apply(const ipam::StateMachine& plan, ipam::TimeMs timestamp,
+                               const ipam::VersionedCommand& logged) {
   const ipam::TimeMs last = plan.counters().now;
   const ipam::TimeMs silence_ms = plan.date_of(timestamp) - last;
-  bool is_in_grace = granted_ms_ > 0;
   owed_ms_ = std::max<ipam::TimeMs>(owed_ms_ - silence_ms, 0);
-  granted_ms_ = std::max<ipam::TimeMs>(granted_ms_ - silence_ms, 0);
   const auto* const expiry = std::get_if<ipam::ExpireLeases>(&logged.command.body);
-  if (expiry != nullptr && expiry->grace_ms > 0) {
-    if (expiry->grace_ms >= owed_ms_) owed_ms_ = 0;
-    granted_ms_ = std::max<ipam::TimeMs>(granted_ms_, expiry->grace_ms);
-    granted_at_ = revision;
-    is_in_grace = true;
-  }
+  if (expiry != nullptr && expiry->grace_ms >= owed_ms_) owed_ms_ = 0;
   // With earlier command versions, an idle leader writes nothing.
   if (!ipam::rules_of(logged.version).silence_means_outage ||
       !is_outage(plan, last, last + silence_ms))
     return;
-  owe(grace_after(silence_ms), ipam::AllocationId(plan.counters().next_allocation),
-      is_in_grace && silence_ms < long_outage_ms ? granted_at_ : ipam::Revision());
+  owe(grace_after(silence_ms), ipam::AllocationId(plan.counters().next_allocation));
 }
 
 std::optional<ipam::ExpireLeases> LeaseExpiry::next(const ipam::StateMachine& plan,
@@ -50,8 +42,7 @@ std::optional<ipam::ExpireLeases> LeaseExpiry::next(const ipam::StateMachine& pl
   // The first entry after an outage only records its length.
   const ipam::TimeMs due_by = is_outage(plan, last, clock.now) ? last : clock.now;
   if (owed_ms_ > 0)
-    return ipam::ExpireLeases{due_by, static_cast<std::uint32_t>(owed_ms_), created_before_,
-                              changed_after_};
+    return ipam::ExpireLeases{due_by, static_cast<std::uint32_t>(owed_ms_), created_before_};
   if (clock.now < next_entry_due(plan, last) && !plan.is_anything_due(clock)) return std::nullopt;
   return ipam::ExpireLeases{due_by};
 }
@@ -62,9 +53,7 @@ bool LeaseExpiry::is_outage(const ipam::StateMachine& plan, ipam::TimeMs from,
          to > next_entry_due(plan, from) + delay_max_ms;
 }
 
-void LeaseExpiry::owe(ipam::TimeMs grace_ms, ipam::AllocationId created_before,
-                      ipam::Revision changed_after) {
-  changed_after_ = owed_ms_ > 0 ? std::min(changed_after_, changed_after) : changed_after;
+void LeaseExpiry::owe(ipam::TimeMs grace_ms, ipam::AllocationId created_before) {
   created_before_ = owed_ms_ > 0 ? std::max(created_before_, created_before) : created_before;
   owed_ms_ = std::max(owed_ms_, grace_ms);
 }
@@ -79,7 +68,7 @@ void LeaseExpiry::follow_boot_guard(const ipam::StateMachine& plan,
   } else if (const auto guard = std::exchange(first_guard_, std::nullopt)) {
     const ipam::TimeMs started_at = clock.now - guarded_ms_;
     if (is_outage(plan, guard->stored_at, started_at))
-      owe(grace_after(started_at - guard->stored_at) - guarded_ms_, guard->first_allocation, {});
+      owe(grace_after(started_at - guard->stored_at) - guarded_ms_, guard->first_allocation);
   }
 }
 

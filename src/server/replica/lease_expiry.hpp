@@ -6,6 +6,7 @@
 // write, and leases get a grace period as long as the silence. The idle part of the silence is at
 // most what any lease had left, so a lease is extended by at most about twice the outage. Measuring
 // the time without a leader was rejected, because that misses stopped and paused processes.
+// Hung storage leaves a silence too, because a leader that cannot commit stops appending.
 #pragma once
 
 #include <optional>
@@ -22,14 +23,11 @@ class LeaseExpiry {
   static constexpr ipam::TimeMs delay_max_ms = 1000;
   // A silence of at most this length is no outage. An ordinary election takes less time.
   static constexpr ipam::TimeMs election_max_ms = 4000;
-  // A shorter outage that begins in a grace period extends only leases that have changed since.
-  // Otherwise, a series of slow elections or writes could keep an abandoned lease alive.
-  static constexpr ipam::TimeMs long_outage_ms = 60'000;
 
   // A restore or a recovery has just chosen the grace period for the time since the last entry.
   void skip_downtime(const ipam::StateMachine& plan) { restored_at_ = plan.counters().now; }
   // Every node calls this before it applies a command, so that each later leader knows the outage.
-  void before_apply(const ipam::StateMachine& plan, ipam::Revision revision, ipam::TimeMs timestamp,
+  void before_apply(const ipam::StateMachine& plan, ipam::TimeMs timestamp,
                     const ipam::VersionedCommand& logged);
   // Returns what the leader should propose now. It is called several times per second.
   std::optional<ipam::ExpireLeases> next(const ipam::StateMachine& plan,
@@ -37,15 +35,12 @@ class LeaseExpiry {
 
  private:
   bool is_outage(const ipam::StateMachine& plan, ipam::TimeMs from, ipam::TimeMs to) const;
-  void owe(ipam::TimeMs grace_ms, ipam::AllocationId created_before, ipam::Revision changed_after);
+  void owe(ipam::TimeMs grace_ms, ipam::AllocationId created_before);
   void follow_boot_guard(const ipam::StateMachine& plan, const ipam::ExpiryClock& clock);
 
   // Durations count from the last applied command, so corrections of the clock do not affect them.
   ipam::TimeMs owed_ms_ = 0;  // the grace period that the log has not granted yet
   ipam::AllocationId created_before_;
-  ipam::Revision changed_after_;
-  ipam::TimeMs granted_ms_ = 0;  // the rest of the grace periods that it has granted
-  ipam::Revision granted_at_;
   std::optional<ipam::TimeMs> restored_at_;
   std::optional<ipam::BootGuard> first_guard_;  // as it was when this process began to serve
   ipam::TimeMs guarded_ms_ = 0;                 // how long this process has served since then

@@ -147,8 +147,18 @@ void Replica::write(const ipam::Command& command, Written done) {
   auto bytes = NODE_MUTANT(key_is_dropped) ? ipam::encode({command.actor, command.body}, version)
                                            : ipam::encode(command, version, boot_guard());
   if (!bytes) return done(WriteFailure::too_new);
-  const auto id = node_->propose(base::share(*std::move(bytes)));
-  if (!id) return done(WriteFailure::overloaded);
+  if (!LargeWrites::covers(command, version, bytes->size()))
+    return propose(base::share(*std::move(bytes)), std::move(done));
+  const raft::RaftCore& core = node_->core();
+  const bool may_be_in_log = !core.is_leader() || core.log().last_index() > applied_.index ||
+                             state_machine_.has_key(command, version);
+  large_writes_.write(command, version, boot_guard(), base::share(*std::move(bytes)), may_be_in_log,
+                      std::move(done));
+}
+
+void Replica::propose(base::SharedBytes command, Written done) {
+  const auto id = node_->propose(std::move(command));
+  if (!id) return done(node_->stopping() ? WriteFailure::stopping : WriteFailure::overloaded);
   writes_.emplace(id->sequence, std::move(done));
 }
 
@@ -361,8 +371,7 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
                            "newer one", entry.position.index.value()));
     return 0;
   }
-  lease_expiry_.before_apply(state_machine_, ipam::Revision(entry.position.index.value()),
-                             entry.timestamp_ms, *logged);
+  lease_expiry_.before_apply(state_machine_, entry.timestamp_ms, *logged);
   ipam::Applied applied = state_machine_.apply(ipam::Revision(entry.position.index.value()),
                                                entry.timestamp_ms, logged->command,
                                                NODE_MUTANT(decides_by_own_version)

@@ -8,7 +8,6 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
-#include <variant>
 #include <vector>
 
 #include "base/log.hpp"
@@ -20,27 +19,16 @@
 #include "server/replica/boot_watch.hpp"
 #include "server/replica/index_waiters.hpp"
 #include "server/replica/key_evictions.hpp"
+#include "server/replica/large_writes.hpp"
 #include "server/replica/lease_expiry.hpp"
 #include "server/replica/no_history.hpp"
 #include "server/replica/node_files.hpp"
 #include "server/replica/storage_problems.hpp"
 #include "server/replica/store_waits.hpp"
+#include "server/replica/write_result.hpp"
 #include "state/state_store.hpp"
 
 namespace server {
-
-// Why there is no outcome.
-enum class WriteFailure : std::uint8_t {
-  refused,     // certainly not appended
-  overloaded,  // certainly not appended
-  unknown,
-  stopping,    // certainly not appended
-  too_new,     // certainly not appended: a member may not know what is asked for
-  too_large,   // certainly not appended: the command exceeds raft::command_bytes_max
-  unreadable,  // a retry that was not executed, and whose first outcome state.db could not provide
-};
-using ipam::Decided;
-using WriteResult = std::variant<Decided, WriteFailure>;
 
 struct ReplicaEvents {
   // The process is to stop; `reason` is a sentence, `failed` whether something is broken.
@@ -69,7 +57,6 @@ class Replica : public raft::Host {
   // Must be called once before anything else: the node needs its host, and the host its node.
   void attach(raft::Proposer& node);
 
-  using Written = base::UniqueFunction<void(WriteResult&&)>;
   void write(const ipam::Command& command, Written done);
   // What the command would give as the next entry, on what is applied here; nothing is changed.
   ipam::Outcome preview(ipam::Command command, std::vector<std::string>& warnings) {
@@ -166,6 +153,7 @@ class Replica : public raft::Host {
   void install_snapshot(const raft::SnapshotMeta& meta, Done done) override;
 
  private:
+  void propose(base::SharedBytes command, Written done);
   std::optional<ipam::HistoryAnswer> answer_from_memory(const ipam::HistoryQuery& query) const;
   // Returns the version in which the command was written.
   ipam::CommandVersion apply_command(const raft::AppliedEntry& entry,
@@ -218,6 +206,7 @@ class Replica : public raft::Host {
   IncomingSnapshot incoming_;
   const raft::LogPosition lost_;  // The log had reached this position before it lost entries.
   std::unordered_map<std::uint64_t, Written> writes_;  // by sequence
+  LargeWrites large_writes_{std::bind_front(&Replica::propose, this)};
   IndexWaiters waiters_;
 };
 

@@ -1,5 +1,8 @@
-"""Tests writes that do not fit in one log entry."""
-from harness import Cluster, check_equal, test
+"""Tests writes that do not fit in one log entry, or that take long to replicate."""
+import subprocess
+
+from harness import Cluster, check, check_equal, test, wait_until
+from harness.programs import need, need_root
 
 
 @test(120)
@@ -18,3 +21,38 @@ def oversized_import_is_refused_and_writes_continue(env):
     check_equal((response.status, response.reason()), (413, 'BODY_TOO_LARGE'), 'the import')
     for node in cluster.nodes:
         node.post('/networks', {'cidr': f'10.{node.id}.0.0/24'})
+
+
+def throttle(port):
+    """Limits the traffic to this port to 40 kB/s."""
+    for command in ('ip link set lo mtu 1500 gso_max_size 1500',
+                    'tc qdisc add dev lo root handle 1: htb',
+                    'tc class add dev lo parent 1: classid 1:1 htb rate 320kbit',
+                    f'tc filter add dev lo parent 1: u32 match ip dport {port} 0xffff flowid 1:1'):
+        subprocess.run(command.split(), check=True)
+
+
+def throttled_bytes():
+    statistics = subprocess.check_output(['tc', '-s', 'class', 'show', 'dev', 'lo'], text=True)
+    return int(statistics.split('Sent ')[1].split()[0])
+
+
+@test(180)
+def retried_import_crosses_a_slow_link_once(env):
+    need_root()
+    need('tc')
+    rows = [f'10.{row // 256}.{row % 256}.0/24,' + 'x' * 900 for row in range(1000)]
+    body = '\n'.join(['cidr,description', *rows]).encode()
+    cluster = Cluster(env).form().start()
+    cluster.wait_healthy()
+    distant = cluster.follower()
+    throttle(distant.raft_port)
+    headers = {'Content-Type': 'text/csv', 'Idempotency-Key': 'import'}
+    for node in [node for node in cluster.nodes if node is not distant] * 2:
+        response = node.client(seconds_max=60).request('POST', '/import?format=csv', body, headers)
+        check_equal((response.status, response.json().get('created')), (200, 1000), 'the import')
+    leader = cluster.leader()
+    wait_until('the distant node has caught up',
+               lambda: distant.status()['digest'] == leader.status()['digest'], 90)
+    sent = throttled_bytes()
+    check(len(body) < sent < 2 * len(body), f'{sent} bytes were sent for {len(body)}')

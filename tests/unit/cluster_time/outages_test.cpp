@@ -45,7 +45,68 @@ void check_grace(std::size_t size, Outage kind, TimeMs idle_ms, TimeMs outage_ms
   CHECK(left_ms <= 20'000 - idle_ms + lasted_ms + 2000);
 }
 
+// Bit i of `disks` selects the node i places after the leader. A client keeps writing to the node
+// that is `writer` places after it.
+void hang_disks(Cluster& cluster, unsigned disks, std::size_t writer, TimeMs duration_ms) {
+  const std::size_t leader = cluster.await_leader();
+  const auto node = [&](std::size_t i) -> Process& {
+    return cluster.machines[(leader + i) % cluster.machines.size()].process.value();
+  };
+  for (std::size_t i = 0; i < 3; ++i) node(i).is_disk_hung = ((disks >> i) & 1U) != 0;
+  for (const TimeMs end = cluster.now + duration_ms; cluster.now < end; cluster.pass(tick_ms))
+    node(writer).write(ipam::RecordEvent{"written", "client", ""});
+  for (std::size_t i = 0; i < 3; ++i) node(i).is_disk_hung = false;
+}
+
+void check_grace_after_hang(std::size_t size, unsigned disks, std::size_t writer, bool restarts) {
+  for (const TimeMs outage_ms : {7000, 12'000, 30'000, 70'000}) {
+    INFO(size, " nodes, disks ", disks, ", writer ", writer, ", outage ", outage_ms);
+    Cluster cluster(size);
+    const ipam::AllocationId lease = cluster.lease(5);
+    hang_disks(cluster, disks, writer, outage_ms);
+    if (restarts) cluster.restart_all();
+    cluster.await_leader();
+    const TimeMs left_ms = time_until_end(cluster, lease);
+    CHECK(left_ms >= outage_ms - 2000);
+    CHECK(left_ms <= outage_ms + 5000);
+  }
+}
+
 }  // namespace
+
+TEST_CASE("hung storage is an outage even if a client keeps writing") {
+  for (const bool restarts : {false, true}) {
+    CAPTURE(restarts);
+    check_grace_after_hang(1, 0b111U, 0, restarts);
+    for (const unsigned disks : {0b011U, 0b110U, 0b111U})
+      for (const std::size_t writer : {0U, 1U, 2U})
+        check_grace_after_hang(3, disks, writer, restarts);
+  }
+}
+
+TEST_CASE("the hung disk of one follower extends nothing") {
+  Cluster cluster(3);
+  const ipam::AllocationId lease = cluster.lease(20);
+  hang_disks(cluster, 0b010U, 0, 15'000);
+  CHECK(time_until_end(cluster, lease) <= 5000 + tick_ms);
+}
+
+TEST_CASE("each outage of a flapping quorum is followed by a grace period") {
+  for (const TimeMs between_ms : {0, 500, 2000, 8000})
+    for (const Outage kind : {Outage::restart, Outage::pause, Outage::lost_quorum}) {
+      INFO("kind ", static_cast<int>(kind), ", between ", between_ms);
+      Cluster cluster(3);
+      const ipam::AllocationId lease = cluster.lease(10);
+      for (const TimeMs outage_ms : {12'000, 25'000, 12'000}) {
+        interrupt(cluster, kind, outage_ms);
+        cluster.pass(between_ms);
+      }
+      interrupt(cluster, kind, 25'000);
+      const TimeMs left_ms = time_until_end(cluster, lease);
+      CHECK(left_ms >= 23'000);
+      CHECK(left_ms <= 80'000);
+    }
+}
 
 TEST_CASE("holders get time in proportion to an outage whenever it begins") {
   for (TimeMs idle_ms = 0; idle_ms < 20'000; idle_ms += 500)
@@ -82,8 +143,8 @@ TEST_CASE("an idle leader writes few entries and a quick restart extends nothing
   CHECK(cluster.leader().loop.applied() < raft::Index(24));
 }
 
-TEST_CASE("frequent elections do not keep a lease alive even if they are slow") {
-  for (const TimeMs delay_ms : {0, 3000, 10'000, 40'000}) {
+TEST_CASE("frequent elections that are no outages do not keep a lease alive") {
+  for (const TimeMs delay_ms : {0, 500}) {
     CAPTURE(delay_ms);
     Cluster cluster(3);
     const ipam::AllocationId lease = cluster.lease(10);

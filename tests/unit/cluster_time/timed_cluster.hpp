@@ -53,7 +53,7 @@ class Process final : private raft::Host, private raft::HostLoop::Shell {
 
   // Returns false if there was nothing to do.
   bool work() {
-    if (written_) std::exchange(written_, nullptr)();
+    if (written_ && !is_disk_hung) std::exchange(written_, nullptr)();
     if (!std::exchange(wants_turn_, false)) return false;
     loop.turn();
     return true;
@@ -62,6 +62,7 @@ class Process final : private raft::Host, private raft::HostLoop::Shell {
   raft::HostLoop loop;
   ipam::StateMachine plan;
   std::vector<ipam::AuditEntry> audit;
+  bool is_disk_hung = false;
 
  private:
   static raft::DriverOptions options(raft::NodeId id, std::uint64_t number) {
@@ -82,7 +83,7 @@ class Process final : private raft::Host, private raft::HostLoop::Shell {
     if (entry.kind != raft::EntryKind::command) return;
     const ipam::Revision revision(entry.position.index.value());
     const auto logged = ipam::decode_command(entry.content).value();
-    expiry_.before_apply(plan, revision, entry.timestamp_ms, logged);
+    expiry_.before_apply(plan, entry.timestamp_ms, logged);
     const ipam::Applied applied = plan.apply(revision, entry.timestamp_ms, logged.command);
     for (const ipam::Change& change : applied.changes)
       if (const auto* const added = std::get_if<ipam::AuditAppended>(&change))

@@ -3,10 +3,13 @@
 //   majority_commits         a write commits within a minute, including any election that it needs
 //   sound_leader_stays       neither slow followers nor thin links depose a sound leader
 //   needed_leader_stays      a slow leader stays if no majority can commit without its disk
+//   retry_is_not_replicated  the log holds one copy of a large command, however often it is sent
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <memory>
+#include <variant>
 
 #include "scripted_run.hpp"
 
@@ -86,6 +89,41 @@ void majority_progress(ScriptedRun& run) {
   run.recover();
 }
 
+// A large import crosses thin links. Its client retries on the same node at once, and on all nodes
+// from the time when the leader has appended it until well after it was applied.
+void retries_of_large_command(ScriptedRun& run) {
+  run.bootstrap();
+  begin_hardship(run, {.has_thin_links = true});
+  ipam::Command import = large_import();
+  import.idempotency = {.key = "import", .request_hash = 1, .retention_seconds = 3600};
+  const auto reports = std::make_shared<int>(0);
+  const auto send_to = [&](std::uint64_t number) {
+    run.node(number).write(import, [reports](const server::WriteResult& result) {
+      const auto* const decided = std::get_if<server::Decided>(&result);
+      if (decided && std::holds_alternative<ipam::ImportReport>(decided->outcome)) ++*reports;
+    });
+  };
+  const auto copies = [&] {
+    const raft::Log& log = run.node(1).core().log();
+    int count = 0;
+    for (raft::Index index = log.first_index(); index <= log.last_index(); ++index)
+      if (log.at(index).data->size() > 100'000) ++count;
+    return count;
+  };
+  send_to(1 + run.variant());
+  send_to(1 + run.variant());
+  run.until("the leader to append the import", [&] { return copies() > 0; });
+  constexpr int retries = 12;
+  for (std::uint64_t retry = 0; retry < retries; ++retry) {
+    send_to(1 + retry % 3);
+    run.wait(second);
+  }
+  run.recover();
+  if (copies() != 1)
+    throw Violation("retry_is_not_replicated", fmt::format("the log has {} copies", copies()));
+  run.until("a report for every attempt", [&] { return *reports == 2 + retries; });
+}
+
 // Node 3 misses a cut of the audit log. It returns as the leader fails, so node 2 needs its vote.
 void majority_with_node_behind_audit_cut(ScriptedRun& run) {
   run.bootstrap();
@@ -120,6 +158,7 @@ void cluster_drills(ScriptedRun& run) {
 std::vector<NodeScript> progress_scripts() {
   return {{"majority_progress", majority_progress, all_hardships().size()},
           {"majority_with_node_behind_audit_cut", majority_with_node_behind_audit_cut},
+          {"retries_of_large_command", retries_of_large_command, 2},
           {"removal_after_death", removal_after_death},
           {"cluster_drills", cluster_drills, 3}};
 }
