@@ -1,14 +1,31 @@
-# The image of ipam: one binary, which needs glibc alone.
+# The container image of ipam. docs/run/containers.md explains how to run a cluster with it.
 #   docker build -t ipam .
-#   docker run -p 8080:8080 -v ipam-data:/data ipam            # standalone
-# A cluster of three: examples/cluster/docker-compose.yml.
+#   docker run -p 8080:8080 -v ipam-data:/data ipam            # a standalone server
 FROM debian:bookworm AS build
 WORKDIR /src
-# First the packages, so that a change of the sources does not install them again.
+# The packages come first, so that a change of the sources does not install them again.
 COPY scripts/setup.sh scripts/
 RUN scripts/setup.sh build && rm -rf /var/lib/apt/lists/*
-COPY . .
-RUN scripts/build.sh --optimized build && strip build/src/server/ipam \
+# Only the inputs of the build are copied, so that editing another file compiles nothing.
+COPY meson.build meson_options.txt ./
+COPY scripts/build.sh scripts/jobs.sh scripts/embed_page.py scripts/installed_files.py \
+    scripts/third-party-notices.sh scripts/
+COPY raft raft
+COPY src src
+COPY web web
+# The optimized build uses these files to train the binary.
+COPY tools/train.py tools/
+COPY tests/e2e/harness tests/e2e/harness
+# Releases use IPAM_BUILD=optimized, which takes several times as long.
+ARG IPAM_BUILD=ordinary
+# This overrides the number of compilers that run at once.
+ARG IPAM_JOBS
+RUN case "$IPAM_BUILD" in \
+      ordinary) scripts/build.sh build ;; \
+      optimized) scripts/build.sh --optimized build ;; \
+      *) echo "IPAM_BUILD is '$IPAM_BUILD'; set it to ordinary or optimized" >&2; exit 2 ;; \
+    esac \
+    && strip build/src/server/ipam \
     && scripts/third-party-notices.sh >build/third-party-notices.txt
 
 FROM debian:bookworm-slim
@@ -21,7 +38,7 @@ COPY --from=build /src/build/src/server/ipam /usr/bin/ipam
 COPY --from=build /src/build/third-party-notices.txt /usr/share/doc/ipam/
 COPY examples/cluster/docker-entrypoint.sh examples/cluster/docker-healthcheck.sh /usr/lib/ipam/
 USER ipam
-# Commands of the CLI in the container are about its data; the entry point says so to the server.
+# Commands in the container use its data directory without --db.
 ENV IPAM_DB_PATH=/data
 WORKDIR /data
 VOLUME /data
@@ -29,6 +46,6 @@ VOLUME /data
 EXPOSE 8080 5000
 HEALTHCHECK --interval=5s --timeout=3s --start-period=20s --retries=3 \
     CMD ["/usr/lib/ipam/docker-healthcheck.sh"]
-# ipam ends in good order on SIGTERM: it hands leadership over and answers what is under way.
+# On SIGTERM, ipam transfers leadership and finishes the requests in flight.
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/lib/ipam/docker-entrypoint.sh"]

@@ -120,7 +120,8 @@ if ! have docker.io/library/debian:bookworm || ! have $slim; then
 fi
 if ! have localhost/ipam; then
   say "building the image; the log is $work/build.log"
-  nice buildah bud --pull-never "${volumes[@]}" -t localhost/ipam . >"$work/build.log" 2>&1 ||
+  nice buildah bud --pull-never "${volumes[@]}" --build-arg IPAM_BUILD=optimized \
+    -t localhost/ipam . >"$work/build.log" 2>&1 ||
     { tail -n 20 "$work/build.log" >&2; fail "the image does not build"; }
 fi
 size=$(podman image inspect localhost/ipam --format '{{.Size}}')

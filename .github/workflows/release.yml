@@ -32,8 +32,8 @@ jobs:
       # contain that binary, because a binary built on the runner would need a newer glibc.
       - name: Build the binary and the image
         run: |
-          docker build --target build --tag ipam-build .
-          docker build --tag "ipam:$VERSION" .
+          docker build --build-arg IPAM_BUILD=optimized --target build --tag ipam-build .
+          docker build --build-arg IPAM_BUILD=optimized --tag "ipam:$VERSION" .
       - name: Check that the binary has the version of the tag
         run: |
           built=$(docker run --rm --entrypoint ipam "ipam:$VERSION" --version)
@@ -41,17 +41,20 @@ jobs:
             echo "::error::The tag is $GITHUB_REF_NAME, but the binary is $built. Update meson.build."
             exit 1
           fi
-      # The optimized binary is compiled differently from the one that CI has tested.
+      # The optimized binary is compiled differently from the one that CI has tested. The image
+      # has only the inputs of the build, so this step and the next one unpack the other files.
       - name: Run the short end-to-end tests against the optimized binary
         run: |
-          docker run --rm --privileged ipam-build sh -ec '
+          git archive HEAD | docker run --rm --interactive --privileged ipam-build sh -ec '
+            tar -x
             scripts/setup.sh test
             tests/e2e/run.py --selection short --binary build/src/server/ipam'
       - name: Make the package and the archives
         run: |
           mkdir packages
-          docker run --rm --volume "$PWD/packages:/packages" \
+          git archive HEAD | docker run --rm --interactive --volume "$PWD/packages:/packages" \
             --env "SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)" ipam-build sh -ec '
+              tar -x
               apt-get -qq update
               apt-get -qq install -y --no-install-recommends dpkg-dev
               scripts/package.sh --binary build/src/server/ipam /packages'

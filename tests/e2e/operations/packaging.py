@@ -236,3 +236,18 @@ def dockerfile_copies_what_is_there(env):
                                                           if line.startswith('RUN '))):
         check(os.access(os.path.join(ROOT, script), os.X_OK), f'Dockerfile: {script}')
     env.run(['bash', '-n', os.path.join(ROOT, 'scripts/check-image.sh')])
+
+
+@test(120)
+def dockerfile_copies_only_the_inputs_of_the_build(env):
+    """The copied files suffice to plan the build and to load the training script."""
+    with open(os.path.join(ROOT, 'Dockerfile'), encoding='utf-8') as file:
+        stage = file.read().replace('\\\n', ' ').split('\nFROM ')[1]
+    inputs = ' '.join(re.findall(r'^COPY (.*) \S+$', stage, re.M)).split()
+    check(not {'.', 'docs', 'examples'} & {path.split('/')[0] for path in inputs}, f'{inputs}')
+    os.mkdir(env.path('image'))
+    env.run(['env', '-C', ROOT, 'cp', '-r', '--parents', *inputs, env.path('image')])
+    env.run(['find', 'image', '-name', '*.md', '-delete'])
+    env.run(['meson', 'setup', 'image/build', 'image'], seconds_max=100)
+    env.run(['ninja', '-C', 'image/build', '-n', 'src/server/ipam'])
+    env.run(['image/tools/train.py', '--help'])
