@@ -463,7 +463,13 @@ void Replica::on_became_leader(raft::Term term, const std::string& why) {
 }
 
 void Replica::on_removed() {
-  events_.on_stop_wanted("this node was removed from the cluster", false);
+  // After a restore or recovery, an empty node is a member only according to its own settings.
+  const char* const reason =
+      applied().value() == 0
+          ? "this node has no data and is not a member of the running cluster; run "
+            "`ipam cluster add-node` on a member, and then start this node again"
+          : "this node was removed from the cluster";
+  events_.on_stop_wanted(reason, false);
 }
 
 void Replica::on_set_back(const std::string& reason) {

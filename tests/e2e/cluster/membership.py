@@ -1,6 +1,7 @@
 """Nodes come and go while writes go on."""
 import json
 import os
+import shutil
 
 from cluster.cluster import make_networks
 from harness import (Cluster, Load, Node, Skip, check, check_equal, private_network, test,
@@ -179,6 +180,12 @@ def cluster_recovers_after_the_loss_of_a_quorum(env):
                                                         for node in [*lost, survivor]))
     for node in lost:
         node.kill()
+    # An empty node that lists itself as an initial member is told how to join.
+    shutil.rmtree(lost[0].directory)
+    lost[0].form(cluster.members)
+    check_equal(lost[0].start().process.wait(), 0, 'exit code of the empty node')
+    log = lost[0].process.log()
+    check('is not a member of the running cluster' in log and 'was removed' not in log, log)
     # One of them is wiped and added anew.
     new = Node(env, 4, cluster)
     env.ipam('cluster', 'join', '--node-id', '4', '--cluster-id', str(cluster.id), '--raft-addr',
