@@ -3,6 +3,7 @@
 #   curl http://localhost:8080/api/v1/health          # through nginx; the web UI is at /
 #   curl http://localhost:8081/api/v1/cluster/status  # directly to a node: 8081, 8082 or 8083
 #   docker-compose down                               # add -v to delete the data too
+# docs/run/containers.md explains backups and recovery.
 
 x-node: &node
   image: ipam

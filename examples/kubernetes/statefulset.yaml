@@ -1,27 +1,9 @@
-# A three-node ipam cluster on Kubernetes. Build the image with the repository's Dockerfile and push
-# it to your registry. Then create the secret with which the nodes authenticate each other, and apply
-# this file:
-#   kubectl create secret generic ipam-cluster --from-literal=secret=$(openssl rand -hex 32)
-#   kubectl apply -f statefulset.yaml
+# A three-node ipam cluster on Kubernetes. docs/run/containers.md explains how to deploy, scale, back
+# up and recover it.
 #
-# Pod ipam-0 is node 1, pod ipam-1 is node 2, and so on. A pod beyond the first three waits until you
-# add it to the cluster:
-#   kubectl scale statefulset ipam --replicas 4
-#   kubectl exec ipam-0 -- ipam cluster add-node 4 ipam-3.ipam-raft:5000 --db /data
-# To scale down, remove the node, then its pod, and then its volume. If you keep the volume, a later
-# pod starts as the removed node and keeps exiting until you add it again.
-#   kubectl exec ipam-0 -- ipam cluster remove-node 4 --db /data
-#   kubectl scale statefulset ipam --replicas 3
-#   kubectl delete pvc data-ipam-3
-# Do not let Kubernetes delete volumes automatically with `whenScaled: Delete`, because scaling to 0
-# would then delete all data.
-# If more than one pod has lost its volume, see docs/run/recovery.md. Before the empty pods start, change
-# IPAM_INITIAL_MEMBERS to list only the nodes that still have data.
+# Token authentication is off, so anyone who can reach the service can change all data. To require
+# tokens, uncomment IPAM_AUTH below.
 #
-# Token authentication is off, so anyone who can reach the service can change all data. Do not expose
-# the service, and add a NetworkPolicy that lets only ipam's pods reach port 5000. To require tokens
-# (docs/run/security.md), uncomment IPAM_AUTH below and create the first token:
-#   kubectl exec ipam-0 -- ipam token create root --role admin --cluster --db /data
 # For external clients, either terminate TLS at an Ingress, or mount a certificate from a Secret and
 # set IPAM_TLS_CERT and IPAM_TLS_KEY. If ipam serves TLS, add `scheme: HTTPS` to the probes below. If
 # you also set IPAM_TLS_CLIENT_CA, replace their httpGet with tcpSocket.
@@ -48,6 +30,25 @@ spec:
   ports:
     - {name: http, port: 8080}
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: ipam
+spec:
+  podSelector:
+    matchLabels: {app: ipam}
+  policyTypes: [Ingress]
+  ingress:
+    # Only the nodes may reach the Raft port.
+    - from:
+        - podSelector:
+            matchLabels: {app: ipam}
+      ports:
+        - {port: 5000}
+    # Every client may reach the API. If you add `from`, include the pods with `app: ipam-backup`.
+    - ports:
+        - {port: 8080}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -64,6 +65,8 @@ metadata:
   name: ipam
 spec:
   serviceName: ipam-raft
+  # This must equal the number of members. Do not add `whenScaled: Delete`, because a recovery scales
+  # to 0, which would then delete all data.
   replicas: 3
   # Start all pods together, because a single pod has no quorum and would never become ready.
   podManagementPolicy: Parallel
@@ -97,9 +100,15 @@ spec:
           args:
             - |
               export IPAM_NODE_ID=$(( ${HOSTNAME##*-} + 1 ))
-              export IPAM_RAFT_ADDR="$HOSTNAME.ipam-raft:5000"
+              export IPAM_RAFT_ADDR="$HOSTNAME.$RAFT_DOMAIN:5000"
               exec /usr/lib/ipam/docker-entrypoint.sh
           env:
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            # Replace cluster.local if your cluster has another domain. For TLS between the nodes,
+            # one wildcard certificate for RAFT_DOMAIN covers all of them.
+            - {name: RAFT_DOMAIN, value: "ipam-raft.$(NAMESPACE).svc.cluster.local"}
             - {name: IPAM_CLUSTER_ID, value: "100"}
             - {name: IPAM_PEER_AUTH, value: required}
             - name: IPAM_CLUSTER_SECRET
@@ -107,7 +116,7 @@ spec:
                 secretKeyRef: {name: ipam-cluster, key: secret}
             # - {name: IPAM_AUTH, value: required}
             - name: IPAM_INITIAL_MEMBERS
-              value: "1:ipam-0.ipam-raft:5000,2:ipam-1.ipam-raft:5000,3:ipam-2.ipam-raft:5000"
+              value: "1:ipam-0.$(RAFT_DOMAIN):5000,2:ipam-1.$(RAFT_DOMAIN):5000,3:ipam-2.$(RAFT_DOMAIN):5000"
           ports:
             - {name: http, containerPort: 8080}
             - {name: raft, containerPort: 5000}
@@ -139,6 +148,11 @@ spec:
             limits: {memory: 2Gi}
           volumeMounts:
             - {name: data, mountPath: /data}
+            # `ipam backup -` verifies its copy here.
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - name: tmp
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

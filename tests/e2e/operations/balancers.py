@@ -7,6 +7,7 @@ import shutil
 import socket
 import struct
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 from cluster.cluster import make_networks
 from harness import (ROOT, Client, Cluster, Load, check, check_equal, free_port, test,
@@ -236,13 +237,38 @@ def nginx_follows_nodes(env):
 
 
 @test()
+def nginx_avoids_a_node_that_is_not_ready(env):
+    """The second node has no leader, because its peers never start."""
+    cluster, names = Cluster(env, 1).form().start(), Names()
+    ready, unready = cluster.nodes[0], Cluster(env).nodes[1]
+    unready.host, unready.http_port = '127.0.0.12', ready.http_port
+    unready.form(unready.cluster.members)
+    unready.start()
+    wait_until('the second node responds', lambda: unready.get('/health', expect=503))
+    names.know([ready, unready])
+    balancer, port = start_nginx(env, cluster, names)
+    wait_for_answer(balancer, port, unready)
+    network, = make_networks(ready, ['10.0.0.0/16'])
+
+    def send(number):
+        client = Client(port, seconds_max=60)
+        if number % 2:
+            return client.request('GET', '/networks').status
+        return client.request('POST', '/allocations', {'network_id': network},
+                              {'Idempotency-Key': str(number)}).status
+    with ThreadPoolExecutor(30) as pool:
+        check_equal(list(pool.map(send, range(30))), [201, 200] * 15, 'statuses')
+    check_equal(len(ready.get('/allocations').json()), 15, 'allocations')
+
+
+@test()
 def haproxy_follows_nodes(env):
     follows_nodes(env, start_haproxy)
 
 
 @test()
 def example_files_are_well_formed(env):
-    """Docker and Kubernetes cannot run here; their files can at least be read."""
+    """tests/containers/ runs the files for Docker and Kubernetes."""
     for path in glob.glob(os.path.join(ROOT, 'examples/**/*.sh'), recursive=True):
         env.run(['bash', '-n', path])
         check(os.access(path, os.X_OK), f'{path} is not executable')
@@ -257,6 +283,14 @@ def compose_example_builds_its_image_once(env):
     check('build:' not in shared, 'all nodes inherit the build')
     check_equal(re.findall(r'^    (build:|pull_policy: never)', services, re.M),
                 ['build:', 'pull_policy: never', 'pull_policy: never'], 'sources of the image')
+
+
+@test()
+def kubernetes_pods_have_a_temporary_directory(env):
+    """A backup through a pipe needs one, and the root file system is read-only."""
+    for name in ('statefulset.yaml', 'rescue.yaml'):
+        with open(os.path.join(ROOT, 'examples/kubernetes', name), encoding='utf-8') as file:
+            check('mountPath: /tmp}' in file.read(), f'{name} does not mount /tmp')
 
 
 @test()
