@@ -201,4 +201,6 @@ PARTS = {
     'package': [end_to_end('optimized', f'--selection package --binary build-optimized/{BINARY}',
                            OPTIMIZED_BUILD)],
     'image': [Check('container image', 'scripts/check-image.sh', cores=CORES)],
+    'containers': [Check('container guide', 'python3 tests/containers/rehearse.py', cores=CORES,
+                         is_suite=True)],
 }
