@@ -6,6 +6,7 @@ state_sources = files(
   'tables/observation_rows.cpp',
   'tables/row.cpp',
   'tables/row_checksum.cpp',
+  'tables/row_counts.cpp',
   'tables/row_writer.cpp',
   'tables/rows.cpp',
   'tables/tags.cpp',

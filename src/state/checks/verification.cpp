@@ -6,18 +6,21 @@
 #include <functional>
 #include <limits>
 
+#include "state/tables/row_counts.hpp"
 #include "state/tables/rows.hpp"
 
 namespace state {
 namespace {
 
 // Returns nothing if `step` returns false, which means that it has not finished.
-std::optional<ipam::Verification> verdict_of(const RowScan& scan, const ipam::Counters& counters,
+std::optional<ipam::Verification> verdict_of(sqlite::Connection& connection, const RowScan& scan,
+                                             const ipam::Counters& counters,
                                              const std::function<bool()>& step) {
   ipam::Verification found;
   try {
     if (!step()) return std::nullopt;
     check_audit_end(scan, counters);
+    check_row_counts(connection);
     found.intact = true;
   } catch (const std::runtime_error& error) {
     if (!is_damage(error)) throw;
@@ -43,13 +46,13 @@ ipam::Verification verify(sqlite::Connection& connection, const Schema& expected
       throw Damage("the tables or indexes of the database differ from those that ipam creates");
     return scan.step(connection, std::numeric_limits<std::size_t>::max(), counters.audit_cut);
   };
-  return verdict_of(scan, counters, verify_all).value();
+  return verdict_of(connection, scan, counters, verify_all).value();
 }
 
 std::optional<ipam::Verification> verify_rows(sqlite::Connection& connection, RowScan& scan,
                                               const ipam::Counters& counters,
                                               std::size_t rows_max) {
-  auto found = verdict_of(scan, counters,
+  auto found = verdict_of(connection, scan, counters,
                           [&] { return scan.step(connection, rows_max, counters.audit_cut); });
   if (found) found->has_checked_structure = false;
   return found;

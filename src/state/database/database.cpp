@@ -139,6 +139,9 @@ Database::Database(sqlite::FileSystem& files, fs::path path, sqlite::Connection 
 
 // This runs again after a migration. Prepare a statement only if format() has its table.
 void Database::prepare_statements() {
+  // This comes first, because new triggers make SQLite compile existing statements again.
+  if (format() >= format_with_row_counts && !is_copy_ && !row_counts_)
+    row_counts_.emplace(connection_);
   new_networks_ = RowWriter(connection_, "networks", network_columns);
   new_allocations_ = RowWriter(connection_, "allocations", allocation_columns);
   new_audit_ = RowWriter(connection_, "audit", audit_columns);
@@ -358,6 +361,7 @@ void Database::migrate(ipam::CommandVersion version) {
     if (format() == format_with_catalog)
       catalog_->begin_history(ipam::Revision(position_.index), counters_);
     if (format() == format_with_audit_tables) audit_->begin(counters_.next_audit);
+    if (format() == format_with_row_counts) row_counts_->begin();
   }
 }
 
@@ -481,6 +485,7 @@ void Database::write_network(const ipam::Network& network) {
 
 void Database::write_allocation(const ipam::Allocation& allocation) {
   const std::uint64_t id = allocation.id.value();
+  if (row_counts_) row_counts_->note(allocation, id <= last_allocation_);
   if (id <= last_allocation_) {
     put(update_allocation_, allocation);
     if (connection_.changes() == 1) return;
@@ -504,6 +509,7 @@ void Database::commit() {
   flush();
   if (keys_) keys_->flush();
   if (audit_) audit_->flush();
+  if (row_counts_) row_counts_->flush();
   if (NODE_MUTANT(position_in_own_transaction)) {
     commit_.run();
     begin_.run();

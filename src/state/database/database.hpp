@@ -25,6 +25,7 @@
 #include "state/tables/grant_rows.hpp"
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
+#include "state/tables/row_counts.hpp"
 
 namespace state {
 
@@ -129,6 +130,7 @@ class Database {
   std::optional<AuditTables> audit_;  // from format 12 on
   std::optional<GrantRows> grants_;  // from format 13 on
   std::optional<AuditMessages> messages_;  // from format 14 on
+  std::optional<RowCounts> row_counts_;  // from format 17 on, except in a copy
   RowWriter new_networks_, new_allocations_, new_audit_;
   sqlite::Statement begin_, commit_, put_vrf_, delete_vrf_, put_network_, delete_network_,
       put_quarantine_, delete_quarantine_, delete_quarantines_of_, put_last_held_,

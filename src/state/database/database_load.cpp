@@ -9,6 +9,7 @@
 #include "sqlite/structure_check.hpp"
 #include "state/database/database.hpp"
 #include "state/database/ordered_worker.hpp"
+#include "state/tables/row_counts.hpp"
 #include "state/tables/rows.hpp"
 
 namespace state {
@@ -135,6 +136,7 @@ base::Result<Loaded, std::string> Database::load() {
     }
     loaded.first_audit_entry = first_audit_entry();
     loaded.last_audit_entry = audit_entry_with_id(connection_, counters_.next_audit - 1);
+    check_row_counts(connection_, static_cast<std::int64_t>(machine.allocation_count()));
     connection_.checkpoint_on_close(true);
     return loaded;
   } catch (const sqlite::Error& error) {

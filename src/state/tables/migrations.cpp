@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 8> migration_table = {{
+constexpr std::array<Migration, 9> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -93,6 +93,10 @@ constexpr std::array<Migration, 8> migration_table = {{
   CREATE TABLE auth_meta(id INTEGER PRIMARY KEY CHECK(id = 1), crc INTEGER NOT NULL);
   CREATE TABLE token_creators(token_id INTEGER PRIMARY KEY, name TEXT NOT NULL,
                               crc INTEGER NOT NULL);)"},
+    // Format 17 adds the table of row_counts.hpp.
+    {6, R"(
+  CREATE TABLE row_counts(name TEXT PRIMARY KEY, count INTEGER NOT NULL,
+                          crc INTEGER NOT NULL) WITHOUT ROWID;)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

@@ -22,6 +22,7 @@ inline constexpr std::int32_t format_with_grants = 13;        // grant_rows.hpp
 inline constexpr std::int32_t format_with_messages = 14;      // audit_messages.hpp
 inline constexpr std::int32_t format_with_clock = 15;         // the table `clock_meta`
 inline constexpr std::int32_t format_with_access = 16;        // `auth_meta` and `token_creators`
+inline constexpr std::int32_t format_with_row_counts = 17;    // row_counts.hpp
 
 // Returns the first format that has the table for VLANs or for labels. The argument's type selects
 // the table, and its value is unused.

@@ -62,9 +62,9 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
   check_refusal(directory.path(),
-                "has format version 99, but this ipam binary supports only versions 8 to 16",
+                "has format version 99, but this ipam binary supports only versions 8 to 17",
                 "newer");
-  sql(directory.path(), "PRAGMA user_version=16");
+  sql(directory.path(), "PRAGMA user_version=17");
   Loop loop;
   auto store = open(directory.path(), loop);
   check_refusal(directory.path(), "is in use by another process", "Stop that process");
@@ -185,6 +185,11 @@ TEST_CASE("content that no node can have written is refused") {
   refused("UPDATE reservations SET ip='192.0.2.1', end_ip=NULL", "not a range inside its");
   refused("UPDATE reservations SET id=100000 WHERE id=(SELECT max(id) FROM reservations)",
           "was never assigned");
+  refused("DELETE FROM allocations WHERE id=(SELECT min(id) FROM allocations WHERE status=1)",
+          "rows are missing from table allocations");
+  refused("DELETE FROM reservations", "rows are missing from table reservations");
+  refused("DELETE FROM row_counts", "the row count of table allocations is missing");
+  refused("UPDATE row_counts SET count=count-1", "of table row_counts: its checksum is wrong");
   refused("DROP TABLE audit", "no such table");
 }
 

@@ -1,0 +1,107 @@
+#include "state/tables/row_counts.hpp"
+
+#include <fmt/format.h>
+#include <sqlite3.h>
+
+#include <array>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "state/tables/migrations.hpp"
+#include "state/tables/row_checksum.hpp"
+
+namespace state {
+namespace {
+
+// Allocations come first, because they have no triggers.
+constexpr auto counted_tables = std::to_array<std::string_view>(
+    {"allocations", "vrfs", "networks", "quarantines", "last_held", "reservations", "vlans",
+     "labels", "observations", "tokens", "token_groups", "token_owners", "token_creators", "grants",
+     "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta"});
+
+constexpr std::string_view select_count_sql = "SELECT * FROM row_counts WHERE name=?";
+
+// Implements the SQL function count_row(position in counted_tables, change).
+void count_row_function(sqlite3_context* context, int count, sqlite3_value** values) {
+  const std::span arguments(values, static_cast<std::size_t>(count));
+  auto& changes = *static_cast<std::vector<std::int64_t>*>(sqlite3_user_data(context));
+  const auto table = static_cast<std::size_t>(sqlite3_value_int(arguments[0]));
+  if (table < changes.size()) changes[table] += sqlite3_value_int(arguments[1]);
+}
+
+std::int64_t actual_count(sqlite::Connection& connection, std::string_view table) {
+  const std::int64_t all = connection.integer(fmt::format("SELECT count(*) FROM {}", table));
+  if (table != "allocations") return all;
+  return all - connection.integer("SELECT count(*) FROM allocations INDEXED BY "
+                                  "ended_allocations_by_cover WHERE status <> 1");
+}
+
+std::int64_t stored_count(sqlite::Statement& select, std::string_view table) {
+  select.start(table);
+  if (!select.step()) throw Damage(fmt::format("the row count of table {} is missing", table));
+  check_row("row_counts", select, 2);
+  const std::int64_t count = select.integer(1);
+  select.reset();
+  return count;
+}
+
+}  // namespace
+
+RowCounts::RowCounts(sqlite::Connection& connection)
+    : connection_(connection),
+      select_(connection.prepare(select_count_sql)),
+      put_(connection.prepare("INSERT OR REPLACE INTO row_counts VALUES(?,?,?)")),
+      select_active_(connection.prepare("SELECT 1 FROM allocations WHERE id=? AND status=1")),
+      changes_(counted_tables.size()) {
+  const int code = sqlite3_create_function(connection.handle(), "count_row", 2,
+                                           SQLITE_UTF8 | SQLITE_INNOCUOUS, &changes_,
+                                           count_row_function, nullptr, nullptr);
+  if (code != SQLITE_OK) sqlite::throw_error(connection.handle(), code);
+  // Without this setting, a row that REPLACE deletes would fire no trigger.
+  connection.execute("PRAGMA recursive_triggers=ON");
+  for (std::size_t i = 1; i < counted_tables.size(); ++i)
+    connection.execute(fmt::format(
+        "CREATE TEMP TRIGGER {0}_in AFTER INSERT ON main.{0} BEGIN SELECT count_row({1},1); END;"
+        "CREATE TEMP TRIGGER {0}_out AFTER DELETE ON main.{0} BEGIN SELECT count_row({1},-1); END",
+        counted_tables.at(i), i));
+}
+
+void RowCounts::begin() {
+  for (const std::string_view table : counted_tables)
+    put_row(put_, "row_counts", table, actual_count(connection_, table));
+}
+
+void RowCounts::note(const ipam::Allocation& allocation, bool may_exist) {
+  if (allocation.status == ipam::AllocationStatus::allocated) ++changes_.front();
+  if (!may_exist) return;
+  select_active_.start(allocation.id.value());
+  if (select_active_.step()) --changes_.front();
+  select_active_.reset();
+}
+
+void RowCounts::flush() {
+  for (std::size_t i = 0; i < counted_tables.size(); ++i) {
+    const std::string_view table = counted_tables.at(i);
+    if (const std::int64_t change = std::exchange(changes_[i], 0); change != 0)
+      put_row(put_, "row_counts", table, stored_count(select_, table) + change);
+  }
+}
+
+void check_row_counts(sqlite::Connection& connection,
+                      std::optional<std::int64_t> active_allocations) {
+  if (connection.integer("PRAGMA user_version") < format_with_row_counts) return;
+  sqlite::Statement select = connection.prepare(select_count_sql);
+  for (const std::string_view table : counted_tables) {
+    const std::int64_t stored = stored_count(select, table);
+    const std::int64_t found = table == "allocations" && active_allocations
+                                   ? *active_allocations
+                                   : actual_count(connection, table);
+    if (found != stored)
+      throw Damage(fmt::format("rows {} table {}: it has {} in use instead of {}",
+                               found < stored ? "are missing from" : "were added to", table, found,
+                               stored));
+  }
+}
+
+}  // namespace state

@@ -1,0 +1,45 @@
+// The table `row_counts` of format 17, which holds the number of rows in each table of current
+// data. It reveals a missing row, which no checksum can. Database owns this object and uses it on
+// the state.db thread.
+//
+// Temporary triggers do the counting, so no statement can be forgotten, and an edit by another
+// program is not counted. Allocations are the exception, because a trigger would add a statement
+// journal to the most frequent write. Only the active ones count.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "ipam/model/model.hpp"
+#include "sqlite/sqlite.hpp"
+
+namespace state {
+
+class RowCounts {
+ public:
+  // The connection must outlive this object, and must not write after its destruction.
+  explicit RowCounts(sqlite::Connection& connection);
+  RowCounts(const RowCounts&) = delete;
+  RowCounts& operator=(const RowCounts&) = delete;
+
+  // Fills the new table. REQUIRES: all buffered rows are written.
+  void begin();
+  // Call this before the allocation is written. Its previous row must not be buffered.
+  void note(const ipam::Allocation& allocation, bool may_exist);
+  // Writes the counts that have changed. Call this before each commit.
+  void flush();
+
+ private:
+  sqlite::Connection& connection_;
+  sqlite::Statement select_, put_, select_active_;
+  std::vector<std::int64_t> changes_;  // For each table, this is the change since the last flush.
+};
+
+// Throws Damage if a table has more or fewer rows than were written. Older formats always pass. A
+// caller that has just read the active allocations passes their number, which saves counting them.
+// REQUIRES: no transaction is open.
+void check_row_counts(sqlite::Connection& connection,
+                      std::optional<std::int64_t> active_allocations = std::nullopt);
+
+}  // namespace state
