@@ -62,6 +62,11 @@ struct BackupFacts {
   std::uint64_t rows = 0;  // of all tables
 };
 
+struct BackupCluster {
+  std::string identity;  // This is empty if the file holds no readable data.
+  std::uint64_t epoch = 0;
+};
+
 struct Command;
 
 // What a command does with a database that it opens itself. Only a write upgrades the database.
@@ -104,8 +109,8 @@ struct Hooks {
   std::vector<CommandSpec> foreign_specs = {};
   // Reads and checks all of a backup. The error names the file.
   std::function<base::Result<BackupFacts, std::string>(const std::string& file)> check_backup;
-  // Identifies the cluster of a backup. The result is empty if the file holds no readable data.
-  std::function<std::string(const std::string& file)> cluster_of_backup = {};
+  // Identifies the cluster of a backup. It reads only a few pages of the file.
+  std::function<BackupCluster(const std::string& file)> cluster_of_backup = {};
   // The error names the file.
   std::function<base::Result<ClusterEndpoint, std::string>(const std::string& file)>
       read_cluster_config;

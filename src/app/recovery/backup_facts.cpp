@@ -2,6 +2,7 @@
 
 #include "api/core/render.hpp"
 #include "base/sha256.hpp"
+#include "raft/core/configuration.hpp"
 #include "sqlite/posix_file_system.hpp"
 
 namespace server {
@@ -28,9 +29,11 @@ base::Result<cli::BackupFacts, std::string> check_backup(const std::string& file
   return facts_of(*checked);
 }
 
-std::string cluster_of_backup(const std::string& file) {
+cli::BackupCluster cluster_of_backup(const std::string& file) {
   sqlite::PosixFileSystem files;
-  return state::cluster_of_backup(files, file);
+  const state::BackupCluster cluster = state::cluster_of_backup(files, file);
+  const auto members = raft::decode_configuration(cluster.configuration);
+  return {cluster.identity, members ? members->epoch : 0};
 }
 
 }  // namespace server

@@ -11,6 +11,6 @@ namespace server {
 cli::BackupFacts facts_of(const state::CheckedBackup& backup);
 // The error names the file.
 base::Result<cli::BackupFacts, std::string> check_backup(const std::string& file);
-std::string cluster_of_backup(const std::string& file);
+cli::BackupCluster cluster_of_backup(const std::string& file);
 
 }  // namespace server

@@ -205,16 +205,25 @@ CommandResult back_up_to_series(Context& context, const std::string& directory) 
       std::chrono::system_clock::now().time_since_epoch());
   const std::string file = (*series)->next_file(now.count());
   if (auto saved = back_up_to_file(context, file); !saved) return saved;
-  const std::string own = context.hooks.cluster_of_backup(file);
+  const BackupCluster own = context.hooks.cluster_of_backup(file);
   const std::size_t foreign = (*series)->exclude([&](const std::string& earlier) {
-    const std::string cluster = context.hooks.cluster_of_backup(earlier);
-    return !cluster.empty() && cluster != own;
+    const std::string cluster = context.hooks.cluster_of_backup(earlier).identity;
+    return !cluster.empty() && cluster != own.identity;
   });
   if (foreign > 0)
     context.client.warn(fmt::format(
         "{} also holds backups of another cluster ({} in all), which were not deleted. Check that "
         "the server has the right data, and then move those files away",
         directory, foreign));
+  const std::size_t later = (*series)->exclude([&](const std::string& earlier) {
+    return context.hooks.cluster_of_backup(earlier).epoch > own.epoch;
+  });
+  if (later > 0)
+    context.client.warn(fmt::format(
+        "{} also holds backups of a later cluster epoch ({} in all), which were not deleted. A "
+        "recovery or a restore may have replaced this server. Check that it has the right data, "
+        "and then move those files away",
+        directory, later));
   const auto kept = (*series)->keep_earlier(*backups_to_keep(context.arguments) - 1);
   if (!kept) return base::fail(failed(kept.error()));
   return base::Ok{};

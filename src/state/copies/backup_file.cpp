@@ -112,11 +112,12 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
   }
 }
 
-std::string cluster_of_backup(sqlite::FileSystem& files, const std::filesystem::path& file) {
+BackupCluster cluster_of_backup(sqlite::FileSystem& files, const std::filesystem::path& file) {
   try {
     const auto database = Database::open_copy(files, file, known_migrations());
     const auto first = database ? (*database)->first_audit_entry() : std::nullopt;
-    return first ? base::to_hex(first->hash) : std::string();
+    if (!first) return {};
+    return {base::to_hex(first->hash), (*database)->position().configuration};
   } catch (const std::exception&) {
     return {};
   }

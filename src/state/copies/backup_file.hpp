@@ -27,9 +27,12 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                                                       const std::filesystem::path& file,
                                                       Migrations migrations = known_migrations());
 
-// Returns a string that is the same for all backups of one cluster, also after a restore. It is
-// empty if the file has no data or cannot be read. Only a few pages are read.
-std::string cluster_of_backup(sqlite::FileSystem& files, const std::filesystem::path& file);
+struct BackupCluster {
+  std::string identity;       // It is the same for all backups of a cluster, also after a restore.
+  base::Bytes configuration;  // See Position.
+};
+// The result is empty if the file has no data or cannot be read. Only a few pages are read.
+BackupCluster cluster_of_backup(sqlite::FileSystem& files, const std::filesystem::path& file);
 
 // Turns a private copy of a node's state.db, with its write-ahead log if there is one, into a file
 // that check_backup() accepts. A backup is left unchanged.
