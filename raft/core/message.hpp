@@ -289,6 +289,21 @@ struct HostMessage {
   static void fields(auto& it, auto visit) { visit(it.data); }
 };
 
+// Tells whether one node's applied entries are a prefix of the other's. The values are sent.
+enum class LogMatch : std::uint8_t { unknown = 0, same = 1, different = 2 };
+constexpr bool is_valid(LogMatch match) { return match <= LogMatch::different; }
+
+// Follows HistoryNews, ahead of any ForkEvidence, once the sender has found a record that differs.
+struct LogEvidence {
+  Index applied;                       // This is 0 if the sender has no fingerprint.
+  std::uint32_t fingerprint = 0;       // It identifies the sender's log up to `applied`.
+  LogMatch match = LogMatch::unknown;  // This is what the sender knows so far.
+
+  static void fields(auto& it, auto visit) {
+    visit(it.applied, base::fixed(it.fingerprint), it.match);
+  }
+};
+
 // The place in this list is sent: new ones come last.
 using MessageBody =
     std::variant<RequestVote, RequestVoteResponse, AppendEntries, AppendEntriesResponse, Heartbeat,
@@ -297,7 +312,7 @@ using MessageBody =
                   SnapshotChunkResponse, ChangeMembersRequest, ChangeMembersResponse,
                   StateDigest, StateDiverged, LeaderTime, SilentMembers,
                   HistoryNews, MemberClock, ForkEvidence, CommitStalled, StorageDelay,
-                  HostMessage>;
+                  HostMessage, LogEvidence>;
 
 // The first version of the protocol (Handshake::protocol_max) that knows a message. Programs before
 // end a connection over one that they do not know: they are sent none.
@@ -313,7 +328,7 @@ inline std::uint16_t protocol_since(const MessageBody& body) {
   constexpr std::size_t last_of_fifth = 26;
   static_assert(
       std::is_same_v<std::variant_alternative_t<last_of_fifth, MessageBody>, HostMessage>);
-  if (body.index() > last_of_fifth) return 6;
+  if (body.index() > last_of_fifth) return 7;  // Protocol 6 added no message.
   if (body.index() > last_of_fourth) return 5;
   if (body.index() > last_of_third) return 4;
   return body.index() <= last_of_first ? 1 : 3;

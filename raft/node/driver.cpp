@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/coverage.hpp"
+#include "base/crc32c.hpp"
 #include "base/mutant.hpp"
 #include "raft/node/envelope.hpp"
 
@@ -28,6 +29,28 @@ bool claims_leadership(const MessageBody& body) {
   };
   return is_one_of.operator()<RequestVote, AppendEntries, Heartbeat, InstallSnapshot, SnapshotChunk,
                               TimeoutNow, NotMember, StateDiverged, LeaderTime>();
+}
+
+bool is_of_election(const MessageBody& body) {
+  return std::holds_alternative<RequestVote>(body) ||
+         std::holds_alternative<RequestVoteResponse>(body) ||
+         std::holds_alternative<TimeoutNow>(body);
+}
+
+// Identifies the log up to `last` by its last command and the entries after it. An index and a term
+// can be used twice after a rollback, but the id and the timestamp that begin a command cannot.
+// Returns nullopt if that command was compacted.
+std::optional<std::uint32_t> fingerprint_of(const Log& log, Index last) {
+  constexpr std::size_t command_bytes_read = 64;
+  std::uint32_t crc = 0;
+  for (Index index = last; index > log.compacted().index; index = index - 1) {
+    const Entry& entry = log.at(index);
+    const base::BytesView data = *entry.data;
+    if (entry.kind == EntryKind::command)
+      return base::crc32c(data.substr(0, command_bytes_read), crc);
+    crc = base::crc32c(data, crc + 1);  // The increment makes empty entries count.
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -91,9 +114,17 @@ void Driver::tick_core() {
                            std::ranges::any_of(core_.configuration().members, is_stalled);
   if (!keeps_delay && !NODE_MUTANT(election_ignores_slow_disks))
     core_.set_election_delay(static_cast<unsigned>(2 * storage_watch_.own_write_ticks()));
-  if (!is_writing_vote()) core_.tick();
+  if (!is_writing_vote() && !abstains()) core_.tick();
   // The order of the responses shows an idle leader which successor is the quickest.
   if (now_ticks_ % std::max(1u, options_.core.election_timeout_ticks / 2) == 0) core_.ask_members();
+}
+
+// A node that has had a leader is exempt, so a mistaken recovery cannot stop a running cluster.
+bool Driver::abstains() const {
+  if (has_had_leader_ || core_.leader()) return false;
+  if (recovery_report_ == RecoveryReport::awaited)
+    return now_ticks_ <= options_.core.election_timeout_ticks;
+  return recovery_report_ == RecoveryReport::received;
 }
 
 // Returns true while an undecided election waits for this node's disk. The node then neither times
@@ -225,6 +256,9 @@ void Driver::receive(Message message) {
     histories_.receive(message.from, message.sender.run, *evidence);
     return follow_verdicts();
   }
+  if (const auto* evidence = std::get_if<LogEvidence>(&message.body))
+    return compare_logs(message, *evidence);
+  if (abstains() && is_of_election(message.body)) return;
   if (histories_.is_outdated(message.from) && claims_leadership(message.body)) return;
   if (histories_.is_open(message.from, message.sender.run))
     handle_driver_message(message);
@@ -248,6 +282,16 @@ void Driver::hear_history(const Message& message, const HistoryNews& news) {
   const bool is_taken_back = news.takes_back || NODE_MUTANT(sets_aside_without_quorum);
   if (is_taken_back && histories_.verdict_on(message.from) == Verdict::rolled_back_here)
     output_.taken_back_by = message.from;
+}
+
+// Only the node that has applied at least as much can compare. The other one adopts its result.
+void Driver::compare_logs(const Message& message, const LogEvidence& evidence) {
+  LogMatch match = evidence.match;
+  if (match == LogMatch::unknown && evidence.applied <= applied_)
+    if (const auto own = fingerprint_of(core_.log(), evidence.applied))
+      match = *own == evidence.fingerprint ? LogMatch::same : LogMatch::different;
+  histories_.on_log_match(message.from, message.sender.run, match);
+  follow_verdicts();
 }
 
 // Raft takes entries with the same index and term to be equal, so it could append to a diverged
@@ -281,6 +325,11 @@ void Driver::tell_history() {
     news.committed = {commit, core_.log().term_at(commit).value_or(Term())};
     news.takes_back = histories_.may_take_back(to) && core_.can_do_without(to);
     output_.messages.push_back({core_.id(), to, Term(), news});
+    if (const auto match = histories_.log_match_for(to)) {
+      const auto own = fingerprint_of(core_.log(), applied_);
+      output_.messages.push_back(
+          {core_.id(), to, Term(), LogEvidence{own ? applied_ : Index(), own.value_or(0), *match}});
+    }
     if (const auto evidence = histories_.evidence_for(to))
       output_.messages.push_back({core_.id(), to, Term(), *evidence});
   }
@@ -294,6 +343,7 @@ bool Driver::may_send(const Message& message) const {
   if (append && append->previous.index < outdated_up_to_ && histories_.is_outdated(message.to))
     return false;
   return std::holds_alternative<HistoryNews>(message.body) ||
+         std::holds_alternative<LogEvidence>(message.body) ||
          std::holds_alternative<ForkEvidence>(message.body) || histories_.is_open(message.to);
 }
 
@@ -525,6 +575,7 @@ Output Driver::take_output(const ClockReading& now) {
     leader_since_tick_ = now_ticks_;
   }
   was_leader_ = leads;
+  if (core_.leader()) has_had_leader_ = true;
   tell_role();
   for (auto& failed : proposals_.take_failed()) output_.failed_proposals.push_back(failed);
   for (auto& reply : member_changes_.take_replies()) output_.member_changes.push_back(reply);

@@ -85,6 +85,13 @@ struct HandOver {
   HandOverCause cause = HandOverCause::operator_asked;
 };
 
+// Tells whether a member reports that a forced recovery has dropped this node.
+enum class RecoveryReport : std::uint8_t {
+  none,
+  awaited,  // The first attempt to connect to a member has not ended yet.
+  received,
+};
+
 struct Output {
   // Write it, then call on_persisted(). There is none as long as one is under way.
   std::optional<PersistBatch> persist;
@@ -146,6 +153,9 @@ class Driver {
   void on_peer_disconnected(NodeId peer);
   // A part of a message from `peer` has arrived. It counts as contact at the next tick.
   void on_bytes_arriving(NodeId peer) { arriving_from_.insert(peer); }
+  // Until it has had a leader, the node neither votes nor campaigns while there is a report. It
+  // waits for one only during its first election timeout, because the member may be down.
+  void on_recovery_report(RecoveryReport report) { recovery_report_ = report; }
   // The disk of this node is nearly full (or not any more): it should not lead.
   void on_disk_low(bool low);
   // A node with damaged state avoids leading in the same way.
@@ -226,6 +236,7 @@ class Driver {
   };
 
   void tick_core();
+  bool abstains() const;
   bool is_writing_vote() const;
   void route_proposals(const ClockReading& now);
   bool append_own(std::vector<Proposal> proposals, const ClockReading& now);
@@ -248,6 +259,7 @@ class Driver {
   void advance_snapshots();
   void handle_driver_message(Message& message);
   void hear_history(const Message& message, const HistoryNews& news);
+  void compare_logs(const Message& message, const LogEvidence& evidence);
   void follow_verdicts();
   void tell_history();
   void compact_for_outdated();
@@ -274,6 +286,8 @@ class Driver {
   std::uint64_t now_ticks_ = 0;
   bool is_stopping_ = false;
   bool was_leader_ = false;
+  bool has_had_leader_ = false;
+  RecoveryReport recovery_report_ = RecoveryReport::none;
   std::uint64_t leader_since_tick_ = 0;
   std::set<NodeId> arriving_from_;  // See on_bytes_arriving().
 

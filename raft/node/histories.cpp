@@ -19,6 +19,13 @@ constexpr std::size_t records_max = 512;
 }  // namespace
 
 std::string Fork::describe() const {
+  if (has_same_log)
+    return fmt::format(
+        "this node and node {} have applied the same Raft log with different results, beginning "
+        "with record {}. {}",
+        other.value(), own_first.number,
+        is_here ? "This node differs from a majority, so its data is damaged. Repair this node."
+                : "One of them has damaged data. Repair the node that differs from the majority.");
   const auto range = [](const Record& first, const Record& last) {
     return fmt::format("{} from {} to {}", last.number - first.number + 1, time_text(first.time_ms),
                        time_text(last.time_ms));
@@ -82,6 +89,14 @@ void Histories::receive(NodeId from, std::uint64_t run, const HistoryNews& news,
   review(from, other);
 }
 
+void Histories::on_log_match(NodeId from, std::uint64_t run, LogMatch match) {
+  Other& other = others_[from];
+  if (other.run != run || other.log_match.value_or(LogMatch::unknown) != LogMatch::unknown) return;
+  other.log_match = match;
+  if (match != LogMatch::unknown) other.is_due = true;
+  judge(from, other);
+}
+
 void Histories::on_closed(NodeId from, std::uint64_t run) {
   Other& other = others_[from];
   if (other.run != run) other.is_due = true;
@@ -115,6 +130,7 @@ void Histories::tick(const Configuration& members) {
     if (other.verdict == Verdict::none || ticks_ % interval_ == 0) other.is_due = true;
     judge(id, other);
   }
+  yield_to_majority(members);
 }
 
 // ---- comparing ----
@@ -212,6 +228,7 @@ bool Histories::is_hidden(const Other& other) {
 // protocol 4 never send it. Verdict::undecided is also delayed by one interval, because a third
 // node may still show the other node that it was rolled back.
 Verdict Histories::weigh(const Other& other) const {
+  if (other.log_match == LogMatch::same) return Verdict::results_differ;
   const auto& [ours, theirs] = *other.different;
   if (NODE_MUTANT(only_dates_tell))
     return ours.time_ms > theirs.time_ms ? Verdict::rolled_back_here : Verdict::rolled_back_there;
@@ -222,6 +239,9 @@ Verdict Histories::weigh(const Other& other) const {
   bool is_here = set_back_ || other.was_seen >= ours.number;
   bool is_there = other.seen >= ours.number || (other.evidence && other.evidence->is_rolled_back);
   COVER_IF(fork_decided_by_lost_record, other.was_seen >= ours.number);
+  // A damaged node can accept a write that the others refuse, so the logs are compared first.
+  if (!is_here && !is_there && may_wait && other.log_match == LogMatch::unknown)
+    return Verdict::none;
   // If the fork lies among deleted records, either side may have had client writes since then.
   if (has_evidence && !is_hidden(other)) {
     const bool writes_here = *client_record_ >= ours.number;
@@ -251,15 +271,28 @@ void Histories::judge(NodeId id, Other& other) {
   for (auto& [peer, its] : others_) its.is_due = its.is_due || its.fork_found_tick.has_value();
 }
 
+// The node takes the mark of a rollback, because the host keeps that mark. It still decides the
+// fork after a restart, when the logs may have been compacted.
+void Histories::yield_to_majority(const Configuration& members) {
+  const auto differs = [this](NodeId id) { return verdict_on(id) == Verdict::results_differ; };
+  if (set_back_ || !has_diverged() || members.members.empty() || !has_quorum(members, differs))
+    return;
+  set_back_ = true;
+  for (const auto& [id, other] : others_)
+    if (differs(id)) new_forks_.push_back(fork_with(id, other));
+}
+
 Fork Histories::fork_with(NodeId id, const Other& other) const {
+  const bool has_same_log = other.verdict == Verdict::results_differ;
   return {id,
           other.different->first,
           other.different->second,
           latest_,
           other.heard[0],
-          other.verdict == Verdict::rolled_back_here,
+          other.verdict == Verdict::rolled_back_here || (has_same_log && set_back_),
           other.verdict == Verdict::undecided,
-          is_hidden(other)};
+          is_hidden(other),
+          has_same_log};
 }
 
 // ---- output ----
@@ -288,6 +321,12 @@ std::optional<ForkEvidence> Histories::evidence_for(NodeId id) const {
   if (other == others_.end() || !other->second.fork_found_tick || !client_record_)
     return std::nullopt;
   return ForkEvidence{*client_record_, set_back_};
+}
+
+std::optional<LogMatch> Histories::log_match_for(NodeId id) const {
+  const auto other = others_.find(id);
+  if (other == others_.end() || !other->second.different) return std::nullopt;
+  return other->second.log_match.value_or(LogMatch::unknown);
 }
 
 std::optional<std::set<NodeId>> Histories::take_undecided() {

@@ -12,6 +12,10 @@
 // count as rolled back, the fork is undecided and both sides stop. Timestamps are not used, because
 // a machine that boots from an old disk image can have any clock.
 //
+// If both nodes have applied the same entries (LogEvidence), neither was rolled back, but one has a
+// damaged state. They stop exchanging entries, which Raft tolerates like a partition. Only a node
+// that differs from a majority in this way suspends itself.
+//
 // A node is outdated if the other node has deleted the record with which its history ends. The two
 // cannot be compared, so the outdated node may only catch up from a snapshot. If its Raft log has
 // gone past that of the other node although it has fewer records, the histories have diverged.
@@ -34,6 +38,7 @@ enum class Verdict : std::uint8_t {
   rolled_back_here,
   rolled_back_there,
   undecided,
+  results_differ,  // The same entries have produced different records.
 };
 
 // Two nodes with different histories.
@@ -49,6 +54,8 @@ struct Fork {
   bool is_undecided = false;
   // True if the records before own_first were deleted, so the fork may be earlier.
   bool is_hidden = false;
+  // True for Verdict::results_differ. `is_here` then means that this node differs from a majority.
+  bool has_same_log = false;
 
   // Describes the fork for the log and for clients whose writes are refused.
   std::string describe() const;
@@ -72,6 +79,8 @@ class Histories {
   void receive(NodeId from, std::uint64_t run, const HistoryNews& news,
                std::uint64_t incarnation = 0);
   void receive(NodeId from, std::uint64_t run, const ForkEvidence& evidence);
+  // Call this for each LogEvidence, with the result of either node's comparison.
+  void on_log_match(NodeId from, std::uint64_t run, LogMatch match);
   // Call this when a message was dropped because is_open() returned false. `run` identifies the
   // sender's process. If that process is new, this node immediately sends its own history to the
   // sender. The sender may know of records that this node has lost, even if the sender does not
@@ -90,6 +99,8 @@ class Histories {
   // Returns the evidence to send to `other` after each message of take_news(). Returns nullopt
   // unless the histories have diverged and this node's latest client write is known.
   std::optional<ForkEvidence> evidence_for(NodeId other) const;
+  // Returns LogEvidence::match for `id`, or nullopt if no record is known to differ.
+  std::optional<LogMatch> log_match_for(NodeId id) const;
   // Returns undecided() if it has changed since the last call.
   std::optional<std::set<NodeId>> take_undecided();
   // Returns the forks whose verdict is new or has changed since the last call.
@@ -107,7 +118,7 @@ class Histories {
   // or vote for it.
   bool is_outdated(NodeId id) const;
   // Returns true if this node was rolled back to an old disk snapshot, and has since accepted
-  // writes or followed a leader.
+  // writes or followed a leader. It is also true if its results differ from those of a majority.
   bool is_set_back() const { return set_back_; }
   // Returns the nodes that have an undecided fork with this node. A node leaves the set when its
   // history matches, when it has no data, or when new evidence decides the fork.
@@ -147,6 +158,7 @@ class Histories {
     // between the two histories.
     std::optional<std::uint64_t> fork_found_tick;
     std::optional<ForkEvidence> evidence;
+    std::optional<LogMatch> log_match;  // Nodes before protocol 7 leave this empty.
     Verdict verdict = Verdict::none;
     bool is_due = false;       // A message must be sent to the other node.
     // True if the comparison must be repeated, even if the histories matched before.
@@ -162,6 +174,7 @@ class Histories {
   static bool is_hidden(const Other& other);
   Verdict weigh(const Other& other) const;
   void judge(NodeId id, Other& other);
+  void yield_to_majority(const Configuration& members);
   Fork fork_with(NodeId id, const Other& other) const;
   std::uint64_t next_question(const Other& other) const;
 

@@ -49,6 +49,7 @@ class HostLoop {
   // See Driver. True where a successor was asked.
   bool hand_over(HandOverCause cause);
   void on_bytes_arriving(NodeId peer) { driver_.on_bytes_arriving(peer); }
+  void on_recovery_report(RecoveryReport report) { driver_.on_recovery_report(report); }
   void on_disk_low(bool low) { driver_.on_disk_low(low); }
   void on_state_durable(Index index) { driver_.on_state_durable(index); }
   // See Driver.

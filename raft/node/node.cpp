@@ -2,6 +2,7 @@
 
 #include <time.h>
 
+#include <algorithm>
 #include <asio/post.hpp>
 #include <utility>
 
@@ -116,6 +117,7 @@ void Node::broadcast(const base::SharedBytes& data) {
 
 // A broadcast does not concern Raft, so the driver never sees it.
 void Node::receive(Message message) {
+  if (std::holds_alternative<RequestVote>(message.body)) watch_recoveries();
   const auto* const from_host = std::get_if<HostMessage>(&message.body);
   if (from_host == nullptr) return loop_.receive(std::move(message));
   if (options_.on_broadcast && core().configuration().members.contains(message.from))
@@ -233,6 +235,7 @@ void Node::schedule_tick() {
     if (ec) return;
     // A thread that was held up ticks once, not for all the time that it missed: its peers did not
     // get the chance to be heard meanwhile.
+    watch_recoveries();
     loop_.tick();
     watch_disk_space();
     watch_clocks();
@@ -271,6 +274,18 @@ void Node::watch_clocks() {
     if (const auto offset_ms = clock_offset_ms(id)) offsets_ms.emplace(id, *offset_ms);
   for (const ClockWatch::News& news : clock_watch_.look(core().id(), offsets_ms))
     logger_.write(news.is_off ? base::LogLevel::warning : base::LogLevel::info, "raft", news.text);
+}
+
+void Node::watch_recoveries() {
+  if (core().leader()) return;
+  const std::vector<PeerStatus> all = peers();
+  const auto is_untried = [](const PeerStatus& peer) {
+    return !peer.is_reached && !peer.reaches_us && peer.failure.empty();
+  };
+  RecoveryReport report = RecoveryReport::none;
+  if (std::ranges::any_of(all, is_untried)) report = RecoveryReport::awaited;
+  if (std::ranges::any_of(all, &PeerStatus::reports_recovery)) report = RecoveryReport::received;
+  loop_.on_recovery_report(report);
 }
 
 void Node::update_peers() {

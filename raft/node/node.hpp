@@ -138,6 +138,7 @@ class Node : public Proposer, private HostLoop::Shell {
   void schedule_tick();
   void watch_disk_space();
   void watch_clocks();
+  void watch_recoveries();
   void update_peers();
   bool is_alone_and_idle() const;
   void end_alone();

@@ -4,6 +4,7 @@
 
 #include "base/assert.hpp"
 #include "base/mutant.hpp"
+#include "raft/core/epoch.hpp"
 
 namespace raft {
 
@@ -67,7 +68,8 @@ Founding plan_founding(const SnapshotMeta& state, NodeId self, std::string addre
   alone.voter = true;
   alone.command_version = state.configuration.command_version();
   founding.after.members.emplace(self, std::move(alone));
-  founding.after.epoch = state.configuration.epoch + epochs;
+  founding.after.epoch =
+      state.configuration.epoch + epochs_for_restore(state.configuration.epoch) + epochs;
   // As if its own entry had come behind those of the copy: the audit log then says who left.
   const Term term = state.last.term + 1;
   founding.batch.snapshot = state;

@@ -27,6 +27,7 @@ Configuration latest_configuration(const DurableState& durable);
 // nullopt: `self` is no member, so that it has nothing to go on with. `epochs` (at least 1) go by
 // at once: random, so that two members of which each was recovered by somebody are not of one
 // epoch. `address` replaces the recorded address of this node, unless it is empty.
+// Add epochs_for_recovery() to `epochs`, so that the dropped nodes do not revive the old cluster.
 std::optional<Recovery> plan_recovery(const DurableState& durable, NodeId self,
                                       std::uint64_t epochs, const std::string& address = {});
 

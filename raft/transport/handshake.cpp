@@ -7,6 +7,7 @@
 #include "base/assert.hpp"
 #include "base/mutant.hpp"
 #include "raft/core/configuration.hpp"
+#include "raft/core/epoch.hpp"
 #include "raft/core/time_text.hpp"
 
 namespace raft {
@@ -182,6 +183,13 @@ std::optional<PeerRefusal> check(const Handshake& self, const Handshake& other) 
 bool is_claim(const Handshake& dialer, const Handshake& acceptor) {
   return dialer.called_voter == acceptor.node_id && dialer.cluster_id == acceptor.cluster_id &&
          acceptor.protocol_max >= protocol_with_claims && check_founding(dialer, acceptor);
+}
+
+bool reports_recovery(const Handshake& dialer, const Handshake& acceptor) {
+  return std::min(dialer.protocol_max, acceptor.protocol_max) >= protocol_with_recoveries &&
+         dialer.cluster_id == acceptor.cluster_id && !check_founding(dialer, acceptor) &&
+         dialer.cluster_epoch != 0 && is_recovered(acceptor.cluster_epoch) &&
+         era_of(acceptor.cluster_epoch) > era_of(dialer.cluster_epoch);
 }
 
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard) {

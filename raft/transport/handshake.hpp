@@ -31,7 +31,8 @@ using Nonce = std::array<char, 32>;
 inline constexpr std::uint16_t protocol_with_proof = 2;
 inline constexpr std::uint16_t protocol_with_runs = 3;
 inline constexpr std::uint16_t protocol_with_claims = 6;
-inline constexpr std::uint16_t protocol_latest = 6;
+inline constexpr std::uint16_t protocol_with_recoveries = 7;
+inline constexpr std::uint16_t protocol_latest = 7;
 
 // What a connection says first; the other side checks it and answers with its own.
 struct Handshake {
@@ -81,6 +82,9 @@ std::optional<PeerRefusal> check_again(const Handshake& self, const Handshake& o
 // Returns true if the acceptor is a voter of the dialer's cluster, but has the data of another one.
 // check() refuses such a pair.
 bool is_claim(const Handshake& dialer, const Handshake& acceptor);
+// Returns true if the acceptor continues the dialer's cluster after a forced recovery, which has
+// dropped the dialer. check() refuses such a pair too.
+bool reports_recovery(const Handshake& dialer, const Handshake& acceptor);
 // Which process counts as a node where two say that they are it: the one that its address leads to,
 // else the one that came first, for as long as it is heard. 0: whoever comes.
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard);

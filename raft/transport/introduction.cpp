@@ -53,10 +53,10 @@ base::Bytes Introduction::receive_handshake(base::BytesView payload) {
     refusal_ = PeerRefusal{RefusalReason::wrong_node,
                        fmt::format("the node at that address is node {}", other_.node_id.value())};
   if (!refusal_ && twin_of_) refuse_twin();
-  if (role_ == Role::dialer ? is_claim(self_, other_) : is_claim(other_, self_)) {
-    // A claim can take a node out of service, so the refusal waits for the proofs.
+  if (is_claim(dialer(), acceptor()) || reports_recovery(dialer(), acceptor())) {
+    // Both can take a node out of service, so the refusal waits for the proofs.
     if (is_proved(self_, other_)) refusal_.reset();
-    else has_claim_ = self_.proof != Proof::required;
+    else is_refusal_trusted_ = self_.proof != Proof::required;
   }
   const bool proves = !refusal_ && is_proved(self_, other_);
   if (!refusal_) state_ = proves ? State::proof : State::done;
@@ -85,7 +85,7 @@ base::Bytes Introduction::receive_proof(base::BytesView payload) {
     return {};
   }
   refusal_ = check(self_, other_);
-  has_claim_ = refusal_.has_value();
+  is_refusal_trusted_ = refusal_.has_value();
   if (!refusal_) state_ = State::done;
   return is_dialer ? base::Bytes() : framed(view_of(proof(Role::acceptor)));
 }

@@ -57,7 +57,11 @@ class Introduction {
   const std::optional<PeerRefusal>& refusal() const { return refusal_; }
   // True if the refusal is for a claim (is_claim), and the other side is authenticated as far as
   // this side requires it.
-  bool has_claim() const { return has_claim_; }
+  bool has_claim() const { return is_refusal_trusted_ && is_claim(dialer(), acceptor()); }
+  // Works like has_claim() for reports_recovery().
+  bool has_recovery() const {
+    return is_refusal_trusted_ && reports_recovery(dialer(), acceptor());
+  }
   // REQUIRES: done() or has_claim().
   const Handshake& other() const { return other_; }
   // What is missing where nothing comes any more: "no handshake came".
@@ -66,6 +70,8 @@ class Introduction {
  private:
   enum class State : std::uint8_t { handshake, proof, done };
 
+  const Handshake& dialer() const { return role_ == Role::dialer ? self_ : other_; }
+  const Handshake& acceptor() const { return role_ == Role::dialer ? other_ : self_; }
   base::Bytes receive_handshake(base::BytesView payload);
   void refuse_twin();
   base::Bytes receive_proof(base::BytesView payload);
@@ -80,7 +86,7 @@ class Introduction {
   base::Bytes other_bytes_;
   Handshake other_;
   State state_ = State::handshake;
-  bool has_claim_ = false;
+  bool is_refusal_trusted_ = false;
   std::optional<PeerRefusal> refusal_;
 };
 

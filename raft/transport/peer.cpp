@@ -126,6 +126,8 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       self->dialer_.found_the_node(failure.empty());
       // That somebody else was found where the node came from says nothing of its address.
       if (!failure.empty() && !dialled.failure.empty()) failure = std::move(dialled.failure);
+    } else {
+      self->reports_recovery_ = false;
     }
     if (failure.empty()) {
       self->logger_.info("raft", "connected to node {} at {}{}", self->id_.value(), self->address_,
@@ -171,13 +173,17 @@ asio::awaitable<std::string> Peer::connect(Connection& connection, std::string h
 asio::awaitable<std::optional<PeerRefusal>> Peer::introduce(Connection& connection,
                                                             std::string host) {
   std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(host));
-  if (refusal) co_return refusal;
+  if (refusal) {
+    reports_recovery_ = false;
+    co_return refusal;
+  }
   Handshake own = *self_;
   own.nonce = new_nonce();
   if (is_voter_) own.called_voter = id_;
   Introduction introduction(Introduction::Role::dialer, own, credentials_, id_);
   FrameDecoder decoder(handshake_bytes_max);
   refusal = co_await connection.introduce(introduction, decoder);
+  reports_recovery_ = introduction.has_recovery();
   if (!refusal) other_ = introduction.other();
   co_return refusal;
 }

@@ -42,6 +42,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   const ProcessInfo& process() const { return other_.process; }
   // That this very node is there twice, where the other side refuses it for that; else empty.
   const std::string& twin() const { return twin_; }
+  bool reports_recovery() const { return reports_recovery_; }  // See PeerStatus.
 
   // A peer that may retire closes itself when nothing was sent for learned_idle_timeout.
   void may_retire(bool yes) { may_retire_ = yes; }
@@ -104,6 +105,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   std::chrono::steady_clock::time_point last_send_;
   std::string last_failure_;  // an equal one is not logged again
   std::string twin_;
+  bool reports_recovery_ = false;
   bool may_retire_ = false;
   bool is_voter_ = false;
   bool closed_ = false;

@@ -11,6 +11,7 @@
 #include "app/recovery/start_advice.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
+#include "raft/core/epoch.hpp"
 #include "raft/node/recovery.hpp"
 #include "server/config/cluster_config.hpp"
 #include "server/datadir/directory_lock.hpp"
@@ -122,8 +123,11 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
   sqlite::PosixFileSystem files;
   auto node = open(*file, files);
   if (!node) return base::fail(node.error());
+  const std::uint64_t epochs =
+      raft::epochs_for_recovery(raft::latest_configuration(node->files.durable).epoch) +
+      random_epochs();
   const auto plan = raft::plan_recovery(node->files.durable, raft::NodeId(node->config.node_id),
-                                        random_epochs(), node->config.raft_addr);
+                                        epochs, node->config.raft_addr);
   if (!plan)
     return base::fail(failed(fmt::format("node {} is not a member of the cluster according to its "
                                          "own log; run this command on a node that is a "

@@ -64,6 +64,10 @@ base::Result<NodeFiles, std::string> open_for_use(sqlite::FileSystem& files, con
                                                   state::OnFailure on_failure) {
   const std::filesystem::path& directory = spec.data_dir;
   try {
+    // A repair has removed the databases that the interrupted recovery was changing.
+    if (files.exists(directory / recovery_marker_name) && !files.exists(directory / "raft.db") &&
+        !files.exists(directory / "state.db"))
+      files.remove(directory / recovery_marker_name);
     if (files.exists(directory / recovery_marker_name))
       return base::fail(fmt::format("`ipam cluster recover` was interrupted in {}. Run that "
                                     "command again with --yes before you start the node",

@@ -63,6 +63,11 @@ base::Result<std::unique_ptr<raft::LogStore>, Error> open_log(sqlite::FileSystem
           "{0}/raft.db is missing, although {0}/state.db exists. A node cannot run without its "
           "Raft log. {1}",
           spec.data_dir.string(), advice_for_lost_log(spec)));
+    try {
+      forget_forks(files, spec.data_dir);
+    } catch (const std::system_error& error) {
+      return base::fail(std::string(error.what()));
+    }
     raft::Identity identity;
     identity.cluster_id = spec.cluster_id;
     identity.node_id = raft::NodeId(spec.node_id);

@@ -1,7 +1,6 @@
 // Chooses a random amount by which the cluster's epoch increases. `ipam restore` and `ipam cluster
 // recover` use it when they create a cluster from one copy of the data. The range is large, so two
-// clusters from the same copy almost never get the same epoch. The epoch can still be increased a
-// few hundred million times.
+// clusters from the same copy almost never get the same epoch. See also raft/core/epoch.hpp.
 #pragma once
 
 #include <cstdint>

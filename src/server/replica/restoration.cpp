@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "raft/storage/log_store.hpp"
+#include "server/replica/set_aside.hpp"
 #include "sqlite/files.hpp"
 
 namespace server {
@@ -156,6 +157,7 @@ base::Result<Restoration, std::string> restore_directory(sqlite::FileSystem& fil
   const fs::path folder = spec.data_dir / log_folder_name;
   try {
     sqlite::sync_file(files, draft);
+    forget_forks(files, spec.data_dir);
     fs::remove_all(folder);  // of an attempt that was cut off
     fs::create_directory(folder);
     auto made = make_log(files, folder, spec, incarnation, restoration.founding.batch);

@@ -81,9 +81,16 @@ std::set<raft::NodeId> undecided_forks(sqlite::FileSystem& files, const fs::path
   return nodes;
 }
 
+void forget_forks(sqlite::FileSystem& files, const fs::path& directory) {
+  for (const char* name : {diverged_name, note_name}) {
+    if (!files.exists(directory / name)) continue;
+    files.remove(directory / name);
+    files.sync_directory(directory);
+  }
+}
+
 void forget_set_back(sqlite::FileSystem& files, const fs::path& directory) {
-  files.remove(directory / diverged_name);
-  files.remove(directory / note_name);
+  forget_forks(files, directory);
   std::error_code not_there;
   fs::remove(directory / unfinished_name, not_there);
   files.sync_directory(directory);

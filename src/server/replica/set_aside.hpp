@@ -17,6 +17,10 @@ void mark_for_setting_aside(sqlite::FileSystem& files, const std::filesystem::pa
 // when the operator has chosen to keep this node's data.
 void forget_set_back(sqlite::FileSystem& files, const std::filesystem::path& directory);
 
+// Removes the marks of note_set_back() and note_undecided_forks(). Call this before a new raft.db
+// is created, because they describe the previous one. Throws std::system_error.
+void forget_forks(sqlite::FileSystem& files, const std::filesystem::path& directory);
+
 // Moves the data to set-aside-N if mark_for_setting_aside() was called. Returns that folder, or an
 // empty path if nothing was moved. Throws std::system_error.
 // REQUIRES: the directory's lock is held.

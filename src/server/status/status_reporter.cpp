@@ -120,8 +120,11 @@ std::string StatusReporter::two_histories() const {
                           id.value());
   if (text.empty() && node_.is_set_back())
     text = "before its last restart, this node found that it had been rolled back to an old disk "
-           "snapshot. ";
+           "snapshot, or that its data differs from that of a majority. ";
   if (text.empty()) return {};
+  if (!forks.empty() && node_.undecided_forks().empty() &&
+      std::ranges::all_of(forks, &raft::Fork::has_same_log))
+    return text + "See docs/run/recovery.md";
   return text + "No writes are accepted until a majority of the nodes have matching Raft logs. To "
                 "choose which node's data to keep, see docs/run/recovery.md";
 }
@@ -143,7 +146,7 @@ Surroundings StatusReporter::surroundings() const {
   for (const raft::PeerStatus& peer : node_.peers())
     now.peers.push_back({peer.id.value(), peer.address, members.is_voter(peer.id), peer.is_reached,
                          peer.reaches_us, peer.failure, has_new_directory(peer.id, peer.process),
-                         peer.note});
+                         peer.note, peer.reports_recovery});
   return now;
 }
 

@@ -1,5 +1,9 @@
-"""Tests that an emptied node returns to its cluster, however that cluster began."""
+"""Tests that an emptied node returns to its cluster, however that cluster began, and that dropped
+or damaged nodes do no harm until then."""
+import contextlib
+import os
 import shutil
+import sqlite3
 
 from cluster.conditions import expect_condition
 from cluster.histories import health, stop_all
@@ -118,3 +122,69 @@ def repair_is_demanded_of_a_first_node_that_has_served_a_second_cluster(env):
         first.process.stop()
     cluster.start()
     check_equal(hostnames(first), names, 'the hosts')
+
+
+@test()
+def repair_is_demanded_of_nodes_that_a_recovery_has_dropped(env):
+    cluster = Cluster(env).form().start()
+    first, *dropped = cluster.nodes
+    fill(first)
+    stop_all(cluster.nodes)
+    env.ipam('cluster', 'recover', '--config', first.config, '--yes')
+    first.start().wait_healthy()
+    for node in dropped:
+        node.start()
+    for node in dropped:
+        expect_condition(node, 'no_leader', 503, 'has dropped this node')
+    dropped[0].post('/allocations', {'cidr': CIDR}, expect=503)
+    allocate(first, 1, 'after')
+    os.mkdir(env.path('backups'))
+
+    def back_up(node):
+        done = env.ipam('backup', 'backups', '--keep', '1', '--server',
+                        f'http://{node.host}:{node.http_port}')
+        return sorted(name[-4] for name in os.listdir(env.path('backups'))), 'epoch' in done.stderr
+    check_equal(back_up(first), (['1'], False), 'the backup of the recovered node')
+    first.process.stop()
+    dropped[0].wait_healthy()
+    for number in '23':
+        check_equal(back_up(dropped[0]), (['1', number], True), 'a backup of the old cluster')
+
+
+def edit(path, sql, values=()):
+    with contextlib.closing(sqlite3.connect(path)) as database, database:
+        return database.execute(sql, values).fetchone()
+
+
+@test()
+def repair_of_a_node_with_a_missing_row_never_involves_the_others(env):
+    cluster = Cluster(env).form().start()
+    first, second, damaged = cluster.nodes
+    wait_until('rows are counted', lambda: damaged.status()['command_version'] >= 6)
+    names = fill(damaged)
+    backup, state = env.path('ipam.db'), os.path.join(damaged.directory, 'state.db')
+    env.ipam('backup', backup, '--server', f'http://{damaged.host}:{damaged.http_port}')
+    names |= allocate(damaged, 1, 'fourth')
+    damaged.process.stop()
+    for path in backup, state:
+        edit(path, "DELETE FROM allocations WHERE hostname = 'host-1'")
+    missing = 'rows are missing from table allocations'
+    check(missing in env.ipam('backup', 'verify', backup, expect=1).stderr, 'the verification')
+    check_equal(damaged.start().process.wait(), 1, 'the exit code of the damaged node')
+    check(missing in damaged.process.log(), 'the log does not name the table')
+
+    # The older count hides the damage, so the node decides the next write differently.
+    count = edit(backup, "SELECT * FROM row_counts WHERE name = 'allocations'")
+    edit(state, 'REPLACE INTO row_counts VALUES(?, ?, ?)', count)
+    damaged.start().wait_healthy()
+    names |= allocate(first, 1, 'fifth')
+    for prefix in 'running', 'restarted':
+        expect_condition(damaged, 'logs_diverged', 503, 'This node differs from a majority')
+        second.wait_healthy()
+        names |= allocate(second, 1, prefix)
+        damaged.process.stop()
+        if prefix == 'restarted':
+            remove_databases(damaged)
+        damaged.start()
+    damaged.wait_healthy(60)
+    check_equal(hostnames(damaged), names, 'the hosts after the repair')

@@ -88,8 +88,7 @@ def joined(env, cluster, number, before=()):
 
 
 def refused(nodes):
-    """Each that comes back is told why, and finds no leader. (A majority of them that came back at
-    once would go on as the old cluster.)"""
+    """Each that comes back is told why, and finds no leader."""
     for node in nodes:
         node.start()
         wait_until(f'node {node.id} serves', node.status)

@@ -65,6 +65,7 @@ auto fields(const ForkEvidence& m) { return std::tuple(m.client_record, m.is_rol
 auto fields(const CommitStalled&) { return std::tuple(); }
 auto fields(const StorageDelay& m) { return std::tuple(m.write_ms, m.state_ms); }
 auto fields(const raft::HostMessage& m) { return std::tuple(*m.data); }
+auto fields(const raft::LogEvidence& m) { return std::tuple(m.applied, m.fingerprint, m.match); }
 
 }  // namespace
 

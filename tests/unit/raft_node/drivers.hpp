@@ -56,6 +56,7 @@ struct TestNode {
   bool removed = false;
   std::optional<Index> diverged;
   bool corrupt = false;  // its digests differ from those of the others
+  bool decides_wrongly = false;  // Its new records differ from those of the others.
   std::string received;  // bytes of a snapshot under way
   std::string made;      // bytes of the snapshot being sent
   std::vector<Record> records;  // one for each command, where histories are compared
@@ -224,6 +225,7 @@ class TestCluster {
     const auto add = [&hash](std::uint64_t value) { hash = (hash ^ value) * 1099511628211u; };
     for (const char c : entry.content) add(static_cast<unsigned char>(c));
     add(entry.position.index.value());
+    if (node.decides_wrongly) add(1);
     add(static_cast<std::uint64_t>(entry.timestamp_ms));
     node.records.push_back({node.records.size() + 1, hash, entry.timestamp_ms});
   }

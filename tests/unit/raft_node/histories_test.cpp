@@ -392,3 +392,45 @@ TEST_CASE("a node that was set back to when it was alone is taken back by the ot
     CHECK(cluster.nodes.at(id).state.size() == 7);
   }
 }
+
+TEST_CASE("different results of the same log suspend only the node that a majority contradicts") {
+  for (const std::uint64_t damaged : {1, 3})
+    for (const bool is_third_away : {false, true})
+      for (const bool writes_alone : {false, true}) {
+        INFO(damaged, is_third_away, writes_alone);
+        SetBack all;
+        auto& nodes = all.cluster.nodes;
+        for (auto& [id, node] : nodes) node.down = id == 2 && is_third_away;
+        nodes.at(damaged).decides_wrongly = true;
+        all.write(3, writes_alone ? "event" : "other");
+        nodes.at(damaged).state.back() = "other";
+        all.cluster.tick(100);
+        CHECK(nodes.at(damaged).driver->histories().stands_aside() == !is_third_away);
+        nodes.at(2).down = false;
+        all.cluster.tick(200);
+        all.write(2, "later");
+        for (auto& [id, node] : nodes) {
+          CHECK(node.driver->histories().stands_aside() == (id == damaged));
+          CHECK(all.count(id, "later") == (id == damaged ? 0 : 1));
+          CHECK_FALSE(node.taken_back_by);
+        }
+      }
+}
+
+TEST_CASE_FIXTURE(SetBack, "a reported recovery stops only nodes that have had no leader") {
+  for (const std::uint64_t id : {1, 2}) cluster.start_from(id, cluster.copy(id));
+  Driver& informed = *cluster.nodes.at(1).driver;
+  informed.on_recovery_report(RecoveryReport::received);
+  cluster.tick(200);
+  CHECK_FALSE(leader());
+  informed.on_recovery_report(RecoveryReport::awaited);
+  cluster.tick(100);
+  CHECK(leader());
+  informed.on_recovery_report(RecoveryReport::received);
+  cluster.isolate(1);
+  cluster.tick(100);
+  CHECK_FALSE(leader());
+  cluster.cut.clear();
+  cluster.tick(100);
+  CHECK(leader());
+}

@@ -40,7 +40,8 @@ TEST_CASE("messages that programs of protocol 2 do not know are marked") {
     base::Random random(seed);
     const Message message = random_message(random);
     const std::size_t index = message.body.index();
-    CHECK(protocol_since(message.body) == (index < 20 ? 1 : index < 23 ? 3 : index < 25 ? 4 : 5));
+    CHECK(protocol_since(message.body) ==
+          (index < 20 ? 1 : index < 23 ? 3 : index < 25 ? 4 : index < 27 ? 5 : 7));
   }
 }
 
@@ -99,7 +100,7 @@ TEST_CASE("the type bytes on the wire are those of the header") {
     CHECK(bytes[0] == 1);
     CHECK(bytes[1] == static_cast<char>(which + 1));
   }
-  CHECK(types == 27);
+  CHECK(types == 28);
 }
 
 TEST_CASE("a heartbeat is, byte by byte, what the header says") {

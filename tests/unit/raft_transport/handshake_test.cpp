@@ -113,6 +113,7 @@ TEST_CASE("what programs of protocol 1 and 2 know is said to all, and a later me
   CHECK(protocol_since(CommitStalled()) == 4);
   CHECK(protocol_since(StorageDelay()) == 5);
   CHECK(protocol_since(HostMessage()) == 5);
+  CHECK(protocol_since(LogEvidence()) == 7);
   CHECK(node(1).protocol_min == 1);
 }
 
@@ -132,17 +133,17 @@ TEST_CASE("check names what keeps two nodes apart") {
   other.cluster_epoch = 0;  // waits to be added
   CHECK_FALSE(check(self, other).has_value());
   other = node(2);
-  other.protocol_min = other.protocol_max = 7;
+  other.protocol_min = other.protocol_max = 8;
   CHECK(check(self, other)->text ==
-        "the other node supports peer protocol versions 7 to 7, but this node "
-        "supports 1 to 6. Upgrade the older node");
+        "the other node supports peer protocol versions 8 to 8, but this node "
+        "supports 1 to 7. Upgrade the older node");
   CHECK(check(self, other)->reason == other_protocol);
   CHECK(check(self, node(1))->text ==
         "the other node has the same node id as this node (1). Each node needs its own id and its "
         "own Raft address");
   CHECK(check(self, node(1))->reason == wrong_node);
   other = node(2);
-  other.protocol_max = 7;  // the ranges overlap
+  other.protocol_max = 8;  // the ranges overlap
   CHECK_FALSE(check(self, other).has_value());
 }
 

@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "raft/core/epoch.hpp"
 #include "raft/transport/frame.hpp"
 
 using namespace raft;
@@ -245,4 +246,44 @@ TEST_CASE("only a node that would be let in can claim a voter that has other dat
         CHECK(two.has_claim() == (called == 2 && (!needs_secret || left.secret == right.secret)));
         if (two.has_claim()) CHECK(refused(one, RefusalReason::other_cluster));
       }
+}
+
+TEST_CASE("a report of a recovery counts only after the required authentication") {
+  const std::vector<Credentials> kinds{{}, {secret, false}, {secret, true}, {other_secret, true}};
+  for (const Credentials& left : kinds)
+    for (const Credentials& right : kinds) {
+      INFO(left.secret, left.required, " calls ", right.secret, right.required);
+      Handshake dropped = handshake(1, left, 'd');
+      Handshake recovered = handshake(2, right, 'a');
+      dropped.cluster_epoch = 1;
+      recovered.cluster_epoch = 2 + epochs_for_recovery(1);
+      Introduction one(Side::dialer, dropped, left, NodeId{2});
+      Introduction two(Side::acceptor, recovered, right, NodeId{});
+      talk(one, two);
+      CHECK_FALSE((one.done() || two.done() || two.has_claim()));
+      const bool needs_secret = left.required || (right.required && !left.secret.empty());
+      CHECK(one.has_recovery() == (!needs_secret || left.secret == right.secret));
+    }
+}
+
+TEST_CASE("only a later recovery is reported, and never a restore") {
+  const auto recover = [](std::uint64_t epoch) { return epoch + epochs_for_recovery(epoch) + 5; };
+  const auto restore = [](std::uint64_t epoch) { return epoch + epochs_for_restore(epoch) + 5; };
+  const auto reports = [](std::uint64_t own, std::uint64_t other) {
+    Handshake one = handshake(1, {}, 'd');
+    Handshake two = handshake(2, {}, 'a');
+    one.cluster_epoch = own;
+    two.cluster_epoch = other;
+    return reports_recovery(one, two);
+  };
+  for (const std::uint64_t epoch : {restore(1), recover(1), restore(recover(1))}) {
+    CAPTURE(epoch);
+    CHECK(reports(epoch, recover(epoch)));
+    CHECK(reports(epoch, recover(recover(epoch))));
+    CHECK_FALSE(reports(recover(epoch), epoch));
+    CHECK_FALSE(reports(recover(epoch), recover(epoch) + 1));
+    CHECK_FALSE(reports(epoch, restore(epoch)));
+    CHECK_FALSE(reports(epoch, restore(recover(epoch))));
+    CHECK_FALSE(reports(0, recover(epoch)));
+  }
 }

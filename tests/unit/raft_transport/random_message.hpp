@@ -111,6 +111,10 @@ struct Fill {
   void operator()(ForkEvidence& b) { b = {random.next(), random.chance(50)}; }
   void operator()(CommitStalled&) {}
   void operator()(StorageDelay& b) { b = {random_number(random), random_number(random)}; }
+  void operator()(LogEvidence& b) {
+    b = {Index(random.next()), static_cast<std::uint32_t>(random.next()),
+         static_cast<LogMatch>(random.below(3))};
+  }
   void operator()(HostMessage& b) { b.data = random_data(random); }
   void operator()(MemberClock& b) {
     b.wall_ms = static_cast<std::int64_t>(random.next());

@@ -105,4 +105,5 @@ TEST_CASE("messages of the driver are these bytes") {
   check(StorageDelay{300, 301}, "1aac02ad02");
   check(HostMessage{}, "1b00");
   check(HostMessage{base::share("ab")}, "1b026162");
+  check(LogEvidence{Index(300), 5, LogMatch::same}, "1cac020500000001");
 }
