@@ -1,0 +1,35 @@
+// Creates a certificate authority (CA) and issues certificates with it. All keys are ECDSA P-256.
+// Any thread may call these functions.
+#pragma once
+
+#include <ctime>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+
+namespace net {
+
+// Both are in PEM format.
+struct CertifiedKey {
+  std::string certificate;
+  std::string key;
+};
+
+base::Result<CertifiedKey, std::string> create_authority(const std::string& name,
+                                                         std::time_t not_before,
+                                                         std::time_t not_after);
+
+struct CertificateOrder {
+  std::string ca_file;  // It may hold other CAs besides the one that belongs to the key.
+  std::string ca_key_file;
+  std::string name;
+  std::vector<std::string> hosts;  // These are DNS names or IP addresses.
+  std::time_t not_after = 0;
+};
+
+// Issues a certificate for both ends of a connection. Its validity begins with that of the CA, so
+// other machines accept it even if this machine's clock is ahead.
+base::Result<CertifiedKey, std::string> issue_certificate(const CertificateOrder& order);
+
+}  // namespace net
