@@ -1,9 +1,11 @@
 #include <fmt/format.h>
 
+#include <chrono>
 #include <cstdlib>
 #include <limits>
 
 #include "cli/commands.hpp"
+#include "client/json.hpp"
 #include "net/loopback.hpp"
 
 namespace cli {
@@ -141,11 +143,8 @@ CommandResult check_add_node(const Arguments& arguments) {
 }
 
 // A cluster that was begun as `localhost` is found by nobody elsewhere, whoever is added.
-void warn_of_localhost(Context& context) {
-  const auto answer = context.client.get("/cluster/status");
-  if (!answer) return;  // the node is added all the same
-  const auto status = context.client.object(*answer);
-  const boost::json::value* const value = status ? status->if_contains("members") : nullptr;
+void warn_of_localhost(Context& context, const boost::json::object& status) {
+  const boost::json::value* const value = status.if_contains("members");
   if (value == nullptr || !value->is_array()) return;
   std::vector<const boost::json::object*> hidden;
   std::size_t members = 0;
@@ -163,6 +162,40 @@ void warn_of_localhost(Context& context) {
         text_of(*member, "node_id"), printable(text_of(*member, "addr")));
 }
 
+// Returns an empty string unless the status lists the node as a learner.
+std::string why_not_voter(const boost::json::object& status, std::uint64_t id) {
+  const boost::json::value& members = client::member(status, "members");
+  for (const boost::json::value& node : client::elements_of(members)) {
+    if (client::whole_number_of(client::member(node, "node_id")) != id ||
+        client::member(node, "voter") != boost::json::value(false))
+      continue;
+    const std::string error = client::string_of(client::member(node, "connection_error"));
+    if (error.empty())
+      return "has not responded or is still catching up. Follow it with `ipam cluster status`";
+    return fmt::format("cannot be reached: {}. It joins automatically once it can be. To correct "
+                       "its address, run `ipam cluster set-address {} HOST:PORT`",
+                       error, id);
+  }
+  return {};
+}
+
+// The node has been added whatever happens here, so a failed request is no error.
+void await_voter(Context& context, std::uint64_t id) {
+  constexpr std::chrono::seconds patience{3};
+  constexpr std::chrono::milliseconds pause{100};
+  const client::RetryClock& clock = context.hooks.retry_clock;
+  const auto deadline = clock.now() + patience;
+  boost::json::object status;
+  while (const auto response = context.client.get("/cluster/status")) {
+    if (const auto parsed = context.client.object(*response)) status = *parsed;
+    if (why_not_voter(status, id).empty() || clock.now() >= deadline) break;
+    clock.wait_until({}, clock.now() + pause);
+  }
+  warn_of_localhost(context, status);
+  if (const std::string reason = why_not_voter(status, id); !reason.empty())
+    context.client.warn(fmt::format("node {} is not a voter yet, because it {}", id, reason));
+}
+
 CommandResult add_node(Context& context) {
   const auto id = parse_number("ID", context.arguments.positional(0), 1,
                                std::numeric_limits<std::int64_t>::max());
@@ -172,9 +205,9 @@ CommandResult add_node(Context& context) {
   body["addr"] = context.arguments.positional(1);
   auto answer = context.client.post("/cluster/nodes", body);
   if (!answer) return base::fail(answer.error());
-  if (context.format != OutputFormat::table) return base::Ok{};
-  context.io.out << fmt::format("Node {} added successfully\n", *id);
-  warn_of_localhost(context);
+  if (context.format == OutputFormat::table)
+    context.io.out << fmt::format("Node {} added successfully\n", *id) << std::flush;
+  await_voter(context, *id);
   return base::Ok{};
 }
 
@@ -200,6 +233,8 @@ CommandResult remove_node(Context& context) {
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::table)
     context.io.out << fmt::format("Node {} removed successfully\n", *id);
+  context.io.err << "Note: any keys on the removed node and in its invitation remain valid. Erase "
+                    "them, or change the cluster's keys (see docs/run/tls.md)\n";
   return base::Ok{};
 }
 
