@@ -65,6 +65,8 @@ print("""# Settings for ipam.service, one on each line. `ipam server --help` and
 by_the_unit = ("IPAM_DB_PATH", "IPAM_CLUSTER_MODE", "IPAM_CONFIG_FILE")
 for row in json.load(sys.stdin)["settings"]:
     if row["variable"] and row["variable"] not in by_the_unit:
+        if row.get("remembered"):  # Uncommenting the line must not open secured data.
+            row["default"] = "required"
         print("\n# {help}\n#{variable}={default}".format(**row))
 ' >"$tree/etc/ipam/ipam.env"
 

@@ -6,8 +6,10 @@
 #include <filesystem>
 #include <limits>
 
+#include "app/node_directory.hpp"
 #include "app/recovery/start_advice.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
 #include "server/config/cluster_secret.hpp"
@@ -29,12 +31,14 @@ enum class CommandKind : std::uint8_t { init, join };
 cli::CommandSpec make_spec(CommandKind kind) {
   const bool init = kind == CommandKind::init;
   cli::CommandSpec spec{init ? "cluster init" : "cluster join",
-                        init ? "Prepare the first node of a new cluster. This creates its data "
-                               "directory and its configuration file (cluster.json)."
+                        init ? "Prepare a first node that you secure yourself. This creates its "
+                               "data directory and its configuration file (cluster.json). For a "
+                               "cluster with its own keys, use 'ipam cluster create'."
                              : "Prepare another node for a cluster. This creates its data "
-                               "directory and its configuration file. If the cluster is already "
-                               "running, start the node and then run 'ipam cluster add-node'."};
-  const std::string required = "; required";
+                               "directory and its configuration file. To join a running cluster "
+                               "without an invitation, start the node and then run 'ipam cluster "
+                               "add-node'."};
+  const std::string required = "; required without --invitation";
   const std::string raft_addr_note = init ? " (default localhost:5000)" : required;
   spec.options = {
       {"node-id", 0, "N",
@@ -45,8 +49,8 @@ cli::CommandSpec make_spec(CommandKind kind) {
       {"initial-members", 0, "LIST",
        "nodes that form the cluster, each as ID:HOST:PORT, such as \"1:n1:5001,2:n2:5002\"" +
            (init ? std::string(" (default: only this node)")
-                 : std::string(" (required). For a new cluster, list all nodes. To join a running "
-                               "cluster, list existing nodes and leave this node out"))},
+                 : required + ". For a new cluster, list all nodes. To join a running cluster, "
+                              "list existing nodes and leave this node out")},
       {"api-addr", 0, "ADDR", "host:port on which this node serves the API (default 0.0.0.0:8080)"},
       {"secret-file", 0, "FILE",
        "file with the secret that nodes use to authenticate each other, such as a copy of another "
@@ -62,7 +66,13 @@ cli::CommandSpec make_spec(CommandKind kind) {
         "ipam cluster init --node-id 1 --raft-addr n1:5001 --data-dir node1-data "
         "--initial-members \"1:n1:5001,2:n2:5002,3:n3:5003\""};
   } else {
+    spec.options.insert(spec.options.begin(),
+                        cli::OptionSpec{"invitation", 0, "FILE",
+                                        "file from 'ipam cluster invite', or - for standard input. "
+                                        "The directory then has the same default as in 'ipam "
+                                        "cluster create'"});
     spec.examples = {
+        "ipam cluster join --invitation node2.invitation",
         "ipam cluster join --node-id 2 --raft-addr n2:5002 --data-dir node2-data "
         "--initial-members \"1:n1:5001,2:n2:5002,3:n3:5003\""};
   }
@@ -84,17 +94,9 @@ base::Result<base::Ok, CommandError> read_ids(const cli::Arguments& arguments,
 
 base::Result<base::Ok, CommandError> read_addresses(const cli::Arguments& arguments,
                                                     ClusterConfig& config) {
-  config.raft_addr = arguments.get("raft-addr").value_or("localhost:5000");
-  config.api_addr = arguments.get("api-addr").value_or(config.api_addr);
-  for (const auto& [flag, address] : {std::pair{"--raft-addr", config.raft_addr},
-                                      std::pair{"--api-addr", config.api_addr}}) {
-    const auto endpoint = client::parse_endpoint(address);
-    if (!endpoint) {
-      return base::fail(
-          usage(fmt::format("{} '{}' {}: it must be host:port", flag, address, endpoint.error())));
-    }
-  }
-  return base::Ok{};
+  config.raft_addr = "localhost:5000";
+  if (auto read = read_address_option(arguments, "raft-addr", config.raft_addr); !read) return read;
+  return read_address_option(arguments, "api-addr", config.api_addr);
 }
 
 // What the list of founders must fulfil, in the words of the flags.
@@ -168,7 +170,7 @@ base::Result<base::Ok, CommandError> prepare_directory(const std::string& direct
     const std::string start =
         fs::exists(config, error)
             ? fmt::format("start it with `ipam server --cluster --config {}` and its usual "
-                          "authentication and TLS options, or ", config.string())
+                          "authentication and TLS options, or ", quote_for_shell(config))
             : "";
     return base::fail(failed(fmt::format("{} already holds data ({}): {}choose another --data-dir",
                                          directory, name, start)));
@@ -259,9 +261,25 @@ cli::CommandResult write_config(CommandKind kind, const cli::Arguments& argument
   return base::Ok();
 }
 
+cli::CommandResult accept_invitation(const std::string& source, const cli::Arguments& arguments,
+                                     cli::Io& io) {
+  for (const char* option :
+       {"node-id", "cluster-id", "raft-addr", "initial-members", "secret-file"})
+    if (arguments.has(option))
+      return base::fail(
+          usage(fmt::format("--{} cannot be combined with --invitation, which sets it", option)));
+  TRY(Invitation node, read_invitation(source, io));
+  ClusterConfig& config = node.config;
+  if (auto read = read_address_option(arguments, "api-addr", config.api_addr); !read) return read;
+  TRY(const auto directory, choose_directory(arguments, default_node_directory(config.node_id)));
+  return create_node_directory(node, directory, arguments, io);
+}
+
 int run(CommandKind kind, const std::vector<std::string>& args, cli::Io& io,
         const cli::Environment& environment) {
   const auto command = [kind, &io, &environment](const cli::Arguments& arguments) {
+    if (const auto source = arguments.get("invitation"))
+      return accept_invitation(*source, arguments, io);
     return write_config(kind, arguments, io, environment);
   };
   return cli::run_foreign(make_spec(kind), args, io, command);

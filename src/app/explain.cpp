@@ -54,6 +54,7 @@ json::object explain(const Setting& setting, const ServerOptions& options) {
   row["setting"] = setting.option;
   row["value"] = value;
   row["default"] = fallback;
+  if (setting.is_remembered) row["remembered"] = true;
   row["option"] = fmt::format("--{}", setting.option);
   row["variable"] = setting.variable;
   row["file_key"] = setting.file_key;

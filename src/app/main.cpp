@@ -15,6 +15,7 @@
 #include "app/demo/demo_command.hpp"
 #include "app/embedded.hpp"
 #include "app/explain.hpp"
+#include "app/invitation_commands.hpp"
 #include "app/libraries.hpp"
 #include "app/recovery/backup_facts.hpp"
 #include "app/recovery/recover_command.hpp"
@@ -70,7 +71,8 @@ base::Result<cli::ClusterEndpoint, std::string> read_endpoint(const std::string&
   cli::ClusterEndpoint endpoint;
   endpoint.data_dir = server::data_directory(*config, file);
   if (auto listen = client::parse_endpoint(config->api_addr); listen.ok())
-    endpoint.url = client::local_url(*listen, config->settings.contains("tls_cert"));
+    endpoint.url = client::local_url(
+        *listen, config->has_authority() || config->settings.contains("tls_cert"));
   return endpoint;
 }
 
@@ -140,7 +142,8 @@ int main(int argc, char** argv) {
                          server::cluster_join_spec(), server::recover_spec(),
                          server::restore_spec()};
   hooks.further_commands = {scan::commands, syncer::dns::commands, syncer::dhcp::commands,
-                            syncer::notify::commands, cni::commands, server::demo_commands};
+                            syncer::notify::commands, cni::commands, server::demo_commands,
+                            server::invitation_commands};
   hooks.commit = server::source_commit();
   hooks.libraries = server::linked_libraries();
   hooks.check_backup = server::check_backup;

@@ -19,7 +19,7 @@ app_sources = files(
   'recovery/backup_facts.cpp', 'cluster_commands.cpp', 'embedded.cpp', 'explain.cpp',
   'recovery/forced_recovery.cpp',
   'recovery/recover_command.cpp', 'recovery/restore_command.cpp', 'recovery/restore_source.cpp',
-  'unmade_database.cpp',
+  'unmade_database.cpp', 'invitation_commands.cpp', 'node_directory.cpp',
   'recovery/restored_access.cpp', 'recovery/start_advice.cpp', 'demo/demo_command.cpp')
 
 # scripts/third-party-notices.sh has the same names, with the packages and the licenses.

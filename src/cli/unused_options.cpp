@@ -7,13 +7,13 @@
 namespace cli {
 namespace {
 
-constexpr std::string_view commands_with_only_text[] = {"completion", "demo", "help", "notify",
-                                                        "version"};
+constexpr std::string_view commands_with_only_text[] = {
+    "cluster invite", "completion", "demo", "help", "notify", "version"};
 
 constexpr std::string_view commands_without_csv[] = {
     "audit verify",    "backup",           "backup verify", "cluster init", "cluster join",
     "cluster recover", "cluster snapshot", "dhcp sync",     "man",          "network release",
-    "restore"};
+    "restore",         "cluster create"};
 
 // --force and --yes only permit something, so it is no mistake if they were not needed. Handlers
 // get --output as an OutputFormat instead of reading it.

@@ -1,6 +1,6 @@
 # The longest first, so that the others are compiled beside it.
 server_sources = files(
-  'config/file_watch.cpp',
+  'certificate_keeper.cpp', 'config/file_watch.cpp',
   'config/peer_tls.cpp', 'datadir/directory_lock.cpp', 'datadir/directory_use.cpp',
   'datadir/local_token.cpp', 'datadir/machine_servers.cpp', 'instance.cpp',
   'requests/auth_requirement.cpp',
@@ -19,7 +19,7 @@ server_lib = static_library('server', server_sources,
 server_config_sources = files(
   'config/cluster_config.cpp', 'config/cluster_secret.cpp',
   'config/ignored_variables.cpp', 'config/new_file.cpp', 'config/oidc_settings.cpp',
-  'config/options.cpp',
+  'config/options.cpp', 'config/invitation.cpp',
   'config/proxy_settings.cpp', 'config/secret.cpp', 'config/settings.cpp',
   'config/shared_settings.cpp')
 server_config_lib = static_library('server_config', server_config_sources,

@@ -6,17 +6,14 @@
 
 #include <algorithm>
 #include <asio/io_context.hpp>
-#include <asio/post.hpp>
 #include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
-#include <ctime>
 #include <filesystem>
 #include <memory>
 #include <system_error>
-#include <thread>
 #include <utility>
 
 #include "api/core/action.hpp"
@@ -24,9 +21,9 @@
 #include "client/endpoint.hpp"
 #include "http/server.hpp"
 #include "net/loopback.hpp"
-#include "net/tls_context.hpp"
-#include "server/config/file_watch.hpp"
-#include "server/config/peer_tls.hpp"
+#include "server/certificate_keeper.hpp"
+#include "server/config/cluster_secret.hpp"
+#include "server/config/new_file.hpp"
 #include "server/config/secret.hpp"
 #include "server/config/shared_settings.hpp"
 #include "server/datadir/local_token.hpp"
@@ -182,11 +179,12 @@ class Process {
           return response;
         });
     instance_->status().count_connections([this] { return http_->counts(); });
-    watch_certificates();
-    if (auto secured = load_tls(); !secured.ok()) return secured;
+    certificates_ = std::make_unique<CertificateKeeper>(io_, logger_, options_, *instance_, *http_,
+                                                        [this] { publish(); });
+    if (auto secured = certificates_->start(); !secured.ok()) return secured;
     if (auto listening = http_->listen(options_.host, options_.port); !listening.ok())
       return listening;
-    if (auto secured = use_peer_tls(); !secured.ok()) return secured;
+    remember_peer_auth();
     remove_local_token(options_.data_dir);  // of an earlier server
     if (auto started = instance_->start(); !started.ok()) return started;
     warn_of_strangers();
@@ -194,7 +192,8 @@ class Process {
     instance_->log_problems();
     runtime_directory_ = hold_runtime_directory(logger_);
     publish();
-    const std::string url = this->url();
+    const std::string url = client::to_string(
+        client::ServerUrl{{options_.host, http_->port()}, "", !options_.tls_cert.empty()});
     logger_.info("server", "ipam {} serves {} from {}{}", IPAM_VERSION, url, options_.data_dir,
                  options_.cluster ? fmt::format(" as node {} of cluster {}, raft on {}",
                                                 options_.cluster->node_id,
@@ -224,6 +223,7 @@ class Process {
 
   void close_databases() {
     warn_of_hung_disk();
+    certificates_.reset();
     http_.reset();
     instance_.reset();
   }
@@ -284,7 +284,7 @@ class Process {
 
   // One warning, where others than this machine reach a raft port that lets anybody in.
   void warn_of_strangers() {
-    if (!options_.cluster || options_.peer_auth_required || has_peer_tls()) return;
+    if (!options_.cluster || options_.peer_auth_required || options_.has_peer_tls()) return;
     const std::string& address =
         options_.raft_listen.empty() ? options_.cluster->raft_addr : options_.raft_listen;
     const auto endpoint = client::parse_endpoint(address);
@@ -310,28 +310,14 @@ class Process {
     }
   }
 
-  bool has_peer_tls() const { return options_.cluster && !options_.peer_tls_cert.empty(); }
-
-  // Reads the certificate and the CA for the connections to other nodes to come. A certificate that
-  // peers would refuse does not replace another one. At the start, it only causes a warning.
-  base::Result<base::Ok, std::string> use_peer_tls() {
-    if (!has_peer_tls()) return base::Ok();
-    auto loaded = load_peer_tls(options_);
-    if (!loaded.ok()) return base::fail(loaded.error());
-    if (peer_tls_.accepting && !loaded->refusal.empty()) return base::fail(loaded->refusal);
-    const net::TlsContext& context = *loaded->tls.accepting;
-    logger_.info("server", "peer TLS uses the certificate in {}, sha256 {}",
-                 options_.peer_tls_cert, context.fingerprint());
-    if (peer_tls_.accepting && !accept_each_other(peer_tls_, loaded->tls))
-      logger_.warning("server",
-                      "the new peer certificate and CA do not work with the previous ones. Give "
-                      "all other nodes new files too, because a node that still has the old "
-                      "files cannot reconnect to this node");
-    instance_->status().certificates().raft = {context.lifetimes(),
-                                               loaded->is_refused_for_date ? "" : loaded->refusal};
-    peer_tls_ = std::move(loaded->tls);
-    instance_->use_peer_tls(peer_tls_);
-    return base::Ok();
+  void remember_peer_auth() {
+    const auto marker = std::filesystem::path(options_.data_dir) / peer_auth_marker_name;
+    std::error_code ec;
+    if (!options_.cluster || !options_.peer_auth_required || std::filesystem::exists(marker, ec))
+      return;
+    if (const auto written = write_new_file(marker, ""); !written)
+      logger_.warning("server", "{}. The next start needs --peer-auth required again",
+                      written.error());
   }
 
   std::string held_by_another() const {
@@ -342,11 +328,11 @@ class Process {
   }
 
   std::string url() const {
-    return client::local_url({options_.host, http_->port()}, certificate_ != nullptr);
+    return client::local_url({options_.host, http_->port()}, !options_.tls_cert.empty());
   }
 
   void publish() {
-    cli::RunningServer about{url(), certificate_ ? certificate_->fingerprint() : ""};
+    cli::RunningServer about{url(), certificates_->fingerprint()};
     instance_->lock().publish(about);
     if (!runtime_directory_) return;
     about.data_dir = std::filesystem::absolute(options_.data_dir);
@@ -354,70 +340,12 @@ class Process {
     runtime_directory_->publish(about);
   }
 
-  // Reads the certificate for the connections to come.
-  base::Result<base::Ok, std::string> load_tls() {
-    if (options_.tls_cert.empty()) return base::Ok();
-    auto loaded = net::TlsContext::server(
-        {options_.tls_cert, options_.tls_key, options_.tls_client_ca, "http/1.1"});
-    if (!loaded.ok()) return base::fail(loaded.error());
-    // Clients would refuse it, so it must not replace a certificate that they accept.
-    const std::time_t now = std::time(nullptr);
-    const net::Lifetime& lifetime = (*loaded)->lifetimes().front();
-    if (certificate_ && certificate_->lifetimes().front().includes(now) && !lifetime.includes(now))
-      return base::fail(lifetime.describe(now));
-    certificate_ = std::move(*loaded);
-    http_->use_tls(certificate_);
-    instance_->status().certificates().http = {certificate_->lifetimes()};
-    return base::Ok();
-  }
-
-  // The watch begins before the files are first read, so that it misses no change.
-  void watch_certificates() {
-    if (options_.tls_cert.empty() && !has_peer_tls()) return;
-    certificate_watch_ = watch_files(
-        {options_.tls_cert, options_.tls_key, options_.tls_client_ca, options_.peer_tls_cert,
-         options_.peer_tls_key, options_.peer_tls_ca},
-        [this](bool have_changed) {
-          asio::post(io_, [this, have_changed] { reload(have_changed ? "files changed" : ""); });
-        });
-  }
-
-  // Without a cause, only refused files are read again, because a certificate may have become
-  // valid. Refused files leave the previous certificate in use.
-  void reload(std::string_view cause) {
-    if (stopping_ || !instance_) return;
-    auto& ports = instance_->status().certificates();
-    const auto is_due = [cause](const PortCertificates& port) {
-      return !cause.empty() || !port.reload_failure.empty();
-    };
-    if (!options_.tls_cert.empty() && is_due(ports.http)) reload_tls(cause);
-    if (is_due(ports.raft))
-      if (const auto loaded = use_peer_tls(); !loaded.ok())
-        keep_certificate(ports.raft, cause, "peer certificate", loaded.error());
-    if (!cause.empty()) instance_->log_problems();
-  }
-
-  void keep_certificate(PortCertificates& port, std::string_view cause, std::string_view kind,
-                        std::string_view error) {
-    port.reload_failure = fmt::format("reload failed, so the old {} stays in use: {}", kind, error);
-    if (!cause.empty()) logger_.error("server", "{}: {}", cause, port.reload_failure);
-  }
-
-  void reload_tls(std::string_view cause) {
-    if (const auto loaded = load_tls(); !loaded.ok())
-      return keep_certificate(instance_->status().certificates().http, cause, "certificate",
-                              loaded.error());
-    publish();
-    logger_.info("server", "{}: new connections get the certificate in {}, sha256 {}",
-                 cause.empty() ? "retry" : cause, options_.tls_cert, certificate_->fingerprint());
-  }
-
   void await_reload() {
     reload_signal_.async_wait([this](const std::error_code& ec, int) {
       if (ec || stopping_) return;
       if (options_.tls_cert.empty())
         logger_.info("server", "SIGHUP: HTTPS is off, so there is no HTTPS certificate to reload");
-      reload("SIGHUP");
+      certificates_->reload("SIGHUP");
       await_reload();
     });
   }
@@ -432,6 +360,7 @@ class Process {
     warn_of_hung_disk();
     signals_.cancel();
     reload_signal_.cancel();
+    certificates_->stop();
     // Whoever finds the directory held now waits for its lock, rather than be refused.
     instance_->lock().withdraw();
     runtime_directory_.reset();
@@ -447,12 +376,10 @@ class Process {
   asio::io_context io_{ASIO_CONCURRENCY_HINT_UNSAFE_IO};
   asio::signal_set signals_;
   asio::signal_set reload_signal_;
-  net::TlsContext::Pointer certificate_;  // of the connections to come; nullptr: plain HTTP
-  raft::TransportTls peer_tls_;           // The same for the Raft port.
   std::unique_ptr<DirectoryLock> runtime_directory_;  // nullptr: systemd has given us none
   std::unique_ptr<Instance> instance_;
   std::unique_ptr<http::Server> http_;
-  std::jthread certificate_watch_;
+  std::unique_ptr<CertificateKeeper> certificates_;
   bool stopping_ = false;
   bool failed_ = false;
   bool has_warned_of_disk_ = false;

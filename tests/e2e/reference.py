@@ -63,7 +63,8 @@ def settings_table(options, settings):
         name, text = option_row(option)
         row = known.pop(option['name'], None)
         rows.append((name, '', '', '', '', text) if row is None else
-                    (name, code(row['variable']), code(row['file_key']), code(row['default']),
+                    (name, code(row['variable']), code(row['file_key']),
+                     '' if row.get('remembered') else code(row['default']),
                      values_of(row), row['help']))
     check(not known, f'ipam server has no option for {list(known)}')
     return ('The [configuration page](configuration.md) explains which value takes precedence if '

@@ -58,6 +58,7 @@ MODULES = (
     'network_services.dhcp_packaged',
     'operations.addresses', 'operations.backups', 'operations.balancers',
     'operations.cluster_script', 'operations.damage', 'operations.deployment',
+    'cluster.joining',
     'operations.deployment_access', 'operations.deployment_tls', 'operations.deployment_upgrades',
     'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',
     'operations.installing', 'operations.monitoring', 'operations.packaging',

@@ -28,6 +28,7 @@ fuzzers = [
   ['log_record', [ipam, raft_driver]],
   ['snapshot_chunk', [raft_driver]],
   ['cluster_json', [server_config]],
+  ['invitation', [server_config]],
 ]
 
 if get_option('fuzz')

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "api/core/render.hpp"
+#include "app/node_directory.hpp"
 #include "app/recovery/forced_recovery.hpp"
 #include "app/recovery/gap_option.hpp"
 #include "app/recovery/start_advice.hpp"
@@ -141,6 +142,7 @@ base::Result<base::Ok, CommandError> recover(const cli::Arguments& arguments, cl
           forced.error())));
     done = *forced;
   }
+  if (auto given = give_files_to_owner(node->spec.data_dir); !given) return given;
   if (arguments.get("output") == "json")
     print_json(*node, *plan, *gap, done, io);
   else

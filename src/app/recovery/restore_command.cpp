@@ -9,17 +9,17 @@
 #include <random>
 
 #include "app/cluster_commands.hpp"
+#include "app/node_directory.hpp"
 #include "app/recovery/backup_facts.hpp"
 #include "app/recovery/gap_option.hpp"
 #include "app/recovery/restore_source.hpp"
 #include "app/recovery/restored_access.hpp"
 #include "app/recovery/start_advice.hpp"
+#include "base/try.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "cli/target.hpp"
-#include "client/endpoint.hpp"
-#include "server/config/new_file.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/random_epochs.hpp"
@@ -37,38 +37,37 @@ using cli::usage;
 constexpr std::uint64_t restored_id_max = std::numeric_limits<std::int64_t>::max();
 
 base::Result<std::uint64_t, CommandError> read_id(const cli::Arguments& arguments,
-                                                  const std::string& option) {
-  const auto id =
-      cli::parse_number("--" + option, arguments.get(option).value_or("1"), 1, restored_id_max);
+                                                  const std::string& option,
+                                                  std::uint64_t fallback) {
+  const auto id = cli::parse_number(
+      "--" + option, arguments.get(option).value_or(std::to_string(fallback)), 1, restored_id_max);
   if (!id) return base::fail(usage(id.error()));
   return *id;
 }
 
-// nullopt: of a server alone.
-base::Result<std::optional<ClusterConfig>, CommandError> read_cluster(
-    const cli::Arguments& arguments) {
-  if (!arguments.has("raft-addr")) {
+// Returns nullopt for a standalone server.
+base::Result<std::optional<Invitation>, CommandError> read_restored_node(
+    const cli::Arguments& arguments, cli::Io& io) {
+  Invitation node;
+  ClusterConfig& config = node.config;
+  config.node_id = config.cluster_id = 1;
+  if (const auto source = arguments.get("invitation")) {
+    if (*source == "-" && arguments.positional(0) == "-")
+      return base::fail(usage("the backup and the invitation cannot both be on standard input"));
+    TRY(node, read_invitation(*source, io));
+  } else if (!arguments.has("raft-addr")) {
     for (const char* option : {"node-id", "cluster-id", "api-addr", "cluster"})
       if (arguments.has(option))
         return base::fail(usage(fmt::format("--{} requires --raft-addr", option)));
-    return std::optional<ClusterConfig>();
+    return std::optional<Invitation>();
   }
-  ClusterConfig config;
-  const auto node_id = read_id(arguments, "node-id");
-  if (!node_id) return base::fail(node_id.error());
-  const auto cluster_id = read_id(arguments, "cluster-id");
-  if (!cluster_id) return base::fail(cluster_id.error());
-  config.node_id = *node_id;
-  config.cluster_id = *cluster_id;
-  config.raft_addr = *arguments.get("raft-addr");
-  config.api_addr = arguments.get("api-addr").value_or(config.api_addr);
-  for (const auto& [flag, address] :
-       {std::pair{"--raft-addr", config.raft_addr}, {"--api-addr", config.api_addr}})
-    if (const auto endpoint = client::parse_endpoint(address); !endpoint)
-      return base::fail(
-          usage(fmt::format("{} '{}' {}: it must be host:port", flag, address, endpoint.error())));
-  config.join = true;  // The log names the members. Without it, the node must wait for a leader.
-  return std::optional(std::move(config));
+  TRY(config.node_id, read_id(arguments, "node-id", config.node_id));
+  TRY(config.cluster_id, read_id(arguments, "cluster-id", config.cluster_id));
+  if (auto read = read_address_option(arguments, "raft-addr", config.raft_addr); !read)
+    return base::fail(read.error());
+  if (auto read = read_address_option(arguments, "api-addr", config.api_addr); !read)
+    return base::fail(read.error());
+  return std::optional(std::move(node));
 }
 
 NodeSpec spec_of(const std::optional<ClusterConfig>& cluster, const std::string& directory) {
@@ -106,9 +105,11 @@ void print_table(const Restoration& done, const std::optional<ClusterConfig>& cl
         cluster->node_id, cluster->cluster_id, done.founding.after.epoch);
   io.out << describe_restored_access(done);
   const std::string config = (std::filesystem::path(directory) / cluster_config_name).string();
-  io.out << start_advice(cluster, cluster ? config : directory,
-                         was_secured(done.backup.loaded.state_machine));
-  if (cluster)
+  const bool is_secured = was_secured(done.backup.loaded.state_machine);
+  io.out << start_advice(cluster, cluster ? config : directory, is_secured);
+  if (cluster && cluster->has_authority())
+    io.out << growth_advice(*cluster, directory, is_secured);
+  else if (cluster)
     io.out << "Then add more nodes with `ipam cluster join` and `ipam cluster add-node`.\n";
 }
 
@@ -187,16 +188,28 @@ void discard_attempt(const std::filesystem::path& directory, bool was_created) {
 }
 
 base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cli::Io& io) {
+  TRY(auto node, read_restored_node(arguments, io));
+  std::string fallback = node ? cli::cluster_data_dir_default : cli::data_dir_default;
+  if (node && arguments.has("invitation")) fallback = default_node_directory(node->config.node_id);
+  TRY(const std::string directory, choose_directory(arguments, fallback));
+  if (node && node->config.data_dir.empty()) node->config.data_dir = directory;
+  return restore_backup(arguments.positional(0), std::move(node), directory, arguments, io);
+}
+
+}  // namespace
+
+cli::CommandResult restore_backup(const std::string& file, std::optional<Invitation> node,
+                                  const std::string& directory, const cli::Arguments& arguments,
+                                  cli::Io& io) {
   const auto gap = read_gap(arguments);
   if (!gap) return base::fail(gap.error());
-  auto cluster = read_cluster(arguments);
-  if (!cluster) return base::fail(cluster.error());
-  std::string directory = *cluster ? cli::cluster_data_dir_default : cli::data_dir_default;
-  for (const char* option : {"db", "data-dir"})
-    directory = arguments.get(option).value_or(directory);
-  if (directory.empty()) return base::fail(usage("--data-dir must not be empty"));
-  if (*cluster) (*cluster)->data_dir = directory;
-  const std::string file = arguments.positional(0);
+  std::optional<ClusterConfig> cluster;
+  if (node) {
+    // The log names the members. Without it, the node must wait for a leader.
+    node->config.join = true;
+    node->config.initial_members.clear();
+    cluster = node->config;
+  }
   sqlite::PosixFileSystem files;
   if (auto usable = check_restore_source(file, directory); !usable)
     return base::fail(failed(usable.error()));
@@ -204,12 +217,14 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
   const bool is_new = !std::filesystem::exists(directory, ec);
   if (auto undone = undo_cut_off(files, directory, io); !undone) return undone;
   if (auto ready = prepare_directory(directory); !ready) return ready;
+  if (node)
+    if (auto checked = check_node_files(*node, directory); !checked) return checked;
   auto lock = DirectoryLock::try_acquire(directory);
   if (!lock) return base::fail(failed(lock.error()));
   if (!*lock) return base::fail(failed(directory + " is in use by another ipam process"));
   const PersonalTokens personal =
       arguments.has("revoke-personal-tokens") ? PersonalTokens::revoke : PersonalTokens::keep;
-  const auto done = fill_directory(files, file, spec_of(*cluster, directory), *gap, personal, io);
+  const auto done = fill_directory(files, file, spec_of(cluster, directory), *gap, personal, io);
   if (!done) {
     discard_attempt(directory, is_new);
     return base::fail(failed(cli::about_source(done.error(), restoration_draft(directory), file)));
@@ -218,46 +233,48 @@ base::Result<base::Ok, CommandError> restore(const cli::Arguments& arguments, cl
     io.err << fmt::format("Note: {} is the database of a node, not a backup. If that node did not "
                           "stop cleanly, its last writes may be missing.\n",
                           file);
-  if (*cluster) {
-    const std::string config = (std::filesystem::path(directory) / cluster_config_name).string();
-    if (auto written = write_new_file(config, serialize_cluster_config(**cluster)); !written)
-      return base::fail(failed(written.error()));
-  }
+  if (node)
+    if (auto written = write_node_files(*node, directory); !written) return written;
   if (arguments.get("output") == "json")
-    print_json(*done, *cluster, directory, *gap, io);
+    print_json(*done, cluster, directory, *gap, io);
   else
-    print_table(*done, *cluster, directory, *gap, io);
+    print_table(*done, cluster, directory, *gap, io);
   return base::Ok();
 }
 
-}  // namespace
+std::vector<cli::OptionSpec> restoration_options() {
+  return {{"revoke-personal-tokens", 0, "",
+           "revoke all personal tokens in the backup; sessions always end"},
+          gap_option(),
+          grace_option()};
+}
 
 cli::CommandSpec restore_spec() {
-  return {"restore",
-          "Restore a backup into a new data directory. The directory is for a standalone server, "
-          "or for the first node of a new cluster if you give --raft-addr.",
-          {{"FILE", "backup file to restore, or - for standard input. You can also give a pipe, or "
-                    "the database file (state.db) of a stopped node"}},
-          {{"data-dir", 0, "DIR",
-            "data directory to create (default: ipam-data for a standalone server, "
-            "ipam-cluster-data for a cluster node)"},
-           {"raft-addr", 0, "ADDR",
-            "restore as a cluster node that other nodes reach at this host:port"},
-           {"node-id", 0, "N", "id of the restored node in the new cluster; requires --raft-addr "
-                               "(default 1)"},
-           {"cluster-id", 0, "N", "id of the new cluster; requires --raft-addr (default 1)"},
-           {"api-addr", 0, "ADDR",
-            "host:port on which the restored node serves the API; requires --raft-addr (default "
-            "0.0.0.0:8080)"},
-           {"revoke-personal-tokens", 0, "",
-            "revoke all personal tokens in the backup; sessions always end"},
-           gap_option(),
-           grace_option()},
-          {"ipam restore ipam.db --data-dir ipam-data",
-           "gunzip -c ipam.db.gz | ipam restore - --data-dir ipam-data",
-           "ipam restore damaged-data/state.db --data-dir ipam-data",
-           "ipam restore ipam.db --data-dir node1-data --node-id 1 --cluster-id 100 "
-           "--raft-addr node1.example.com:5001"}};
+  cli::CommandSpec spec{
+      "restore",
+      "Restore a backup into a new data directory. The directory is for a standalone server, "
+      "or for the first node of a new cluster if you give --invitation or --raft-addr.",
+      {{"FILE", "backup file to restore, or - for standard input. You can also give a pipe, or "
+                "the database file (state.db) of a stopped node"}},
+      {{"data-dir", 0, "DIR",
+        "data directory to create (default: ipam-data for a standalone server, "
+        "ipam-cluster-data for a cluster node)"},
+       {"raft-addr", 0, "ADDR",
+        "restore as a cluster node that other nodes reach at this host:port"},
+       {"node-id", 0, "N", "id of the restored node in the new cluster (default 1)"},
+       {"cluster-id", 0, "N", "id of the new cluster (default 1)"},
+       {"api-addr", 0, "ADDR",
+        "host:port on which the restored node serves the API (default 0.0.0.0:8080)"},
+       {"invitation", 0, "FILE",
+        "restore as a cluster node with the keys and settings of this saved invitation, or - for "
+        "standard input. The IDs, addresses and directory default to those of the invited node"}},
+      {"ipam restore ipam.db --data-dir ipam-data",
+       "gunzip -c ipam.db.gz | ipam restore - --data-dir ipam-data",
+       "ipam restore damaged-data/state.db --data-dir ipam-data",
+       "ipam restore ipam.db --data-dir node1-data --node-id 1 --cluster-id 100 "
+       "--raft-addr node1.example.com:5001"}};
+  for (const cli::OptionSpec& option : restoration_options()) spec.options.push_back(option);
+  return spec;
 }
 
 int restore(const std::vector<std::string>& args, cli::Io& io) {

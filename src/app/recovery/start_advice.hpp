@@ -1,4 +1,4 @@
-// The start command that ipam prints after it has prepared a data directory. This code does no I/O.
+// The commands that ipam suggests after it has prepared a data directory.
 #pragma once
 
 #include <optional>
@@ -17,5 +17,15 @@ bool was_secured(const ipam::StateMachine& state);
 // cluster.json that holds `cluster`, or else the directory of a standalone server.
 std::string start_advice(const std::optional<ClusterConfig>& cluster, const std::string& path,
                          bool is_secured);
+
+// Returns the commands that follow the start of the first node. REQUIRES: cluster.has_authority().
+std::string growth_advice(const ClusterConfig& cluster, const std::string& directory,
+                          bool is_secured);
+
+// Returns the options with which a command finds this node, each after a space.
+std::string node_selector(const ClusterConfig& cluster, const std::string& directory);
+
+// Quotes the word only if a shell would otherwise change it.
+std::string quote_for_shell(const std::string& word);
 
 }  // namespace server

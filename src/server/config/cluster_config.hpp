@@ -26,6 +26,9 @@ struct ClusterConfig {
   // Keys that settings.hpp knows, their values as texts; parse_server_options() checks them.
   std::map<std::string, std::string> settings;
 
+  // Returns true if the node has the key of its CA, as after `ipam cluster create`.
+  bool has_authority() const { return settings.contains("peer_tls_ca_key"); }
+
   friend bool operator==(const ClusterConfig&, const ClusterConfig&) = default;
 };
 

@@ -12,6 +12,8 @@
 namespace server {
 
 inline constexpr std::string_view cluster_secret_name = "cluster.secret";
+// This empty file records that a server has required peer authentication in the directory.
+inline constexpr std::string_view peer_auth_marker_name = "peer-auth-required";
 // Below, it could be guessed by whoever has heard a proof; a made one has 77.
 inline constexpr std::size_t cluster_secret_bytes_min = 32;
 inline constexpr std::size_t cluster_secret_bytes_max = 512;

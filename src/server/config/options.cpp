@@ -68,8 +68,7 @@ Step read_file(ServerOptions& options) {
   for (const auto& [key, given] : options.cluster->settings) {
     for (const Setting& setting : server_settings()) {
       if (setting.file_key != key || !is_open(setting)) continue;
-      const auto* const kind = std::get_if<TextKind>(&setting.kind);
-      const bool is_path = kind != nullptr && kind->is_path && !given.empty();
+      const bool is_path = setting.is_file() && !given.empty();
       const std::string text = is_path ? (folder / given).string() : given;
       const std::string name = fmt::format("{}: {}:", options.config_file, key);
       if (auto done = apply_setting(setting, name, text, options); !done) return done;
@@ -155,14 +154,39 @@ Step read_cluster_secret(const cli::Environment& environment, ServerOptions& opt
   const auto kept = *given ? given : kept_cluster_secret(options.data_dir);
   if (!kept) return base::fail(usage(kept.error()));
   options.cluster_secret = kept->value_or("");
+  std::error_code ec;
+  const bool is_remembered =
+      !options.origins.contains("peer-auth") &&
+      std::filesystem::exists(std::filesystem::path(options.data_dir) / peer_auth_marker_name, ec);
+  if (is_remembered) options.peer_auth_required = true;
   const bool proves = !options.cluster_secret.empty() || !options.peer_tls_cert.empty();
   if (!options.peer_auth_required || proves) return base::Ok{};
   const auto place = std::filesystem::path(options.data_dir) / cluster_secret_name;
   return base::fail(usage(fmt::format(
       "--peer-auth required needs the cluster's secret, but this node has none. Copy {} from "
       "another node to {}, pass the file with --cluster-secret-file, or use node certificates "
-      "(--peer-tls-cert)",
-      cluster_secret_name, place.string())));
+      "(--peer-tls-cert){}",
+      cluster_secret_name, place.string(),
+      is_remembered ? ". The directory has required peer authentication before, so only "
+                      "--peer-auth off starts the node without it"
+                    : "")));
+}
+
+// A node with the CA's key uses its own certificate on each port for which none is given.
+Step choose_issued_certificate(ServerOptions& options) {
+  if (!options.cluster) return base::Ok{};
+  if (options.peer_tls_ca_key.empty()) {
+    if (options.tls_names.empty()) return base::Ok{};
+    return base::fail(usage("--tls-names needs --peer-tls-ca-key"));
+  }
+  if (options.peer_tls_ca.empty())
+    return base::fail(usage("--peer-tls-ca-key needs --peer-tls-ca"));
+  options.issued_certificate = std::filesystem::path(options.data_dir) / "issued.pem";
+  if (options.tls_cert.empty() && options.tls_key.empty())
+    options.tls_cert = options.tls_key = options.issued_certificate;
+  if (options.peer_tls_cert.empty() && options.peer_tls_key.empty())
+    options.peer_tls_cert = options.peer_tls_key = options.issued_certificate;
+  return base::Ok{};
 }
 
 // TLS between the nodes: each shows a certificate and knows whom to trust.
@@ -242,6 +266,7 @@ base::Result<ServerOptions, CommandError> parse_server_options(
   if (auto done = read_data_dir(*arguments, environment, options); !done)
     return base::fail(done.error());
   if (auto done = read_file(options); !done) return base::fail(done.error());
+  if (auto done = choose_issued_certificate(options); !done) return base::fail(done.error());
   if (auto done = check_peer_tls(options); !done) return base::fail(done.error());
   if (auto done = read_cluster_secret(environment, options); !done)
     return base::fail(done.error());

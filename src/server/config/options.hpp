@@ -60,6 +60,10 @@ struct ServerOptions {
   std::string peer_tls_cert;
   std::string peer_tls_key;
   std::string peer_tls_ca;
+  std::string peer_tls_ca_key;
+  std::vector<std::string> tls_names;
+  // The file for the certificate and key that the node issues itself. It is empty without a CA key.
+  std::string issued_certificate;
   std::string config_file;  // where `cluster` was read from
   std::vector<std::string> ignored;  // what was given and does not count, a sentence each
   std::vector<std::string> unused_options = {};  // Those of client commands, such as "token".
@@ -78,6 +82,8 @@ struct ServerOptions {
   std::uint32_t requests_per_second = 0;  // of each token or address; 0: as many as they like
   // By option; one that is not there has its default.
   std::map<std::string, Origin, std::less<>> origins;
+
+  bool has_peer_tls() const { return cluster && !peer_tls_cert.empty(); }
 };
 
 // `args` is what follows `server`. Reads cluster.json in cluster mode. An error names the flag

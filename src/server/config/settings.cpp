@@ -1,10 +1,12 @@
 #include "server/config/settings.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 
+#include "base/try.hpp"
 #include "cli/common/duration.hpp"
 #include "cli/common/output.hpp"
 #include "client/endpoint.hpp"
@@ -46,12 +48,28 @@ constexpr std::uint64_t pace_max = 1u << 30;
 constexpr std::uint64_t requests_per_second_max = 1'000'000;
 
 Step read_host(std::string_view name, const std::string& text, ServerOptions& options) {
-  const bool bare_ipv6 = text.find(':') != std::string::npos && !text.starts_with('[');
-  const std::string bracketed = bare_ipv6 ? "[" + text + "]" : text;
-  const auto endpoint = client::parse_endpoint(bracketed + ":1");
-  if (!endpoint) return base::fail(usage(fmt::format("{} '{}' {}", name, text, endpoint.error())));
-  options.host = endpoint->host;
+  const auto host = parse_host(text);
+  if (!host) return base::fail(usage(fmt::format("{} '{}' {}", name, text, host.error())));
+  options.host = *host;
   return base::Ok{};
+}
+
+Step read_tls_names(std::string_view name, const std::string& text, ServerOptions& options) {
+  options.tls_names = cli::split_list(text);
+  if (options.tls_names.empty())
+    return base::fail(usage(fmt::format("{} must not be empty", name)));
+  for (std::string& item : options.tls_names) {
+    const auto host = parse_host(item);
+    if (!host)
+      return base::fail(usage(fmt::format("{} takes names or IP addresses without a port, not '{}'",
+                                          name, cli::printable(item))));
+    item = *host;
+  }
+  return base::Ok{};
+}
+
+std::string show_tls_names(const ServerOptions& options) {
+  return fmt::format("{}", fmt::join(options.tls_names, ","));
 }
 
 Step read_address(std::string_view name, const std::string& text, ServerOptions& options) {
@@ -156,6 +174,8 @@ Kind log_level_kind() {
 // The members stand in this order, each left out where there is none. With `.file_key = "tls_cert"`
 // cluster.json may give it as well, below variable and option; with `.secret = true` the value is
 // never printed. The variable is IPAM_ and the option in capitals, unless it is older than this.
+// Invitations carry each key of cluster.json, with its file, unless it has `.is_local`. A setting
+// that decides who gets in needs an `.access_group`.
 std::vector<Setting> make_settings() {
   return {
       {.option = "port", .short_name = 'p', .value_name = "PORT", .variable = "IPAM_PORT",
@@ -186,95 +206,114 @@ std::vector<Setting> make_settings() {
       {.option = "auth", .value_name = "MODE", .variable = "IPAM_AUTH", .file_key = "auth",
        .kind = auth_kind(),
        .help = "API authentication: 'required' accepts only requests with a valid token; 'off' "
-               "gives every client full access. Once data has been served with 'required', that is "
-               "its default",
-       .must_match = true},
+               "gives every client full access. The default is 'required' if the data has ever "
+               "been served that way, and otherwise 'off'",
+       .must_match = true,
+       .is_remembered = true},
       {.option = "proxy-sign-in", .variable = "IPAM_PROXY_SIGN_IN", .file_key = "proxy_sign_in",
        .kind = flag([](ServerOptions& options) -> bool& { return options.sign_in.is_enabled; }),
        .help = "let users sign in through an authenticating reverse proxy. Each user gets the "
                "roles that 'ipam grant add' gave to the user's groups. --proxy-groups also turns "
-               "this on"},
+               "this on",
+       .access_group = "proxy"},
       {.option = "proxy-groups", .value_name = "GROUP=TOKEN,...",
        .variable = "IPAM_PROXY_GROUPS", .file_key = "proxy_groups", .kind = proxy_groups_kind(),
        .help = "map the groups of users who sign in through a reverse proxy to API token names. "
                "For example, netops=editors gives the group netops the permissions of the token "
-               "named editors. The first matching pair applies, and the group * matches everyone"},
+               "named editors. The first matching pair applies, and the group * matches everyone",
+       .access_group = "proxy"},
       {.option = "proxy-addresses", .value_name = "CIDR,...", .variable = "IPAM_PROXY_ADDRESSES",
        .file_key = "proxy_addresses", .kind = proxy_addresses_kind(),
        .help = "addresses of trusted reverse proxies. ipam accepts the client address "
-               "(X-Forwarded-For) and the user name that these proxies send in HTTP headers"},
+               "(X-Forwarded-For) and the user name that these proxies send in HTTP headers",
+       .access_group = "proxy"},
       {.option = "proxy-secret-file", .value_name = "FILE", .variable = "IPAM_PROXY_SECRET_FILE",
        .file_key = "proxy_secret_file", .kind = file(&ServerOptions::proxy_secret_file),
        .help = "file with the secret that a trusted proxy must send in the X-Ipam-Proxy-Secret "
-               "header"},
+               "header",
+       .access_group = "proxy", .is_content_compared = true},
       {.option = "proxy-user-header", .value_name = "NAME",
        .variable = "IPAM_PROXY_USER_HEADER", .file_key = "proxy_user_header",
        .kind = proxy_user_header_kind(),
-       .help = "header in which the proxy sends the name of the authenticated user"},
+       .help = "header in which the proxy sends the name of the authenticated user",
+       .access_group = "proxy"},
       {.option = "proxy-groups-header", .value_name = "NAME",
        .variable = "IPAM_PROXY_GROUPS_HEADER", .file_key = "proxy_groups_header",
        .kind = proxy_groups_header_kind(),
-       .help = "header in which the proxy sends the user's groups"},
+       .help = "header in which the proxy sends the user's groups",
+       .access_group = "proxy"},
       {.option = "proxy-groups-separator", .value_name = "CHAR",
        .variable = "IPAM_PROXY_GROUPS_SEPARATOR", .file_key = "proxy_groups_separator",
        .kind = proxy_groups_separator_kind(),
        .help = "character between the groups that the proxy sends: a comma, a vertical bar or a "
-               "semicolon"},
+               "semicolon",
+       .access_group = "proxy"},
       {.option = "public-url", .value_name = "URL",
        .variable = "IPAM_PUBLIC_URL", .file_key = "public_url",
        .kind = public_url_kind(),
        .help = "URL at which users open the web UI. ipam also uses this URL as its OpenID Connect "
-               "redirect URI. HTTPS is required, except on a loopback address"},
+               "redirect URI. HTTPS is required, except on a loopback address",
+       .access_group = "session"},
       {.option = "oidc-issuer", .value_name = "URL",
        .variable = "IPAM_OIDC_ISSUER", .file_key = "oidc_issuer",
        .kind = oidc_issuer_kind(),
        .help = "issuer URL or discovery URL of the OpenID Connect provider that users sign in "
-               "with; --auth must be set to 'required'"},
+               "with; --auth must be set to 'required'",
+       .access_group = "OIDC"},
       {.option = "oidc-client-id", .value_name = "ID",
        .variable = "IPAM_OIDC_CLIENT_ID", .file_key = "oidc_client_id",
        .kind = text([](ServerOptions& o) -> std::string& { return o.oidc.client_id; }),
-       .help = "client ID under which ipam is registered with the OpenID Connect provider"},
+       .help = "client ID under which ipam is registered with the OpenID Connect provider",
+       .access_group = "OIDC"},
       {.option = "oidc-secret-file", .value_name = "FILE",
        .variable = "IPAM_OIDC_SECRET_FILE", .file_key = "oidc_secret_file",
        .kind = file([](ServerOptions& o) -> std::string& { return o.oidc.secret_file; }),
-       .help = "file with the OpenID Connect client secret; the file is read at each sign-in"},
+       .help = "file with the OpenID Connect client secret; the file is read at each sign-in",
+       .access_group = "OIDC"},
       {.option = "oidc-ca-file", .value_name = "FILE",
        .variable = "IPAM_OIDC_CA_FILE", .file_key = "oidc_ca_file",
        .kind = file([](ServerOptions& o) -> std::string& { return o.oidc.ca_file; }),
        .help = "PEM file with the CA that signed the OpenID Connect provider's certificate; by "
-               "default, the system's CAs are trusted"},
+               "default, the system's CAs are trusted",
+       .access_group = "OIDC"},
       {.option = "oidc-scopes", .value_name = "SCOPE,...",
        .variable = "IPAM_OIDC_SCOPES", .file_key = "oidc_scopes",
        .kind = oidc_scopes_kind(),
        .help = "OpenID Connect scopes to request. By default, ipam requests openid, profile and "
-               "email, and adds groups if the provider supports that scope"},
+               "email, and adds groups if the provider supports that scope",
+       .access_group = "OIDC"},
       {.option = "oidc-name-claim", .value_name = "NAME",
        .variable = "IPAM_OIDC_NAME_CLAIM", .file_key = "oidc_name_claim",
        .kind = oidc_name_claim_kind(),
        .help = "OpenID Connect claim that contains the user name. By default, ipam tries "
-               "preferred_username, email, upn, unique_name and sub, in that order"},
+               "preferred_username, email, upn, unique_name and sub, in that order",
+       .access_group = "OIDC"},
       {.option = "oidc-groups-claim", .value_name = "NAME,...",
        .variable = "IPAM_OIDC_GROUPS_CLAIM", .file_key = "oidc_groups_claim",
        .kind = oidc_groups_claim_kind(),
        .help = "OpenID Connect claims that list a user's groups (default: groups). If you add the "
                "claim 'email', each user's verified email address also counts as a group, so you "
-               "can give a role to one person"},
+               "can give a role to one person",
+       .access_group = "OIDC"},
       {.option = "session-lifetime", .value_name = "SECONDS",
        .variable = "IPAM_SESSION_LIFETIME", .file_key = "session_lifetime",
        .kind = number(&ServerOptions::session_seconds, 1, session_lifetime_seconds_max),
        .help = "time after which a person must sign in again, in seconds or as a duration such "
-               "as 12h"},
+               "as 12h",
+       .access_group = "session"},
       {.option = "personal-token-lifetime", .value_name = "SECONDS",
        .variable = "IPAM_PERSONAL_TOKEN_LIFETIME", .file_key = "personal_token_lifetime",
        .kind = number(&ServerOptions::personal_token_seconds, 0,
                       personal_token_lifetime_seconds_max),
        .help = "maximum lifetime of the API tokens that users create for themselves, in seconds or "
                "as a duration such as 30d. This is also the default lifetime of such a token. With "
-               "0, users cannot create their own tokens"},
+               "0, users cannot create their own tokens",
+       .access_group = "session"},
       {.option = "cors-origins", .value_name = "ORIGIN,...", .variable = "IPAM_CORS_ORIGINS",
        .file_key = "cors_origins", .kind = cors_origins_kind(),
        .help = "origins that may call the API from a browser (CORS), such as "
-               "https://portal.example.com"},
+               "https://portal.example.com",
+       .access_group = "CORS"},
       {.option = "web", .value_name = "MODE", .variable = "IPAM_WEB", .file_key = "web",
        .kind = web_kind(),
        .help = "'on' serves the web UI at /; 'off' serves only the API"},
@@ -290,40 +329,57 @@ std::vector<Setting> make_settings() {
                            ""},
        .help = "IP:PORT on which to listen for other cluster nodes. The default is the node's own "
                "address (raft_addr in cluster.json). If that address is a host name other than "
-               "localhost, the node listens on all interfaces"},
+               "localhost, the node listens on all interfaces",
+       .is_local = true},
       {.option = "peer-auth", .value_name = "MODE", .variable = "IPAM_PEER_AUTH",
        .file_key = "peer_auth", .kind = peer_auth_kind(),
        .help = "authentication between cluster nodes: 'required' accepts only nodes that know the "
                "shared secret (see --cluster-secret-file); 'off' also accepts nodes without the "
-               "secret",
-       .must_match = true},
+               "secret. The default is 'required' if the data directory has ever been served that "
+               "way, and otherwise 'off'",
+       .must_match = true,
+       .is_remembered = true},
       {.option = "cluster-secret-file", .value_name = "FILE",
        .variable = "IPAM_CLUSTER_SECRET_FILE", .file_key = "cluster_secret_file",
        .kind = file(&ServerOptions::cluster_secret_file),
        .help = "file with the secret that nodes use to authenticate each other (default: "
                "cluster.secret in the data directory). Instead of a file, you can put the secret "
-               "in the variable IPAM_CLUSTER_SECRET"},
+               "in the variable IPAM_CLUSTER_SECRET",
+       .is_local = true},
       {.option = "tls-cert", .value_name = "FILE", .variable = "IPAM_TLS_CERT",
        .file_key = "tls_cert", .kind = file(&ServerOptions::tls_cert),
        .help = "PEM file with the server certificate and its chain; the API then accepts only "
-               "HTTPS"},
+               "HTTPS",
+       .is_local = true},
       {.option = "tls-key", .value_name = "FILE", .variable = "IPAM_TLS_KEY",
        .file_key = "tls_key", .kind = file(&ServerOptions::tls_key),
-       .help = "PEM file with the private key for --tls-cert"},
+       .help = "PEM file with the private key for --tls-cert",
+       .is_local = true},
       {.option = "tls-client-ca", .value_name = "FILE", .variable = "IPAM_TLS_CLIENT_CA",
        .file_key = "tls_client_ca", .kind = file(&ServerOptions::tls_client_ca),
-       .help = "require clients to present a certificate signed by the CA in this file"},
+       .help = "require clients to present a certificate signed by the CA in this file",
+       .access_group = "mTLS", .is_content_compared = true},
       {.option = "peer-tls-cert", .value_name = "FILE", .variable = "IPAM_PEER_TLS_CERT",
        .file_key = "peer_tls_cert", .kind = file(&ServerOptions::peer_tls_cert),
        .help = "PEM file with the certificate that this node presents to other nodes; enables TLS "
-               "between nodes"},
+               "between nodes",
+       .is_local = true},
       {.option = "peer-tls-key", .value_name = "FILE", .variable = "IPAM_PEER_TLS_KEY",
        .file_key = "peer_tls_key", .kind = file(&ServerOptions::peer_tls_key),
-       .help = "PEM file with the private key for --peer-tls-cert"},
+       .help = "PEM file with the private key for --peer-tls-cert",
+       .is_local = true},
       {.option = "peer-tls-ca", .value_name = "FILE", .variable = "IPAM_PEER_TLS_CA",
        .file_key = "peer_tls_ca", .kind = file(&ServerOptions::peer_tls_ca),
        .help = "PEM file with the CA that signs node certificates; nodes without such a "
                "certificate are rejected"},
+      {.option = "peer-tls-ca-key", .value_name = "FILE", .variable = "IPAM_PEER_TLS_CA_KEY",
+       .file_key = "peer_tls_ca_key", .kind = file(&ServerOptions::peer_tls_ca_key),
+       .help = "PEM file with the private key for --peer-tls-ca. A cluster node then issues and "
+               "renews its own certificate, and uses it on each port that has no other"},
+      {.option = "tls-names", .value_name = "HOST,...", .variable = "IPAM_TLS_NAMES",
+       .file_key = "tls_names", .kind = SpecialKind{read_tls_names, show_tls_names, ""},
+       .help = "further names and IP addresses for the certificate that a node issues itself, such "
+               "as that of a load balancer"},
       {.option = "log-format", .value_name = "FORMAT", .variable = "IPAM_LOG_FORMAT",
        .kind = log_format_kind(), .help = "log format: text or json"},
       {.option = "log-level", .value_name = "LEVEL", .variable = "IPAM_LOG_LEVEL",
@@ -345,22 +401,26 @@ std::vector<Setting> make_settings() {
                "that falls behind can catch up without copying the whole database"},
       {.option = "idempotency-retention", .value_name = "SECONDS",
        .variable = "IPAM_IDEMPOTENCY_RETENTION",
+       .file_key = "idempotency_retention",
        .kind = number(&ServerOptions::idempotency_seconds, idempotency_seconds_min,
                       ipam::idempotency_seconds_max),
        .help = "seconds for which ipam remembers a request that has an Idempotency-Key header. A "
                "retry within this time gets the original response and does not repeat the change",
        .must_match = true},
       {.option = "idempotency-keys", .value_name = "N", .variable = "IPAM_IDEMPOTENCY_KEYS",
+       .file_key = "idempotency_keys",
        .kind = number(&ServerOptions::idempotency_keys, idempotency_keys_min,
                       ipam::idempotency_keys_max),
        .help = "maximum number of Idempotency-Key headers that ipam remembers in order to "
                "recognize retried requests; each uses about 60 bytes of memory",
        .must_match = true},
       {.option = "history-retention", .value_name = "DAYS", .variable = "IPAM_HISTORY_RETENTION",
+       .file_key = "history_retention",
        .kind = number(&ServerOptions::history_days, 0, history_days_max),
        .help = "days of change history to keep; 0 keeps everything",
        .must_match = true},
       {.option = "audit-retention", .value_name = "DAYS", .variable = "IPAM_AUDIT_RETENTION",
+       .file_key = "audit_retention",
        .kind = number(&ServerOptions::audit_days, 0, history_days_max),
        .help = "days of audit entries to keep; 0 keeps everything",
        .must_match = true},
@@ -503,11 +563,18 @@ std::vector<cli::OptionSpec> setting_options() {
                            std::string(setting.value_name), std::string(setting.help)};
     if (const auto* kind = std::get_if<ChoiceKind>(&setting.kind))
       option.choices.assign(kind->words.begin(), kind->words.end());
-    if (!setting.value_name.empty()) option.fallback = default_of(setting);
+    if (!setting.value_name.empty() && !setting.is_remembered)
+      option.fallback = default_of(setting);
     option.variable = setting.variable;
     options.push_back(std::move(option));
   }
   return options;
+}
+
+base::Result<std::string, std::string> parse_host(const std::string& text) {
+  const bool bare_ipv6 = text.find(':') != std::string::npos && !text.starts_with('[');
+  TRY(const auto endpoint, client::parse_endpoint((bare_ipv6 ? "[" + text + "]" : text) + ":1"));
+  return endpoint.host;
 }
 
 bool is_setting_key(std::string_view key) {

@@ -94,6 +94,18 @@ struct Setting {
   std::string_view help = {};        // without default and variable: they are appended
   bool secret = false;               // never printed
   bool must_match = false;           // Nodes warn if their values differ.
+  // Nodes also warn if these differ, but they exchange only one short hash for each group.
+  std::string_view access_group = {};
+  // That hash covers the content of this file, and not only whether one is given. Never set this
+  // for a password, because the hash would confirm a guess.
+  bool is_content_compared = false;
+  bool is_local = false;       // Invitations leave out this key of cluster.json.
+  bool is_remembered = false;  // Once it was 'required', that is its default.
+
+  bool is_file() const {
+    const auto* const text_kind = std::get_if<TextKind>(&kind);
+    return text_kind != nullptr && text_kind->is_path;
+  }
 };
 
 const std::vector<Setting>& server_settings();
@@ -113,6 +125,9 @@ std::string default_of(const Setting& setting);
 
 // The options as the parser and the help want them.
 std::vector<cli::OptionSpec> setting_options();
+
+// Reads a name or an IP address without a port. An IPv6 address may have brackets.
+base::Result<std::string, std::string> parse_host(const std::string& text);
 
 // Whether cluster.json may have this key besides those of ClusterConfig.
 bool is_setting_key(std::string_view key);

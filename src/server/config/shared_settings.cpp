@@ -1,12 +1,17 @@
 #include "server/config/shared_settings.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <vector>
 
+#include "base/file.hpp"
+#include "base/sha256.hpp"
 #include "base/text.hpp"
+#include "server/config/invitation.hpp"
 #include "server/config/settings.hpp"
 
 namespace server {
@@ -22,6 +27,36 @@ std::map<std::string_view, std::string_view> shared_values(std::string_view text
   return values;
 }
 
+// This stands for a group in which every setting has its default.
+constexpr std::string_view unset_group = "-";
+// Six digits miss one difference in 16 million, and are too few to identify a secret.
+constexpr std::size_t group_hash_digits = 6;
+
+// Returns an empty string for a default, so that a new setting does not change its group's hash.
+std::string compared_text(const Setting& setting, const ServerOptions& options) {
+  std::string value = show_setting(setting, options);
+  if (value == default_of(setting)) return {};
+  if (setting.is_content_compared) {
+    const auto content = base::read_file(value, invitation_bytes_max);
+    value = content ? base::trim(*content, base::white_space) : "";
+  } else if (setting.is_file() || setting.secret) {
+    value.clear();
+  }
+  return fmt::format("{}={}\n", setting.option, value);
+}
+
+std::string describe_difference(std::string_view name, std::string_view there,
+                                std::string_view here) {
+  std::vector<std::string_view> group;
+  for (const Setting& setting : server_settings())
+    if (setting.access_group == name) group.push_back(setting.option);
+  if (group.empty()) return fmt::format("--{} is {} there and {} here", name, there, here);
+  std::string_view difference = "differs";
+  if (there == unset_group) difference = "is set only here";
+  if (here == unset_group) difference = "is set only there";
+  return fmt::format("the {} configuration (--{}) {}", name, fmt::join(group, ", --"), difference);
+}
+
 }  // namespace
 
 std::string shared_settings(const ServerOptions& options) {
@@ -30,6 +65,14 @@ std::string shared_settings(const ServerOptions& options) {
     if (setting.must_match)
       text += fmt::format("{}{}={}", text.empty() ? "" : ",", setting.option,
                           show_setting(setting, options));
+  std::map<std::string_view, std::string> groups;
+  for (const Setting& setting : server_settings())
+    if (!setting.access_group.empty())
+      groups[setting.access_group] += compared_text(setting, options);
+  for (const auto& [group, values] : groups) {
+    const std::string hash = base::to_hex(base::sha256(values)).substr(0, group_hash_digits);
+    text += fmt::format(",{}={}", group, values.empty() ? unset_group : std::string_view(hash));
+  }
   return text;
 }
 
@@ -50,8 +93,7 @@ std::string describe_differences(std::string_view own, std::string_view peer,
   for (const auto& [option, value] : shared_values(own)) {
     const auto other = others.find(option);
     if (other == others.end() || other->second == value) continue;
-    text += fmt::format("{}--{} is {} there and {} here", text.empty() ? "" : ", and ", option,
-                        other->second, value);
+    text += (text.empty() ? "" : ", and ") + describe_difference(option, other->second, value);
   }
   return text.empty() ? text : fmt::format("{} has different settings: {}", peer, text);
 }

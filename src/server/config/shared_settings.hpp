@@ -1,5 +1,6 @@
 // Encodes and compares the settings that must match on all nodes. Nodes send these settings to each
-// other as a string such as "auth=off,history-retention=400". This code does no I/O.
+// other as a string such as "auth=off,history-retention=400".
+// It must fit into raft::note_bytes_max, and it is sent before the peer has authenticated.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,8 @@ namespace server {
 
 struct ServerOptions;
 
-// Encodes the settings that the table in settings.cpp marks with `must_match`.
+// Encodes the settings that the table in settings.cpp marks with `must_match` or an
+// `access_group`. It reads the files whose content is compared.
 std::string shared_settings(const ServerOptions& options);
 
 // Replaces the value of one option in encoded settings. An empty value removes the option.

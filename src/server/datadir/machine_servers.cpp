@@ -51,4 +51,17 @@ std::optional<std::string> enabled_server_unit(const std::filesystem::path& dire
   return std::nullopt;
 }
 
+std::optional<ServerUnit> installed_unit(std::uint64_t node_id) {
+  const char* const file = node_id == 0 ? "ipam.service" : "ipam-cluster@.service";
+  for (const char* const root : {"/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"}) {
+    std::error_code ec;
+    if (!std::filesystem::exists(std::filesystem::path(root) / "systemd/system" / file, ec))
+      continue;
+    if (node_id == 0) return ServerUnit{"ipam", "/var/lib/ipam"};
+    const std::string id = std::to_string(node_id);
+    return ServerUnit{"ipam-cluster@" + id, "/var/lib/ipam-node" + id};
+  }
+  return std::nullopt;
+}
+
 }  // namespace server

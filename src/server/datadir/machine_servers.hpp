@@ -3,6 +3,7 @@
 // its URL there, so that even users without access to the data directory can find the server.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -30,5 +31,14 @@ std::vector<cli::RunningServer> machine_servers(
 // Symbolic links that an uninstalled package left behind are ignored.
 std::optional<std::string> enabled_server_unit(
     const std::filesystem::path& directory = "/etc/systemd/system/multi-user.target.wants");
+
+struct ServerUnit {
+  std::string name;
+  std::string data_dir;
+};
+
+// Returns the systemd unit for this node, or for a standalone server if `node_id` is 0, provided
+// that its file is installed on this machine.
+std::optional<ServerUnit> installed_unit(std::uint64_t node_id);
 
 }  // namespace server

@@ -132,6 +132,8 @@ def every_command_takes_metadata_with_commas(env):
 def every_duration_has_the_same_parser(env):
     for words, command in command_table(env).items():
         required = ['x' for part in command['positionals'] if not part['optional']]
+        if words == 'cluster create':
+            required += ['--from', 'x']  # --grace applies only to a backup.
         for option in command['options']:
             if option['value_name'] in DURATIONS:
                 done = env.ipam(*words.split(), *required, '--' + option['name'], '2x', expect=None)

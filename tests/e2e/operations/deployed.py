@@ -1,7 +1,7 @@
 """The secured cluster of the deployment guide, into which tests paste the manual's blocks.
 
-Each machine has its own network namespace, /etc and /var/lib. All share one working directory, so
-no test needs to copy a file between them. After each block, every running server must refuse an
+Each machine has its own network namespace, /etc, /run and /var/lib. All share one working
+directory, so no test needs to copy a file. After each block, every running server must refuse an
 anonymous write over TLS, unless the test has yet to turn on its tokens or TLS.
 """
 import contextlib
@@ -9,6 +9,7 @@ import http.client
 import json
 import os
 import re
+import shutil
 import signal
 import ssl
 from pathlib import Path
@@ -19,6 +20,10 @@ from operations.guide import blocks_of
 from operations.guide_hosts import make_machines
 
 NODES = (1, 2, 3)
+OWN_CA = '../reference/own-ca'
+# The binary finds the unit, its directory and the running server at their real paths.
+ENTER_MACHINE = ('mount -n --bind "$MACHINE_ROOT/var/lib" /var/lib; '
+                 'mount -n --bind "$MACHINE_ROOT/run" /run; exec "$@"')
 X509_V_FLAG_NO_CHECK_TIME = 0x200000  # Nodes with expired certificates are checked too.
 
 
@@ -33,7 +38,7 @@ def secret_in(output):
 
 
 class Deployment:
-    """Four machines with the package installed, and a workstation that has created the keys."""
+    """Four machines with the package installed, and a workstation."""
 
     def __init__(self, env):
         self.env, self.exports = env, ''
@@ -42,12 +47,12 @@ class Deployment:
         os.symlink(os.path.abspath(systemctl.__file__), env.path('systemctl'))
         env.variables['PATH'] = env.directory + ':' + env.variables['PATH']
         for node in self.machines:
-            for folder in ('etc/ipam', 'var/lib/private', 'credentials'):
+            for folder in ('etc/ipam', 'var/lib/private', 'credentials', 'run/systemd/system'):
                 (self.root(node) / folder).mkdir(parents=True)
             (self.root(node) / 'etc/ipam/ipam.env').touch()
+            for unit in ('ipam.service', 'ipam-cluster@.service'):
+                shutil.copy(systemctl.UNITS / unit, self.root(node) / 'run/systemd/system')
         env.closers.append(lambda: self.crash(*self.machines))
-        self.at_client(*blocks('deployment', '1. Create the keys'),
-                       *blocks('deployment', 'Issue the certificates'))
 
     def root(self, node):
         return Path(self.env.path(f'machine{node}-root'))
@@ -55,10 +60,13 @@ class Deployment:
     def prefix(self, node):
         return [*self.machines[node].inside(), 'env', f'N={node}',
                 f'MACHINE_ROOT={self.root(node)}',
-                f'PATH={self.root(node)}/usr/bin:{self.env.variables["PATH"]}']
+                f'PATH={self.root(node)}/usr/bin:{self.env.variables["PATH"]}',
+                'unshare', '--mount', 'sh', '-ec', ENTER_MACHINE, '-']
 
     def step(self, command):
         output = self.env.run(command).stdout
+        if 'cluster create' in command[-1]:
+            shutil.copy(self.root(1) / 'var/lib/ipam-node1/ca.pem', self.env.path('ca.pem'))
         for node in self.machines.keys() - self.without_tokens:
             with contextlib.suppress(ConnectionRefusedError):
                 check_equal(self.anonymous_write(node), 401, f'node {node} after {command[-1]}')
@@ -101,39 +109,51 @@ class Deployment:
             for file in self.root(node).glob('*.pid'):
                 systemctl.stop(self.root(node), file.stem, signal.SIGKILL)
 
-    def configure(self, *nodes):
-        _, install = blocks('deployment', '2. Configure the nodes')
-        for node in nodes:
-            self.on(node, install)
+    def set(self, node, **settings):
+        file = self.root(node) / f'var/lib/ipam-node{node}/cluster.json'
+        file.write_text(json.dumps({**json.loads(file.read_text()), **settings}, indent=2))
 
     def start(self):
-        self.configure(*NODES)
-        self.follow('deployment', '3. Start the nodes', *NODES)
-        self.wait_until_secured(*NODES)
+        self.follow('deployment', '1. Create the first node', 1)
+        self.invite_others()
         self.connect()
         return self
 
+    def invite_others(self):
+        invite, join = blocks('deployment', '3. Invite the other nodes')
+        self.on(1, invite + 'cp node3.invitation saved.invitation')
+        for node in NODES[1:]:
+            self.on(node, join)
+        self.wait_until_secured(*NODES)
+
+    def issue_company_certificate(self):
+        self.at_client('openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes '
+                       '-subj /CN=company -addext "subjectAltName=DNS:*.example.com" '
+                       '-keyout company.key -out company.pem; cat company.pem >> ca.pem')
+
+    def peer_keys(self, node):
+        return f'-cert {self.root(node)}/var/lib/ipam-node{node}/issued.pem'
+
     def connect(self):
         """Creates the first token, a network and the host web-server."""
-        secret = secret_in(self.follow('deployment', '4. Create the first token', 1))
+        secret = secret_in(self.follow('deployment', '2. Create the first token', 1))
         exports, *commands = blocks('deployment', '5. Connect a client')
         self.exports = exports.replace('ipam_SECRET', secret)
         check_equal(self.at_client(*commands).count('"hostname":"web-server"'), 1,
                     'allocations on node 3')
 
-    def add(self, *nodes):
-        start, add = blocks('membership', 'Add a node')
+    def add(self, *nodes, member=1):
+        invite, join = blocks('membership', 'Add a node')
         for node in nodes:
-            self.on(node, start)
-            self.on(1, add.replace('4', str(node)))
-            wait_until(f'node {node} votes', lambda: node in self.voters())
+            self.on(member, invite.replace('4', str(node)))
+            self.on(node, join)
+            wait_until(f'node {node} votes', lambda: node in self.voters(member))
 
     def status(self, node):
-        return json.loads(self.on(
-            node, 'ipam cluster status --output json --cluster --db /var/lib/ipam-node$N'))
+        return json.loads(self.on(node, 'ipam cluster status --output json'))
 
-    def voters(self):
-        return {member['node_id']: member['addr'] for member in self.status(1)['members']
+    def voters(self, node=1):
+        return {member['node_id']: member['addr'] for member in self.status(node)['members']
                 if member['voter']}
 
     def leader_last(self):
@@ -159,12 +179,49 @@ class Deployment:
     def expect(self, nodes=NODES, hosts=('web-server',)):
         """Checks that exactly these nodes vote, and that each is secured and has these hosts."""
         self.wait_until_secured(*nodes)
-        voters = self.voters()
+        voters = self.voters(nodes[0])
         check_equal(tuple(voters), nodes, 'voters')
         for node, address in voters.items():
-            self.at_client(f'openssl s_client -connect {address} -CAfile ca.pem -cert '
-                           'node1-keys/node.pem -key node1-keys/node.key -verify_return_error')
+            # With TLS 1.2, a client learns during the handshake that it is refused.
+            peer = f'openssl s_client -connect {address} -CAfile ca.pem -verify_return_error'
+            self.at_client(f'{peer} -tls1_2 {self.peer_keys(node)} && ! {peer} -tls1_2 && '
+                           f'! curl --fail http://node{node}.example.com:8080/api/v1/health')
             listed = self.at_client(
                 f'ipam list --output json --server https://node{node}.example.com:8080')
             check_equal(tuple(host['hostname'] for host in json.loads(listed)), hosts,
                         f'hosts on node {node}')
+
+
+class OwnCaDeployment(Deployment):
+    """The cluster of docs/reference/own-ca.md, whose keys the workstation has created."""
+
+    def __init__(self, env):
+        super().__init__(env)
+        self.at_client(*blocks(OWN_CA, '1. Create the keys'),
+                       *blocks(OWN_CA, 'Issue the certificates'))
+
+    def on(self, node, *scripts):
+        return super().on(node, *(script.replace('/var/lib/ipam-node$N/ca.pem', '/etc/ipam/ca.pem')
+                                  for script in scripts))
+
+    def configure(self, *nodes):
+        _, install = blocks(OWN_CA, '2. Configure the nodes')
+        for node in nodes:
+            self.on(node, install)
+
+    def start(self):
+        self.configure(*NODES)
+        self.follow(OWN_CA, '3. Start the nodes', *NODES)
+        self.wait_until_secured(*NODES)
+        self.connect()
+        return self
+
+    def add(self, *nodes):
+        start, add = blocks(OWN_CA, 'Add a node')
+        for node in nodes:
+            self.on(node, start)
+            self.on(1, add.replace('4', str(node)))
+            wait_until(f'node {node} votes', lambda: node in self.voters())
+
+    def peer_keys(self, node):
+        return '-cert node1-keys/node.pem -key node1-keys/node.key'

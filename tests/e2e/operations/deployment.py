@@ -11,7 +11,7 @@ from harness import ROOT, Client, check, check_equal, free_port, test, wait_unti
 from harness.programs import need
 from network_services.cni_gc import Host
 from network_services.dns_servers import Bind
-from operations.deployed import NODES, Deployment, blocks, secret_in
+from operations.deployed import NODES, OWN_CA, Deployment, OwnCaDeployment, blocks, secret_in
 from operations.guide import start_server
 from operations.guide_hosts import address
 from operations.services import Unit
@@ -66,7 +66,7 @@ def deployed_cluster_is_monitored_and_backed_up(env):
 
 @test(240)
 def deployed_cluster_replaces_lost_tokens_and_its_secret(env):
-    cluster = Deployment(env).start()
+    cluster = OwnCaDeployment(env).start()
     cluster.at_client('ipam token revoke root')
     rescue, = blocks('security', 'If you lose all tokens')
     secret = secret_in(cluster.on(2, cluster.exports + rescue))
@@ -107,14 +107,13 @@ def deployed_nodes_are_moved_repaired_and_replaced(env):
     cluster.on(2, 'rm hung')
     cluster.wait_until_secured(2)
     cluster.crash(2)
-    cluster.on(2, 'rm -r /var/lib/private/ipam-node2', blocks('membership', 'Add a node')[0])
+    cluster.on(2, 'rm -r /var/lib/private/ipam-node2/*')
+    cluster.add(2)
     cluster.expect()
 
     cluster.on(1, 'ipam cluster transfer-leader --node-id 1 --cluster --db /var/lib/ipam-node1')
     cluster.crash(3)
     cluster.follow('membership', 'Remove a node', 1)
-    cluster.at_client('NODES=4\n' + blocks('deployment', 'Issue the certificates')[0])
-    cluster.configure(4)
     cluster.add(4)
     cluster.expect((1, 2, 4))
 
@@ -130,7 +129,8 @@ def deployed_cluster_recovers_from_a_lost_quorum(env):
     cluster.on(2, save)
     cluster.crash(2, 3)
 
-    cluster.on(1, recover)
+    advice = cluster.on(1, recover)
+    check(advice.endswith('\n\nStart it with:\n  systemctl enable --now ipam-cluster@1\n'), advice)
     cluster.expect((1,))
     cluster.follow('membership', 'Empty a node', 2, 3)
     cluster.add(2, 3)
@@ -148,12 +148,12 @@ def deployed_cluster_recovers_from_a_lost_quorum(env):
 
 @test(240)
 def deployed_node_on_localhost_gets_peers_and_is_rolled_back(env):
-    cluster = Deployment(env)
+    cluster = OwnCaDeployment(env)
     cluster.configure(*NODES)
     cluster.on(1, "sed -i 's/node1.example.com/localhost/; s/,.*//' /etc/ipam/node-1.env")
-    cluster.follow('deployment', '3. Start the nodes', 1)
+    cluster.follow(OWN_CA, '3. Start the nodes', 1)
     cluster.wait_until_secured(1)
-    start, add = blocks('membership', 'Add a node')
+    start, add = blocks(OWN_CA, 'Add a node')
     cluster.on(1, 'ipam network add 10.9.0.0/16 --cluster --db /var/lib/ipam-node1',
                'systemctl stop ipam-cluster@1; cp -a /var/lib/private/ipam-node1 snapshot',
                *blocks('upgrade', 'Rolling restart'))
@@ -163,7 +163,8 @@ def deployed_node_on_localhost_gets_peers_and_is_rolled_back(env):
     wait_until('the warning is logged', lambda: "this node's address localhost:5001"
                in (cluster.root(1) / 'journal').read_text())
     for block in blocks('membership', "Change a node's address"):
-        cluster.on(1, block.replace('node3.example.com:5003', 'localhost:5001')
+        cluster.on(1, block.replace('node3.example.com:5000', 'localhost:5001')
+                   .replace('cluster.json', 'cluster.json /etc/ipam/node-1.env')
                    .replace('node3.example.com:5013', 'node1.example.com:5001')
                    .replace('set-address 3', 'set-address 1'))
         cluster.wait_until_secured(1)
@@ -219,9 +220,9 @@ def deployed_cluster_gets_lost_writes_back_by_the_checklist(env):
 @test(240)
 def packaged_server_is_restored_rescued_and_becomes_a_cluster(env):
     cluster = Deployment(env)
-    cluster.configure(*NODES)
-    cluster.on(1, 'printf "%s\\n" IPAM_AUTH=required IPAM_TLS_CERT=/etc/ipam/node.pem '
-               'IPAM_TLS_KEY=/etc/ipam/node.key > /etc/ipam/ipam.env',
+    cluster.issue_company_certificate()
+    cluster.on(1, 'printf "%s\\n" IPAM_AUTH=required IPAM_TLS_CERT=$PWD/company.pem '
+               'IPAM_TLS_KEY=$PWD/company.key > /etc/ipam/ipam.env',
                'systemctl enable --now ipam', 'sed -i /IPAM_AUTH/d /etc/ipam/ipam.env',
                'export IPAM_DB_PATH=/var/lib/ipam; ipam network add 10.7.0.0/16; '
                'ipam allocate 10.7.0.0/16 --hostname old; ipam backup ipam.db; '
@@ -232,22 +233,22 @@ def packaged_server_is_restored_rescued_and_becomes_a_cluster(env):
     cluster.wait_until_secured(1)
 
     cluster.follow('standalone-to-cluster', 'Stop and back up the server', 1)
-    cluster.follow('restore', 'Restore a cluster', 1)
-    cluster.add(2, 3)
+    cluster.follow('restore', 'Restore with new keys', 1)
+    cluster.invite_others()
     cluster.connect()
     cluster.expect(hosts=('old', 'web-server'))
 
 
 @test()
 def deployed_cluster_starts_without_a_missing_member(env):
-    cluster = Deployment(env)
+    cluster = OwnCaDeployment(env)
     cluster.configure(1, 2)
-    cluster.follow('deployment', '3. Start the nodes', 1, 2)
+    cluster.follow(OWN_CA, '3. Start the nodes', 1, 2)
     wait_until('node 1 is not ready', lambda: cluster.https_status(1, '/health') == '503')
     status = cluster.follow('troubleshooting', 'Troubleshooting', 1)
     check('Last log index: 0\n' in status, status)
     cluster.follow('membership', 'Empty a node', 1, 2)
-    cluster.follow('membership', 'An initial member never starts', 1, 2)
+    cluster.follow(OWN_CA, 'An initial member never starts', 1, 2)
     cluster.wait_until_secured(1, 2)
     check_equal(list(cluster.voters()), [1, 2], 'voters')
 
@@ -255,25 +256,35 @@ def deployed_cluster_starts_without_a_missing_member(env):
 @test()
 def cluster_without_systemd_stays_secured_after_a_restart(env):
     cluster = Deployment(env)
-    cluster.follow('without-systemd', 'Create the data directory', *NODES)
-    cluster.follow('without-systemd', 'Store the security settings', *NODES)
+    env.ipam('cluster', 'create', 'node1.example.com', '--data-dir', 'ipam-cluster-data')
+    cluster.at_client('cp ipam-cluster-data/ca.pem .')
     serve, = blocks('without-systemd', 'Start the node')
-    servers = {node: start_server(env, serve, cluster.prefix(node)) for node in NODES}
-    cluster.wait_until_secured(*NODES)
-    cluster.on(1, 'ln -s "$PWD/node1-data" /var/lib/ipam-node1')
-    cluster.connect()
-    for node, server in servers.items():
-        cluster.follow('without-systemd', 'Stop the node', node)
-        check_equal(server.wait(), 0, f'exit code of node {node} on SIGTERM')
-        start_server(env, serve, cluster.prefix(node))
-        cluster.expect()
+    for _ in range(2):
+        server = start_server(env, serve, cluster.prefix(1))
+        cluster.wait_until_secured(1)
+        cluster.follow('without-systemd', 'Stop the node', 1)
+        check_equal(server.wait(), 0, 'exit code on SIGTERM')
+    check('serves https://0.0.0.0:8080 ' in server.log(), server.log())
+
+
+@test(240)
+def deployed_cluster_with_its_own_ca_is_restored(env):
+    cluster = OwnCaDeployment(env).start()
+    cluster.at_client('ipam backup ipam.db',
+                      'NODES=4\n' + blocks(OWN_CA, 'Issue the certificates')[0])
+    cluster.follow('membership', 'Empty a node', *NODES)
+    cluster.follow(OWN_CA, 'Restore a cluster', 1)
+    cluster.configure(4)
+    cluster.add(2, 4)
+    cluster.expect((1, 2, 4))
 
 
 @test()
 def systemd_unit_does_not_restart_with_a_wrong_node_file(env):
     unit = Unit('ipam-cluster@1')
     check_equal(unit.words('ExecStartPre'), [], 'commands that RestartPreventExitStatus= ignores')
-    check_equal(unit.words('AssertPathExists'), unit.words('EnvironmentFile'), 'required files')
+    check_equal(unit.words('AssertPathExists'),
+                ['|/etc/ipam/node-1.env', '|/var/lib/ipam-node1/cluster.json'], 'required files')
     command = [word.replace('/usr/bin/ipam', './ipam').replace('/var/lib', env.directory)
                for word in unit.words('ExecStart')]
     peer = f'127.0.0.1:{free_port()}'

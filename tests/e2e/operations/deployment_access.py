@@ -27,7 +27,9 @@ def start_load_balancer(cluster):
     text = text.replace('bind :8080', f'bind {WORKSTATION}:443 {to_clients}')
     text = re.sub(r'node(\d)\.example\.com', lambda name: address(name[1]), text)
     Path(env.path('haproxy.cfg')).write_text(text.replace('maxconn 8192', 'maxconn 100'))
-    cluster.at_client('cp ca.pem ipam-ca.pem; cat node1-keys/node.{pem,key} > ipam.pem; '
+    cluster.issue_company_certificate()
+    install, = blocks('deployment', '6. Add a load balancer')
+    cluster.at_client(install.replace('/etc/haproxy/', ''),
                       f'echo {WORKSTATION} ipam.example.com >> hosts')
     env.start('haproxy', [need('haproxy'), '-f', 'haproxy.cfg'])
     wait_until('a write through HAProxy is refused', lambda: 'UNAUTHENTICATED' in env.run(
@@ -37,11 +39,11 @@ def start_load_balancer(cluster):
 
 @test(240)
 def deployed_cluster_signs_people_in_behind_a_load_balancer(env):
-    def sign_in():
-        start = cluster.request(1, 'POST', '/sign-in/start', None, ORIGIN).json()
+    def sign_in(node=1):
+        start = cluster.request(2, 'POST', '/sign-in/start', None, ORIGIN).json()
         code = provider.code_for(start['url'], person('alice', 'netops'))
-        return cluster.request(2, 'POST', '/sign-in', {'code': code, 'verifier': start['verifier']},
-                               ORIGIN)
+        return cluster.request(node, 'POST', '/sign-in',
+                               {'code': code, 'verifier': start['verifier']}, ORIGIN)
     cluster = Deployment(env).start()
     provider = Provider(env.path('provider'), host=WORKSTATION)
     env.closers.append(provider.close)
@@ -50,15 +52,14 @@ def deployed_cluster_signs_people_in_behind_a_load_balancer(env):
     settings, = blocks('sign-in', 'With the packaged cluster')
     for node in NODES:
         cluster.on(node, settings.replace('https://login.example.com', provider.issuer),
-                   f'printf "%s\\n" IPAM_OIDC_CA_FILE={provider.ca_file} '
-                   f'IPAM_PROXY_ADDRESSES={WORKSTATION} >> /etc/ipam/node-$N.env')
+                   *blocks('deployment', 'Change a setting'))
+        cluster.set(node, oidc_ca_file=str(provider.ca_file), proxy_addresses=WORKSTATION)
     cluster.rolling_restart()
     check_equal(cluster.request(3, 'GET', '/networks').json().get('sign_in'), True, 'invitation')
     refused = sign_in()
     check(refused.status >= 400 and b'secret' in refused.body, repr(refused))
     for node in NODES:
-        cluster.on(node, f'install -m 600 {provider.secret_file} /etc/ipam/')
-    cluster.rolling_restart()
+        cluster.on(node, f'install -m 600 {provider.secret_file} /var/lib/ipam-node$N/')
     session = {**ORIGIN, 'Cookie': sign_in().headers['set-cookie'].partition(';')[0]}
     expect_on_all(cluster, session, 200)
 
@@ -70,6 +71,17 @@ def deployed_cluster_signs_people_in_behind_a_load_balancer(env):
           'the personal token is not listed')
     expect_on_all(cluster, session, 401)
     expect_on_all(cluster, {'Authorization': f'Bearer {token["secret"]}'}, 401)
+
+    session['Cookie'] = sign_in().headers['set-cookie'].partition(';')[0]
+    cluster.crash(1)
+    cluster.on(2, 'ipam cluster remove-node 1')
+    cluster.add(4, member=2)
+    cluster.expect((2, 3, 4))
+    check_equal(cluster.request(4, 'GET', '/networks', None, session).status, 200,
+                'an earlier session on the node that replaced the first one')
+    check_equal(sign_in(4).status, 200, 'a sign-in on that node')
+    health = cluster.request(4, 'GET', '/health').body
+    check(b'different settings' not in health, health)
 
 
 @test(240)
@@ -88,8 +100,8 @@ def deployed_cluster_admits_teams_and_the_users_of_a_proxy(env):
     cluster.at_client(prepare)
     groups = re.search(r'--proxy-groups (\S+)', options)[1]
     for node in NODES:
-        cluster.on(node, f'printf "%s\\n" IPAM_PROXY_GROUPS={groups} '
-                   'IPAM_PROXY_SECRET_FILE=$PWD/proxy.secret >> /etc/ipam/node-$N.env')
+        cluster.set(node, proxy_groups=groups.strip('"'),
+                    proxy_secret_file=env.path('proxy.secret'))
     cluster.rolling_restart()
     user = {'X-Forwarded-User': 'dora', 'X-Forwarded-Groups': 'netops'}
     expect_on_all(cluster, user, 401)

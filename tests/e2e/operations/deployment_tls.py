@@ -1,9 +1,9 @@
-"""Follows docs/run/tls.md on the cluster of the deployment guide."""
+"""Follows docs/run/tls.md and the upkeep in docs/reference/own-ca.md."""
 import shlex
 
 from cluster.preloads import preload_of_faketime
 from harness import check, check_equal, test, wait_until
-from operations.deployed import NODES, Deployment, blocks
+from operations.deployed import NODES, OWN_CA, Deployment, OwnCaDeployment, blocks
 
 RESTART = 'systemctl restart ipam-cluster@$N'
 # This replaces the files that the server itself reads, as an admin does without LoadCredential=.
@@ -14,8 +14,8 @@ SECONDS_UNTIL_EXPIRY = 8
 
 
 def renew(cluster):
-    cluster.at_client(*blocks('deployment', 'Issue the certificates'))
-    cluster.follow('tls', 'Renew certificates', *NODES)
+    cluster.at_client(*blocks(OWN_CA, 'Issue the certificates'))
+    cluster.follow(OWN_CA, 'Renew certificates', *NODES)
 
 
 def expect_renewed(cluster):
@@ -30,7 +30,7 @@ def expect_renewed(cluster):
 
 def let_certificates_expire(cluster):
     """Loads certificates that are about to expire, so the nodes keep their connections."""
-    issue, = blocks('deployment', 'Issue the certificates')
+    issue, = blocks(OWN_CA, 'Issue the certificates')
     backdated = f'LD_PRELOAD={preload_of_faketime()} FAKETIME=-{825 * 86400 - SECONDS_UNTIL_EXPIRY}'
     for node in NODES:
         cluster.on(node, f'NODES=$N {backdated} bash -ec {shlex.quote(issue)}; {RELOAD}')
@@ -44,8 +44,8 @@ def deployed_cluster_gets_a_new_ca_and_new_certificates(env):
         for node in NODES:
             cluster.on(node, 'install -m 644 ca.pem /etc/ipam/')
         cluster.rolling_restart()
-    cluster = Deployment(env).start()
-    cluster.at_client(*blocks('tls', 'Change the CA'))
+    cluster = OwnCaDeployment(env).start()
+    cluster.at_client(*blocks(OWN_CA, 'Change the CA'))
     distribute_ca()
     renew(cluster)
     cluster.rolling_restart()
@@ -56,7 +56,7 @@ def deployed_cluster_gets_a_new_ca_and_new_certificates(env):
 
 @test(240)
 def deployed_cluster_recovers_from_expired_certificates(env):
-    cluster = Deployment(env).start()
+    cluster = OwnCaDeployment(env).start()
     let_certificates_expire(cluster)
     renew(cluster)
     for node in NODES:
@@ -79,13 +79,13 @@ def deployed_open_cluster_turns_on_tokens_and_tls(env):
     def restart_with(node, change):
         cluster.on(node, f'{change}; {RESTART}')
         cluster.wait_for_health(node)
-    cluster = Deployment(env)
+    cluster = OwnCaDeployment(env)
     cluster.without_tokens, cluster.without_tls = set(NODES), set(NODES)
     cluster.configure(*NODES)
     for node in NODES:
         cluster.on(node, f'mv {DROP_IN} tls-$N.conf; '
                    'sed -i s/IPAM_AUTH=required/IPAM_PEER_AUTH=off/ /etc/ipam/node-$N.env')
-    cluster.follow('deployment', '3. Start the nodes', *NODES)
+    cluster.follow(OWN_CA, '3. Start the nodes', *NODES)
     cluster.wait_for_health(1)
     check_equal(cluster.anonymous_write(1), 201, 'an anonymous write to the open cluster')
 
@@ -100,5 +100,23 @@ def deployed_open_cluster_turns_on_tokens_and_tls(env):
         restart_with(node, 'sed -i s/PEER_AUTH=off/PEER_AUTH=required/ /etc/ipam/node-$N.env')
     for node in NODES:
         cluster.on(node, f'systemctl stop ipam-cluster@$N; cp tls-$N.conf {DROP_IN}')
-    cluster.follow('deployment', '3. Start the nodes', *NODES)
+    cluster.follow(OWN_CA, '3. Start the nodes', *NODES)
     cluster.expect()
+
+
+@test(240)
+def deployed_cluster_gets_a_company_certificate_and_new_keys(env):
+    cluster = Deployment(env).start()
+    cluster.issue_company_certificate()
+    cluster.on(2, *blocks('tls', "Use your company's certificate"), RESTART)
+    cluster.expect()
+    cluster.at_client('ipam list --ca-cert company.pem --server https://node2.example.com:8080')
+    warning = cluster.on(2, 'ipam cluster invite 3 node3.example.com 2>&1 > node3.invitation')
+    check('lacks this node' in warning and 'company.key' not in warning, warning)
+
+    cluster.at_client('ipam backup ipam.db; cp ca.pem old-ca.pem')
+    cluster.follow('membership', 'Empty a node', *NODES)
+    cluster.follow('restore', 'Restore with new keys', 1)
+    cluster.invite_others()
+    cluster.expect()
+    cluster.at_client('! curl --cacert old-ca.pem https://node1.example.com:8080/api/v1/health')

@@ -5,7 +5,7 @@ The old package has the binary of a release, but the current units and maintaine
 from compat.promises import COMMAND_VERSIONS, for_each_release
 from compat.rolling_update import install, released_program
 from harness import check, check_equal, wait_until
-from operations.deployed import NODES, Deployment, blocks, secret_in
+from operations.deployed import NODES, OWN_CA, OwnCaDeployment, blocks, secret_in
 from operations.packaging import made
 
 RELEASED_COMMANDS = max(COMMAND_VERSIONS.values())
@@ -20,8 +20,8 @@ def installation(env, name, binary):
             f'--force-confold -i {made(env, name)}')
 
 
-def restore_for_downgrade(cluster, node, section, old):
-    restore, _, start = blocks('restore', section)[0].rpartition('&&')
+def restore_for_downgrade(cluster, node, page, section, old):
+    restore, _, start = blocks(page, section)[0].rpartition('&&')
     cluster.on(node, restore, old, start)
 
 
@@ -70,7 +70,7 @@ def upgrade_and_downgrade_standalone_server(cluster, released, old, new):
                'systemctl restart ipam')
     cluster.wait_until_secured(1)
     expect_running(cluster, cluster.env.binary, 1)
-    restore_for_downgrade(cluster, 1, 'Restore a standalone server', old)
+    restore_for_downgrade(cluster, 1, 'restore', 'Restore a standalone server', old)
     cluster.wait_until_secured(1)
     expect_running(cluster, released, 1)
     check_equal(cluster.at_client('ipam list').count('web-server'), 1, 'restored hosts')
@@ -80,14 +80,14 @@ def upgrade_and_downgrade_standalone_server(cluster, released, old, new):
 def deployed_packages_are_upgraded_and_downgraded(env, release):
     released = released_program(env, release)
     old, new = installation(env, 'old', released), installation(env, 'new', env.binary)
-    cluster = Deployment(env)
+    cluster = OwnCaDeployment(env)
     for node in cluster.machines:
         cluster.on(node, f'rm /etc/ipam/ipam.env; mkdir /var/lib/dpkg; {old}')
     cluster.start()
     upgrade_cluster(cluster, released, old, new)
 
     cluster.follow('membership', 'Empty a node', *NODES)
-    restore_for_downgrade(cluster, 1, 'Restore a cluster', old)
+    restore_for_downgrade(cluster, 1, OWN_CA, 'Restore a cluster', old)
     for node in 2, 3:
         cluster.on(node, old)
         cluster.add(node)

@@ -84,8 +84,7 @@ def readme_tour(env):
 def security_document(env):
     with_ipam_in_the_path(env)
     need_ports(8080)
-    first, cluster, *rest = commands_in('docs/run/security.md', 'The first token')
-    check('--cluster' in cluster, cluster)
+    first, *rest = commands_in('docs/run/security.md', 'The first token')
     env.run(['ipam', 'vrf', 'add', 'blue'])
     env.run(['bash', '-c', first])
     server = start_server(env, 'ipam server --auth required')
@@ -100,7 +99,7 @@ def security_document(env):
     server = start_server(env, 'ipam server --cluster --config node1-data/cluster.json '
                                '--auth required')
     wait_healthy(8080, server)
-    env.run(['bash', '-c', cluster.replace('/var/lib/ipam-node1', 'node1-data')])
+    env.run(['bash', '-c', f'{first} --cluster --db node1-data'])
 
 
 @test()

@@ -3,6 +3,7 @@ import gzip
 import hashlib
 import json
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -156,15 +157,18 @@ def starts_with_its_settings(env, tree):
                      'json'], env=environment).stdout
     for row in json.loads(shown)['settings']:
         if row['variable'] in settings:
-            check_equal((row['value'], row['source']), (row['default'], 'environment'),
+            listed = 'required' if row.get('remembered') else row['default']
+            check_equal((row['value'], row['source']), (listed, 'environment'),
                         row['variable'])
     port = free_port()
     environment.update(IPAM_PORT=str(port), IPAM_HOST='127.0.0.1')
     server = env.start('packaged', [os.path.join(tree, 'usr/bin/ipam'), 'server', '--db',
                                     env.path('data')], env=environment)
+    listing = [os.path.join(tree, 'usr/bin/ipam'), 'list', '--server', f'http://127.0.0.1:{port}']
     wait_until('the server of the package is healthy', lambda: env.run(
-        [os.path.join(tree, 'usr/bin/ipam'), 'list', '--server', f'http://127.0.0.1:{port}'],
+        [*listing, '--token', pathlib.Path(env.path('data/local.token')).read_text().strip()],
         expect=None).returncode == 0)
+    env.run(listing, expect=1)
     check_equal(server.stop(), 0, 'exit code on SIGTERM')
 
 

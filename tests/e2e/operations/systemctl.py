@@ -42,7 +42,6 @@ def make_state_directory(root, name):
     private.mkdir(mode=0o700, exist_ok=True)
     if not public.is_symlink():
         public.symlink_to(private)
-    return private
 
 
 def start(root, name):
@@ -50,15 +49,25 @@ def start(root, name):
 
     def words(key):
         return shlex.split(' '.join(re.findall(rf'^{key}=(.*)', unit, re.M)))
+    required = [Path(word.lstrip('|')) for word in words('AssertPathExists')]
+    if required and not any(path.exists() for path in required):
+        sys.exit(f'Assertion failed on job for {name}')
+    fallbacks = dict(re.findall(r'^SetCredential=(.*?):(.*)', unit, re.M))
     for credential, source in (word.split(':') for word in words('LoadCredential')):
-        shutil.copy(source, root / 'credentials' / credential)
-    settings = [f'PATH={os.environ["PATH"]}', *words('Environment')]
+        copy = root / 'credentials' / credential
+        if credential in fallbacks and not Path(source).exists():
+            copy.write_text(fallbacks[credential].replace('\\n', '\n'))
+        else:
+            shutil.copy(source, copy)
+    settings = [f'PATH={os.environ["PATH"]}', *words('Environment'),
+                *(f'RUNTIME_DIRECTORY=/run/{folder}' for folder in words('RuntimeDirectory'))]
     for path in words('EnvironmentFile'):
-        settings += re.findall(r'^\w+=.*', Path(path.lstrip('-')).read_text(), re.M)
+        if not path.startswith('-') or Path(path[1:]).exists():
+            settings += re.findall(r'^\w+=.*', Path(path.lstrip('-')).read_text(), re.M)
     variables = dict(setting.split('=', 1) for setting in settings)
     command = [variables[word[2:-1]] if word.startswith('${') else word
                for word in words('ExecStart')]
-    published = make_state_directory(root, *words('StateDirectory')) / 'server.json'
+    make_state_directory(root, *words('StateDirectory'))
     if words('Type') == ['oneshot']:
         subprocess.run(command, env=variables, check=True)
         return
@@ -67,6 +76,7 @@ def start(root, name):
         process = subprocess.Popen(command, env=variables, cwd=root, stdout=log, stderr=log)
     (root / f'{name}.pid').write_text(str(process.pid))
     # Like the unit's ExecStartPost=, wait until commands can find the server.
+    published = Path('/run', *words('RuntimeDirectory'), 'server.json')
     while not published.exists() or f'"pid":{process.pid}' not in published.read_text():
         with contextlib.suppress(subprocess.TimeoutExpired):
             sys.exit(f'{name} ended with {process.wait(0.05)}:\n{journal.read_text()}')

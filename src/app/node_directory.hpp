@@ -1,0 +1,41 @@
+// Chooses and fills the data directory of a node that has its keys and settings in that directory.
+// `ipam cluster create`, `ipam cluster join --invitation` and `ipam restore` share this code.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "cli/commands.hpp"
+#include "server/config/invitation.hpp"
+
+namespace server {
+
+// Reads the file that --invitation names, or standard input for "-".
+base::Result<Invitation, cli::CommandError> read_invitation(const std::string& source, cli::Io& io);
+
+// Returns the directory of the node's systemd unit if root runs this on a machine with that unit.
+std::string default_node_directory(std::uint64_t node_id);
+
+// Returns --data-dir, --db or else `fallback`.
+base::Result<std::string, cli::CommandError> choose_directory(const cli::Arguments& arguments,
+                                                              std::string fallback);
+
+// Sets `address` to the option's HOST:PORT, if the option is given.
+cli::CommandResult read_address_option(const cli::Arguments& arguments, const std::string& option,
+                                       std::string& address);
+
+// Fails if the directory has one of the node's files with another content.
+cli::CommandResult check_node_files(const Invitation& node, const std::string& directory);
+
+// Writes cluster.json last, because it marks the directory as complete.
+// REQUIRES: check_node_files() has succeeded.
+cli::CommandResult write_node_files(const Invitation& node, const std::string& directory);
+
+// Creates the directory of a node without data, and prints how to start it.
+cli::CommandResult create_node_directory(const Invitation& node, const std::string& directory,
+                                         const cli::Arguments& arguments, cli::Io& io);
+
+// Gives the files that root has created to the directory's owner, so that a service can read them.
+cli::CommandResult give_files_to_owner(const std::string& directory);
+
+}  // namespace server
