@@ -3,50 +3,16 @@
 
 Each file is named by its path below the folder that contains them all.
 The output is reproducible. {version} in index.html is replaced with a hash of all the files.
-Comments, needless spaces and optional semicolons are removed, but every line keeps its number.
 """
 import gzip
 import hashlib
 import os
-import re
 import sys
 
 TYPES = {'.html': 'text/html; charset=utf-8', '.css': 'text/css; charset=utf-8',
          '.js': 'text/javascript; charset=utf-8'}
 # The maximum length of one C++ string literal. Not all compilers accept longer ones.
 LITERAL_BYTES_MAX = 4000
-
-# Matches the comments to remove: those at the start of a line or after a statement, and type
-# annotations. Other forms are kept, because they could be part of a string or a regular expression.
-COMMENT = re.compile(r'^ */\*(?s:.*?)\*/|^ *//.*|(?<=;) // .*|/\*\* @type \{.*?\} \*/ ?',
-                     re.MULTILINE)
-# The following patterns remove spaces next to punctuation. The first group matches the text that
-# must stay unchanged: strings, simple template literals, and the rest of a line after any other
-# backtick or a slash, because nested templates and regular expressions are hard to match exactly.
-STRING = r"'(?:\\.|[^'\\])*'" + '|' + r'"(?:\\.|[^"\\])*"'
-TEMPLATE = r'`(?:[^`\\$]|\$\{[^`{}]*\})*`'
-SPACE = {'.js': re.compile(rf'({STRING}|{TEMPLATE}|[`/].*)'
-                           r"| (?=[=?:&|{}(<>\[!'`*%]|[-+][ =]|\+$)"
-                           r'|(?<=[=?:&|,;)<>{}*%]) |(?<= [-+]) (?![-+])'),
-         '.css': re.compile(rf'({STRING})| (?=[{{}}])|(?<=[{{:;,]) ')}
-# JavaScript inserts a semicolon at the end of a line if a word or a closing brace follows. It never
-# does so in the header of a loop or for an empty loop body.
-SEMICOLON = re.compile(r'^(?!.*\b(?:for|while)\()(.*);(?=\n+[\w}])', re.MULTILINE)
-
-
-def stripped(name: str, data: bytes) -> bytes:
-    """Returns a script or a style sheet without its comments and needless characters."""
-    space = SPACE.get(os.path.splitext(name)[1])
-    if not space:
-        return data
-    lines = COMMENT.sub(lambda match: '\n' * match[0].count('\n'), data.decode()).split('\n')
-    is_in_template = False
-    for number, line in enumerate(lines):
-        if not is_in_template:
-            lines[number] = space.sub(r'\1', line.lstrip(' '))
-        is_in_template ^= line.count('`') % 2 == 1
-    text = '\n'.join(lines)
-    return (SEMICOLON.sub(r'\1', text) if name.endswith('.js') else text).encode()
 
 
 def literal(data: bytes) -> str:
@@ -65,7 +31,7 @@ def main() -> None:
     contents = {}
     for path in paths:
         with open(path, 'rb') as file:
-            contents[os.path.relpath(path, root)] = stripped(path, file.read())
+            contents[os.path.relpath(path, root)] = file.read()
     whole = b''.join(name.encode() + b'\0' + data for name, data in sorted(contents.items()))
     version = hashlib.sha256(whole).hexdigest()[:12]
     lines = ['#include "page/page.hpp"', 'namespace page {', 'namespace {', 'using namespace std;',

@@ -6,7 +6,7 @@ import {api, check, flow, newPage, servers, until, url} from './browser.mjs';
 import {checkFitsPhone, violationsIn} from './steps.mjs';
 
 const filesMax = 30;
-const bytesMax = 60_000;
+const bytesMax = 120_000;
 const elementsMax = 3000;
 const script = readFileSync(servers.axe, 'utf8');
 const evil = '<img src=x onerror=document.title="evil">';
