@@ -11,6 +11,7 @@
 #include "server/replica/set_aside.hpp"
 #include "server/replica/whole_log.hpp"
 #include "server/status/free_memory.hpp"
+#include "server/status/node_report.hpp"
 
 namespace server {
 namespace {
@@ -125,8 +126,11 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   instance->services_ = std::make_unique<ServiceKeeper>(
       logger, options.node.data_dir,
       [self](const base::SharedBytes& news) { self->node_->broadcast(news); });
-  node.on_broadcast = [self](raft::NodeId, base::BytesView news) {
-    self->services_->receive(news);
+  node.on_broadcast = [self](raft::NodeId from, base::BytesView news) {
+    if (is_node_report(news))
+      self->status_->receive_report(from, news);
+    else
+      self->services_->receive(news);
   };
   instance->node_ = std::make_unique<raft::Node>(io, logger, node, std::move(files->log_store),
                                                  std::move(files->durable), *instance->replica_);
@@ -223,6 +227,7 @@ void Instance::schedule_leases() {
     auth_->advance();
     gate_->note_uses();
     services_->tick();
+    status_->send_report();
     hub_->tick(lease_check_interval.count());
     schedule_leases();
   });

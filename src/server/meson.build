@@ -10,10 +10,15 @@ server_sources = files(
   'status/last_backup.cpp', 'status/service_keeper.cpp',
   'status/fullest_networks.cpp', 'status/metrics_page.cpp', 'status/node_metrics.cpp',
   'status/conditions.cpp', 'status/diagnosis.cpp', 'status/peer_problems.cpp',
-  'status/problem_watch.cpp', 'status/readiness.cpp', 'status/status_reporter.cpp')
+  'status/problem_watch.cpp', 'status/readiness.cpp', 'status/status_reporter.cpp',
+  'status/cluster_judge.cpp')
 server_lib = static_library('server', server_sources,
   dependencies: [usual_api, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
     boost_json, asio], cpp_args: not_fuzzed)
+
+# The decoder of other nodes' reports is a separate library, so that it can be fuzzed.
+server_report = declare_dependency(dependencies: base,
+  link_with: static_library('server_report', 'status/node_report.cpp', dependencies: [usual, base]))
 
 # Configuration only (cluster.json, options): tests and the fuzzer link it without a server.
 server_config_sources = files(
@@ -40,7 +45,8 @@ server_node = declare_dependency(link_with: server_node_lib,
   dependencies: [base, ipam, state, raft_driver, raft_storage])
 
 server = declare_dependency(link_with: server_lib,
-  dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config])
+  dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config,
+    server_report])
 
 app = declare_dependency(dependencies: server,
   link_with: static_library('app', app_sources, dependencies: [usual_api, server],

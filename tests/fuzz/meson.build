@@ -15,6 +15,7 @@ fuzzers = [
   ['state_tags', [state]],
   ['key_records', [state]],
   ['services', [api]],
+  ['node_report', [server_report]],
   ['event_stream', [client]],
   ['oidc_response', [oidc]],
   ['dns_sync', [syncer_dns]],

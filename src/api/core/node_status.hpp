@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "api/core/cluster_view.hpp"
+
 namespace api {
 
 struct MemberStatus {
@@ -56,6 +58,7 @@ struct NodeStatus {
   std::int64_t uptime_seconds = 0;
   // If the node is not ready, the time since it was last known to be up to date.
   std::optional<std::uint64_t> data_age_seconds = {};
+  std::optional<ClusterView> view = {};  // A standalone server has none.
 };
 
 enum class MemberChangeResult : std::uint8_t {

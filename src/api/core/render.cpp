@@ -68,6 +68,61 @@ void write_member(JsonWriter& json, const MemberStatus& member, bool seen_by_lea
   json.end_object();
 }
 
+void write_count_if_known(JsonWriter& json, std::string_view name,
+                          std::optional<std::uint64_t> count) {
+  if (count) json.count(name, *count);
+}
+
+void write_member_view(JsonWriter& json, const MemberView& member) {
+  json.begin_object();
+  json.count("id", member.id);
+  json.text("addr", member.address);
+  json.text("role", member.role);
+  json.text("state", member_state_name(member.state));
+  write_count_if_known(json, "lag", member.lag);
+  write_count_if_known(json, "last_contact_ms", member.last_contact_ms);
+  if (!member.version.empty()) json.text("version", member.version);
+  json.key("problems");
+  json.begin_array();
+  for (const MemberProblem& one : member.problems) {
+    json.begin_object();
+    json.text("cause", one.cause);
+    json.text("advice", one.advice);
+    json.end_object();
+  }
+  json.end_array();
+  json.end_object();
+}
+
+std::string summary_of_view(const ClusterView& view) {
+  if (!view.accepts_changes) return "Changes are paused";
+  if (!view.failures_tolerated) return "The leader's view is not available";
+  switch (*view.failures_tolerated) {
+    case 0: return "One more failure pauses changes";
+    case 1: return "One node can fail";
+    case 2: return "Two nodes can fail";
+    default: return std::to_string(*view.failures_tolerated) + " nodes can fail";
+  }
+}
+
+void write_cluster_view(JsonWriter& json, const ClusterView& view) {
+  json.key("view");
+  json.begin_object();
+  json.text("summary", summary_of_view(view));
+  json.boolean("from_leader", view.is_from_leader);
+  json.count("age_ms", view.age_ms);
+  json.boolean("accepts_changes", view.accepts_changes);
+  write_count_if_known(json, "failures_tolerated", view.failures_tolerated);
+  json.count("log_index", view.last_log_index);
+  if (view.last_backup_seconds > 0)
+    json.moment("last_backup_at", ipam::TimeMs{view.last_backup_seconds} * 1000);
+  json.key("nodes");
+  json.begin_array();
+  for (const MemberView& member : view.members) write_member_view(json, member);
+  json.end_array();
+  json.end_object();
+}
+
 void write_service(JsonWriter& json, const NodeStatus& status) {
   json.text("service", "ipam");
   json.boolean("cluster_mode", status.cluster_mode);
@@ -324,6 +379,7 @@ void write_cluster_status(JsonWriter& json, const NodeStatus& status) {
   json.end_array();
   if (!status.not_ready_reason.empty()) json.text("not_ready_reason", status.not_ready_reason);
   if (status.data_age_seconds) json.count("data_age_seconds", *status.data_age_seconds);
+  if (status.view) write_cluster_view(json, *status.view);
   json.end_object();
 }
 

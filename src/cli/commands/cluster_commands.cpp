@@ -72,6 +72,52 @@ void print_warnings(Context& context, const boost::json::object& status) {
       context.io.out << fmt::format("Warning: {}\n", printable(std::string(warning.as_string())));
 }
 
+// Returns the objects in the array `key`, which may be missing.
+boost::json::array objects_under(const boost::json::object& parent, std::string_view key) {
+  boost::json::array objects;
+  const boost::json::value* const value = parent.if_contains(key);
+  if (value == nullptr || !value->is_array()) return objects;
+  for (const boost::json::value& element : value->as_array())
+    if (element.is_object()) objects.push_back(element);
+  return objects;
+}
+
+std::vector<Column> view_columns() {
+  using Node = const boost::json::object&;
+  const auto contact = [](Node node) {
+    const std::string text = text_of(node, "last_contact_ms");
+    return text.empty() ? "-" : text + " ms ago";
+  };
+  return {
+      {"Node", field("id")},
+      {"Address", field("addr")},
+      {"Role", field("role")},
+      {"Voter",
+       [](Node node) { return std::string(text_of(node, "role") == "learner" ? "no" : "yes"); }},
+      {"State", field("state")},
+      {"Version", [](Node node) { return or_dash(node, "version"); }},
+      {"Lag", [](Node node) { return or_dash(node, "lag"); }, Shown::table_only, false, true},
+      {"Last heard", contact, Shown::table_only, false, true},
+  };
+}
+
+void print_cluster_view(Context& context, const boost::json::object& view) {
+  const boost::json::array nodes = objects_under(view, "nodes");
+  print_rows(context, view_columns(), nodes);
+  context.io.out << fmt::format("\n{}.\n", printable(text_of(view, "summary")));
+  const boost::json::value* const from_leader = view.if_contains("from_leader");
+  if (from_leader != nullptr && from_leader->is_bool() && !from_leader->as_bool())
+    context.io.out << "This node has no fresh view from a leader, so it shows its own.\n";
+  for (const boost::json::value& node : nodes)
+    for (const boost::json::value& problem : objects_under(node.as_object(), "problems")) {
+      const std::string advice = text_of(problem.as_object(), "advice");
+      context.io.out << printable(fmt::format("Node {}: {}{}{}", text_of(node.as_object(), "id"),
+                                              text_of(problem.as_object(), "cause"),
+                                              advice.empty() ? "" : ". ", advice))
+                     << '\n';
+    }
+}
+
 CommandResult cluster_status(Context& context) {
   auto answer = context.client.get("/cluster/status");
   if (!answer) return base::fail(answer.error());
@@ -111,10 +157,16 @@ CommandResult cluster_status(Context& context) {
     if (!value.empty()) context.io.out << fmt::format("{:<16}{}\n", title + ":", printable(value));
   }
   context.io.out << "\n";
-  print_rows(context, member_columns(), members);
+  const boost::json::value* const view = status->if_contains("view");
+  const bool has_view = view != nullptr && view->is_object();  // An older server sends none.
+  if (has_view)
+    print_cluster_view(context, view->as_object());
+  else
+    print_rows(context, member_columns(), members);
   for (const boost::json::value& member : members) {
     const boost::json::object& object = member.as_object();
-    for (const std::string& text : {text_of(object, "connection_error"), clock_text(object)})
+    const std::string error = has_view ? "" : text_of(object, "connection_error");
+    for (const std::string& text : {error, clock_text(object)})
       if (!text.empty())
         context.io.out << fmt::format("Node {}: {}\n", text_of(object, "node_id"),
                                       printable(text));

@@ -182,6 +182,24 @@ void write_members(TextWriter& page, const NodeReadings& readings) {
     page.sample(static_cast<double>(member.silent_ms) / 1000, {{"member", id(member)}});
 }
 
+void write_view(TextWriter& page, const api::ClusterView& view) {
+  page.single("ipam_cluster_view_from_leader", Type::gauge,
+              "1 if this node has a fresh view of the cluster from the leader, otherwise 0",
+              std::uint64_t{view.is_from_leader});
+  page.single("ipam_cluster_accepts_changes", Type::gauge,
+              "1 if the cluster accepts changes, as far as this node knows",
+              std::uint64_t{view.accepts_changes});
+  page.family("ipam_cluster_failures_tolerated", Type::gauge,
+              "Number of further voters that can fail before changes pause; absent if unknown");
+  if (view.failures_tolerated) page.sample(*view.failures_tolerated, {});
+  page.family("ipam_cluster_member_state", Type::gauge,
+              "1 for the current state of each member, and 0 for the other states");
+  for (const api::MemberView& member : view.members)
+    for (const std::string_view name : api::member_state_names)
+      page.sample(std::uint64_t{name == api::member_state_name(member.state)},
+                  {{"member", fmt::format_int(member.id).str()}, {"state", name}});
+}
+
 void write_refusals(TextWriter& page, const NodeReadings& readings) {
   if (readings.refusals == nullptr) return;
   page.family("ipam_raft_connections_refused_total", Type::counter,
@@ -240,6 +258,7 @@ void write_raft(TextWriter& page, const NodeMetrics& metrics, const NodeReadings
               "Duration of one Raft loop iteration, which applies entries and sends messages",
               metrics.turns);
   write_members(page, readings);
+  if (status.view) write_view(page, *status.view);
   write_refusals(page, readings);
   if (!readings.snapshot) return;
   page.family("ipam_raft_snapshot_sent_bytes", Type::gauge, "Bytes of the snapshot sent so far");

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "net/loopback.hpp"
 #include "raft/transport/address.hpp"
 
@@ -95,13 +97,16 @@ std::string connection_problem(const PeerView& peer, const Surroundings& now) {
                          peer.node_id, why);
     return fmt::format("node {} is unreachable: {}", peer.node_id, why);
   }
+  if (peer.reaches_us && std::ranges::count(now.silent_peers, peer.node_id) > 0)
+    return fmt::format("node {} is unreachable: it has stopped responding", peer.node_id);
   if (peer.reaches_us || !now.is_member) return {};
   if (is_loopback(now.own_address) && !is_loopback(peer.address))
     return fmt::format("node {} cannot connect to this node, because other machines cannot reach "
                        "this node's address {}: {}",
                        peer.node_id, now.own_address, change_it);
   return fmt::format("node {} cannot connect to this node at {}. Check that address and any "
-                     "firewall, or run `ipam cluster status` against that node to see the error",
+                     "firewall, or run `ipam cluster status` against that node to see the error. "
+                     "If that node does not respond, it may be frozen",
                      peer.node_id, now.own_address);
 }
 

@@ -37,6 +37,7 @@ struct Surroundings {
   // True if this node's log lacks entries that it once acknowledged or that another node committed.
   bool lacks_entries = false;
   std::string recorded_address = {};  // This node's address in the cluster's member list.
+  std::vector<std::uint64_t> silent_peers = {};  // These peers have stopped sending reports.
 };
 
 // Describes what is wrong with the connections to and from `peer`. Returns an empty string if both

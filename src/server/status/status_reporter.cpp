@@ -15,6 +15,9 @@ namespace {
 
 // The duration of a finished write to raft.db counts as evidence of a slow disk for this long.
 constexpr std::chrono::seconds log_write_memory{10};
+// A member is silent after this time, or after four heartbeats if they take longer.
+constexpr std::chrono::milliseconds member_silent_after{2000};
+constexpr int member_silent_after_ticks = 8;
 
 std::string_view role_name(const raft::RaftCore& core) {
   switch (core.role()) {
@@ -60,6 +63,38 @@ bool awaits_vote(const raft::RaftCore& core) {
 
 void StatusReporter::start() {
   if (spec_.cluster_mode) readiness_.start();
+}
+
+ClusterJudge::Time StatusReporter::silence_limit(std::chrono::milliseconds tick) {
+  return std::max(member_silent_after, member_silent_after_ticks * tick);
+}
+
+ClusterJudge::Time StatusReporter::running_time() const {
+  return std::chrono::floor<ClusterJudge::Time>(std::chrono::steady_clock::now() - started_);
+}
+
+NodeReport StatusReporter::own_report(const std::vector<Problem>& problems) const {
+  NodeReport report = report_of_problems(problems);
+  report.version = IPAM_VERSION;
+  report.term = node_.core().term().value();
+  report.last_backup_seconds = static_cast<std::uint32_t>(metrics_.last_backup_seconds);
+  return report;
+}
+
+void StatusReporter::send_report() {
+  if (!spec_.cluster_mode) return;
+  judge_.keep_only(node_.core().configuration());
+  for (const raft::PeerStatus& peer : node_.peers())
+    if (peer.is_reached) judge_.note_process(peer.id.value(), peer.process.run);
+  const std::vector<Problem> current = problems();
+  NodeReport report = own_report(current);
+  if (node_.core().is_leader()) report.view = status_with(current).view;
+  node_.broadcast(base::share(encode_node_report(report)));
+}
+
+void StatusReporter::receive_report(raft::NodeId from, base::BytesView bytes) {
+  if (auto report = decode_node_report(bytes))
+    judge_.receive(from.value(), *std::move(report), running_time());
 }
 
 http::Response StatusReporter::metrics_response() {
@@ -137,6 +172,7 @@ Surroundings StatusReporter::surroundings() const {
   now.is_member = members.members.contains(core.id());
   now.is_founding = core.log().last_index() == raft::Index();
   now.is_voter = members.is_voter(core.id());
+  now.silent_peers = judge_.silent_peers(running_time());
   now.lacks_entries = core.lacks_entries();
   const auto has_new_directory = [&](raft::NodeId id, const raft::ProcessInfo& process) {
     return members.contains(id) && !raft::is_of(members.members.at(id), process);
@@ -152,8 +188,7 @@ Surroundings StatusReporter::surroundings() const {
 
 std::vector<ProblemWatch::Line> StatusReporter::look_at_problems() {
   if (node_.stopping() || !replica_.failure().empty()) return {};
-  const auto uptime = std::chrono::steady_clock::now() - started_;
-  return watch_.look(std::chrono::duration_cast<ProblemWatch::Time>(uptime), diagnose(symptoms()));
+  return watch_.look(running_time(), diagnose(symptoms()));
 }
 
 bool StatusReporter::waits_for_disk() const {
@@ -227,6 +262,10 @@ api::NodeStatus StatusReporter::status_with(const std::vector<Problem>& problems
   if (const auto age = readiness_.data_age(); age && !status.not_ready_reason.empty())
     status.data_age_seconds = static_cast<std::uint64_t>(age->count());
   fill_members(status);
+  if (spec_.cluster_mode)
+    status.view = judge_.view(
+        {status, own_report(problems), core.configuration(), node_.is_commit_stalled()},
+        running_time());
   return status;
 }
 

@@ -15,6 +15,7 @@
 #include "raft/node/node.hpp"
 #include "server/replica/node_files.hpp"
 #include "server/replica/replica.hpp"
+#include "server/status/cluster_judge.hpp"
 #include "server/status/diagnosis.hpp"
 #include "server/status/finding_gauges.hpp"
 #include "server/status/fullest_networks.hpp"
@@ -36,6 +37,7 @@ class StatusReporter {
         hub_(hub),
         metrics_(metrics),
         services_(services),
+        judge_(silence_limit(tick)),
         readiness_(io, node) {}
 
   // Starts the readiness checks. Call this once the Raft node is running. A cluster node is
@@ -65,6 +67,10 @@ class StatusReporter {
   // count. Call this once a second.
   void resume_counting() { findings_.resume(replica_.state_machine()); }
 
+  // Sends this node's report to the other members. Call this several times a second.
+  void send_report();
+  void receive_report(raft::NodeId from, base::BytesView bytes);
+
   // Sets the source of the HTTP server's counters for the metrics.
   void count_connections(std::function<http::Counts()> connections) {
     connections_ = std::move(connections);
@@ -79,6 +85,9 @@ class StatusReporter {
   Certificates& certificates() { return certificates_; }
 
  private:
+  static ClusterJudge::Time silence_limit(std::chrono::milliseconds tick);
+  ClusterJudge::Time running_time() const;
+  NodeReport own_report(const std::vector<Problem>& problems) const;
   Symptoms symptoms() const;
   Responsiveness responsiveness() const;
   std::vector<Problem> problems() const { return watch_.confirmed(diagnose(symptoms())); }
@@ -95,6 +104,7 @@ class StatusReporter {
   FullestNetworks fullest_;
   FindingGauges findings_;
   ProblemWatch watch_;
+  ClusterJudge judge_;
   Readiness readiness_;  // Only cluster nodes use this readiness check.
   std::vector<std::string> ignored_settings_;
   std::string shared_settings_;

@@ -2,6 +2,7 @@
 its status and in its log."""
 import re
 import shutil
+import signal
 
 from cluster.histories import health, stop_all
 from harness import Cluster, check, check_equal, free_port, test, wait_until
@@ -65,3 +66,27 @@ def node_beyond_the_limit_is_refused_with_the_limit(env):
                                  {'node_id': 32, 'addr': f'127.0.0.1:{free_port()}'})
     check_equal(refused.status, 409, 'status')
     check('at most 31 nodes' in refused.json()['detail'], f'no limit in {refused!r}')
+
+
+@test()
+def follower_reports_the_view_of_the_leader(env):
+    cluster = Cluster(env).form().start()
+    leader = cluster.leader()
+    follower, frozen = (node for node in cluster.nodes if node is not leader)
+
+    def wait_for_status(pattern):
+        wait_until(f'the status matches {pattern}', lambda: re.search(pattern, env.ipam(
+            'cluster', 'status', '--config', follower.config).stdout, re.DOTALL))
+
+    wait_for_status(r'(yes +up +[\d.]+ +0 .*){3}One node can fail')
+    check_equal([one['lag'] for one in follower.status()['members']], [None] * 3, 'released lag')
+    frozen.process.popen.send_signal(signal.SIGSTOP)
+    wait_for_status(f'One more failure pauses changes.\nNode {frozen.id}: .*restart')
+    metrics = follower.get('/metrics').body.decode()
+    for line in ('failures_tolerated 0', 'view_from_leader 1', 'accepts_changes 1',
+                 f'member_state{{member="{frozen.id}",state="up"}} 0',
+                 f'member_state{{member="{leader.id}",state="up"}} 1'):
+        check(f'\nipam_cluster_{line}\n' in metrics, f'the metrics lack {line}')
+    frozen.kill()
+    leader.kill()
+    wait_for_status('(yes +down.*){2}Changes are paused.\nThis node has no fresh view')
