@@ -6,7 +6,8 @@ Debian.
 
 `check.py keyboard,mouse` runs only those parts of parts.json, and `check.py lint` runs none.
 `--sign-in token` runs all parts with a token.
-`check.py picture` recreates docs/page.png from the sample data of `ipam demo`.
+`check.py picture` recreates docs/page.png from the sample data of `ipam demo`, and
+`check.py cluster-picture` recreates docs/cluster.png.
 """
 import argparse
 import concurrent.futures
@@ -69,6 +70,20 @@ def start_disposable(env):
     _, client = standalone.start_server(env, '--db', env.path('empty'))
     url = f'http://127.0.0.1:{client.port}'
     return {**start_open(env, 'outage'), 'empty': {'url': url, 'api': url}}
+
+
+def form_relayed(env):
+    """Prepares three nodes, which relayed-nodes.mjs starts behind its relays."""
+    nodes = {}
+    for node in harness.Cluster(env).form().nodes:
+        port = harness.free_port()
+        nodes[node.id] = {
+            'url': f'http://127.0.0.1:{node.http_port}', 'raftPort': node.raft_port,
+            'listenPort': port, 'variables': node.variables,
+            'command': [env.path('ipam'), 'server', '--cluster', '--config', node.config,
+                        '--host', '127.0.0.1', '--port', str(node.http_port),
+                        '--raft-listen', f'127.0.0.1:{port}']}
+    return {'relayed': {'url': nodes[1]['url'], 'api': nodes[1]['url'], 'nodes': nodes}}
 
 
 def run_days_ago(env, days, directory, command):
@@ -143,7 +158,8 @@ def choose_parts(arguments):
         ways = json.load(file)
     names = [name for name in arguments.parts.split(',') if name != 'lint'] \
         if arguments.parts else list(ways)
-    chosen = {name: ways.get(name, 'demo' if name == 'picture' else 'none') for name in names}
+    ways |= {'picture': 'demo', 'cluster-picture': 'relayed'}
+    chosen = {name: ways.get(name, 'none') for name in names}
     # --sign-in overrides only these three servers. The other parts need their own special server.
     return {name: arguments.sign_in if arguments.sign_in and way in ('none', 'token', 'proxy')
             else way for name, way in chosen.items()}
@@ -176,15 +192,18 @@ def main():
                         help='also check time limits, which needs an idle machine')
     parser.add_argument('--delay', type=int, default=0, metavar='MS',
                         help='delay random responses by up to this time, to expose races')
+    parser.add_argument('--screenshots', metavar='DIR', type=os.path.abspath,
+                        help='save each state of the part `cluster` in this folder')
     arguments = parser.parse_args()
     parts = choose_parts(arguments)
     binary = copy_of_binary()
     environments = [harness.Environment(name, binary)
-                    for name in ('web', 'web-guarded', 'web-disposable')]
-    env, guarded_env, disposable_env = environments
+                    for name in ('web', 'web-guarded', 'web-disposable', 'web-relayed')]
+    env, guarded_env, disposable_env, relayed_env = environments
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
                 (start_standalone, env, {'alone', 'migration', 'demo'}),
                 (start_aged, env, {'aged'}), (start_for_filters, env, {'filters'}),
+                (form_relayed, relayed_env, {'relayed'}),
                 (start_disposable, disposable_env, {'outage', 'empty'})]
     try:
         with concurrent.futures.ThreadPoolExecutor() as threads:
@@ -205,6 +224,8 @@ def main():
                        'parts': parts, 'sources': os.path.join(ROOT, 'web'),
                        'isTimed': arguments.timed, 'delayMs': arguments.delay,
                        'picture': os.path.join(ROOT, 'docs/page.png'),
+                       'clusterPicture': os.path.join(ROOT, 'docs/cluster.png'),
+                       'screenshots': arguments.screenshots,
                        'filters': os.path.join(ROOT, 'tests/e2e/api/filter_table.json'),
                        'chromium': need('chromium'),
                        'axe': 'node_modules/axe-core/axe.min.js'}, file)

@@ -1,4 +1,5 @@
 // The three choices of an empty address plan, on a server that no other part uses.
+import {execSync} from 'node:child_process';
 import {api, check, flow, heading} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, press} from './steps.mjs';
 
@@ -28,3 +29,11 @@ await flow('one Undo removes the sample data, which can then be loaded again', a
     checkEqual(await counts(), before);
   }
 });
+
+await api('vrfs', {name: 'lab'});
+for (const vrf of ['default', 'lab'])
+  await flow(`the suggested command reaches this server and the VRF ${vrf}`, async (page) => {
+    execSync(`./${await page.locator('.first-run code').textContent()}`);
+    await heading(page, 'Overview');
+    checkEqual((await api(`networks?vrf=${vrf}`)).map(({cidr}) => cidr), ['10.0.0.0/8']);
+  }, {hash: `#/vrf/${vrf}`});

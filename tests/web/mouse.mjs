@@ -127,7 +127,7 @@ await flow('a dropped file is imported', async (page) => {
 
 await flow('nodes, tokens, copies', async (page) => {
   await visit(page, 'System');
-  await page.getByRole('row', {name: 'leader'}).waitFor();
+  await page.getByRole('link', {name: 'Show the nodes'}).waitFor();
   await page.getByRole('button', {name: 'New token'}).click();
   await page.getByLabel('Name').fill('ci');
   await page.keyboard.press('Enter');

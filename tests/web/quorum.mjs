@@ -10,7 +10,7 @@ const health = (page, name) => page.getByRole('banner').getByRole('link', {name,
 const signal = (name, nodes) => nodes.forEach(({pid}) => process.kill(pid, name));
 
 await flow("without a quorum, the page shows the node's data and no write", async (page) => {
-  await health(page, 'Healthy').waitFor();
+  await health(page, '3 of 3 nodes').waitFor();
   const allocate = page.getByRole('button', {name: 'Allocate 10.73.0.1'});
   try {
     signal('SIGSTOP', others);
@@ -34,15 +34,14 @@ await flow("without a quorum, the page shows the node's data and no write", asyn
       await heading(page, name);
       await page.getByRole('main').getByText(text).first().waitFor();
     }
-    await visit(page, 'System');
-    const nodes = page.getByRole('table', {name: 'Nodes'});
+    await health(page, 'Read-only').click();
     await until('no frozen node is called up',
-        async () => await nodes.getByRole('cell', {name: 'Up', exact: true}).count() === 1);
+        async () => await page.locator('.node').getByText('Up', {exact: true}).count() === 1);
     for (let i = 0; i < 3; ++i) await page.goBack();
   } finally {
     signal('SIGCONT', others);
   }
-  await health(page, 'Healthy').waitFor();
+  await health(page, '3 of 3 nodes').waitFor();
   await until('the button is enabled', () => allocate.isEnabled());
   checkEqual(await page.getByText('Changes are paused').count(), 0);
   await live(page);
@@ -51,9 +50,9 @@ await flow("without a quorum, the page shows the node's data and no write", asyn
 }, {hash: `#/vrf/default/net/${cidr}`, isAlone: true});
 
 await flow('the health names the nodes that are down', async (page) => {
-  await health(page, 'Healthy').waitFor();
+  await health(page, '3 of 3 nodes').waitFor();
   signal('SIGKILL', others.slice(0, 1));
-  await health(page, 'Node down').waitFor();
+  await health(page, '2 of 3 nodes').waitFor();
   signal('SIGKILL', others.slice(1));
   await page.getByText('Changes are paused: two of three nodes do not respond.').waitFor();
   await page.reload();

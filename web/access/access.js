@@ -1,5 +1,5 @@
 // Grants and tokens: their cards on the System screen, and the forms that add and remove them.
-import {read, screenOf, write} from '../core/api.js';
+import {commandLine, read, screenOf, write} from '../core/api.js';
 import {copy, localTime, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {actionButton, card, menuButton, pairs, siteLink, tenantLink} from '../core/widgets.js';
@@ -212,5 +212,5 @@ export async function tokensCard(vrfsOf, again, isOpen) {
           localTime(token.expires_at).slice(0, 10)) : quiet('Never'),
       revokeButton('tokens', {id: token.id, name: tokenTitle(token)}, again)])),
   all.length > tokens.length && make('p', {}, `To see all ${all.length} rows, run `,
-      make('code', {}, 'ipam token list --all'), '.'));
+      make('code', {}, commandLine('token list --all')), '.'));
 }

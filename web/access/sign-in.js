@@ -1,7 +1,7 @@
 // Signs the user in at an OpenID provider. While the user is at the provider, sessionStorage keeps
 // the OAuth state, the PKCE verifier and the current link. The session is a cookie that scripts
 // cannot read.
-import {Refusal, postOnce, readOnce, setToken, token} from '../core/api.js';
+import {Refusal, commandLine, postOnce, readOnce, setToken, token} from '../core/api.js';
 import {fill, logo, make, say} from '../core/elements.js';
 
 /**
@@ -150,7 +150,7 @@ function tokenForm(isFirst, done) {
   () => tryToken(secret.value.trim(), keep.checked).then(done), '',
   make('label', {class: 'secret'}, make('b', {}, 'Token'), secret),
   make('p', {id: 'token-help', class: 'quiet small'}, 'An administrator can create one with ',
-      make('code', {}, 'ipam token create'), '.'),
+      make('code', {}, commandLine('token create NAME --role ROLE')), '.'),
   make('label', {class: 'line'}, keep, 'Stay signed in on this browser'));
 }
 

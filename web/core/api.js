@@ -34,6 +34,14 @@ const retrySeconds = 60;
 const retryWatchMs = 3000;
 const retryRefusedMs = 10_000;
 
+/** Quotes a word for the shell if that is necessary. */
+export const shellWord = (/** @type {string} */ word) =>
+  (/^[\w.:/%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
+/** Returns a command of the CLI that reaches the server of this page. */
+export const commandLine = (/** @type {string} */ command) =>
+  `ipam ${command} --server ${shellWord(new URL('../..', root).href.slice(0, -1))}`;
+
 /** The time for point-in-time reads. It is empty while the current data is shown. */
 let moment = '';
 // These paths support point-in-time reads.
@@ -480,7 +488,7 @@ async function readEvents(body, changed) {
 const losses = new Map();
 /** @type {Map<string, Promise<unknown>>} */
 const modules = new Map();
-const styleNames = ['screens.css', 'forms.css', 'start.css', 'panel.css'];
+const styleNames = ['screens.css', 'forms.css', 'start.css', 'panel.css', 'cluster.css'];
 /** @type {Map<string, Promise<unknown>>} */
 const styles = new Map();
 

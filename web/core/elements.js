@@ -48,6 +48,7 @@ const paths = {
   columns: 'M2 3h12v10H2ZM6 3v10M10 3v10',
   contrast: `${ring}M8 2v12M8 5h4.5M8 8h6M8 11h4.5`,
   copy: 'M5.5 5.5h8v8h-8ZM10.5 3v-.5h-8v8H3',
+  crown: 'M3.25 10.5 2 4.5l3.5 2.25L8 2.5l2.5 4.25L14 4.5l-1.25 6ZM3.5 13.25h9',
   differs: 'M3 6h10M3 10h10M10.5 3l-5 10',
   down: 'M4 6l4 4 4-4',
   filter: 'M2 4h12M4.5 8h7M7 12h2',
@@ -61,12 +62,15 @@ const paths = {
   more: 'M3 7.6h.8v.8H3ZM7.6 7.6h.8v.8h-.8ZM12.2 7.6h.8v.8h-.8Z',
   nodes: 'M2 2.5h12v4.5H2ZM2 9h12v4.5H2ZM4.5 4.75h.01M4.5 11.25h.01',
   ok: `${ring}M5.5 8l2 2 3-3.75`,
+  pause: 'M4 3h2.5v10H4ZM9.5 3H12v10H9.5Z',
   plus: 'M8 3v10M3 8h10',
   pulse: 'M1 8h3.5L6 3l4 10 1.5-5H15',
   right: 'M6 4l4 4-4 4',
   rise: 'M2 12l4-4 3 2 5-6M10 4h4v4',
   save: 'M8 2v8M5 7l3 3 3-3M3 14h10',
   search: 'M11 7A4 4 0 1 1 3 7a4 4 0 0 1 8 0ZM10 10l4 4',
+  shield: 'M8 1.75l5.25 2V8c0 3-2.25 5.25-5.25 6.5C5 13.25 2.75 11 2.75 8V3.75Z' +
+    'M5.75 8l1.75 1.75 2.75-3.5',
   site: 'M2 14h12M3 14V2h7v12M10 7h3v7M6 5h1M6 8h1M6 11h1',
   sync: 'M2 5h11l-2.5-2.5M14 11H3l2.5 2.5',
   tick: 'M3 8.5 6.5 12 13 4.5',
@@ -107,6 +111,10 @@ export const logo = () => picture('logo', ['M1 1h5v14H1Z', 'M10 1h5v5h-5Z', 'M10
  */
 export const counted = (count, noun) =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Makes a sentence of a server's message. A leading name, such as state.db, keeps its case. */
+export const sentence = (/** @type {string} */ text) =>
+  text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()).replace(/\.?$/, '.');
 
 /** Keeps names such as web-01.example.com on one line if they fit. @param {string} text */
 export const unbroken = (text) => text.split(/(\b\w+-[\w.-]*\w[.,?]?)/).map(

@@ -28,6 +28,7 @@ export const listedVrf = ({vrf, vrfs, view, cidr, at} = place()) =>
 /** Translates a link from an earlier release, whose screen may have moved. @param {Place} old */
 function renamed(old) {
   if (old.view === 'vlans' && old.cidr === 'labels') return {...old, view: 'labels', cidr: ''};
+  if (old.view === 'system' && old.cidr === 'cluster') return {...old, view: 'cluster', cidr: ''};
   const hasTree = old['networks.filter'] || old['networks.sort'];
   return old.view === 'net' && !old.cidr && hasTree ? {...old, view: 'networks'} : old;
 }

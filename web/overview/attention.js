@@ -2,8 +2,8 @@
 // observed addresses and nearly full networks. Each problem has one row with one action.
 import {shortNumber} from '../core/addresses.js';
 import {read, screenOf} from '../core/api.js';
-import {counted, icon, make, unbroken} from '../core/elements.js';
-import {checkHealth, lastHealth} from '../shell/health.js';
+import {counted, icon, make, sentence, unbroken} from '../core/elements.js';
+import {checkHealth, lastHealth, nodeStates, troubledNodes} from '../shell/health.js';
 import {go, linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink, stateBadge, timeAgo} from '../core/widgets.js';
 
@@ -35,19 +35,22 @@ const inVrf = (vrf) => !listedVrf() && ` in VRF ${vrf}`;
 /** @returns {Problem[]} */
 function clusterProblems() {
   const {health, cluster} = lastHealth();
-  const common = /** @type {const} */ ({icon: 'nodes', to: {view: 'system', cidr: 'cluster'},
-    action: health?.cluster_mode ? 'Show cluster' : 'Show server'});
-  const down = cluster?.members.filter((member) => member.connection_error) ?? [];
-  const warnings = health?.status === 'unhealthy' || !cluster?.warnings ?
-    [health?.warning ?? []].flat() : cluster.warnings;
-  const isRepeated = (/** @type {string} */ text) =>
-    down.some(({connection_error: error = ''}) => text.includes(error));
-  return [...down.map((member) => /** @type {Problem} */ ({...common, tone: 'bad',
-    what: [make('b', {}, `Node ${member.node_id}`), ' does not respond.'],
-    why: `${member.addr}: ${member.connection_error}`})),
-  ...warnings.filter((text) => !isRepeated(text)).map((why) => /** @type {Problem} */ (
-    {...common, tone: health?.status === 'unhealthy' ? 'bad' : 'warn', why,
-      what: [`The ${health?.cluster_mode ? 'cluster' : 'server'} needs attention.`]}))];
+  if (!health) return [];
+  const common = /** @type {const} */ ({icon: 'nodes',
+    to: {view: cluster ? 'cluster' : 'system', cidr: ''},
+    action: health.cluster_mode ? 'Show cluster' : 'Show server'});
+  /** @type {Problem[]} */
+  const problems = troubledNodes(cluster).map(({id, state, problems: [{cause}]}) => {
+    const [tone, name] = nodeStates[state];
+    return {...common, tone: tone === 'good' ? 'warn' : tone, why: sentence(cause),
+      what: [make('b', {}, `Node ${id}`),
+        state === 'up' ? ' has a warning.' : ` is ${name.toLowerCase()}.`]};
+  });
+  const isUnhealthy = health.status === 'unhealthy';
+  if (health.warning && (isUnhealthy || problems.length === 0))
+    problems.push({...common, tone: isUnhealthy ? 'bad' : 'warn', why: health.warning,
+      what: [`The ${health.cluster_mode ? 'cluster' : 'server'} needs attention.`]});
+  return problems;
 }
 
 /**

@@ -1,5 +1,5 @@
 // The screen of a VRF without networks. It offers three ways to start.
-import {newKey, read, screenOf, write} from '../core/api.js';
+import {commandLine, newKey, read, screenOf, shellWord, write} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 import {actionButton} from '../core/widgets.js';
 
@@ -50,7 +50,8 @@ export async function show(element, {place: {vrf}, actions}) {
               'Explore the networks of a small company. One Undo removes it again.',
               {text: 'Load sample data', needs: 'catalog', act: loadSample})),
       make('p', {class: 'quiet'}, 'Or use the command line: ',
-          make('code', {}, `ipam network add 10.0.0.0/8${isDefault ? '' : ' --vrf …'}`)),
+          make('code', {}, commandLine(
+              `network add 10.0.0.0/8${isDefault ? '' : ` --vrf ${shellWord(vrf)}`}`))),
       !isDefault && make('div', {class: 'buttons'},
           actionButton({text: 'Edit VRF', needs: 'catalog', act: onVrf('editVrf')}, 'plain'),
           actionButton({text: 'Delete VRF', needs: 'catalog', act: onVrf('deleteVrf')}, 'plain'))));

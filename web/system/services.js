@@ -1,14 +1,14 @@
 // The cards of the System screen that show the state of the services and of the cluster.
-import {missingRole, screenOf, write} from '../core/api.js';
+import {commandLine, missingRole, screenOf, write} from '../core/api.js';
 import {make} from '../core/elements.js';
 import {card, menuButton, pairs, stateBadge} from '../core/widgets.js';
+import {nodeCount, toneOf} from '../shell/health.js';
 
-const [{ask}, {ago, numberText, quiet, table}] =
+const [{ask}, {ago, cardLink, numberText, quiet, table}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('core/cards')]);
 
 const kindNames = new Map([['dns', 'DNS'], ['dhcp', 'DHCP'], ['scan', 'Scanner'],
   ['notify', 'Notifications']]);
-const silentMs = 5000; // A node counts as silent if the leader has not heard from it for this long.
 const stateOrder = ['failing', 'silent', 'pending', 'ok'];
 
 /** @param {Api.Service} service */
@@ -77,55 +77,30 @@ function rowsOf(service, again) {
 /** @param {Api.Service[]} services @param {() => Promise<void>} again reads them again */
 export const servicesCard = (services, again) => card('Services',
     [make('span', {class: 'quiet small desktop'}, 'Synchronizers, scanners and notifications')],
-    services.length === 0 ? make('p', {class: 'quiet'}, 'No service has reported yet. ',
+    services.length === 0 ? make('p', {class: 'quiet'},
+        'No service has reported yet. The commands ',
         ...['dns sync', 'dhcp sync', 'scan', 'notify'].flatMap((command, i) =>
-          [['', ', ', ', ', ' and '][i], make('code', {}, `ipam ${command}`)]),
-        ' report their state here.') :
+          [['', ', ', ', ', ' and '][i], make('code', {}, command)]),
+        ' report their state here if you run them as ', make('code', {}, commandLine('…')), '.') :
       table('Services', ['Name', ['Kind', 'desktop'], ['Target', 'desktop'], ['Last success',
         'key'],
         'State', ''], services.toSorted((a, b) =>
         stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state) || a.name.localeCompare(b.name))
           .flatMap((service) => rowsOf(service, again))));
 
-/** @param {Api.ClusterStatus} cluster */
-function nodesTable({members, node_id: self, leader_id: leader}) {
-  // Judge a node by when it was last heard from, because a frozen node still accepts connections.
-  const stateOfNode = (/** @type {Api.Member} */ {node_id: id, last_heard_ms: heard}) =>
-    (id !== self && !leader ? stateBadge('quiet', 'Unknown') :
-    Number(heard) > silentMs ? stateBadge('warn', 'Silent') : stateBadge('good', 'Up'));
-  const isLeader = leader === self; // Only the leader knows the progress of the other nodes.
-  /** @type {[string, string][]} */
-  const progress = [['Entries behind', 'desktop number'], ['Last contact', 'desktop number']];
-  return table('Nodes', [['Node', 'key'], ['Address', 'desktop mono'], ['Role', 'key'],
-    'Connection',
-    ...(isLeader ? progress : [])], members.map((member) => {
-    const {node_id: id, connection_error: error, lag, last_heard_ms: heard} = member;
-    return [make('span', {}, String(id), id === self && quiet(' (this node)')), member.addr,
-      member.voter ? member.role : `${member.role} (catching up)`,
-      error ? make('span', {}, stateBadge('bad', 'Down'),
-          make('span', {class: 'quiet desktop'}, ` ${error}`)) :
-        stateOfNode(member),
-      ...(isLeader ? [lag === null ? '' : numberText(lag), heard === null || id === self ? '' :
-        `${heard} ms ago`] :
-        [])];
-  }));
-}
-
 /** @param {import('../shell/health.js').State} state */
-export function clusterCard({health, cluster}) {
-  const warnings = health ? [...new Set(health.status === 'unhealthy' || !cluster?.warnings ?
-    [health.warning ?? []].flat() : cluster.warnings)] : ['The server is not responding.'];
+export function serverCard({health, cluster}) {
+  const view = cluster?.view;
+  const warning = health ? health.warning : 'The server is not responding.';
   const isUp = health && health.status !== 'unhealthy';
   const version = health?.version && `ipam ${health.version}, up for ${health.uptime}`;
-  const hint = !cluster || cluster.leader_id === cluster.node_id ? '' : cluster.leader_id ?
-    `To see the replication lag, open this page on the leader (node ${cluster.leader_id}).` :
-    'The replication lag is not available because the cluster has no leader.';
-  return card('Cluster', [make('span', {class: 'quiet small cut'}, version),
-    make('span', {class: 'push'}, !isUp ? stateBadge('bad', health ? 'Read-only' : 'Offline') :
-      warnings.length > 0 ? stateBadge('warn', 'Warning') : stateBadge('good', 'Healthy'))],
-  ...warnings.map((text) => make('div', {class: `notice ${isUp ? 'warn' : 'bad'}`}, text)),
-  cluster && nodesTable(cluster),
-  hint !== '' && make('div', {class: 'card-foot quiet small'}, hint),
-  health && !health.cluster_mode &&
-    make('p', {class: 'quiet'}, 'This is a standalone server, so it has no other nodes.'));
+  return card(cluster || health?.cluster_mode ? 'Cluster' : 'Server',
+      [make('span', {class: 'quiet small cut'}, version),
+        view && cardLink('Show the nodes', {view: 'cluster'})],
+      health && (view ?
+        make('p', {}, stateBadge(toneOf(view), view.summary), quiet(` · ${nodeCount(view)} up`)) :
+        make('p', {class: 'quiet'}, health.cluster_mode ?
+          'To see the nodes, you need access to all VRFs.' :
+          'This is a standalone server, so it has no other nodes.')),
+      warning && make('div', {class: `notice ${isUp ? 'warn' : 'bad'}`}, warning));
 }

@@ -1,19 +1,19 @@
-// The System screen: one scrolling page with a side menu for the services, the grants, the cluster,
+// The System screen: one scrolling page with a side menu for the health, the services, the grants,
 // the tokens and the backups. `#/vrf/V/system/SECTION` scrolls to a section.
 import {download, read, screenOf} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
-import {checkHealth} from '../shell/health.js';
+import {checkHealth, troubledNodes} from '../shell/health.js';
 import {linkTo} from '../core/place.js';
 import {actionButton, card, pageHeader} from '../core/widgets.js';
 
-const [access, {redraw, repeatWhileShown, unlessRefused}, {clusterCard, isBroken, servicesCard}] =
+const [access, {redraw, repeatWhileShown, unlessRefused}, {isBroken, serverCard, servicesCard}] =
   await Promise.all([screenOf('access/access'), screenOf('core/cards'),
     screenOf('system/services')]);
 
 const refreshMs = 3000;
 /** @type {[string, string, import('../core/elements.js').Icon][]} */
-const sections = [['services', 'Services', 'sync'], ['grants', 'Grants', 'user'],
-  ['cluster', 'Cluster', 'nodes'], ['tokens', 'Tokens', 'key'], ['backups', 'Backups', 'save']];
+const sections = [['health', 'Health', 'nodes'], ['services', 'Services', 'sync'],
+  ['grants', 'Grants', 'user'], ['tokens', 'Tokens', 'key'], ['backups', 'Backups', 'save']];
 
 /** @param {boolean} canBackUp */
 function backupsCard(canBackUp) {
@@ -43,7 +43,6 @@ class SystemScreen {
   /** @param {HTMLElement} element */
   constructor(element) {
     this.element = element;
-    this.head = make('div');
     this.menu = make('nav', {class: 'sections desktop', 'aria-label': 'Sections'});
     this.parts = Object.fromEntries(sections.map(([name]) => [name, make('div',
       {class: 'cards'})]));
@@ -55,7 +54,7 @@ class SystemScreen {
      * too short to scroll that section to the top.
      */
     this.jumpedTo = 0;
-    fill(element, this.head, make('div', {class: 'split system'}, this.menu,
+    fill(element, pageHeader({title: 'System'}), make('div', {class: 'split system'}, this.menu,
         make('div', {class: 'stack'}, ...Object.values(this.parts))));
     element.addEventListener('scroll', () => this.onScroll());
     repeatWhileShown(element, refreshMs, () => this.showState());
@@ -93,15 +92,10 @@ class SystemScreen {
   showState = async () => {
     const state = await checkHealth();
     const {health, cluster, services} = state;
-    const up = cluster?.members.filter((member) => !member.connection_error).length;
-    redraw(this.head, pageHeader({title: 'System', note: cluster?.has_leader === false ?
-      'The cluster has no leader' : cluster ?
-      `${up} of ${cluster.members.length} nodes ${up === 1 ? 'is' : 'are'} up` :
-      health?.cluster_mode === false && 'Standalone server'}));
     redraw(this.parts.services, servicesCard(services, this.showState));
-    redraw(this.parts.cluster, clusterCard(state));
+    redraw(this.parts.health, serverCard(state));
     this.problems = {services: services.some(isBroken),
-      cluster: !health || Boolean(health.warning) || up !== cluster?.members.length};
+      health: !health || Boolean(health.warning) || troubledNodes(cluster).length > 0};
     this.drawMenu();
   };
 
