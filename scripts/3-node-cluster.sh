@@ -20,6 +20,7 @@ Runs a three-node ipam cluster on this machine.
   (none)      build ipam and run the three nodes in the foreground; Ctrl-C stops them
   --detach    build ipam and start the three nodes in the background
   status      show which nodes are running and which one is the leader
+  failover    kill the leader during allocations, restart it, and check that nothing is lost
   stop        stop the nodes that this script started, and keep their data
   clean       stop the nodes and delete $data/
   --help      show this help
@@ -94,7 +95,8 @@ refuse_taken_ports() {
 # ---- health ----
 probe=$host
 [ "$probe" != 0.0.0.0 ] || probe=127.0.0.1
-get() { curl -sf --max-time 2 "http://$probe:$(http_port_of "$1")/api/v1/$2"; }
+url_of() { echo "http://$probe:$(http_port_of "$1")"; }
+get() { curl -sf --max-time 2 "$(url_of "$1")/api/v1/$2"; }
 healthy() { get "$1" health >/dev/null; }
 leader_seen_by() { get "$1" cluster/status 2>/dev/null | sed -n 's/.*"leader_id": *\([0-9]*\).*/\1/p'; }
 
@@ -148,6 +150,7 @@ start_node() {
   setsid ./ipam server --cluster --config "$data/node$node/cluster.json" --host "$host" \
     --port "$(http_port_of "$node")" --peer-auth "$(peer_auth)" >>"$(log_of "$node")" 2>&1 </dev/null &
   pid=$!
+  disown
   exe=$(readlink -f ./ipam)
   echo "$pid $(start_time_of "$pid") $exe" >"$(pid_file_of "$node")"
   # Until then it is still bash or setsid, and running_pid would not know it.
@@ -186,7 +189,10 @@ print_use() {
   [ "$probe" != 127.0.0.1 ] || shown=localhost
   cat <<TEXT
 
-Web UI: http://$shown:$first/
+Every node serves the web UI:
+  http://$shown:$first/
+  http://$shown:$((first + 1))/
+  http://$shown:$((first + 2))/
 
 You can send any request to any node:
   curl http://$shown:$first/api/v1/health
@@ -196,6 +202,8 @@ You can send any request to any node:
     -H "Content-Type: application/json" -d '{"cidr": "10.0.0.0/16", "hostname": "web-server"}'
   curl http://$shown:$first/api/v1/cluster/status
   ./ipam list --server http://$shown:$first
+
+To see the cluster survive the loss of its leader: scripts/3-node-cluster.sh failover
 
 Logs: $data/node1.log, node2.log, node3.log
 TEXT
@@ -231,21 +239,97 @@ start() {
   stay "${started[@]}"
 }
 
-# Until the last of them has ended; says so when one ends, which is how to watch a fail-over.
+# Waits until all of these nodes have exited, and reports each exit and restart.
 stay() {
-  local alive=("$@") still node
-  while [ ${#alive[@]} -gt 0 ]; do
+  local alive=" $* " still node
+  while [ "$alive" != ' ' ]; do
     sleep 1
-    still=()
-    for node in "${alive[@]}"; do
+    still=' '
+    for node in "$@"; do
       if running_pid "$node" >/dev/null; then
-        still+=("$node")
-      else
+        still+="$node "
+        [[ $alive = *" $node "* ]] || say "Node $node is running again."
+      elif [[ $alive = *" $node "* ]]; then
         say "Node $node has exited; see $(log_of "$node"). The other nodes are not stopped."
       fi
     done
-    alive=("${still[@]}")
+    alive=$still
   done
+}
+
+# ---- failover ----
+failover_cidr=10.0.0.0/20
+
+# Prints the value of option $2 in the command line of process $1.
+option_of() { tr '\0' '\n' <"/proc/$1/cmdline" | sed -n "/^$2\$/{n;p}"; }
+
+# Restarts the former leader if it was killed, unless the whole cluster has been stopped since.
+restart_victim() {
+  [ -e "$record" ] && [ -e "$(pid_file_of "$victim")" ] && [ "$is_restarted" = 0 ] || return 0
+  is_restarted=1
+  # After an interruption, the process may not have ended or released its ports yet.
+  local pid deadline=$((SECONDS + stop_seconds_max))
+  if pid=$(running_pid "$victim"); then kill -KILL "$pid" 2>/dev/null || true; fi
+  while port_holder "$(http_port_of "$victim")" >/dev/null && [ $SECONDS -lt $deadline ]; do
+    sleep 0.05
+  done
+  start_node "$victim" 9<&-
+}
+
+end_failover() {
+  local code=$? server
+  trap '' INT TERM HUP PIPE
+  restart_victim
+  rm -f "$record"
+  server=$(url_of "$survivor")
+  # An early interruption leaves less to remove, so only the result is checked.
+  {
+    ./ipam network release "$failover_cidr" --vrf "$vrf" --yes --server "$server" || true
+    ./ipam network delete "$failover_cidr" --vrf "$vrf" --server "$server" || true
+    ./ipam vrf delete "$vrf" --server "$server" || true
+  } >/dev/null 2>&1 </dev/null
+  local vrfs
+  if ! vrfs=$(get "$survivor" vrfs) || [[ $vrfs = *"\"$vrf\""* ]]; then
+    die "the VRF $vrf could not be removed. Delete it when the cluster is healthy."
+  fi
+  exit "$code"
+}
+
+failover() {
+  local node pid after
+  for node in "${nodes[@]}"; do
+    pid=$(running_pid "$node") ||
+      die "failover needs three nodes that this script started, but node $node is not running." \
+        "Start it with: scripts/3-node-cluster.sh --detach"
+    [ "$(option_of "$pid" --port)" = "$(http_port_of "$node")" ] ||
+      die "node $node was started on another port. Set IPAM_CLUSTER_HTTP_PORT as before."
+  done
+  exec 9<"$data"
+  flock --nonblock 9 || die "another failover is running. Wait until it has finished."
+  victim=$(formed) ||
+    die "failover needs three healthy nodes, so nothing was killed." \
+      "Check them with: scripts/3-node-cluster.sh status"
+  pid=$(running_pid "$victim")
+  host=$(option_of "$pid" --host)
+  survivor=$((victim % 3 + 1)) vrf=failover-$(date +%s)-$$ is_restarted=0
+  record=$data/$vrf.json
+  started=() # A failed check must not stop any node.
+  trap end_failover EXIT
+  trap 'exit 130' INT TERM HUP PIPE
+
+  say "Allocating addresses in a temporary VRF, and killing node $victim halfway ..."
+  scripts/failover.py allocate "$record" "$vrf" "$failover_cidr" "$pid" \
+    "$(url_of 1)" "$(url_of 2)" "$(url_of 3)"
+  after=$(leader_seen_by "$survivor")
+  say "Restarting node $victim, and reading all addresses back from it ..."
+  trap '' INT TERM HUP # An interruption here could leave a node without its pid file.
+  restart_victim
+  trap 'exit 130' INT TERM HUP
+  wait_until_formed >/dev/null
+  say
+  say "Leader before:        node $victim"
+  say "Leader after:         node $after"
+  scripts/failover.py verify "$record" "$vrf" "$(url_of "$victim")"
 }
 
 # ---- stop, status, clean ----
@@ -318,6 +402,7 @@ case ${1:-} in
   --detach | -d) start 1 ;;
   stop) stop ;;
   status) status ;;
+  failover) failover ;;
   clean) clean ;;
   -h | --help) usage ;;
   *) echo "3-node-cluster: unknown command '$1'; see scripts/3-node-cluster.sh --help" >&2; exit 2 ;;

@@ -1,11 +1,14 @@
 """scripts/3-node-cluster.sh, as a person uses it."""
+import glob
+import json
 import os
+import re
 import shutil
 import signal
 import socket
 import subprocess
 
-from harness import ROOT, Client, check, check_equal, test, wait_until
+from harness import ROOT, Client, Cluster, check, check_equal, test, wait_until
 from operations.guide import commands_of, curl, expected_status, need_ports, run_curl_commands
 
 SCRIPT = 'scripts/3-node-cluster.sh'
@@ -17,7 +20,8 @@ def settings(env):
     they would change the repository's binary. scripts/test.sh runs the real ones."""
     need_ports(*PORTS)
     os.mkdir(env.path('scripts'))
-    shutil.copy(os.path.join(ROOT, SCRIPT), env.path(SCRIPT))
+    for name in (SCRIPT, 'scripts/failover.py'):
+        shutil.copy(os.path.join(ROOT, name), env.path(name))
     for name in ('setup', 'build'):
         with open(env.path(f'scripts/{name}.sh'), 'w', encoding='ascii') as file:
             file.write(f'#!/bin/sh\necho {name} "$@" >>calls\n')
@@ -68,6 +72,8 @@ def cluster_script_detached(env):
     os.kill(int(pid), signal.SIGKILL)
     wait_until('status names the dead node', lambda: 'node 2: not running' in
                script(env, variables, 'status', expect=None).stdout)
+    check('node 2 is not running' in script(env, variables, 'failover', expect=1).stderr,
+          'failover does not name the missing node')
     script(env, variables, '--detach')  # starts what is missing
 
     script(env, variables, 'stop')
@@ -87,6 +93,15 @@ def cluster_script_in_the_foreground(env):
                         start_new_session=True)
     wait_until('the cluster is up', lambda: 'Ctrl-C' in process.log() or not process.alive(), 120)
     check(process.alive(), process.log())
+    for port in PORTS[:3]:
+        check(f'  http://localhost:{port}/\n' in process.log(), f'no URL has the port {port}')
+    output = script(env, variables, 'failover').stdout
+    with open(os.path.join(ROOT, 'README.md'), encoding='utf-8') as file:
+        shown = re.search(r'failover\n```\n```text\n(.*?)```', file.read(), re.DOTALL)[1]
+    varying = re.compile(r'node \d|\d+ ms')
+    check_equal(varying.sub('', output), varying.sub('', shown), "the README's output")
+    check_equal(len(set(re.findall(r'Leader \w+: +node ([123])', output))), 2, 'different leaders')
+    check_equal(networks(8081), [], 'networks after the failover')
     os.killpg(process.popen.pid, signal.SIGINT)  # Ctrl-C reaches the whole group
     check_equal(process.wait(30), 0, f'exit code after Ctrl-C: {process.log()}')
     check_equal(process.log().count('has stopped'), 3, f'nodes stopped: {process.log()}')
@@ -109,3 +124,30 @@ def cluster_script_leaves_other_processes_alone(env):
         with open(env.path('data/node1.pid'), 'w', encoding='utf-8') as file:
             file.write(f'{os.getpid()} 1 {os.path.realpath(env.binary)}\n')
         script(env, variables, 'stop')  # would end this very process
+
+
+@test(300)
+def cluster_script_cleans_up_an_interrupted_failover(env):
+    variables = settings(env)
+    script(env, variables, '--detach')
+    process = env.start('failover', ['env', '--default-signal=INT', SCRIPT, 'failover'],
+                        env=variables, start_new_session=True)
+    wait_until('the leader is killed', lambda: glob.glob(env.path('data/failover-*')), 120)
+    os.killpg(process.popen.pid, signal.SIGINT)
+    check_equal(process.wait(60), 130, f'exit code after Ctrl-C: {process.log()}')
+    wait_until('all nodes are healthy',
+               lambda: script(env, variables, 'status', expect=None).returncode == 0)
+    vrfs = env.ipam('vrf', 'list', '--server', 'http://127.0.0.1:8081').stdout
+    check('failover' not in vrfs, f'the VRF was not removed: {vrfs}')
+
+
+@test()
+def cluster_script_counts_lost_and_duplicate_addresses(env):
+    node = Cluster(env, 1).form().start().nodes[0]
+    node.post('/networks', {'cidr': '10.0.0.0/24'})
+    node.post('/allocations', {'cidr': '10.0.0.0/24', 'hostname': 'a'})
+    with open(env.path('record'), 'w', encoding='ascii') as file:
+        json.dump({'pause': 0, 'hosts': {'a': '10.0.0.1', 'b': '10.0.0.1', 'c': '10.0.0.2'}}, file)
+    output = env.run([os.path.join(ROOT, 'scripts/failover.py'), 'verify', file.name, 'default',
+                      f'http://127.0.0.1:{node.http_port}'], expect=1).stdout
+    check(re.search(r'Lost addresses: +2\nDuplicate addresses: +1\n', output), output)
