@@ -52,7 +52,8 @@ api::Complaint check_vid_in_group(const ipam::StateMachine& state, const std::st
 CatalogForm::CatalogForm(CatalogRequest& request, const json::object& object)
     : request_(request), object_(object), form_(object) {
   form_.pass_over({"prefix_count", "vlan_count", "ipaddress_count", "site_count", "tagged_items",
-                   "utilization"});
+                   "utilization", "vrf_count", "asn_count", "circuit_count", "cluster_count",
+                   "device_count", "rack_count", "virtualmachine_count"});
 }
 
 std::optional<std::string> CatalogForm::read_name(std::size_t bytes_max) {

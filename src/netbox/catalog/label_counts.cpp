@@ -8,6 +8,7 @@
 #include "ipam/index/catalog/catalog.hpp"
 #include "netbox/catalog/catalog_display.hpp"
 #include "netbox/core/references.hpp"
+#include "netbox/core/vrf_fields.hpp"
 
 namespace netbox {
 namespace {
@@ -34,9 +35,16 @@ void LabelCounter::add_counts(const ipam::Label& label, json::object& object) {
     object["utilization"] = fmt::format("{:.2f}", utilization_of(label));
   else
     object["prefix_count"] = networks_with(term);
+  // Generated clients also require the counts of the objects that ipam does not have.
+  if (label.kind == ipam::LabelKind::role) object["asn_count"] = 0;
+  if (label.kind == ipam::LabelKind::site || label.kind == ipam::LabelKind::tenant)
+    for (const char* name : {"circuit_count", "device_count", "rack_count", "virtualmachine_count"})
+      object[name] = 0;
   if (label.kind != ipam::LabelKind::tenant) return;
   object["ipaddress_count"] = addresses_with(term);
   object["site_count"] = sites_with(term);
+  object["vrf_count"] = vrfs_with(label);
+  object["cluster_count"] = 0;
 }
 
 std::uint64_t LabelCounter::networks_with(ipam::Term term) {
@@ -92,6 +100,17 @@ std::uint64_t LabelCounter::sites_with(ipam::Term term) {
     ++visits_;
     if (find_label(state_, caller_, ipam::LabelKind::site, id)) ++count;
     return true;
+  });
+  return count;
+}
+
+std::uint64_t LabelCounter::vrfs_with(const ipam::Label& tenant) {
+  std::uint64_t count = 0;
+  state_.for_each_vrf([&](const ipam::Vrf& vrf) {
+    ++visits_;
+    if (vrf.id != ipam::vrf_default && caller_.may_see(vrf.id) &&
+        is_in_description(vrf, "tenant", tenant.name))
+      ++count;
   });
   return count;
 }

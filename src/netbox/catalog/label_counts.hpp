@@ -34,6 +34,7 @@ class LabelCounter {
   std::uint64_t vlans_with(const ipam::Label& label);
   std::uint64_t addresses_with(ipam::Term term);
   std::uint64_t sites_with(ipam::Term term);
+  std::uint64_t vrfs_with(const ipam::Label& tenant);
   double utilization_of(const ipam::Label& group);
 
   const ipam::StateMachine& state_;

@@ -7,6 +7,8 @@
 
 #include "api/core/render.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/imports/netbox_id.hpp"
+#include "netbox/core/references.hpp"
 #include "netbox/core/vrf_fields.hpp"
 
 namespace netbox {
@@ -20,6 +22,42 @@ const std::string* unknown_vrf_name(const api::FilterValue& value, const ipam::S
   const ipam::Vrf* const vrf = state.vrf(ipam::VrfReference(given->name));
   const bool is_known = vrf != nullptr && (vrf->id == ipam::vrf_default || caller.may_see(vrf->id));
   return is_known ? nullptr : &given->name;
+}
+
+// These two return a text such as "no VRF has the ID 7" if the value refers to nothing, or else "".
+std::string missing_vrf(const api::Condition& condition, const api::FilterValue& value,
+                        const ipam::StateMachine& state, const api::Caller& caller) {
+  if (const std::string* const name = unknown_vrf_name(value, state, caller))
+    return "no VRF has the name or route distinguisher " + api::quoted(*name);
+  if (const auto* const named = std::get_if<api::VrfName>(&value))
+    if (named->is_netbox_vrf_1 && ipam::is_netbox_vrf_1_retired(state))
+      return "no VRF has the ID 1";
+  const auto* const number = std::get_if<std::uint64_t>(&value);
+  if (number == nullptr || condition.field != api::object_fields::vrf_id ||
+      condition.comparison != api::Comparison::equal)
+    return {};
+  const ipam::VrfId id(*number);
+  if (id == ipam::vrf_default || (state.vrf(id) != nullptr && caller.may_see(id))) return {};
+  return fmt::format("no VRF has the ID {}", *number);
+}
+
+std::string missing_catalog_record(const api::FilterValue& value, const ipam::StateMachine& state,
+                                   const api::Caller& caller) {
+  // A VRF-limited caller must not learn which labels and VLANs other teams have.
+  if (caller.is_limited()) return {};
+  if (const auto* const id = std::get_if<ipam::VlanId>(&value))
+    if (state.catalog().vlan(*id) == nullptr)
+      return fmt::format("no VLAN has the ID {}", id->value());
+  const auto* const label = std::get_if<api::LabelReference>(&value);
+  if (label == nullptr) return {};
+  if (const auto* const id = std::get_if<ipam::LabelId>(&label->id_or_slug)) {
+    if (find_label(state, caller, label->kind, id->value())) return {};
+    return fmt::format("no {} has the ID {}", ipam::noun_of(label->kind), id->value());
+  }
+  const auto& slug = std::get<std::string>(label->id_or_slug);
+  const ipam::LabelTable& labels = state.catalog().labels();
+  if (labels.find_slug(label->kind, slug) || labels.find_name(label->kind, slug)) return {};
+  return fmt::format("no {} has the slug {}", ipam::noun_of(label->kind), api::quoted(slug));
 }
 
 }  // namespace
@@ -56,21 +94,11 @@ void resolve_distinguishers(api::Filter& filter, const ipam::StateMachine& state
 std::optional<http::Response> refuse_unknown_names(const api::Filter& filter,
                                                    const ipam::StateMachine& state,
                                                    const api::Caller& caller) {
-  const ipam::LabelTable& labels = state.catalog().labels();
   for (const api::Condition& condition : filter.conditions())
     for (const api::FilterValue& value : condition.any_of) {
-      if (const std::string* const name = unknown_vrf_name(value, state, caller))
-        return api::invalid_parameter(
-            fmt::format("no VRF has the name or route distinguisher {}: correct the filter",
-                        api::quoted(*name)));
-      // A VRF-limited caller must not learn which labels other teams have.
-      const auto* const label = std::get_if<api::LabelReference>(&value);
-      if (label == nullptr || caller.is_limited()) continue;
-      const auto* const slug = std::get_if<std::string>(&label->id_or_slug);
-      if (slug != nullptr && !labels.find_slug(label->kind, *slug) &&
-          !labels.find_name(label->kind, *slug))
-        return api::invalid_parameter(fmt::format("no {} has the slug {}: correct the filter",
-                                                  ipam::noun_of(label->kind), api::quoted(*slug)));
+      std::string missing = missing_vrf(condition, value, state, caller);
+      if (missing.empty()) missing = missing_catalog_record(value, state, caller);
+      if (!missing.empty()) return api::invalid_parameter(missing + ": correct the filter");
     }
   return std::nullopt;
 }

@@ -14,8 +14,8 @@ namespace netbox {
 void resolve_distinguishers(api::Filter& filter, const ipam::StateMachine& state,
                             const api::Caller& caller);
 
-// Returns an error response if the filter names a VRF or a label that does not exist. The result
-// never depends on the objects that the caller may not see.
+// Returns an error response if the filter has the name or ID of a VRF, label or VLAN that does not
+// exist. The result never depends on the objects that the caller may not see.
 std::optional<http::Response> refuse_unknown_names(const api::Filter& filter,
                                                    const ipam::StateMachine& state,
                                                    const api::Caller& caller);

@@ -4,13 +4,19 @@
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
+#include <iterator>
 
+#include "api/catalog/catalog_view.hpp"
 #include "api/core/render.hpp"
 #include "base/text.hpp"
 #include "netbox/core/changelog_message.hpp"
+#include "netbox/core/vrf_fields.hpp"
 
 namespace netbox {
 namespace {
+
+// VLANs have no index by name, and an array can have a reference in each of its objects.
+constexpr std::size_t searched_vlans_max = 10'000;
 
 bool is_empty(const json::value& value) {
   return value.is_null() || (value.is_string() && value.get_string().empty()) ||
@@ -57,6 +63,72 @@ std::optional<ipam::Label> referenced_label(const json::value& value, ipam::Labe
     return find_label(state, caller, kind, text_of(*name));
   const json::value* const slug = member(value, "slug");
   return slug != nullptr ? find_label_by_slug(state, caller, kind, text_of(*slug)) : std::nullopt;
+}
+
+const ipam::Vrf* referenced_vrf(const json::value& value, const ipam::StateMachine& state,
+                                const api::Caller& caller) {
+  if (const json::value* given = id_in_reference(value)) {
+    const ipam::VrfId id(number_of(*given).value_or(0));
+    const bool is_retired = id == ipam::vrf_default && ipam::is_netbox_vrf_1_retired(state);
+    return is_retired ? nullptr : state.vrf(id);
+  }
+  if (const json::value* name = member(value, "name")) return state.vrf(text_of(*name));
+  const json::value* const rd = member(value, "rd");
+  if (rd == nullptr) return nullptr;
+  const std::string wanted = text_of(*rd);
+  std::vector<const ipam::Vrf*> found;
+  state.for_each_vrf([&](const ipam::Vrf& vrf) {
+    if (caller.may_see(vrf.id) && is_in_description(vrf, "rd", wanted)) found.push_back(&vrf);
+  });
+  return found.size() == 1 ? found.front() : nullptr;
+}
+
+// Compares the attributes other than the VID with the VLAN as the caller sees it.
+bool has_attributes(const ipam::Vlan& vlan, const json::value& wanted,
+                    const ipam::StateMachine& state, const api::Caller& caller) {
+  const json::value* const name = member(wanted, "name");
+  const bool has_stored_name = !vlan.is_implicit || !caller.is_limited();
+  if (name != nullptr && has_stored_name && vlan.name != text_of(*name)) return false;
+  if (!may_see(state, caller, vlan)) return false;
+  ipam::Vlan seen = api::vlan_as_seen(state, caller, vlan, vlan.place());
+  if (!seen.is_grouped_by_site()) seen.metadata[std::string(ipam::vlan_group_key)] = seen.group;
+  for (const auto kind : {ipam::LabelKind::vlan_group, ipam::LabelKind::site,
+                          ipam::LabelKind::tenant, ipam::LabelKind::role}) {
+    const std::string key(ipam::to_string(kind));
+    const json::value* const given = member(wanted, key == ipam::vlan_group_key ? "group" : key);
+    if (given == nullptr) continue;
+    const auto label = referenced_label(*given, kind, state, caller);
+    if (!label || label->name != seen.metadata[key]) return false;
+  }
+  return name == nullptr || seen.name == text_of(*name);
+}
+
+// The error is the beginning of a sentence that ends with the reference.
+base::Result<const ipam::Vlan*, std::string> referenced_vlan(const json::value& value,
+                                                             const ipam::StateMachine& state,
+                                                             const api::Caller& caller) {
+  const ipam::Vlan* found = nullptr;
+  const json::value* const given_vid = member(value, "vid");
+  const std::uint32_t vid = given_vid ? ipam::parse_vid(text_of(*given_vid)).value_or(0) : 0;
+  if (const json::value* id = id_in_reference(value)) {
+    found = find_vlan(state, caller, number_of(*id).value_or(0));
+  } else if (vid != 0 || (given_vid == nullptr && member(value, "name") != nullptr)) {
+    const auto& vlans = state.catalog().vlans_by_place();
+    std::size_t visits = 0;
+    // With a VID, each step covers a complete group.
+    for (auto it = vlans.begin(); it != vlans.end();
+         it = vid != 0 ? vlans.upper_bound({it->first.group, ipam::vid_max}) : std::next(it)) {
+      if (++visits > searched_vlans_max)
+        return base::fail(std::string("there are too many VLANs to search for"));
+      const ipam::Vlan* const vlan =
+          vid != 0 ? state.catalog().vlan(ipam::VlanPlace{it->first.group, vid}) : it->second;
+      if (vlan == nullptr || !has_attributes(*vlan, value, state, caller)) continue;
+      if (found != nullptr) return base::fail(std::string("several VLANs match"));
+      found = vlan;
+    }
+  }
+  if (found == nullptr) return base::fail(std::string("no VLAN matches"));
+  return found;
 }
 
 // Returns the tag name that one element of `tags` refers to, or an empty string if the element is
@@ -135,15 +207,9 @@ std::optional<ipam::VrfId> Form::vrf(const ipam::StateMachine& state, const api:
   const auto value = take("vrf");
   if (!value) return std::nullopt;
   if (is_null_reference(*value)) return ipam::vrf_default;
-  const json::value* const id = id_in_reference(*value);
-  const json::value* const name = member(*value, "name");
-  const ipam::Vrf* const found = id     ? state.vrf(ipam::VrfId(number_of(*id).value_or(0)))
-                                 : name ? state.vrf(text_of(*name))
-                                        : nullptr;
-  const bool is_retired = id != nullptr && number_of(*id) == ipam::vrf_default.value() &&
-                          ipam::is_netbox_vrf_1_retired(state);
-  if (found != nullptr && !is_retired && caller.may_see(found->id)) return found->id;
-  reject("vrf", fmt::format("no VRF matches {}: give null, an id, or an object with id or name",
+  const ipam::Vrf* const found = referenced_vrf(*value, state, caller);
+  if (found != nullptr && caller.may_see(found->id)) return found->id;
+  reject("vrf", fmt::format("no VRF matches {}: give null, an id, or an object with id, name or rd",
                             api::quoted(text_of(*value))));
   return std::nullopt;
 }
@@ -164,11 +230,11 @@ std::optional<const ipam::Vlan*> Form::vlan(const ipam::StateMachine& state,
   const auto value = take("vlan");
   if (!value) return std::nullopt;
   if (is_null_reference(*value)) return nullptr;
-  if (const json::value* id = id_in_reference(*value))
-    if (const ipam::Vlan* found = find_vlan(state, caller, number_of(*id).value_or(0)))
-      return found;
-  reject("vlan", fmt::format("no VLAN has the id {}. To find the id of a VID, use GET "
-                             "/api/ipam/vlans/?vid=VID", api::quoted(text_of(*value))));
+  const auto found = referenced_vlan(*value, state, caller);
+  if (found) return *found;
+  reject("vlan", fmt::format("{} {}: give an id, or an object with vid and the name, group or "
+                             "site. To find the id of a VID, use GET /api/ipam/vlans/?vid=VID",
+                             found.error(), api::quoted(text_of(*value))));
   return std::nullopt;
 }
 

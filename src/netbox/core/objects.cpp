@@ -226,6 +226,7 @@ json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf)
   for (const char* name : {"import_targets", "export_targets"}) object[name] = json::array();
   add_labels(state, object, {}, {});
   add_times(object, vrf);
+  object["ipaddress_count"] = state.allocation_count_in(vrf.id);
   object["prefix_count"] = state.network_count_in(vrf.id);
   return selected(std::move(object), "id,url,display,name,rd,description,prefix_count");
 }

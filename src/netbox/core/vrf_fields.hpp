@@ -2,6 +2,7 @@
 // them to its description, as in "Lab; rd 65000:1; tenant Acme; tag core". This code does no I/O.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,11 @@ inline std::vector<std::string> values_in_description(const ipam::Vrf& vrf, std:
     if (end == std::string_view::npos) return values;
     rest.remove_prefix(end + separator.size());
   }
+}
+
+inline bool is_in_description(const ipam::Vrf& vrf, std::string_view key, std::string_view value) {
+  return vrf.description.find(value) != std::string::npos &&
+         std::ranges::count(values_in_description(vrf, key), value) > 0;
 }
 
 }  // namespace netbox

@@ -66,6 +66,10 @@ def netbox_filters_find_imported_vrfs_and_refuse_unknown_names(env):
     vrf = {'name': 'red', 'rd': '65000:10', 'description': 'Lab', **owners}
     own.post('/import?format=netbox', [vrf, {'prefix': '10.0.0.0/24', 'vrf': vrf, **owners}], 200)
     tenant, = box.all(TENANTS)
+    has(tenant, vrf_count=1)
+    has(box.post(ADDRESSES, {'address': '10.0.0.1/24', 'vrf': {'rd': '65000:10'}})['vrf'],
+        name='red')
+    has(box.all(VRFS + '?name=red')[0], ipaddress_count=1)
     for query, names in (('rd=65000:10', ['red']), ('rd=65000:1', []), ('tag=web', ['red']),
                          (f'tenant_id={tenant["id"]}', ['red']), ('tenant__n=acme', ['blue'])):
         check_equal(column(box.all(f'{VRFS}?{query}')), names, query)
@@ -76,6 +80,21 @@ def netbox_filters_find_imported_vrfs_and_refuse_unknown_names(env):
         check_equal(list(box(400, 'GET', f'{PREFIXES}?{name}=unknown')), ['detail'], name)
     box(400, 'GET', VLANS + '?group=unknown')
     box.post(PREFIXES + '?format=json', {'prefix': '10.1.0.0/24'})
+
+
+@test()
+def netbox_strict_filters_refuse_old_ids(env):
+    _, own = start_server(env, '--netbox-strict')
+    env.ipam('import', str(RECORDING.parent / 'rest.json'))
+    box = Netbox(own.port)
+    tenant = box.all(TENANTS)[0]['id']
+    for query in ('tenant_id=1', 'site_id__n=1', 'role_id=1', 'tag_id=1', f'site_id={tenant}',
+                  'vrf_id=1', 'vrf_id=2&vrf_id=99', 'present_in_vrf_id=99', 'vlan_id=99'):
+        box(400, 'GET', f'{PREFIXES}?{query}')
+    box(400, 'GET', VLANS + '?group_id=1')
+    for query in ('tenant_id=null', f'tenant_id={tenant}', 'vrf_id=null', 'vrf_id=2',
+                  'vrf_id__lt=99', 'vlan_id=1', 'id=99'):
+        box.get(f'{PREFIXES}?{query}')
 
 
 @test()
@@ -93,6 +112,12 @@ def netbox_filters_and_ranges_hide_other_vrfs(env):
         team(400, 'GET', f'{PREFIXES}?vrf={name}')
     for name in ('secret', 'unknown'):
         check_equal(team.all(f'{PREFIXES}?tenant={name}'), [], name)
+    for number in (3, 99):
+        team(400, 'GET', f'{PREFIXES}?vrf_id={number}')
+    for number in (1, 99):
+        check_equal(team.all(f'{PREFIXES}?tenant_id={number}'), [], f'the tenant {number}')
+    editor.post(VLANS, {'vid': 7, 'name': 'secret'})
+    team.refuses('vlan', 'POST', PREFIXES, {'prefix': '10.1.0.0/24', 'vrf': 2, 'vlan': {'vid': 7}})
     has(team.post(RANGES, POOL)['vrf'], name='blue')
     for vrf in (None, 3):
         team(400, 'PATCH', RANGES + '1/', {'vrf': vrf})

@@ -17,9 +17,6 @@ VARYING_FIELDS = {'id', 'scope_id', 'url', 'display', 'created', 'last_updated'}
 # The fields that ipam may omit from an object, by reason.
 ABSENT_FIELDS = {
     'ipam has neither the web pages nor the owners of NetBox.': 'display_url owner',
-    'ipam does not have the objects or references that these fields count.':
-        'asn_count circuit_count cluster_count device_count rack_count virtualmachine_count '
-        'vrf_count',
 }
 
 # For each reason, this maps lines of the recording to ipam's status or to the fields that differ.
@@ -27,8 +24,6 @@ DIFFERENCES = {
     'The root lists only the supported endpoints, and there are no other indexes.': {
         2: 'circuits core dcim extras ipam plugins status tenancy users virtualization vpn '
            'wireless', 3: 404},
-    'A VRF counts only its prefixes. The list of its addresses gives their number.': {
-        11: 'ipaddress_count', 47: 'ipaddress_count', 57: 'ipaddress_count'},
     'There are no NetBox users to describe.': {129: 404},
     'A path works without its final slash, so it needs no redirect.': {128: 200},
     'Released versions return an unset time zone as an empty string.': {9: 'time_zone'},

@@ -59,6 +59,23 @@ def netbox_strict_mode_shows_only_real_custom_fields(env):
 
 
 @test()
+def netbox_finds_a_vlan_by_its_attributes(env):
+    _, box = start(env, '--netbox-strict')
+    ids = create_references(box, 'web', 10)
+    group = box.post(GROUPS, {'name': 'edge', 'slug': 'edge'})['id']
+    grouped, local = (box.post(VLANS, {'name': 'db', 'vid': 10, **place})['id']
+                      for place in ({'group': group}, {'site': ids['site']}))
+    path = f'{PREFIXES}{box.post(PREFIXES, {"prefix": "10.0.0.0/24"})["id"]}/'
+    for vlan, number in (({'vid': 10, 'name': 'web'}, ids['vlan']),
+                         ({'vid': '10', 'group': {'slug': 'edge'}}, grouped),
+                         ({'name': 'db', 'site': ids['site']}, local)):
+        has(box(200, 'PATCH', path, {'vlan': vlan})['vlan'], id=number)
+    box.refuses('vlan', 'PATCH', path, {'vlan': {'vid': 10, 'name': 'db'}}, 'several')
+    for vlan in {'vid': 11, 'name': 'web'}, {'vid': 'x', 'name': 'web'}, {'color': 'red'}:
+        box.refuses('vlan', 'PATCH', path, {'vlan': vlan}, 'no VLAN')
+
+
+@test()
 def netbox_counts_agree_with_the_lists(env):
     own, box = start(env)
     ids = create_references(box, 'own', 10)
@@ -75,6 +92,8 @@ def netbox_counts_agree_with_the_lists(env):
     has(box.get(f'{GROUPS}{group}/'), vlan_count=4, utilization='37.50')
     check_equal(column(box.get(f'{GROUPS}{group}/available-vlans/'), 'vid'), [43, 44, 45, 46, 47],
                 'the free VIDs')
+    for path in f'{SITES}{ids["site"]}/', f'{TENANTS}{ids["tenant"]}/':
+        has(box.get(path), circuit_count=0, device_count=0, rack_count=0, virtualmachine_count=0)
     lists = {'vlan_count': VLANS, 'prefix_count': PREFIXES, 'ipaddress_count': ADDRESSES,
              'site_count': SITES}
     for path, field, number, counts in (
@@ -83,5 +102,6 @@ def netbox_counts_agree_with_the_lists(env):
             (ROLES, 'role', ids['role'], {'vlan_count': 1, 'prefix_count': 1}),
             (TENANTS, 'tenant', ids['tenant'], dict.fromkeys(lists, 1))):
         has(box.get(f'{path}{number}/'), **counts)
+        box(200, 'PUT', f'{path}{number}/', box.get(f'{path}{number}/'))
         check_equal({name: len(box.all(f'{lists[name]}?{field}_id={number}')) for name in counts},
                     counts, f'the lists of a {field}')
