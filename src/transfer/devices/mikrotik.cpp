@@ -69,7 +69,13 @@ class RouterProperties {
     while (!(text = base::trim(text)).empty()) {
       const std::string_view key = text.substr(0, text.find_first_of("= \t"));
       text.remove_prefix(key.size());
-      if (!text.starts_with('=')) return false;
+      if (!text.starts_with('=')) {
+        // RouterOS 7 writes flags such as "blackhole", and unset properties such as "!next-server".
+        if (key.find_first_not_of("!abcdefghijklmnopqrstuvwxyz0123456789-.") != key.npos ||
+            key.find_first_of("0123456789-.") == 0)
+          return false;
+        continue;
+      }
       text.remove_prefix(1);
       std::size_t end = std::min(text.find_first_of(" \t"), text.size());
       std::string_view value = text.substr(0, end);

@@ -292,6 +292,14 @@ TEST_CASE("a MikroTik export is read with continuations and terse lines, but no 
   CHECK(mentions(result.warnings, "10.9.0.2-10.9.0.9"));
 }
 
+TEST_CASE("a RouterOS property needs no value") {
+  CHECK(rows_of(Format::mikrotik,
+                "/ip dhcp-server network add address=10.0.0.0/24 !next-server gateway=10.0.0.1\n"
+                "/ip route add dst-address=198.51.100.0/24 blackhole\n") ==
+        "\n10.0.0.0/24 gateway=10.0.0.1\n");
+  CHECK(mentions(read_device(Format::mikrotik, "/ip arp add address 10.0.0.5\n").errors, "pairs"));
+}
+
 TEST_CASE("OpenWrt pools are offsets in the network of their interface") {
   CHECK(rows_of(Format::openwrt, openwrt_config) == R"(
 10.0.1.0/24 gateway=10.0.1.254 text=lan vlan=10
