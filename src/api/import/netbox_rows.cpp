@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iterator>
 #include <map>
+
+#include "transfer/rows/used_blocks.hpp"
 
 namespace api {
 
@@ -26,12 +29,17 @@ void warn_of_shared_aggregates(ImportPlan& plan, const ipam::StateMachine& state
   std::set<ipam::Prefix> reported;
   const auto warn = [&](const transfer::Row& row, const ipam::Prefix& aggregate,
                         const ipam::Prefix& used, const std::string& vrf) {
-    if (!reported.insert(aggregate).second) return;
+    const ipam::Reservation* const range = caller.may_see(ipam::vrf_default)
+                                               ? state.reservation_of(used.base)
+                                               : nullptr;
+    const bool is_protected = (range != nullptr && used.last() <= range->last) ||
+                              std::ranges::count(row.derived, transfer::compared_vrfs_mark) > 0;
+    if (is_protected || !reported.insert(aggregate).second) return;
     plan.warnings.push_back(
         {row.position,
          fmt::format("the aggregate {} contains {} of the VRF {}, but ipam does not count other "
-                     "VRFs when it creates subnets. To protect the space that they use, create it "
-                     "in the default VRF with the status reserved",
+                     "VRFs when it creates subnets. Reserve the space that they use in the "
+                     "aggregate",
                      ipam::to_string(aggregate), ipam::to_string(used), vrf),
          row.source});
   };

@@ -10,7 +10,9 @@
 #include "base/text.hpp"
 #include "transfer/documents/netbox_records.hpp"
 #include "transfer/rows/row_values.hpp"
+#include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/tag_lists.hpp"
+#include "transfer/rows/used_blocks.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace transfer {
@@ -140,7 +142,8 @@ class Converter {
         findings_(findings) {}
 
   Object vrf() {
-    VrfRow row{records_.vrf_name(fields_, record_.number), description_and_comments()};
+    VrfRow row{records_.vrf_name(fields_, record_.number), {}};
+    warn_if_renamed(row.name);
     const auto add = [&row](std::string_view name, const std::string& value) {
       if (value.empty()) return;
       row.description += fmt::format("{}{} {}", row.description.empty() ? "" : "; ", name, value);
@@ -148,6 +151,10 @@ class Converter {
     add("rd", text("rd"));
     if (const json::value* tenant = find(fields_, "tenant"))
       add("tenant", records_.name_of(*tenant, "tenancy.tenant"));
+    // Long comments must leave room for the values above, which filters read.
+    const std::string values = row.description.empty() ? "" : "; " + row.description;
+    if (const std::string own = description_and_comments(values.size()); !own.empty())
+      row.description = own + values;
     const auto ignore = [this](std::string_view name) {
       findings_.ignore(fmt::format("ipam.vrf.{}", name));
     };
@@ -162,6 +169,7 @@ class Converter {
       row.description.resize(size_without_tags);
       ignore("tags");
     }
+    place_overflow(nullptr);
     return row;
   }
 
@@ -187,7 +195,26 @@ class Converter {
     }
     // The block of addresses that a registry gave: what holds prefixes.
     if (record_.model == "ipam.aggregate") row.status = "container";
+    warn_of_status(row.metadata, {});
+    place_overflow(&row.comments);
     return row;
+  }
+
+  // An aggregate that is also a prefix is one network, in which the prefix's values come first.
+  void merge_aggregate(const NetworkRow& aggregate, NetworkRow& prefix) {
+    if (prefix.description.empty()) prefix.description = aggregate.description;
+    if (prefix.description != aggregate.description)
+      overflow_.add("aggregate", aggregate.description);
+    if (prefix.comments != aggregate.comments)
+      overflow_.add("aggregate comments", aggregate.comments);
+    for (const auto& [key, value] : aggregate.metadata) overflow_.keep(prefix.metadata, key, value);
+    for (const std::string& tag : aggregate.tags) {
+      if (prefix.tags.size() < ipam::tags_max)
+        add_tag(prefix.tags, tag);
+      else
+        overflow_.add("aggregate tags", join_tags(aggregate.tags));
+    }
+    place_overflow(&prefix.comments);
   }
 
   Object allocation() {
@@ -199,7 +226,7 @@ class Converter {
     row.first = row.last = interface.address;
     row.metadata = metadata();
     add_mask(address, row.metadata);
-    const std::string name = text("dns_name");
+    const std::string name = tidy_text("dns_name");
     if (auto hostname = read_hostname(name))
       row.hostname = *std::move(hostname);
     else
@@ -212,6 +239,8 @@ class Converter {
       row.owner = owner->second;
       row.metadata.erase(owner);
     }
+    warn_of_status(row.metadata, {"reserved", "deprecated", "dhcp", "slaac"});
+    place_overflow(&row.comments);
     return row;
   }
 
@@ -226,27 +255,38 @@ class Converter {
     row.metadata = metadata();
     add_mask(text("start_address"), row.metadata);
     drop_active(row.metadata);
+    recognize_dhcp_tag(row);
+    warn_of_status(row.metadata, {"reserved", "deprecated"});
+    place_overflow(nullptr);
     return row;
   }
 
   std::optional<VlanRow> vlan() {
     const auto vid = ipam::parse_vid(text("vid"));
     if (!vid) return std::nullopt;
-    VlanRow row{.group = cleaned(records_.group_of(fields_)), .vid = *vid};
-    row.name = cleaned(text("name"));
+    VlanRow row{.group = tidy("group", records_.group_of(fields_)), .vid = *vid};
+    row.name = tidy_text("name");
     row.description = description_and_comments();
     row.tags = records_.tags_of(record_);
     row.metadata = metadata();
     // A status that an installation has defined for itself stays in the metadata.
     row.status = ipam::parse_vlan_status(word_of(text("status")));
     if (row.status) row.metadata.erase("status");
+    warn_of_status(row.metadata, {});
+    place_overflow(nullptr);
     return row;
   }
 
   std::optional<LabelRow> label(ipam::LabelKind kind) {
-    LabelRow row{.kind = kind, .name = cleaned(text("name")), .is_implied = true};
-    if (kind == ipam::LabelKind::vlan_group)
-      row.name = cleaned(records_.group_name(fields_, record_.number));
+    LabelRow row{.kind = kind, .name = tidy_text("name"), .is_implied = true};
+    if (kind == ipam::LabelKind::vlan_group) {
+      const std::string name = records_.group_name(fields_, record_.number);
+      warn_if_renamed(name);
+      row.name = tidy("name", name);
+    }
+    if (kind == ipam::LabelKind::tenant)
+      if (const auto* name = records_.renamed_tenant(record_.number))
+        row.name = tidy("name", *name);
     const bool is_tag = kind == ipam::LabelKind::tag;
     if (row.name.empty() || (is_tag && row.name.size() > ipam::tag_bytes_max)) return std::nullopt;
     if (ipam::is_slug(text("slug"))) row.slug = text("slug");
@@ -264,6 +304,7 @@ class Converter {
     for (const auto& [key, value] : netbox_defaults)
       if (const auto it = row.metadata.find(key); it != row.metadata.end() && it->second == value)
         row.metadata.erase(it);
+    place_overflow(nullptr);
     return row;
   }
 
@@ -284,10 +325,41 @@ class Converter {
     return {};
   }
 
+  std::string tidy(std::string_view field, std::string_view value) const {
+    std::string result = cleaned(value);
+    if (blank_control_characters(result))
+      findings_.ignore(fmt::format("control characters in {}.{}", record_.model, field));
+    return result;
+  }
+  std::string tidy_text(std::string_view field) const { return tidy(field, text(field)); }
+
   void keep(std::string_view key, std::string_view value, ipam::Metadata& metadata) {
-    std::vector<std::string> ignored;
-    transfer::keep(metadata, key, cleaned(value), ignored);
-    for (std::string& kind : ignored) findings_.ignore(std::move(kind));
+    overflow_.keep(metadata, key, tidy(key, value));
+  }
+
+  // `into` is null if the object has no comments.
+  void place_overflow(std::string* into) {
+    const std::vector<std::string> incomplete = overflow_.move_into(into);
+    if (incomplete.empty()) return;
+    for (const std::string& field : incomplete)
+      findings_.ignore(fmt::format("the complete {}.{}", record_.model, field));
+    std::string title;
+    for (const std::string_view field : {"prefix", "address", "start_address", "name"})
+      if (title.empty()) title = text(field);
+    findings_.warn(record_.position, incomplete_text_warning(title, incomplete));
+  }
+
+  void warn_if_renamed(const std::string& name) {
+    if (const std::string given = text("name"); given != name)
+      findings_.warn(record_.position, changed_name_warning(given, name));
+  }
+
+  // `known` has the statuses that the NetBox API reads from the metadata of this kind of object.
+  void warn_of_status(const ipam::Metadata& metadata,
+                      std::initializer_list<std::string_view> known) {
+    const std::string* const status = ipam::find_value(metadata, "status");
+    if (status != nullptr && !is_one_of(word_of(*status), known))
+      findings_.warn(record_.position, unknown_status_warning(*status));
   }
 
   static void drop_active(ipam::Metadata& metadata) {
@@ -297,25 +369,19 @@ class Converter {
   }
 
   std::string description() {
-    return cut(std::string(base::trim(cleaned(text("description")))), "description",
-               ipam::description_bytes_max);
+    return overflow_.fit_description(std::string(base::trim(tidy_text("description"))));
   }
-  std::string comments() {
-    return cut(cleaned(text("comments")), "comments", ipam::comments_bytes_max);
-  }
-  // In one text, where an object has but one.
-  std::string description_and_comments() {
+  std::string comments() const { return tidy_text("comments"); }
+  // Joins both texts for an object that has no comments, and leaves `spare_bytes` unused.
+  std::string description_and_comments(std::size_t spare_bytes = 0) {
     std::string both = description();
     const std::string more = comments();
     if (!both.empty() && !more.empty()) both += "; ";
-    return cut(both + more, "comments", ipam::description_bytes_max);
-  }
-  // What has no room is counted.
-  std::string cut(std::string text, std::string_view field, std::size_t bytes_max) {
-    if (text.size() <= bytes_max) return text;
-    text.resize(beginning_within(text, bytes_max).size());
-    findings_.ignore(fmt::format("{}.{} beyond {} bytes", record_.model, field, bytes_max));
-    return text;
+    both += more;
+    const std::size_t room =
+        ipam::description_bytes_max - std::min(spare_bytes, ipam::description_bytes_max);
+    if (both.size() > room) overflow_.add(more.empty() ? "description" : "comments", both);
+    return std::string(beginning_within(both, room));
   }
 
   ipam::Metadata metadata() {
@@ -362,7 +428,7 @@ class Converter {
     const json::object* vlan = reference ? records_.find_record("ipam.vlan", *reference) : nullptr;
     const auto place = ipam::vlan_place_of(metadata);
     if (vlan == nullptr || !place) return;
-    std::string group = cleaned(records_.group_of(*vlan));
+    std::string group = tidy("group", records_.group_of(*vlan));
     if (group != place->group) metadata[std::string(ipam::vlan_group_key)] = std::move(group);
   }
 
@@ -412,6 +478,7 @@ class Converter {
   const NetboxRecord& record_;
   const json::object& fields_;
   Findings& findings_;
+  Overflow overflow_;
   bool is_refused_ = false;
 };
 
@@ -455,7 +522,7 @@ void add_nested_labels(const NetboxRecords& records, std::vector<Row>& rows) {
     if (value == nullptr || !value->is_object()) return;
     const json::value* const slug = find(value->get_object(), "slug");
     if (slug == nullptr || !ipam::is_slug(text_of(*slug))) return;
-    const std::string name = records.name_of(*value);
+    const std::string name = records.name_of(*value, model_of(ipam::to_string(kind)));
     if (missing.erase({kind, name}) == 0 || text_of(*slug) == ipam::slug_of(name)) return;
     rows.push_back({record.position, LabelRow{.kind = kind,
                                               .name = name,
@@ -613,6 +680,37 @@ void avoid_aggregate_ids(const NetboxRecords& records, std::vector<Row>& rows, F
   }
 }
 
+// An aggregate or a container of the global table counts the prefixes of all VRFs as used. Returns
+// these prefixes, and marks the rows on both sides. Nautobot's namespaces are independent.
+std::vector<UsedBlock> compare_vrfs(const NetboxRecords& records, std::vector<Row>& rows) {
+  const auto record_of = [&records](const Row& row) { return &records.all().at(row.position - 1); };
+  std::map<ipam::Prefix, Row*> containers;
+  for (Row& row : rows)
+    if (const auto* network = std::get_if<NetworkRow>(&row.object))
+      if (network->vrf.empty() && network->status == "container" &&
+          !record_of(row)->fields->contains("namespace"))
+        containers.emplace(network->prefix, &row);
+  std::vector<UsedBlock> blocks;
+  for (Row& row : rows) {
+    const auto* const used = std::get_if<NetworkRow>(&row.object);
+    if (used == nullptr || is_one_of(used->vrf, {"", ipam::vrf_default_name})) continue;
+    for (ipam::Prefix around = used->prefix; around.length >= 0; --around.length) {
+      around.base.value &= around.mask();
+      const auto found = containers.find(around);
+      if (found == containers.end()) continue;
+      Row& parent = *found->second;
+      const bool is_aggregate = record_of(parent)->model == "ipam.aggregate" ||
+                                std::get<NetworkRow>(parent.object).metadata.contains("rir");
+      if (around == used->prefix && !is_aggregate) continue;
+      // Only the innermost container needs a reservation.
+      if (row.derived.empty())
+        blocks.push_back({parent.position, "", around, used->prefix, used->vrf});
+      row.derived = parent.derived = {std::string(compared_vrfs_mark)};
+    }
+  }
+  return blocks;
+}
+
 // The JSON parser limits the depth of this recursion.
 void note_skipped_value(const json::value& value, std::uint64_t position, Findings& findings) {
   if (value.is_string())
@@ -644,14 +742,12 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
       Converter converter(records, record, findings);
       Object object = (converter.*convert)();
       if (converter.is_refused()) continue;
-      // An aggregate that is a prefix, too, is one network: the prefix says what it is.
       if (const auto* network = std::get_if<NetworkRow>(&object);
           network && network->vrf.empty()) {
         const auto [known, is_new] =
             row_of_prefix.emplace(ipam::to_string(network->prefix), rows.size());
         if (!is_new && model == "ipam.aggregate") {
-          std::get<NetworkRow>(rows[known->second].object)
-              .metadata.insert(network->metadata.begin(), network->metadata.end());
+          converter.merge_aggregate(*network, std::get<NetworkRow>(rows[known->second].object));
           continue;
         }
       }
@@ -664,7 +760,13 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
   warn_of_unnamed("site", "dcim.site", rows, findings);
   warn_of_unnamed("interface", "contenttypes, dcim and virtualization", rows, findings);
   avoid_aggregate_ids(records, rows, findings);
-  for (Row& row : rows) findings.add(row.position, std::move(row.object), {}, {}, row.netbox_id);
+  std::vector<UsedBlock> blocks = compare_vrfs(records, rows);
+  std::optional<ipam::NetboxId> spare_id;
+  for (Row& row : rows) {
+    if (row.netbox_id) spare_id.emplace();
+    findings.add(row.position, std::move(row.object), {}, std::move(row.derived), row.netbox_id);
+  }
+  reserve_used_blocks(std::move(blocks), findings, spare_id);
   for (const NetboxRecord& record : records.all())
     if (record.model != "ipam.vlan" && !label_kind_of(record.model) &&
         std::none_of(conversions.begin(), conversions.end(),

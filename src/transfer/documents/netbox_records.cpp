@@ -7,6 +7,7 @@
 
 #include "transfer/documents/document_reader.hpp"
 #include "transfer/rows/row_values.hpp"
+#include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/tag_lists.hpp"
 
 namespace transfer {
@@ -59,6 +60,7 @@ NetboxRecords::NetboxRecords(const json::value& document, Findings& findings) {
   add(document);
   report_missing_pages(findings);
   report_merged_namespaces(findings);
+  name_tenants(findings);
   for (const NetboxRecord& record : records_) {
     if (const json::value* error = find(*record.fields, "detail");
         error != nullptr && record.fields->size() == 1)
@@ -171,6 +173,33 @@ void NetboxRecords::report_merged_namespaces(Findings& findings) const {
   }
 }
 
+// NetBox keeps a tenant's name unique only within its tenant group.
+void NetboxRecords::name_tenants(Findings& findings) {
+  std::map<std::uint64_t, std::pair<std::string, std::uint64_t>> tenants;  // name and position
+  for (const NetboxRecord& record : records_) {
+    const json::value* const name = find(*record.fields, "name");
+    if (record.model == "tenancy.tenant" && record.number && name != nullptr)
+      tenants[*record.number] = {text_of(*name), record.position};
+    const json::value* const nested = find(*record.fields, "tenant");
+    if (nested == nullptr || !nested->is_object()) continue;
+    if (const auto number = number_of(find(nested->get_object(), "id")))
+      tenants.try_emplace(*number, name_of(*nested), record.position);
+  }
+  UniqueNames names;
+  for (const auto& [number, tenant] : tenants) {
+    const auto& [given, position] = tenant;
+    std::string name = names.add(given, number);
+    if (name == given) continue;
+    findings.warn(position, changed_name_warning(given, name));
+    renamed_tenants_[number] = std::move(name);
+  }
+}
+
+const std::string* NetboxRecords::renamed_tenant(std::optional<std::uint64_t> number) const {
+  const auto found = number ? renamed_tenants_.find(*number) : renamed_tenants_.end();
+  return found != renamed_tenants_.end() ? &found->second : nullptr;
+}
+
 void NetboxRecords::note_vrf(const json::object& vrf, std::optional<std::uint64_t> number) {
   if (const json::value* name = find(vrf, "name"); name && number)
     vrfs_[text_of(*name)].insert(*number);
@@ -220,6 +249,9 @@ std::string NetboxRecords::name_of(const json::value& value, std::string_view mo
     return join_tags(names);
   }
   const json::object* object = value.if_object();
+  if (model == "tenancy.tenant")
+    if (const auto* name = renamed_tenant(number_of(object ? find(*object, "id") : &value)))
+      return *name;
   const bool is_reference = object == nullptr && !model.empty() && !value.is_string();
   if (is_reference) object = find_record(model, value);
   if (object == nullptr) return is_reference ? "#" + text_of(value) : text_of(value);

@@ -58,6 +58,8 @@ class NetboxRecords {
   // have the same name, so their IDs are used to distinguish them.
   std::string group_name(const boost::json::object& group,
                          std::optional<std::uint64_t> number) const;
+  // Returns the new name of a tenant whose own name an older tenant has, or else nullptr.
+  const std::string* renamed_tenant(std::optional<std::uint64_t> number) const;
   // Returns the name of the VLAN's group, or else of its site, or else an empty string.
   std::string group_of(const boost::json::object& vlan) const;
   std::vector<std::string> tags_of(const NetboxRecord& record) const;
@@ -78,6 +80,7 @@ class NetboxRecords {
   void add_page(const boost::json::object& page, const boost::json::value& results);
   void report_missing_pages(Findings& findings) const;
   void report_merged_namespaces(Findings& findings) const;
+  void name_tenants(Findings& findings);
   void note_vrf(const boost::json::object& vrf, std::optional<std::uint64_t> number);
   void note_group(const boost::json::object& group, std::optional<std::uint64_t> number);
   void note_tag(const boost::json::object& tagged);
@@ -88,6 +91,7 @@ class NetboxRecords {
   std::map<std::string, std::set<std::uint64_t>> vrfs_;
   // The NetBox IDs of the VLAN groups with each name.
   std::map<std::string, std::set<std::uint64_t>> groups_;
+  std::map<std::uint64_t, std::string> renamed_tenants_;
   // The pages seen for each list. A list is identified by its model and its total number of
   // records. That number is 0 if the response does not state it.
   std::map<std::pair<std::string, std::uint64_t>, Pages> pages_;

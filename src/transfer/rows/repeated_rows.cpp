@@ -81,6 +81,19 @@ bool move_shared_texts(AllocationRow& row, AllocationRow& later, Findings& findi
   return differs;
 }
 
+// An address from NetBox is active if it has no status, and a duplicate must not fill that in.
+// Returns the status that was removed from the other row, if any.
+std::string keep_address_active(Object& first, Object& later) {
+  auto* const a = std::get_if<AllocationRow>(&first);
+  auto* const b = std::get_if<AllocationRow>(&later);
+  if (a == nullptr || b == nullptr) return {};
+  if (a->metadata.contains("status") == b->metadata.contains("status")) return {};
+  ipam::Metadata& metadata = a->metadata.contains("status") ? a->metadata : b->metadata;
+  std::string status = metadata["status"];
+  metadata.erase("status");
+  return status;
+}
+
 // Merges the values of a later row into a copy of an earlier row for the same object.
 class RowCombiner {
  public:
@@ -242,6 +255,8 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
   ASSERT(first.object.index() == row.object.index());
   Object combined = first.object;
   Object later = row.object;
+  const std::string lost_status =
+      first.netbox_id && row.netbox_id ? keep_address_active(combined, later) : "";
   const bool is_shared = is_shared_address(combined) && is_shared_address(later) &&
                          move_shared_texts(std::get<AllocationRow>(combined),
                                            std::get<AllocationRow>(later), findings);
@@ -271,6 +286,11 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
     warn_at_row(row,
                 "the rows of an address with a shared role, such as VRRP or anycast, were imported "
                 "as one allocation with the values of all its interfaces",
+                findings);
+  if (!lost_status.empty())
+    warn_at_row(row,
+                fmt::format("{}, so it was imported once, as active and not as {:?}",
+                            repetition_text(first, row), lost_status),
                 findings);
   if (!combiner.joined_key.empty())
     warn_at_row(row,

@@ -27,6 +27,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_GET(self):
         status, body, headers = self.server.reply(self.path, self.headers['Authorization'])
+        if self.headers['Content-Type'] != 'application/json':  # as phpIPAM 1.7 behind nginx
+            status, body, headers = 415, {'message': 'Invalid Content type '}, {}
         content = (body if isinstance(body, str) else json.dumps(body)).encode()
         self.send_response(status)
         for name, value in {'Content-Length': len(content), **headers}.items():
@@ -256,6 +258,7 @@ def from_netbox_imports_nothing_after_a_failure(env):
             ((200, '<html>Sign in</html>', {}), 'not a NetBox list'),
             ((200, {**page, 'results': [7]}, {}), 'not a NetBox list'),
             ((200, '{"count":', {'Content-Length': 500}), 'ip-addresses/ failed'),
+            ((200, '', {'Content-Length': (256 << 20) + 1}), 'too large'),
             ((200, page, {}), 'fewer objects'),
             ((200, {**page, 'count': 3, 'next': None}, {}), 'fewer objects'),
             ((200, {**page, 'results': [netbox.lists[ADDRESSES][1]]}, {}), 'not ordered by ID'),
@@ -291,6 +294,58 @@ def from_netbox_refuses_contradicting_duplicates(env):
                     {('IP addresses', 40), ('VLANs', 41)}, 'the refused objects')
         check_equal(({one['kind']: one['arrived'] for one in report['source']}, report['updated']),
                     (COUNTS, 0), 'the counts')
+
+
+@test()
+def from_netbox_accepts_the_token_as_netbox_shows_it(env):
+    netbox = Netbox(env)
+    for scheme in 'Bearer', 'Token':
+        env.variables['IPAM_SOURCE_SECRET'] = f'{scheme} {TOKEN} '
+        check('VLAN groups get new IDs' in netbox.run().stdout, 'the warning about IDs is missing')
+    netbox.before_later_page[ADDRESSES] = lambda: (500, {'detail': f'bad {TOKEN}'}, {})
+    netbox.run(expect=1)
+
+
+@test()
+def from_netbox_keeps_tenants_of_one_name_apart(env):
+    netbox = Netbox(env)
+    netbox.copy('tenancy/tenants', 1, 9, slug='second')
+    tenant = netbox.lists['tenancy/tenants'][9]
+    netbox.copy(PREFIXES, 9, 30, prefix='10.99.0.0/24', tenant=tenant)
+    name = f'{tenant["name"]} (9)'
+    check(f'becomes "{name}"' in netbox.run().stdout, 'the warning is missing')
+    rows = exported(env)
+    check_equal(only_row(rows, cidr='10.99.0.0/24')['metadata']['tenant'], name, 'the tenant')
+    only_row(rows, kind='tenant', name=name, slug='second')
+    only_row(rows, kind='tenant', name=tenant['name'])
+
+
+@test()
+def from_netbox_keeps_untidy_text_and_reports_changed_statuses(env):
+    netbox = Netbox(env)
+    long = 'x' * 2000
+    netbox.copy(ADDRESSES, 6, 30, address='10.20.1.30/24', description='a\x0bb', comments='c',
+                custom_fields={'notes': long}, status='planned')
+    for number, status in enumerate(('active', 'deprecated', 'deprecated', 'active'), 80):
+        netbox.copy(ADDRESSES, 6, number, address=f'10.20.1.{number // 2}/24', status=status)
+    netbox.copy('ipam/vrfs', 1, 30, name='wordy', rd='65000:30', comments=long)
+    netbox.lists['ipam/ip-ranges'][1]['tags'] = [{'name': 'DHCP', 'slug': 'dhcp'}]
+    for path, word in (PREFIXES, 'own'), ('ipam/aggregates', 'registry'):
+        netbox.lists[path][30] = {'id': 30, 'prefix': '100.64.0.0/24', 'description': word,
+                                  'comments': word, 'tags': [word]}
+    netbox.lists['ipam/aggregates'][30]['rir'] = 'RIPE'
+    text = netbox.run().stdout
+    for warning in ('"planned" count as active', 'as active and not as "deprecated"',
+                    '"wordy" was imported, but has no room'):
+        check(warning in text, text)
+    rows = exported(env)
+    only_row(rows, ip='10.20.1.30', description='a b', comments=f'c\n\nnotes: {long}')
+    for ip in '10.20.1.40', '10.20.1.41':
+        check('status' not in only_row(rows, ip=ip)['metadata'], f'{ip} is not active')
+    check('; rd 65000:30' in only_row(rows, name='wordy')['description'], 'the RD is missing')
+    only_row(rows, start='10.20.1.100', tags=['DHCP', 'dhcp'])
+    only_row(rows, cidr='100.64.0.0/24', description='own', tags=['own', 'registry'],
+             comments='own\n\naggregate: registry\n\naggregate comments: registry')
 
 
 @test()

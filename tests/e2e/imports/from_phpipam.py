@@ -5,8 +5,10 @@ import http.server
 import json
 import pathlib
 import re
+import ssl
 import threading
 
+from api.tls import make_certificates
 from harness import ROOT, check, check_equal, test
 from imports.from_netbox import check_no_database, Handler, exported, only_row
 from operations.documents import read_document
@@ -36,10 +38,12 @@ class SignInHandler(Handler):
 
 
 class Phpipam(http.server.HTTPServer):
-    def __init__(self, env):
+    def __init__(self, env, tls=None):
         super().__init__(('127.0.0.1', 0), SignInHandler)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.env = env
-        self.url = f'http://127.0.0.1:{self.server_port}/api/move'
+        self.url = f'http{"s" if tls else ""}://127.0.0.1:{self.server_port}/api/move'
         self.lists = {file.stem.replace('-', '/'): json.loads(file.read_bytes())['data']
                       for file in RECORDED.glob('*.json') if not file.stem.startswith('errors')}
         self.lists['devices'][0]['snmp_community'] = COMMUNITY
@@ -226,6 +230,43 @@ def phpipam_overlaps_folders_and_unusual_text_arrive(env):
                 'the VLANs')
     check_equal(source.report()['only_in_ipam'], [], 'what only ipam has')
     check_equal(exported(env), rows, 'the address plan after a second run')
+
+
+@test()
+def phpipam_supernet_keeps_children_of_other_vrfs_used(env):
+    source = Phpipam(env)
+    source.copy('subnets', 20, id=60, subnet='10.60.0.0', mask='16', vrfId=None)
+    for third, vrf in enumerate((3, None, 3)):
+        source.copy('subnets', 20, id=61 + third, subnet=f'10.60.{third}.0', masterSubnetId=60,
+                    vrfId=vrf)
+        check('space is reserved' in source.run().stdout, 'the warning is missing')
+    check_equal(source.report()['only_in_ipam'], [], 'what only ipam has')
+    carved = env.ipam('network', 'carve', '10.60.0.0/16', '-p', '24').stdout
+    check('10.60.3.0/24' in carved, carved)
+
+
+@test()
+def phpipam_hosts_stay_in_their_own_overlapping_subnets(env):
+    source = Phpipam(env)
+    for number, second, mask in (60, 60, 24), (61, 60, 25), (62, 62, 25), (63, 62, 24):
+        source.copy('subnets', 20, id=number, subnet=f'10.{second}.0.0', mask=str(mask),
+                    sectionId=source.lists['sections'][number % 2]['id'])
+        source.copy('addresses', 16, id=number, subnetId=number, ip=f'10.{second}.0.{number}')
+    check_equal([one['position'] for one in source.report()['warnings']], [61, 63], 'the warnings')
+    rows = exported(env)
+    only_row(rows, ip='10.60.0.60', cidr='10.60.0.0/24')
+    only_row(rows, ip='10.62.0.63', cidr='10.62.0.0/24')
+
+
+@test()
+def phpipam_behind_a_tls_proxy_gets_advice(env):
+    certificates = make_certificates(env, 'certs')
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(f'{certificates}/server.pem', f'{certificates}/server.key')
+    source = Phpipam(env, tls)
+    source.before['subnets'] = lambda: recorded('application code over plain HTTP')
+    error = source.run('--source-ca-file', f'{certificates}/ca.pem', expect=1).stderr
+    check('$trust_x_forwarded_headers' in error, error)
 
 
 @test()

@@ -168,7 +168,10 @@ def netbox_import_accounts_for_every_object(env):
             'ipam.vlan', 'ipam.role', 'tenancy.tenant', 'extras.tag')
     rows = [json.loads(line) for line in env.ipam('export').stdout.splitlines()]
     plain_roles = len(of['ipam.role']) - sum(row.get('kind') == 'role' for row in rows)
-    check_equal(report['created'] + plain_roles, sum(len(of[model]) for model in made),
+    # Other VRFs use these parts of the aggregates.
+    used = [('default', f'172.{second}.0.0', f'172.{second}.255.255') for second in range(16, 21)]
+    used.append(('default', '192.168.4.0', '192.168.15.255'))
+    check_equal(report['created'] + plain_roles, sum(len(of[model]) for model in made) + len(used),
                 'objects made')
 
     def name(model, number):
@@ -230,7 +233,7 @@ def netbox_import_accounts_for_every_object(env):
                   'metadata': metadata_of(fields, True)}
         found.setdefault('metadata', {})
         check_equal({key: found[key] for key in wanted}, wanted, f'{ends}')
-    check_equal(list(kept), [], 'other reservations')
+    check_equal(sorted(kept), used, 'other reservations')
 
     # Once more: what is there stays, or takes what the file says, which is the same.
     for on_conflict, count in (('skip', 'skipped'), ('update', 'unchanged')):

@@ -136,13 +136,34 @@ def netbox_ids_of_aggregates_name_no_prefix(env):
 @test()
 def netbox_aggregates_that_another_vrf_uses_are_reported(env):
     site = Installation(env)
-    for number, imports in enumerate([[[0, 1]], [[0], [1]], [[1], [0]]], start=2):
+    for number, imports in enumerate([[[0], [1]], [[1], [0]]], start=2):
         records = [prefix(number, rir={'name': 'RIPE'}),
                    {'id': number, 'prefix': f'10.{number}.1.0/24', 'vrf': {'name': 'red'}}]
         outputs = [site.load([records[i] for i in chosen], '--on-conflict', 'skip')
                    for chosen in imports]
         check(f'the aggregate 10.{number}.0.0/16 contains 10.{number}.1.0/24 of the VRF red'
               in outputs[-1], outputs)
+
+
+@test()
+def netbox_space_that_another_vrf_uses_is_reserved(env):
+    site = Installation(env)
+    records = [prefix(2, rir={'name': 'RIPE'}), prefix(3, status='container'), prefix(4),
+               {'id': 5, 'prefix': '10.2.1.0/24'},
+               {'id': 7, 'start_address': '10.3.0.0/16', 'end_address': '10.3.0.9/16'}]
+    for number, (text, vrf) in enumerate((
+            ('10.2.0.0/23', 'red'), ('10.2.0.0/25', 'blue'), ('10.3.0.0/16', 'red'),
+            ('10.3.0.0/24', 'red'), ('10.4.0.0/24', 'red')), 10):
+        records.append({'id': number, 'prefix': text, 'vrf': {'name': vrf}})
+    for mode in 'fail', 'update':
+        output = site.load(records, '--on-conflict', mode)
+        check('(reservations: 2)' in output and 'does not count' not in output, output)
+    check_equal([(one['id'] == 7, one['start_address'], one['end_address'])
+                 for one in site.box.all('/ipam/ip-ranges/')],
+                [(False, '10.2.0.0/16', '10.2.0.255/16'), (True, '10.3.0.0/16', '10.3.0.9/16'),
+                 (False, '10.3.0.10/16', '10.3.0.255/16')], 'the ranges')
+    output = site.run('network', 'carve', '10.2.0.0/16', '-p', '24')
+    check('10.2.2.0/24' in output, output)
 
 
 @test()

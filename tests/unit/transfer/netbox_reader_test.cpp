@@ -25,7 +25,9 @@ TEST_CASE("a Django fixture: references by number, later ones too, become names"
 {"model":"ipam.rir","pk":1,"fields":{"name":"ARIN"}},
 {"model":"tenancy.tenant","pk":5,"fields":{"name":"Initech"}}])");
   REQUIRE(result.errors.empty());
-  REQUIRE(result.rows.size() == 7);
+  REQUIRE(result.rows.size() == 8);
+  CHECK(std::get<ReservationRow>(result.rows[7].object).reason ==
+        "Used by 10.0.0.0/24 in the VRF Blue");
   CHECK(result.rows[6].object == Object(VlanRow{.vid = 100, .name = "Data", .is_implied = true}));
   CHECK(result.rows[0].object == Object(VrfRow{"Blue", "rd 65000:1; tenant Initech"}));
   CHECK(result.rows[1].object ==
@@ -130,7 +132,7 @@ TEST_CASE("comments that are longer than there is room for are cut, and that is 
                                            "\"comments\":\"" + std::string(20000, 'x') + "\"}]");
   CHECK(result.only<NetworkRow>().description == "Office");
   CHECK(result.only<NetworkRow>().comments.size() == ipam::comments_bytes_max);
-  CHECK(result.ignored == std::vector<Ignored>{{"ipam.prefix.comments beyond 16384 bytes", 1}});
+  CHECK(result.ignored == std::vector<Ignored>{{"the complete ipam.prefix.comments", 1}});
 }
 
 TEST_CASE("an error names the record and its kind") {

@@ -8,6 +8,7 @@
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "client/http_connection.hpp"
+#include "transfer/text/limits.hpp"
 
 namespace cli {
 namespace {
@@ -69,12 +70,15 @@ base::Result<std::unique_ptr<ImportSource>, std::string> ImportSource::open(
   }
   auto connection =
       std::make_unique<client::HttpConnection>(url, context, source_timeouts, source_tls_names);
+  connection->limit_response(transfer::document_bytes_max);
   return std::make_unique<ImportSource>(url, std::move(connection), *std::move(credentials),
                                         progress);
 }
 
 base::Result<http::Response, std::string> ImportSource::perform(http::Request request) {
   request.headers.push_back({"Accept", "application/json"});
+  // Behind nginx, phpIPAM before 1.8 refuses even a GET request without this header.
+  request.headers.push_back({"Content-Type", "application/json"});
   auto response = connection_->perform(request);
   if (!response)
     return base::fail(fmt::format("{} {}{} failed: {}", http::to_string(request.method),

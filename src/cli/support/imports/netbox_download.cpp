@@ -19,7 +19,11 @@ namespace {
 class NetboxDownload {
  public:
   NetboxDownload(ImportSource& source, transfer::Findings& findings)
-      : source_(source), findings_(findings) {}
+      : source_(source), findings_(findings), token_(base::trim(source.credentials().secret)) {
+    // NetBox's Copy button puts "Bearer" or "Token" before the token.
+    token_.erase(0, token_.rfind(' ') + 1);
+    source_.add_secret(token_);
+  }
 
   Downloaded run() {
     for (const auto& [path, kind] : imported_lists) {
@@ -35,6 +39,12 @@ class NetboxDownload {
     }
     if (auto added = add_sites_of_locations(); !added) return base::fail(added.error());
     if (auto added = add_mac_addresses(); !added) return base::fail(added.error());
+    const auto is_label = [](std::string_view kind) {
+      return transfer::is_one_of(kind, {"sites", "tenants", "roles", "tags", "VLAN groups"});
+    };
+    if (std::ranges::any_of(kinds_, is_label))
+      findings_.warn(0, "sites, tenants, roles, tags and VLAN groups get new IDs: update the "
+                        "clients that use the old ones, as in the filter tenant_id");
     const boost::json::value document = std::move(records_);
     transfer::NetboxReader().document(document, findings_);
     findings_.warn_about_skipped();
@@ -108,8 +118,7 @@ class NetboxDownload {
     request.path =
         fmt::format("{}/{}/", source_.url().prefix.ends_with("/api") ? "" : "/api", list);
     request.query = fmt::format("limit={}&{}", page_size, query);
-    if (const std::string_view token = base::trim(source_.credentials().secret); !token.empty())
-      request.headers.push_back({"Authorization", fmt::format("Token {}", token)});
+    if (!token_.empty()) request.headers.push_back({"Authorization", "Token " + token_});
     const auto response = source_.perform(request);
     if (!response) return base::fail(response.error());
     if (response->status == 404 && list == mac_list) {
@@ -199,6 +208,7 @@ class NetboxDownload {
 
   ImportSource& source_;
   transfer::Findings& findings_;
+  std::string token_;
   boost::json::array records_;
   std::vector<std::string_view> kinds_;  // one for each record
   std::vector<SourceList> lists_;

@@ -47,9 +47,12 @@ bool means_empty_list(int status, std::string_view message) {
                                        "No domains configured", "No devices configured"});
 }
 
-std::string_view advice_for(int status, std::string_view message) {
+std::string_view advice_for(int status, std::string_view message, bool uses_tls) {
   if (message == "API server disabled") return "enable the API in phpIPAM's settings";
-  if (message.starts_with("SSL connection")) return "use an https URL";
+  if (message.starts_with("SSL connection"))
+    return uses_tls ? "if a proxy ends TLS, let it send X-Forwarded-Proto, and set "
+                      "$trust_x_forwarded_headers = true in phpIPAM's config.php"
+                    : "use an https URL";
   if (message.starts_with("Invalid subnet Id")) return subnets_changed;
   if (status == 401 || status == 403 || message == "Invalid username or password")
     return "give the application's code, or --source-user and that user's password";
@@ -110,7 +113,7 @@ class Api {
   std::string failure(const http::Request& request, const http::Response& response,
                       std::string_view message) const {
     return fmt::format("{}: {}", source_.failure(request, response, message),
-                       advice_for(response.status, message));
+                       advice_for(response.status, message, source_.url().tls));
   }
 
   ImportSource& source_;

@@ -2,13 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "base/text.hpp"
 #include "client/json.hpp"
-#include "ipam/model/plan_limits.hpp"
-#include "transfer/rows/row_values.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace cli::phpipam {
@@ -47,15 +45,9 @@ Record::Record(std::string_view kind, const boost::json::value& object,
         fields_[field.key()] = transfer::cleaned(client::text_of(*part, field.key()));
   fields_.erase("custom_fields");
   fields_.erase("links");
-  // A refused row would leave its address free, which is worse than a changed character.
-  const auto is_control = [](unsigned char c) {
-    return (c < ' ' && c != '\t' && c != '\n') || c == 0x7f;
-  };
-  for (auto& [field, text] : fields_) {
-    if (std::ranges::none_of(text, is_control)) continue;
-    std::ranges::replace_if(text, is_control, ' ');
-    ignore(fmt::format("control characters in {}", field));
-  }
+  for (auto& [field, text] : fields_)
+    if (transfer::blank_control_characters(text))
+      ignore(fmt::format("control characters in {}", field));
   id_ = take_number(fields_.contains(id_field) ? id_field : "id");
   drop({"editDate", "permissions", "sections"});
 }
@@ -70,12 +62,7 @@ std::uint64_t Record::take_number(std::string_view field) {
   return number_in(object_, field);
 }
 
-std::string Record::take_description() {
-  std::string text = take("description");
-  if (text.size() <= ipam::description_bytes_max) return text;
-  overflow_["description"] = text;
-  return transfer::description_from(text);
-}
+std::string Record::take_description() { return overflow_.fit_description(take("description")); }
 
 void Record::drop(Names fields) {
   for (const std::string_view field : fields)
@@ -87,26 +74,16 @@ void Record::drop_rest() {
 }
 
 void Record::keep(std::string_view key, const std::string& value) {
-  if (value.empty()) return;
-  std::vector<std::string> losses;
-  transfer::keep(metadata_, key, value, losses);
-  const std::string* const stored = ipam::find_value(metadata_, key);
-  if (stored == nullptr || *stored != value) overflow_.emplace(key, value);
+  overflow_.keep(metadata_, key, value);
 }
 
 ipam::Metadata Record::take_metadata(std::string* comments) {
   // Custom fields from early versions of phpIPAM have no prefix, so every unknown field is kept.
   for (const auto& [field, value] : std::exchange(fields_, {})) keep(key_of_field(field), value);
-  for (const auto& [key, value] : overflow_) {
-    if (comments == nullptr)
-      ignore(fmt::format("the complete {}", key));
-    else
-      *comments += fmt::format("{}{}: {}", comments->empty() ? "" : "\n\n", key, value);
-  }
-  if (comments != nullptr && comments->size() > ipam::comments_bytes_max) {
-    comments->resize(transfer::beginning_within(*comments, ipam::comments_bytes_max).size());
-    warn(fmt::format("the comments were shortened to {} bytes", ipam::comments_bytes_max));
-  }
+  const std::vector<std::string> incomplete = overflow_.move_into(comments);
+  for (const std::string& field : incomplete) ignore("the complete " + field);
+  if (!incomplete.empty())
+    warn(transfer::incomplete_text_warning(fmt::format("{} #{}", kind_, id_), incomplete));
   return std::move(metadata_);
 }
 

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "transfer/rows/findings.hpp"
+#include "transfer/rows/source_texts.hpp"
 
 namespace cli::phpipam {
 
@@ -55,7 +56,7 @@ class Record {
   std::uint64_t id_ = 0;
   std::map<std::string_view, std::string> fields_;  // those that have not been taken
   ipam::Metadata metadata_;
-  std::map<std::string, std::string> overflow_;  // the values that belong in the comments
+  transfer::Overflow overflow_;
 };
 
 }  // namespace cli::phpipam

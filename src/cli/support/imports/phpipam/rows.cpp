@@ -11,6 +11,8 @@
 #include "base/text.hpp"
 #include "cli/support/imports/phpipam/record.hpp"
 #include "transfer/rows/row_values.hpp"
+#include "transfer/rows/source_texts.hpp"
+#include "transfer/rows/used_blocks.hpp"
 #include "transfer/rows/values.hpp"
 
 namespace cli::phpipam {
@@ -38,19 +40,15 @@ ById by_id(const boost::json::array& list, std::string_view id_field = "id") {
 class Directory {
  public:
   void add(std::uint64_t id, std::string name, std::uint64_t parent = 0) {
-    names_.insert(base::lower_case(name));
     entries_[id] = {std::move(name), parent};
   }
-  bool has_name(const std::string& name) const { return names_.contains(base::lower_case(name)); }
+  transfer::UniqueNames& names() { return names_; }
 
   // Adds an object that ipam identifies by its name, which phpIPAM does not keep unique.
   std::string add_unique(Record& record, std::string_view field) {
     const std::string given(base::trim(record.take(field)));
-    std::string name = given;
-    while (name.empty() || has_name(name))
-      name += fmt::format("{}({})", name.empty() ? "" : " ", record.id());
-    if (name != given)
-      record.warn(fmt::format("the name {:?} is not available, so it becomes {:?}", given, name));
+    std::string name = names_.add(given, record.id());
+    if (name != given) record.warn(transfer::changed_name_warning(given, name));
     add(record.id(), name);
     return name;
   }
@@ -76,7 +74,7 @@ class Directory {
 
  private:
   std::map<std::uint64_t, std::pair<std::string, std::uint64_t>> entries_;  // name and parent
-  std::set<std::string> names_;
+  transfer::UniqueNames names_;
   std::set<std::uint64_t> used_;
 };
 
@@ -84,34 +82,30 @@ class Directory {
 struct AddressSpace {
   std::set<ipam::Prefix> networks;
   std::set<ipam::Address> addresses;
-  std::map<ipam::Prefix, std::uint64_t> full_subnets;  // with their IDs
 
   bool has(const Row& row) const {
     if (const auto* network = std::get_if<NetworkRow>(&row.object))
       return networks.contains(network->prefix);
     return addresses.contains(std::get<AllocationRow>(row.object).first);
   }
-  bool covers(const ipam::Address& address) const {
-    for (ipam::Prefix prefix{address, ipam::bits_of(address.family)}; prefix.length >= 0;
-         --prefix.length) {
+  // Returns the prefix length of the smallest network around the address, or -1 if there is none.
+  int length_around(const ipam::Address& address) const {
+    ipam::Prefix prefix{address, ipam::bits_of(address.family)};
+    for (; prefix.length >= 0; --prefix.length) {
       prefix.base.value &= prefix.mask();
-      if (networks.contains(prefix)) return true;
+      if (networks.contains(prefix)) break;
     }
-    return false;
+    return prefix.length;
   }
-  // Returns the parts of a network that belong to none of its subnets.
-  std::vector<transfer::Range> own_ranges(const ipam::Prefix& prefix) const {
-    std::vector<transfer::Range> ranges;
-    ipam::Address next = prefix.base;
-    for (auto it = networks.upper_bound(prefix); it != networks.end() && prefix.contains(*it);
-         ++it) {
-      if (it->base < next) continue;
-      if (it->base > next) ranges.push_back({next, {next.family, it->base.value - 1}});
-      if (it->last() == prefix.last()) return ranges;
-      next.value = it->last().value + 1;
+  // Returns whether a row of `tree` would put a host of either side into a subnet of the other.
+  bool mixes_hosts(const Row& row, const AddressSpace& tree) const {
+    if (const auto* host = std::get_if<AllocationRow>(&row.object)) {
+      const int own = tree.length_around(host->first);
+      return own >= 0 && length_around(host->first) > own;
     }
-    ranges.push_back({next, prefix.last()});
-    return ranges;
+    const ipam::Prefix& prefix = std::get<NetworkRow>(row.object).prefix;
+    return std::any_of(addresses.lower_bound(prefix.base), addresses.upper_bound(prefix.last()),
+                       [&](const ipam::Address& ip) { return length_around(ip) < prefix.length; });
   }
 };
 
@@ -156,7 +150,7 @@ class Conversion {
         if (auto row = read_address(address, folder))
           place(*std::move(row), vrfs_.path_of(number_in(*folder, "vrfId")));
     }
-    reserve_full_subnets();
+    reserve_used_space();
     return std::vector<SourceList>{sections_.count_used("sections"),
                                    folders_.count_used("folders"),
                                    {"VRFs", lists_.vrfs.size()},
@@ -198,7 +192,7 @@ class Conversion {
   }
 
   void add_vrfs() {
-    vrfs_.add(0, std::string(ipam::vrf_default_name));
+    vrfs_.names().add(std::string(ipam::vrf_default_name), 0);
     for (const auto& [id, object] : by_id(lists_.vrfs, "vrfId")) {
       Record record("VRFs", *object, findings_, "vrfId");
       transfer::VrfRow row{vrfs_.add_unique(record, "name"), record.take("description")};
@@ -359,24 +353,30 @@ class Conversion {
     return record.row_of(std::move(row));
   }
 
-  // phpIPAM's sections are independent, so a tree of subnets can repeat a subnet or an address of
+  // phpIPAM's sections are independent, so a tree of subnets can repeat or overlap those of
   // another tree. It then moves to a VRF that is named after its section.
   std::string vrf_for_tree(std::uint64_t top, const std::vector<Row>& rows) {
+    AddressSpace tree;
+    for (const Row& row : rows)
+      if (const auto* network = std::get_if<NetworkRow>(&row.object))
+        tree.networks.insert(network->prefix);
     const auto repeated_in = [&](const std::string& vrf) {
       const AddressSpace& space = spaces_[vrf];
-      return std::ranges::find_if(rows, [&space](const Row& row) { return space.has(row); });
+      return std::ranges::find_if(
+          rows, [&](const Row& row) { return space.has(row) || space.mixes_hosts(row, tree); });
     };
     std::string own = vrfs_.path_of(number_in(*subnets_.at(top), "vrfId"));
     const auto repeated = repeated_in(own);
     if (repeated == rows.end()) return own;
     const std::string section = sections_.path_of(number_in(*subnets_.at(top), "sectionId"));
     std::string name = own.empty() ? section : fmt::format("{} ({})", own, section);
-    while (vrfs_.has_name(name) || repeated_in(name) != rows.end())
+    while (vrfs_.names().contains(name) || repeated_in(name) != rows.end())
       name += fmt::format(" ({})", top);
     findings_.set_source("subnets");
-    findings_.warn(top, fmt::format("{} exists twice in one VRF, so this subnet and its contents "
-                                    "go into the VRF {:?}",
-                                    place_of_row(*repeated), name));
+    const char* const fault =
+        spaces_[own].has(*repeated) ? "exists twice" : "overlaps another subnet";
+    findings_.warn(top, fmt::format("{} {} in one VRF, so this subnet and its contents go into the "
+                                    "VRF {:?}", place_of_row(*repeated), fault, name));
     return name;
   }
 
@@ -392,14 +392,13 @@ class Conversion {
     if (auto* const network = std::get_if<NetworkRow>(&row.object)) {
       network->vrf = vrf;
       space.networks.insert(network->prefix);
-      if (number_in(*subnets_.at(row.position), "isFull") != 0)
-        space.full_subnets[network->prefix] = row.position;
+      places_[row.position] = {vrf, network->prefix};
       return add(std::move(row));
     }
     auto& host = std::get<AllocationRow>(row.object);
     host.vrf = vrf;
     space.addresses.insert(host.first);
-    if (!space.covers(host.first)) {
+    if (space.length_around(host.first) < 0) {
       const ipam::Prefix prefix{host.first, ipam::bits_of(host.first.family)};
       findings_.warn(row.position, fmt::format("the address is in no subnet, so it gets the "
                                                "network {}", ipam::to_string(prefix)));
@@ -408,15 +407,26 @@ class Conversion {
     add(std::move(row));
   }
 
-  // Unlike a status, a reservation also makes the network count as completely used.
-  void reserve_full_subnets() {
+  // phpIPAM counts a subnet as used in its parent, whatever their VRFs are.
+  void reserve_used_space() {
+    std::vector<transfer::UsedBlock> blocks;
+    for (const auto& [id, own] : places_) {
+      const boost::json::value& subnet = *subnets_.at(id);
+      if (number_in(subnet, "isFull") != 0) blocks.push_back({id, own.vrf, own.prefix, own.prefix});
+      const auto parent = places_.find(number_in(subnet, "masterSubnetId"));
+      if (parent == places_.end()) continue;
+      const Place& around = parent->second;
+      if (around.vrf != own.vrf && around.prefix.contains(own.prefix))
+        blocks.push_back({parent->first, around.vrf, around.prefix, own.prefix, own.vrf});
+    }
     findings_.set_source("subnets");
-    for (const auto& [vrf, space] : spaces_)
-      for (const auto& [prefix, id] : space.full_subnets)
-        for (const transfer::Range& range : space.own_ranges(prefix))
-          findings_.add(id, transfer::ReservationRow{vrf, range.first, range.last,
-                                                     "Marked as full in phpIPAM"});
+    transfer::reserve_used_blocks(std::move(blocks), findings_);
   }
+
+  struct Place {
+    std::string vrf;
+    ipam::Prefix prefix;
+  };
 
   const Lists& lists_;
   transfer::Findings& findings_;
@@ -426,6 +436,7 @@ class Conversion {
   Directory nameservers_, devices_, tags_;
   std::map<std::uint64_t, std::pair<std::string, std::uint32_t>> vlans_;  // group and VID
   std::map<std::string, AddressSpace> spaces_;                            // by VRF
+  std::map<std::uint64_t, Place> places_;                                 // by subnet
   std::map<std::string, std::uint64_t> left_out_;                         // by list
   std::uint64_t address_count_ = 0;
 };
