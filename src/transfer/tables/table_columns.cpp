@@ -186,6 +186,8 @@ class ColumnJudge {
     if (field == "status")
       return !has({"ip"}) && squeezed(columns_[i].header) == "state" && content.filled > 0 &&
              !content.has_statuses && sample_.dialect == TableDialect::general;
+    // Next to the host's own name, a client is a customer.
+    if (squeezed(columns_[i].header) == "clientname") return has({"name"});
     if (field == "mask") return is_loose(i) && content.is_only({text});
     if (field == "gateway") return !has({"ip"}) && content.is_only({text});
     if (!is_one_of(field, {"ip", "cidr", "range", "start", "end"})) return false;
@@ -303,6 +305,9 @@ class ColumnJudge {
       const bool is_per_family = is_address_field(field) || is_one_of(field, {"gateway", "mask"});
       for (std::size_t other = 0; other < columns_.size(); ++other) {
         if (other == i || columns_[other].field != field) continue;
+        if (field.starts_with("dhcp_") &&
+            (says_excluded(columns_[i].label) || says_excluded(columns_[other].label)))
+          continue;
         if (is_per_family && contents_[other].is_ipv6 != contents_[i].is_ipv6) continue;
         // Several columns may keep the same address field. The import allocates the address from
         // each IP column, and checks that all network columns agree.

@@ -8,8 +8,10 @@
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/row_values.hpp"
+#include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/table_row.hpp"
+#include "transfer/tables/table_words.hpp"
 #include "transfer/text/formula_escaping.hpp"
 #include "transfer/text/html_entities.hpp"
 
@@ -424,8 +426,12 @@ void DialectRows::translate_netbox(std::vector<Field>& fields, std::uint64_t lin
                                    Findings& findings) {
   take_netbox_notation(fields);
   for (Field& field : fields) {
-    if (field.name == "status" && !ipam::parse_network_status(word_of(field.value)))
+    if (field.name == "status" && !ipam::parse_network_status(word_of(field.value))) {
       field.name.clear();
+      if (!says_nothing(field.value) && !is_one_of(word_of(field.value), {"dhcp", "slaac"}) &&
+          network_status_named(field.value) != "active")
+        findings.warn(line, unknown_status_warning(field.value));
+    }
     if (field.name != "vrf") continue;
     has_global_table_ = has_global_table_ || field.value == "Global";
     if (field.value == "Global") field.value.clear();

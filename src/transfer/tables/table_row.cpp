@@ -8,6 +8,8 @@
 #include "base/text.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/range_set.hpp"
+#include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -207,6 +209,95 @@ std::optional<ipam::Prefix> network_fitting(const Range& range, std::string_view
   return fits ? std::optional(network) : std::nullopt;
 }
 
+bool holds_dhcp_range(const Field& field) {
+  return field.name.starts_with("dhcp_") && !says_excluded(field.label) &&
+         mentions_address(with_leading_dot(field.value));
+}
+
+// Returns whether the field shows that its row is the scope of a DHCP server.
+bool indicates_scope(const Field& field) {
+  const std::string name = squeezed(field.label);
+  if (field.name.starts_with("dhcp_") && name.find("exclu") != std::string::npos) return true;
+  return word_of(field.label) == "startrange" ||
+         is_one_of(name, {"scope", "scopename", "dhcpscope", "dhcpscopename", "leaseduration",
+                          "leasetime"});
+}
+
+// Makes the start and the end in the row of a network a range for take_pools(), unless they are
+// only the network's bounds. A DHCP scope can also name its network by a mask.
+void mark_range_in_network(std::vector<Field>& fields) {
+  Field* const start = filled_field(fields, "start");
+  if (start == nullptr || filled_field(fields, "ip") != nullptr) return;
+  Field* end = filled_field(fields, "end");
+  if (end == nullptr) end = filled_field(fields, "end_ip");
+  const Field* const type = filled_field(fields, "type");
+  if (end == nullptr || (type != nullptr && !row_type_named(type->value).empty()) ||
+      std::ranges::any_of(fields, holds_dhcp_range))
+    return;
+  const bool is_scope = std::ranges::any_of(fields, indicates_scope);
+  const bool names_network = filled_field(fields, "cidr") != nullptr;
+  std::optional<ipam::Prefix> network = network_of_row(fields);
+  if (const Field* mask = filled_field(fields, "mask"); mask && is_scope && !names_network)
+    if (const auto own = read_interface(start->value, mask->value); own && own->has_network)
+      network = own->network;
+  const std::string text = with_leading_dot(start->value + "-" + end->value);
+  const std::vector<Mention> mentions = mentions_in(text);
+  if (!network || mentions.size() != 1) return;
+  const std::optional<AddressSpan> span = span_in(*network, mentions[0]);
+  if (!span) return;
+  // A column such as "First IP" may skip the addresses of the routers.
+  const bool is_all = network->last().value - span->last.value <= 1 &&
+                      (span->first.value - network->base.value <= 1 ||
+                       squeezed(start->label).starts_with("first"));
+  if (is_all && (!is_scope || span->first == network->base)) return;
+  const bool is_pool = is_scope || describes_dhcp_pool(fields);
+  *start = {"dhcp_range", text, is_pool ? "DHCP range" : "Reserved range"};
+  *end = {std::string(shown_field), {}, end->label};
+  if (names_network) return;
+  fields.push_back({"cidr", ipam::to_string(*network), {}});
+  if (!is_all) fields.push_back({"implied", "true", {}});
+}
+
+// Returns "2" for "Exclusion 2 start", "" for "Exclusion end", and nothing for a DHCP range.
+std::optional<std::string> exclusion_number_of(std::string label) {
+  if (!says_excluded(label)) return std::nullopt;
+  std::erase_if(label, [](char c) { return c < '0' || c > '9'; });
+  return label;
+}
+
+// Joins the start of the DHCP range, and that of each exclusion, with its end.
+void join_range_ends(std::vector<Field>& fields) {
+  for (Field& start : fields) {
+    if (start.name != "dhcp_start") continue;
+    const auto number = exclusion_number_of(start.label);
+    const bool is_excluded = number.has_value();
+    const auto end = std::ranges::find_if(fields, [&number](const Field& field) {
+      return field.name == "dhcp_end" && exclusion_number_of(field.label) == number;
+    });
+    if (is_excluded) start.name = "dhcp_range";  // It may be a single address.
+    if (end == fields.end()) continue;
+    end->name.clear();
+    if (says_nothing(start.value) || says_nothing(end->value)) continue;
+    start = {"dhcp_range", start.value + "-" + end->value,
+             is_excluded ? "Excluded range" : start.label};
+    end->name = shown_field;
+  }
+}
+
+// Removes the excluded ranges, which have no tag, from the DHCP pools and from each other.
+std::vector<ReservationRow> apply_exclusions(const std::vector<ReservationRow>& ranges) {
+  RangeSet excluded, added;
+  for (const ReservationRow& row : ranges)
+    if (row.tags.empty()) excluded.add({row.first, row.last});
+  std::vector<ReservationRow> parts;
+  for (const ReservationRow& row : ranges) {
+    const Range all{row.first, row.last};
+    for (const Range& part : row.tags.empty() ? added.add(all) : excluded.parts_outside(all))
+      parts.push_back({row.vrf, part.first, part.last, row.reason, row.tags});
+  }
+  return parts;
+}
+
 // Turns the row into a subnet if its range or its first address matches the mask in the same row.
 void take_range_as_subnet(std::vector<Field>& fields) {
   const Field* const mask = filled_field(fields, "mask");
@@ -345,6 +436,7 @@ void RowInterpreter::add(std::vector<Field> fields, std::uint64_t line, Findings
 void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
   if (has_lease_ended(fields, line, findings))
     return findings.ignore(std::string(ended_lease_kind));
+  mark_range_in_network(fields);
   take_range_as_subnet(fields);
   const std::vector<ReservationRow> pools = take_pools(fields, line, findings);
   if (!complete_addresses(fields, line, findings)) return;
@@ -413,12 +505,8 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
   const bool is_alone = std::ranges::none_of(fields, [](const Field& field) {
     return is_address_field(field.name) && !says_nothing(field.value);
   });
-  Field* const start = filled_field(fields, "dhcp_start");
-  Field* const end = filled_field(fields, "dhcp_end");
-  if (network && start != nullptr && end != nullptr) {
-    *start = {"dhcp_range", start->value + "-" + end->value, start->label};
-    end->name = shown_field;
-  }
+  const bool has_dhcp_range = std::ranges::any_of(fields, holds_dhcp_range);
+  if (network) join_range_ends(fields);
   const Field* const vrf = filled_field(fields, "vrf");
   const std::string vrf_name =
       vrf == nullptr || vrf->value == ipam::vrf_default_name ? "" : cleaned(vrf->value);
@@ -426,8 +514,10 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
     if (!is_pool(field)) continue;
     const std::string name = std::exchange(field.name, {});
     const std::string text = with_leading_dot(cleaned(field.value));
+    const bool is_dhcp = !says_excluded(field.label);
     // If the row has no network, the DHCP range itself is the object that the row describes.
-    if (is_alone && mentions_address(text)) field.name = name.substr(name.find('_') + 1);
+    if (is_alone && mentions_address(text) && (is_dhcp || !has_dhcp_range))
+      field.name = name.substr(name.find('_') + 1);
     if (!network || name != "dhcp_range") continue;
     for (const Mention& mention : mentions_in(text)) {
       std::optional<AddressSpan> span = span_in(*network, mention);
@@ -437,8 +527,9 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
         findings.warn(line, fmt::format("the range {:?} in the column {:?} is not clearly inside "
                                         "{}, so it was not reserved: write both addresses in full",
                                         field.value, field.label, ipam::to_string(*network)));
-      if (!span || (mention.last.empty() && span->first == span->last)) continue;
-      const bool is_dhcp = !says_excluded(field.label);
+      // A single address under "DHCP" is the server, and a plain number may be a count.
+      const bool takes_single = !is_dhcp && !is_whole_number(field.value);
+      if (!span || (mention.last.empty() && span->first == span->last && !takes_single)) continue;
       pools.push_back({vrf_name, span->first, span->last, is_dhcp ? "DHCP range" : field.label});
       if (is_dhcp) pools.back().tags = {std::string(ipam::dhcp_pool_tag)};
       // If the cell has other text besides the range, the entire cell is also kept as metadata.
@@ -446,7 +537,7 @@ std::vector<ReservationRow> RowInterpreter::take_pools(std::vector<Field>& field
       field.name = is_all ? std::string(shown_field) : "metadata." + metadata_key(field.label);
     }
   }
-  return pools;
+  return apply_exclusions(pools);
 }
 
 void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Findings& findings) {
@@ -458,9 +549,11 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
       suspects.push_back(field);
   const Field* const type = filled_field(fields, "type");
   const bool is_stated = type != nullptr && type->label == "type";
-  const bool is_pool = may_be_untagged_pool(fields) && describes_dhcp_pool(fields);
+  const bool may_be_pool = may_be_untagged_pool(fields);
+  const bool is_pool = may_be_pool && describes_dhcp_pool(fields);
   Reading reading = object_of(std::move(fields));
   auto* const range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
+  if (range != nullptr && may_be_pool) recognize_dhcp_tag(*range);
   if (range != nullptr && is_pool) {
     if (range->tags.empty() && std::erase(reading.resets, "tags") == 0)
       reading.derived.emplace_back("tags");

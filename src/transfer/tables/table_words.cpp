@@ -43,7 +43,8 @@ constexpr std::pair<std::string_view, std::string_view> loose_column_names[] = {
                 "brána шлюз 网关 默认网关 閘道 ゲートウェイ 게이트웨이 routers routerip gwip "
                 "gatewayaddress gatewayipaddress defaultgatewayip"},
     {"hostname", "nomdhôte nombredehost nomehost nomedohost hostnaam nazwahosta имяхоста хост "
-                 "主机名 主机名称 主機名稱 ホスト名 호스트명"},
+                 "主机名 主机名称 主機名稱 ホスト名 호스트명 clientname clienthostname "
+                 "reservationname"},
     {"description", "opis popis описание 描述 说明 說明 説明 설명"},
     {"comments", "notes note notiz notizen bemerkung bemerkungen kommentar remarque remarques "
                  "commentaire notas observaciones observações opmerkingen uwagi примечание "
@@ -56,7 +57,7 @@ constexpr std::pair<std::string_view, std::string_view> loose_column_names[] = {
     {"end", "endrange"},
     {"expires_at", "leaseexpirytime leaseexpiry leaseexpires leaseexpiration leaseend leaseends"},
     {"dhcp_range", "dynamicrange dynamicpool plagedhcp rangodhcp pooldhcp faixadhcp диапазонdhcp "
-                   "reservedrange excludedrange exclusionrange exclusions"},
+                   "reservedrange"},
     {"dhcp_start", "poolstart scopestart"},
     {"dhcp_end", "poolend scopeend"},
 };
@@ -67,14 +68,18 @@ std::string_view listed_loose_field(std::string_view name) {
   return {};
 }
 
-// Returns the field for a column name such as "DHCP", "DHCP pool" or "DHCP range start".
-std::string_view dhcp_field_of(std::string_view name) {
-  if (!name.starts_with("dhcp")) return {};
-  name.remove_prefix(4);
+// Returns the field for a column name such as "DHCP", "DHCP range start" or "Exclusion 2 end".
+std::string_view dhcp_field_of(std::string column) {
+  if (column.find("exclu") != std::string::npos)
+    std::erase_if(column, [](char c) { return c >= '0' && c <= '9'; });
+  std::string_view name = column;
+  for (const std::string_view word : {"dhcp", "exclusion", "excluded", "exclude"})
+    if (name.starts_with(word)) name.remove_prefix(word.size());
+  if (name.size() == column.size()) return {};
   for (const std::string_view word : {"address", "ip", "pool", "scope", "range", "bereich", "范围",
                                       "地址池", "範囲"})
     if (name.starts_with(word)) name.remove_prefix(word.size());
-  if (is_one_of(name, {"", "s"})) return "dhcp_range";
+  if (is_one_of(name, {"", "s", "es"})) return "dhcp_range";
   for (const std::string_view word : {"address", "ip"})
     if (name.ends_with(word)) name.remove_suffix(word.size());
   if (is_in_word_list(name, "start from first begin von anfang début inicio")) return "dhcp_start";

@@ -147,3 +147,40 @@ def conflict_in_a_file_names_both_rows(env):
     report = client.post('/import?format=csv&on_conflict=skip', table.encode(), 200).json()
     check_equal((report['created'], report['skipped']), (2, 1), 'the counts')
     check_warnings([warning['detail'] for warning in report['warnings']], text)
+
+
+@test()
+def ranges_of_scopes_and_networks_are_reserved_around_exclusions(env):
+    for table, expected in (
+            ('Subnet,Exclusion start,Exclusion end,DHCP start,DHCP end\n@0/24,@20,@29,@10,@99',
+             '10-19 dhcp, 20-29, 30-99 dhcp'),
+            ('Subnet,DHCP,Exclusion 1 from,Exclusion 1 to,Exclusion 2 from,Exclusion 2 to\n'
+             '@0/24,.10-.99,@10,,90,99', '10-10, 11-89 dhcp, 90-99'),
+            ('Subnet,DHCP,Exclusions\n@0/24,.10-.99,"@5-@19, @99"', '5-19, 20-98 dhcp, 99-99'),
+            ('Name,SubnetMask,StartRange,EndRange\nLab,255.255.255.0,@1,@254', '1-254 dhcp'),
+            ('Scope name,Mask,Start IP,End IP\nLab,255.255.255.0,@10,@99', '10-99 dhcp'),
+            ('Network,Start address,End address\n@0/24,@10,@99', '10-99'),
+            ('Network,Start,End,Use\n@0/24,@10,@99,DHCP', '10-99 dhcp'),
+            ('Network,Start,End\n@0/24,@1,@254', ''),
+            ('ID,Prefix,Start address,End address,Tenant,Role,Tags\n1,@0/24,,,,,\n'
+             '2,,@10/24,@99/24,,,DHCP', '10-99 DHCP dhcp')):
+        warnings, objects = imported_table(env, table.replace('@', '10.0.0.') + '\n')
+        check_warnings(warnings)
+        del objects['10.0.0.0/24']
+        found = {' '.join([f'{row["start"]}-{row["end"]}', *row.get('tags', [])])
+                 .replace('10.0.0.', '') for row in objects.values()}
+        check_equal(found, set(expected.split(', ')) - {''}, table)
+
+
+@test()
+def names_of_dhcp_clients_are_hostnames(env):
+    for columns, cells in (('Client Name', 'pc1'), ('ReservationName', 'pc1'),
+                           ('Client Name,Name', 'Acme,pc1'), ('Client Name,Host', 'Acme,pc1')):
+        _, objects = imported_table(env, f'Lab 10.0.0.0/24,\nIP,{columns}\n10.0.0.5,{cells}\n')
+        check_equal(objects['10.0.0.5'].get('hostname'), 'pc1', columns)
+
+
+@test()
+def own_status_in_a_netbox_table_is_reported(env):
+    warnings, _ = imported_table(env, 'Prefix,Status,Tenant,Role\n10.0.0.0/24,Planned,,\n')
+    check_warnings(warnings, '"Planned" count as active')
