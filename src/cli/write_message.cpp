@@ -3,7 +3,6 @@
 #include "api/core/text.hpp"
 #include "cli/client/client.hpp"
 #include "ipam/model/plan_limits.hpp"
-#include "transfer/text/formula_escaping.hpp"
 
 namespace cli {
 
@@ -36,13 +35,8 @@ CommandResult use_message(const Arguments& arguments, Client& client) {
   return base::Ok{};
 }
 
-Column message_column(OutputFormat format, Shown shown) {
-  const auto text = [format](const boost::json::object& row) {
-    const std::string message = text_of(row, "message");
-    return format == OutputFormat::csv && transfer::needs_text_mark(message) ? "'" + message
-                                                                             : message;
-  };
-  return {"Message", text, shown, true, false, true};
+Column message_column(Shown shown) {
+  return {"Message", field("message"), shown, true, false, true};
 }
 
 }  // namespace cli

@@ -14,8 +14,7 @@ CommandResult check_message(const Arguments& arguments);
 // only newer servers accept.
 CommandResult use_message(const Arguments& arguments, Client& client);
 
-// Returns the column for messages. A table shows it only if at least one row has a message. In CSV
-// output, a message that a spreadsheet would treat as a formula gets a leading apostrophe.
-Column message_column(OutputFormat format, Shown shown);
+// Returns the column for messages. A table shows it only if at least one row has a message.
+Column message_column(Shown shown);
 
 }  // namespace cli

@@ -57,7 +57,7 @@ CommandResult show_history(Context& context) {
                       {"ID", field("resource")},
                       {"Object", field("name")},
                       {"Changes", changes_text, Shown::always, true},
-                      message_column(context.format, Shown::always)},
+                      message_column(Shown::always)},
                      "No changes found"});
 }
 

@@ -118,7 +118,7 @@ CommandResult audit(Context& context) {
                       {"Resource", field("resource")},
                       {"Details", field("details"), Shown::always, true},
                       {"User", field("user")},
-                      message_column(context.format, Shown::table_only)},
+                      message_column(Shown::table_only)},
                      "No audit entries found"});
 }
 

@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "base/text.hpp"
 #include "cli/common/packed.hpp"
+#include "transfer/text/formula_escaping.hpp"
 
 namespace cli {
 
@@ -44,12 +45,28 @@ void append_csv_field(std::string& out, const std::string& text) {
   out.push_back('"');
 }
 
+// Scripts read lists, and no import removes the apostrophe again. Unlike an export, a list
+// therefore leaves words after a sign unchanged, as in "-48V rack", since they compute nothing.
+bool could_run_as_formula(std::string_view text) {
+  if (text.starts_with('\'') || !transfer::needs_text_mark(text)) return false;
+  if (!text.starts_with('-') && !text.starts_with('+')) return true;
+  text.remove_prefix(1);
+  // The byte 0xef begins the full-width forms of these signs.
+  if (text.find_first_of("(|!+*^&=<>[{$@;\"\t\r\n\xef") != std::string_view::npos) return true;
+  // Numbers and references to cells, such as B2, end with a digit.
+  for (const std::string_view word : base::split(text, " -/:,.%"))
+    if (!word.empty() && (word.back() < '0' || word.back() > '9')) return false;
+  return true;
+}
+
 void append_csv_line(std::string& out, const std::vector<Column>& columns, const auto& text_for) {
   bool is_first = true;
   for (const Column& column : columns) {
     if (column.shown == Shown::table_only) continue;
     if (!std::exchange(is_first, false)) out.push_back(',');
-    append_csv_field(out, text_for(column));
+    const std::string text = text_for(column);
+    if (could_run_as_formula(text)) append_csv_field(out, fmt::format("'{}", text));
+    else append_csv_field(out, text);
   }
   out += "\r\n";
 }
