@@ -83,7 +83,9 @@ await flow('a phone shows eight rows of the map and of the list, and leads back'
   checkEqual(await page.evaluate(() => document.documentElement.scrollWidth), 360);
 }, {...at(office), viewport: {width: 360, height: 740}, hasTouch: true});
 
-await flow('the Networks page opens its first level, and its columns stay', async (page) => {
+await flow('the Networks page expands a small plan, and its columns stay', async (page) => {
+  await row(page, office).waitFor();
+  await row(page, '10.61.0.0/16').locator('.fold').click();
   await listed(page, '10.0.0.0/8', '10.61.0.0/16', '10.64.0.0/12', '2001:db8:61::/48',
       '2001:db8:61:4000::/51');
   check(!await page.locator('#plan').isVisible(), 'the narrow tree is shown');

@@ -79,7 +79,7 @@ export class Sheet {
     };
     const observed = discovery?.sectionOf(data, changed);
     this.allocation = data.allocation;
-    this.body = data.allocation ? this.holder(data.allocation, data.network) : this.nobody(data);
+    this.body = data.allocation ? this.holder(data.allocation, data) : this.nobody(data);
     if (observed?.querySelector('.first'))
       this.body.querySelector('.first')?.classList.remove('first'); // Adopting is the main action.
     const controls = () => /** @type {HTMLElement[]} */ (
@@ -125,8 +125,8 @@ export class Sheet {
         note);
   }
 
-  /** @param {Api.Allocation} allocation @param {Api.Network | null} network */
-  holder(allocation, network) {
+  /** @param {Api.Allocation} allocation @param {Api.AddressInfo} data */
+  holder(allocation, {network, reservation}) {
     const {mac, site, tenant, ...metadata} = allocation.metadata ?? {};
     const text = (/** @type {unknown} */ value) => (value ? withLinks(String(value)) : '');
     /** @type {Record<string, unknown>} */
@@ -138,6 +138,8 @@ export class Sheet {
       ['MAC address', mono(mac)], entry('Description', allocation.description),
       ...forms.attributes.map(({name, label}) => entry(label, fields[name])),
       ['Block', mono(allocation.end_ip && `${allocation.ip} – ${allocation.end_ip}`)],
+      entry('Reservation', reservation && [reservation.reason,
+        `${reservation.start} – ${reservation.end}`].filter(Boolean).join(', ')),
       ['Lease', allocation.expires_at &&
         `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`],
       ['Tags', allocation.tags.length > 0 && tagList(allocation.tags)],

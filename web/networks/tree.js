@@ -18,6 +18,7 @@ const touchedMax = 50; // the maximum number of networks whose utilization is re
 const smallMax = 1000;
 // The maximum number of top-level networks that are expanded automatically in a larger VRF.
 const openedMax = 8;
+const expandedMax = 50; // A VRF with up to this many networks starts with all levels expanded.
 const treeInset = 62; // pixels for the arrow and for three levels of indentation
 
 // Free space between top-level networks is shown only within these ranges.
@@ -91,6 +92,16 @@ class Level {
       level.network = this.networks.find((network) => network.id === id);
       if (level.network) level.take(children);
       else this.open.delete(id);
+    }
+  }
+
+  /** Expands all levels below this one. @param {Map<string, Api.Network[]>} children */
+  openAll(children) {
+    for (const network of this.networks.filter(({id}) => children.has(id))) {
+      const level = new Level(this.vrf, network);
+      level.take(children);
+      level.openAll(children);
+      this.open.set(network.id, level);
     }
   }
 
@@ -183,6 +194,7 @@ export class NetworkTable {
   async openFirstLevel(children) {
     const {root} = this;
     this.opensFirstLevel = false;
+    if (children && (this.total ?? Infinity) <= expandedMax) root.openAll(children);
     const parents = root.networks.filter(({id, children_count: count}) =>
       count && count <= pageSize && !root.open.has(id)).slice(0, children ? Infinity : openedMax);
     await Promise.all(parents.map(async (parent) => {
