@@ -12,7 +12,7 @@ cli_sources = files(
   'commands/token_commands.cpp', 'commands/transaction_commands.cpp', 'commands/vrf_commands.cpp',
   'commands/watch_command.cpp', 'common/arguments.cpp', 'common/draft_file.cpp',
   'common/output.cpp', 'completion.cpp', 'man_page.cpp',
-  'command_names.cpp', 'common/help_text.cpp', 'overview.cpp',
+  'command_names.cpp', 'common/help_text.cpp', 'filter_help.cpp', 'overview.cpp',
   'reference_commands.cpp', 'run.cpp', 'target.cpp', 'write_message.cpp',
   'commands/label_commands.cpp', 'support/place_options.cpp', 'support/records.cpp',
   'commands/site_commands.cpp', 'commands/vlan_commands.cpp', 'support/imports/xls_cells.cpp',

@@ -12,6 +12,7 @@
 #include "cli/commands/observation_commands.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/common/help_text.hpp"
+#include "cli/filter_help.hpp"
 #include "cli/overview.hpp"
 #include "cli/reference_commands.hpp"
 #include "cli/shared_options.hpp"
@@ -93,7 +94,7 @@ CommandSpec version_spec() {
 CommandSpec help_spec() {
   return {"help",
           "Show help for a command or a group of commands.",
-          {{"COMMAND", "command name, such as 'network add'", true, true}},
+          {{"COMMAND", "command name, such as 'network add', or the topic 'filters'", true, true}},
           {{.name = "all", .short_name = 'a', .help = "list all commands and aliases",
             .replaces_positionals = true}},
           {"ipam help network add", "ipam help --all"}};
@@ -277,6 +278,10 @@ int show_help(const CommandTable& table, const CommandNames& names, const std::s
               Io& io) {
   if (words.empty() || names.is_group(words)) {
     io.out << overview(table.specs, words, io.width);
+    return 0;
+  }
+  if (words == "filters" || words == "filter") {
+    io.out << filter_help(io.width);
     return 0;
   }
   const auto name = names.find(words);

@@ -68,6 +68,7 @@ page_files = files(
   '../../web/system/system.js',
   '../../web/table/bulk.js',
   '../../web/table/filter.js',
+  '../../web/table/suggestions.js',
   '../../web/table/table-layout.js',
   '../../web/table/table-selection.js',
   '../../web/table/table-tools.js',

@@ -5,8 +5,11 @@
 
 #include "api/filter/candidates.hpp"
 #include "api/filter/filter_parameters.hpp"
+#include "api/filter/pattern.hpp"
 #include "api/query/search_terms.hpp"
+#include "api/review/doubts.hpp"
 #include "base/assert.hpp"
+#include "base/unicode.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const ipam::StateMachine state;
@@ -22,6 +25,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const bool is_broad : {false, true})
     api::SearchTerms(text, is_broad).describes(ipam::Label());
   ASSERT(!api::parameter_of_where(text).first.empty());
+  for (const api::FilterDoubt& doubt : api::doubts_about({pairs[0], api::parameter_of_where(text)}))
+    for (const api::FilterCorrection& correction : doubt.corrections())
+      ASSERT(!doubt.corrected(correction.terms).empty());
+  // A string fits itself as a pattern, because a wildcard also matches its own character.
+  if (const auto pattern = api::TextPattern::parse(text))
+    ASSERT(pattern->matches(text) || !base::is_utf8(text));
 
   auto filter = api::read_filter(pairs);
   ASSERT(filter ? !filter->is_empty() : filter.error().status == 400);

@@ -55,7 +55,7 @@ SUBFOLDERS = {
     'state': ('tables', 'history', 'checks', 'database', 'copies'),
     'transfer': ('text', 'rows', 'syntax', 'export', 'documents', 'inventory', 'dhcp', 'tables',
                  'workbook', 'sightings', 'devices'),
-    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'discovery', 'history', 'watch',
+    'api': ('core', 'auth', 'filter', 'query', 'catalog', 'review', 'discovery', 'history', 'watch',
             'export', 'import', 'services', 'demo', 'openapi', 'routes', 'router'),
     'netbox': ('core', 'addresses', 'catalog'),
     'cli': ('common', 'client', 'lists', 'support', 'commands'),

@@ -4,7 +4,7 @@ import {api, check, flow, heading, servers, until} from './browser.mjs';
 import {checkAccessible, checkEqual, exported, listedIn, pane, pick, press, submit}
   from './steps.mjs';
 
-const {setup, rows, refusals} = JSON.parse(readFileSync(servers.filters, 'utf8'));
+const {setup, rows, refusals, warnings} = JSON.parse(readFileSync(servers.filters, 'utf8'));
 for (const [path, body] of setup) await api(path.slice(1), body);
 
 /** Sets a filter in the URL, which avoids the delay of typing, and returns what the table shows. */
@@ -31,7 +31,31 @@ for (const list of new Set([...rows, ...refusals].map(([name]) => name)))
       const {titles, refusal} = await apply(page, list, filter);
       check(titles.length === 0 && refusal.includes(cause), `${filter}: ${titles} ${refusal}`);
     }
+    for (const [, filter, advice] of warnings.filter(([name]) => name === list)) {
+      await apply(page, list, filter);
+      const hints = await pane(page).locator('.filter-hints').textContent();
+      check(advice ? hints.includes(advice) : !hints, `${filter}: ${hints}`);
+    }
   }, {hash: `#/vrf/default/${list}?vrfs=all`});
+
+await flow('the filter box suggests fields and values', async (page) => {
+  await pane(page).locator('.object').first().waitFor();
+  const box = page.getByLabel('Filter addresses');
+  for (const [typed, offered] of [['owner=s', 'owner=Sales'], ['hostn', 'hostname='],
+    ['gro', 'metadata.group='], ['desk site!=n', 'desk site!="New York"'], ['tag=', 'tag=prod'],
+    ['discovery=mi', 'discovery=mismatch']]) {
+    await box.fill(typed);
+    await until(`${offered} is suggested`, async () => offered ===
+      await box.evaluate(({list}) => String([...list.options].map(({value}) => value))));
+  }
+}, {hash: '#/vrf/default/addresses'});
+
+await api('networks/net-3/reservations', {start: '10.2.0.200', end: '10.2.0.209', reason: 'Tills'});
+const till = await api('allocations', {network_id: 'net-3', ip: '10.2.0.201', force: true});
+await flow('the panel of an allocated address names its reservation', (page) =>
+  page.locator('.sheet').getByText('Tills, 10.2.0.200 – 10.2.0.209').waitFor(),
+{hash: '#/vrf/default/net/10.2.0.0/24?sel=10.2.0.201'});
+await api('bulk', {op: 'allocation.release', ids: [till.id]});
 
 await flow('the export and a bulk change take only what the filter lists', async (page) => {
   const others = ['10.1.0.3', '10.2.0.120', '2001:db8::5'];

@@ -284,7 +284,8 @@ async function send(method, path, headers, body, signal) {
   const total = header('X-Total-Count');
   return {data, etag: header('ETag'), next: link && link[1], total: total ? Number(total) : null,
     revision: header('X-Ipam-Undo-Revision'),
-    warnings: [...(header('Warning') ?? '').matchAll(/"([^"]*)"/g)].map(([, one]) => one)};
+    warnings: [...(header('Warning') ?? '').matchAll(/"((?:\\.|[^"\\])*)"/g)]
+        .map(([, one]) => one.replaceAll('\\', ''))};
 }
 
 /** Sends a GET request that is never repeated and never opens the sign-in page. */

@@ -92,9 +92,15 @@ export const unlessRefused = (reading) => reading.catch((error) => {
   throw error;
 });
 
-/** Reads all pages of a list. @param {string} path @param {import('./api.js').Query} [query] */
-export async function readAll(path, query = {}) {
+/**
+ * Reads all pages of a list.
+ * @param {string} path
+ * @param {import('./api.js').Query} [query]
+ * @param {string[]} [warnings] receives the server's warnings
+ */
+export async function readAll(path, query = {}, warnings = []) {
   let answer = await read(path, {limit: pageSize, ...query});
+  warnings.push(...answer.warnings);
   const items = answer.data;
   while (answer.next) {
     answer = await readNext(answer.next);

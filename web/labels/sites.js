@@ -66,16 +66,17 @@ class LabelList {
     this.notices = make('div', {class: 'notices'});
     this.table = new Table({name: `${kind}s`, label: `${kinds[kind]}s`, noun: nounOf(kind), changed,
       hasSelection: false, example: 'networks>10', columns: columnsOf(kind),
-      objects: (filter) => this.matching(filter),
+      objects: (filter, hints) => this.matching(filter, hints),
+      filterFields: ['name', 'description', 'slug', 'networks', 'use_count'],
       total: () => this.rows.filter(({name}) => name).length,
       open: (/** @type {Row} */ {name}) => name && go(placeOf(kind, name))});
   }
 
-  /** @param {string} filter */
-  async matching(filter) {
+  /** @param {string} filter @param {string[]} [hints] */
+  async matching(filter, hints) {
     if (!filter) return this.rows;
     /** @type {Api.Label[]} */
-    const labels = await readAll('labels', {kind: this.kind, filter});
+    const labels = await readAll('labels', {kind: this.kind, filter}, hints);
     const names = new Set(labels.map(({name}) => name));
     return this.rows.filter(({name}) => names.has(name));
   }

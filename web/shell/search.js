@@ -91,7 +91,7 @@ async function findAll(text, max, goesOn, filter = '') {
         {q: address || text, broad: 'true', filter, limit: max - results.length, cursor});
     results.push(...data.results);
     sites.push(...data.sites ?? []);
-    [warning] = warnings;
+    warning ??= warnings[0];
     cursor = data.next_cursor ?? undefined;
   } while (cursor && results.length < max && goesOn());
   const networks =
@@ -343,8 +343,12 @@ export async function show(element, {place: {q: text}, actions}) {
       {...column('match', 'Matching field'), grows: true},
       {...column('network', 'Network'), isMono: true}, column('owner', 'Owner'), tagsColumn,
       {...column('description', 'Description'), isOptional: true}],
-    objects: async (filter) => (await (!filter ? finding :
-      findAll(wanted, resultsMax, () => filter === table?.state.filter, filter))).objects,
+    objects: async (filter, hints) => {
+      const {objects, warning} = await (!filter ? finding :
+        findAll(wanted, resultsMax, () => filter === table?.state.filter, filter));
+      if (warning) hints?.push(warning);
+      return objects;
+    },
     open: (one) => open(one, actions), changed: actions.changed});
   if (text !== wanted || !table.element.isConnected) {
     table.clear();

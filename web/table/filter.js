@@ -11,9 +11,9 @@ const pageSize = 2500; // Each page is small enough to be parsed without a notic
  * @typedef {import('./table.js').Column} Column
  * @typedef {import('./table.js').Stored} Item
  * @typedef {{filter: string, objects: any[], all?: any[], total?: number, warning: string,
- *   refusal?: string}} Found
+ *   refusal?: string, hints?: string[]}} Found
  *   `all` is the list without the filter. `warning` says why the result is incomplete, and
- *   `refusal` says why the server has not accepted the filter.
+ *   `refusal` says why the server has not accepted the filter. `hints` are its warnings about it.
  */
 
 /**
@@ -53,16 +53,16 @@ function sorted(objects, column, direction) {
  * @param {string} filter
  * @param {number} max
  * @param {() => boolean} isObsolete
- * @returns {Promise<{objects: any[], warning: string}>}
+ * @returns {Promise<{objects: any[], warning: string, hints: string[]}>}
  */
 async function readList({path, query, keep = () => true, fullest}, filter, max, isObsolete) {
   const parameters = {...query, filter, limit: pageSize};
-  let {data: objects, next} = await read(path, parameters);
+  let {data: objects, next, warnings: hints} = await read(path, parameters);
   while (next && objects.length < max && !isObsolete()) {
     const answer = await readNext(next);
     [objects, next] = [objects.concat(answer.data), answer.next];
   }
-  if (!next || isObsolete()) return {objects: objects.filter(keep), warning: ''};
+  if (!next || isObsolete()) return {objects: objects.filter(keep), warning: '', hints};
   const cidr = await fullest?.() ?? [];
   const warning = `Only the first ${objects.length.toLocaleString('en')} ` +
     `${cidr.length > 0 ? `and the ${cidr.length} fullest ` : ''}are included. Narrow the filter.`;
@@ -70,7 +70,7 @@ async function readList({path, query, keep = () => true, fullest}, filter, max, 
     const all = [...objects, ...(await read(path, {...parameters, cidr})).data];
     objects = [...new Map(all.map((one) => [one.id, one])).values()];
   }
-  return {objects: objects.filter(keep), warning};
+  return {objects: objects.filter(keep), warning, hints};
 }
 
 /**
@@ -82,14 +82,17 @@ async function readList({path, query, keep = () => true, fullest}, filter, max, 
  */
 async function readMatches({list, objects: given, columns}, filter, max, isObsolete) {
   if (!list) {
-    const [all = [], matches] = await Promise.all([given?.(''), filter && given?.(filter)]);
-    return {filter, objects: matches || all, all, total: all.length, warning: ''};
+    /** @type {string[]} */
+    const hints = [];
+    const [all = [], matches] =
+      await Promise.all([given?.('', filter ? [] : hints), filter && given?.(filter, hints)]);
+    return {filter, objects: matches || all, all, total: all.length, warning: '', hints};
   }
   const source = list();
   const [own, others] = await Promise.all([readList(source, filter, max, isObsolete),
     source.others && readList(source.others, filter, max, isObsolete)]);
   const objects = await source.join?.(own.objects, others?.objects ?? []) ?? own.objects;
-  return {filter, objects: sorted(objects, columns[0], 1),
+  return {filter, objects: sorted(objects, columns[0], 1), hints: filter ? own.hints : [],
     total: filter || own.warning ? undefined : own.objects.length,
     warning: own.warning || others?.warning || ''};
 }

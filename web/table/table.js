@@ -33,15 +33,17 @@ const paper = matchMedia('print');
  * @typedef {{name: string, label: string, noun: string, type?: string, columns: Column[],
  *   open: (object: any) => unknown, changed: () => Promise<void>, keyOf?: (object: any) => string,
  *   list?: () => List, otherNoun?: string, adopt?: (objects: any[]) => Promise<boolean>,
- *   objects?: (filter: string) => Promise<any[]>, total?: () => number | undefined,
+ *   objects?: (filter: string, hints?: string[]) => Promise<any[]>,
+ *   total?: () => number | undefined,
  *   browse?: {load: () => Promise<unknown>, rows: () => Row[]}, isTree?: boolean,
  *   place?: () => {vrf: string, cidr: string}, sample?: () => Promise<any[]>,
- *   hasSelection?: boolean,
+ *   hasSelection?: boolean, filterFields?: string[],
  *   showsFree?: boolean, example?: string, presets?: Record<string, Partial<State>>}} Options
  *   `list` or `objects` supplies the objects to filter, sort and export. `browse` supplies the rows
  *   page by page while there is no filter and no sort order. Objects without an `id` are counted
  *   separately as `otherNoun`, and their only action is `adopt`. `place` is the rows' network.
- *   `sample` supplies the objects that decide the columns if `objects` does not.
+ *   `sample` supplies the objects that decide the columns if `objects` does not. `objects` adds
+ *   the server's warnings to `hints`. `filterFields` replaces the server's suggestions.
  */
 
 /** @type {Map<string, Table>} */
@@ -78,13 +80,18 @@ export class Table {
     const tools = () => screenOf('table/table-tools');
     const filterLabel = `Filter ${options.name === 'addresses' ? 'addresses' : `${options.noun}s`}`;
     this.count = make('span', {class: 'count', role: 'status'});
+    this.suggestions = make('datalist', {id: `${options.name}-filter-suggestions`});
+    const suggest = (/** @type {Event} */ {type}) =>
+      screenOf('table/suggestions').then((code) => code.suggest(this, type === 'focus'), () => {});
     this.filter = make('input', {type: 'search', autocomplete: 'off', spellcheck: 'false',
-      placeholder: filterLabel, 'aria-label': filterLabel,
+      placeholder: filterLabel, 'aria-label': filterLabel, list: this.suggestions.id,
       title: `Enter words, key=value or comparisons, such as ${options.example ?? 'tag=old'}`,
       oninput: () => this.onInput(), onkeydown: (/** @type {KeyboardEvent} */ event) => {
         if (event.key === 'Escape') event.stopPropagation();
         if (event.key === 'Enter' || event.key === 'ArrowDown') this.grid.focus();
       }});
+    for (const name of ['focus', 'input']) this.filter.addEventListener(name, suggest);
+    this.hints = make('div', {class: 'filter-hints', 'aria-live': 'polite'});
     const menu = make('div', {class: 'column-menu', role: 'group', 'aria-label': 'Shown columns',
       hidden: true});
     /** @type {HTMLElement} */
@@ -98,7 +105,8 @@ export class Table {
     exportButton.querySelector('svg')?.replaceWith(icon('save'));
     this.presets = make('span', {class: 'presets'});
     this.tools = make('div', {class: 'tools'},
-        make('div', {class: 'box'}, icon('filter'), this.filter), this.presets, this.count,
+        make('div', {class: 'box'}, icon('filter'), this.filter, this.suggestions),
+        this.presets, this.count,
         make('span', {class: 'table-actions'}, columns, menu, exportButton));
     this.bulk = make('div', {class: 'bulk', hidden: true});
     this.all = make('input', {type: 'checkbox', 'aria-label': 'Select all', onclick: async () =>
@@ -109,8 +117,8 @@ export class Table {
       'aria-label': options.label, 'aria-multiselectable': String(this.hasSelection),
       onscroll: () => this.scroll(),
       onkeydown: (/** @type {KeyboardEvent} */ event) => this.onKey(event)}, this.names, this.body);
-    this.element = make('div', {class: 'table', 'data-table': options.name}, this.tools, this.grid,
-        this.bulk);
+    this.element = make('div', {class: 'table', 'data-table': options.name}, this.tools, this.hints,
+        this.grid, this.bulk);
     this.element.classList.toggle('unselectable', !this.hasSelection);
     new ResizeObserver(() => this.onResize()).observe(this.grid);
     const print = (/** @type {boolean} */ isOn) => {
@@ -250,6 +258,8 @@ export class Table {
     const plural = `${noun}s`;
     const refusal = this.found?.refusal;
     this.filter.ariaInvalid = refusal ? 'true' : null;
+    const hints = this.found?.hints?.join('\n') ?? '';
+    if (hints !== this.hints.textContent) this.hints.textContent = hints;
     if (refusal) rows.push({key: 'refusal', kind: 'refused', text: refusal});
     if (this.found?.warning)
       rows.unshift({key: 'warning', kind: 'warning', text: this.found.warning});

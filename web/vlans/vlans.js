@@ -43,8 +43,8 @@ const columns = [
   {...metadataColumn('site'), isOptional: true},
   {key: 'status', label: 'Status', value: (vlan) => vlan.status, isOptional: true}, tagsColumn];
 
-const readVlans = async (/** @type {string} */ filter) =>
-  /** @type {Api.Vlan[]} */ (await readAll('vlans', {filter}))
+const readVlans = async (/** @type {string} */ filter, /** @type {string[]} */ hints = []) =>
+  /** @type {Api.Vlan[]} */ (await readAll('vlans', {filter}, hints))
       .sort((a, b) => a.group.localeCompare(b.group) || a.vid - b.vid);
 
 class VlanScreen {

@@ -55,7 +55,8 @@ std::optional<std::string> CatalogView::show(const ipam::Vlan& vlan, const ipam:
   if (caller_.is_limited() && use.count == 0) return std::nullopt;
 
   const ipam::Vlan shown = now != nullptr ? vlan_as_seen(plan_, caller_, vlan, now->place()) : vlan;
-  if (!filter_.admits(Subject{.object = &shown, .linked = use.networks})) return std::nullopt;
+  const Subject subject{.object = &shown, .linked = use.networks, .network_count = use.count};
+  if (!filter_.admits(subject)) return std::nullopt;
   std::string text;
   JsonWriter json(text);
   write_vlan(json, shown, &use);

@@ -21,7 +21,8 @@ http::Header warning_header(std::string_view text) {
   std::string value = "299 - \"";
   while (!text.empty()) {
     const char32_t c = base::take_code_point(text);
-    value += c >= ' ' && c <= '~' && c != '"' && c != '\\' ? static_cast<char>(c) : '?';
+    if (c == '"') value += '\\';
+    value += c >= ' ' && c <= '~' && c != '\\' ? static_cast<char>(c) : '?';
   }
   return {"Warning", value + '"'};
 }

@@ -9,8 +9,9 @@
 
 namespace api {
 
-// Adds a Warning header (RFC 7234 §5.5) for each text. Quotes, backslashes and characters outside
-// printable ASCII become question marks. A last header counts the texts that do not fit.
+// Adds a Warning header (RFC 7234 §5.5) for each text. Quotes are escaped. Backslashes and
+// characters outside printable ASCII become question marks.
+// A last header counts the texts that do not fit.
 void add_warnings(http::Response& response, const std::vector<std::string>& texts);
 
 }  // namespace api

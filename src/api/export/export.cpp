@@ -427,15 +427,17 @@ class PastExport {
   std::map<std::pair<ipam::NetworkId, ipam::U128>, ipam::Reservation> reservations_;
 };
 
+Task<http::Response> export_now(Steps& steps, const Caller& caller, const WantedExport& wanted) {
+  http::Response response = render_export(steps.state(), caller, wanted);
+  response.headers.push_back({"X-Ipam-Revision", std::to_string(steps.view().applied.value())});
+  co_return response;
+}
+
 Task<http::Response> export_at(Steps& steps, Moment moment, const Caller& caller,
                                WantedExport wanted) {
   const PointInTime when = co_await revision_at(steps, moment);
   // Memory has all reservations of the current revision, even if state.db has no history of them.
-  if (when.revision == steps.view().applied) {
-    http::Response response = render_export(steps.state(), caller, wanted);
-    response.headers.push_back({"X-Ipam-Revision", std::to_string(when.revision.value())});
-    co_return response;
-  }
+  if (when.revision == steps.view().applied) co_return co_await export_now(steps, caller, wanted);
   PlanAt plan = co_await plan_at(steps, when.revision);
   co_await wanted.filter.resolve_at(steps, *plan, when.revision);
   plan = co_await plan_at(steps, when.revision);
@@ -516,6 +518,11 @@ Body export_rows(const Call& call) {
   if (*moment)
     return Run{call.consistency, [at = **moment, caller = call.caller, wanted](Steps& steps) {
                  return export_at(steps, at, caller, wanted);
+               }};
+  // The review of a filter needs steps.
+  if (!wanted.filter.is_empty() && !transfer::is_dhcp_format(wanted.format))
+    return Run{call.consistency, [caller = call.caller, wanted](Steps& steps) {
+                 return export_now(steps, caller, wanted);
                }};
   return Read{call.consistency, [wanted, caller = call.caller](const ipam::StateMachine& state) {
                 return render_export(state, caller, wanted);

@@ -82,6 +82,8 @@ bool compare_own(std::string_view own, Comparison comparison, const FilterValue&
   }
   if (const auto* const text = std::get_if<std::string>(&wanted))
     return compare_texts(own, comparison, *text);
+  if (const auto* const pattern = std::get_if<TextPattern>(&wanted))
+    return pattern->matches(comparison == Comparison::host_pattern ? without_root(own) : own);
   const auto* const number = std::get_if<std::uint64_t>(&wanted);
   if (number == nullptr) return false;
   if (comparison == Comparison::is_empty) return own.empty() == (*number != 0);
@@ -104,7 +106,7 @@ bool compare_own(std::uint64_t own, Comparison comparison, const FilterValue& wa
 bool compare_own(const AddressSpan& own, Comparison comparison, const FilterValue& wanted) {
   const auto* const block = std::get_if<WantedAddresses>(&wanted);
   ASSERT(block != nullptr);
-  const ipam::Address& first = block->prefix.base;
+  const ipam::Address& first = block->first;
   const auto is_same = [&] { return own.first == first && own.last == block->last; };
   const auto is_within = [&] { return first <= own.first && own.last <= block->last; };
   switch (comparison) {
@@ -135,6 +137,15 @@ bool compare_own(std::span<const std::string> own, Comparison comparison,
 }
 
 }  // namespace
+
+WantedAddresses::WantedAddresses(const ipam::Address& from, const ipam::Address& to)
+    : prefix{from, ipam::bits_of(from.family)}, first(from), last(to), is_range(true) {
+  ASSERT(from.family == to.family && from <= to);
+  for (ipam::U128 bit = 1; prefix.last() < to; bit <<= 1) {
+    prefix.base.value &= ~bit;
+    --prefix.length;
+  }
+}
 
 std::optional<double> parse_filter_decimal(std::string_view text) {
   if (text.ends_with('%')) text.remove_suffix(1);

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "api/filter/pattern.hpp"
 #include "base/large_variant.hpp"
 #include "ipam/model/plan_object.hpp"
 
@@ -92,12 +93,16 @@ using Field = FieldValue(const Subject& subject, const std::string& key);
 
 struct WantedAddresses {
   explicit WantedAddresses(const ipam::Prefix& block, std::optional<int> length = std::nullopt)
-      : prefix(block), last(block.last()), prefix_length(length) {}
+      : prefix(block), first(block.base), last(block.last()), prefix_length(length) {}
+  // REQUIRES: the addresses are of one family and in ascending order.
+  WantedAddresses(const ipam::Address& from, const ipam::Address& to);
 
-  ipam::Prefix prefix;
+  ipam::Prefix prefix;  // This is the smallest prefix that has all of the addresses.
+  ipam::Address first;
   ipam::Address last;
   // If this is set, an address is equal only if it also has this prefix length.
   std::optional<int> prefix_length;
+  bool is_range = false;
 };
 // Matches the numbers from `first` to `last`, and the strings that are such numbers.
 struct NumberRange {
@@ -123,7 +128,7 @@ using Predicate = std::function<bool(const Subject&)>;
 
 using FilterValue = base::LargeVariant<std::variant<
     Nothing, std::string, std::uint64_t, WantedAddresses, ipam::VlanPlace, VrfName, ipam::VlanId,
-    LabelReference, Predicate, NumberRange>>;
+    LabelReference, Predicate, NumberRange, TextPattern>>;
 
 enum class Comparison : std::uint8_t {
   equal,
@@ -137,6 +142,9 @@ enum class Comparison : std::uint8_t {
   same_host,  // A standard hostname is case-folded and has no trailing dot.
   same_mac,
   same_vid,
+  // The value is a TextPattern. The second comparison ignores the final dot of a hostname.
+  pattern,
+  host_pattern,
   // These compare numbers, and strings that are whole numbers.
   less,
   at_most,

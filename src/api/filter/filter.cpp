@@ -26,6 +26,10 @@ FilterValue name_of_label(const ipam::LabelTable& labels, const LabelReference& 
 
 void Filter::add(Condition condition) {
   ASSERT(!condition.any_of.empty());
+  // An object needs only one address of a range. For single addresses, both comparisons agree.
+  for (const FilterValue& value : condition.any_of)
+    if (const auto* const wanted = std::get_if<WantedAddresses>(&value); wanted && wanted->is_range)
+      condition.comparison = Comparison::overlaps;
   needs_network_ = needs_network_ || condition.reads_surroundings ||
                    object_fields::reads_network(condition.field);
   conditions_.push_back(std::move(condition));

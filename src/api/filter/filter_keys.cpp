@@ -16,6 +16,7 @@
 #include "base/unicode.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/timestamp.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace api {
 namespace {
@@ -63,17 +64,19 @@ ParsedValue as_vid(const GivenValue& given) {
   return must_be(given, "a number from 1 to 4094");
 }
 
-ParsedValue as_status(const GivenValue& given) {
-  constexpr std::array<std::string_view, 4> networks = {"active", "container", "reserved",
-                                                        "deprecated"};
-  constexpr std::array<std::string_view, 3> vlans = {"active", "reserved", "deprecated"};
+std::vector<std::string_view> statuses_in(std::optional<ipam::Table> table) {
+  if (table == ipam::Table::vlans) return {"active", "reserved", "deprecated"};
   const auto& allocations = object_fields::allocation_statuses;
-  if (given.table == ipam::Table::networks) return as_choice(given, networks);
-  if (given.table == ipam::Table::allocations) return as_choice(given, allocations);
-  if (given.table == ipam::Table::vlans) return as_choice(given, vlans);
-  std::vector<std::string_view> all(allocations.begin(), allocations.end());
-  all.insert(all.end(), networks.begin(), networks.end());
-  return as_choice(given, all);
+  std::vector<std::string_view> all;
+  if (table != ipam::Table::networks) all.assign(allocations.begin(), allocations.end());
+  if (table != ipam::Table::allocations)
+    for (const char* const name : {"active", "container", "reserved", "deprecated"})
+      all.emplace_back(name);
+  return all;
+}
+
+ParsedValue as_status(const GivenValue& given) {
+  return as_choice(given, statuses_in(given.table));
 }
 
 ParsedValue as_label_kind(const GivenValue& given) {
@@ -103,7 +106,11 @@ ParsedValue as_block(const GivenValue& given) {
 
 ParsedValue as_address(const GivenValue& given) {
   if (ipam::parse_address(given.text)) return as_block(given);
-  return must_be(given, "an IPv4 or IPv6 address");
+  const auto range = transfer::read_range(given.text);
+  if (range && given.text.find('-') != std::string::npos && !given.text.ends_with('-') &&
+      range->first.family == range->last.family && range->first <= range->last)
+    return FilterValue(WantedAddresses(range->first, range->last));
+  return must_be(given, "an IPv4 or IPv6 address, or a range such as 10.0.0.5-10.0.0.9");
 }
 
 ParsedValue as_vrf(const GivenValue& given) {
@@ -154,10 +161,9 @@ ParsedValue as_object_type(const GivenValue& given) {
   return as_choice(given, names);
 }
 
-ParsedValue as_contents(const GivenValue& given) {
-  constexpr std::array<std::string_view, 3> names = {"hosts", "subnets", "link"};
-  return as_choice(given, names);
-}
+constexpr std::array<std::string_view, 3> contents_names = {"hosts", "subnets", "link"};
+
+ParsedValue as_contents(const GivenValue& given) { return as_choice(given, contents_names); }
 
 ParsedValue as_strategy(const GivenValue& given) {
   if (ipam::parse_strategy(given.text)) return as_text(given);
@@ -170,11 +176,13 @@ ParsedValue as_gateway(const GivenValue& given) {
   return FilterValue(ipam::to_string(*address));
 }
 
-ParsedValue as_finding(const GivenValue& given) {
+std::vector<std::string_view> finding_choices() {
   std::vector<std::string_view> names(finding_status_names.begin(), finding_status_names.end());
   names.emplace_back("silent");
-  return as_choice(given, names);
+  return names;
 }
+
+ParsedValue as_finding(const GivenValue& given) { return as_choice(given, finding_choices()); }
 
 // ---- the keys ----
 
@@ -242,7 +250,7 @@ constexpr FilterKey text_only[] = {
     {"observed_mac", read::observed_mac, allocations, optional, as_mac, Comparison::same_mac},
     {"observed_hostname", read::observed_hostname, allocations, optional, as_hostname,
      Comparison::same_host},
-    {"networks", read::network_count, labels, ordered, as_decimal},
+    {"networks", read::network_count, labels | listed::counted, ordered, as_decimal},
     {"use_count", read::use_count, labels, ordered, as_decimal},
 };
 
@@ -260,6 +268,32 @@ ParsedValue FilterKey::parse(const GivenValue& given) const {
 
 ParsedValue FilterKey::parse_bound(const GivenValue& given) const {
   return parser == as_period ? as_period(given) : as_decimal(given);
+}
+
+std::vector<std::string_view> FilterKey::choices(std::optional<ipam::Table> table) const {
+  if (parser == as_status) return statuses_in(table);
+  if (parser == as_finding) return finding_choices();
+  if (parser == as_contents) return {contents_names.begin(), contents_names.end()};
+  if (parser == as_family) return {std::string_view("4"), "6"};
+  if (parser == as_boolean) return {std::string_view("true"), "false"};
+  return {};
+}
+
+unsigned types_in_table(std::optional<ipam::Table> table) {
+  if (table == ipam::Table::networks) return listed::networks;
+  if (table == ipam::Table::allocations) return listed::allocations;
+  if (table == ipam::Table::reservations) return listed::reservations;
+  return table == ipam::Table::vlans ? listed::vlans | listed::counted : listed::mixed;
+}
+
+std::vector<const FilterKey*> filter_keys_of(unsigned types) {
+  std::vector<const FilterKey*> found;
+  const std::span<const FilterKey> text_only = key_table::text_only;
+  for (const auto keys : {plan_keys(), catalog_keys(), text_only})
+    for (const FilterKey& key : keys)
+      if ((key.types & types) != 0 && key.field != nullptr && find_filter_key(key.name) == &key)
+        found.push_back(&key);
+  return found;
 }
 
 std::span<const FilterKey> plan_keys() { return key_table::plan; }

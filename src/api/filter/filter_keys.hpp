@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "api/core/query.hpp"
 #include "api/filter/condition.hpp"
@@ -21,11 +22,15 @@ inline constexpr unsigned reservations = 4;
 inline constexpr unsigned vlans = 8;
 inline constexpr unsigned labels = 16;
 inline constexpr unsigned several = 32;  // The list mixes types, as a search does.
+inline constexpr unsigned counted = 64;  // The list counts the networks of each VLAN.
 inline constexpr unsigned addressed = networks | allocations | reservations;
 inline constexpr unsigned tagged = addressed | vlans;
 inline constexpr unsigned mixed = tagged | several;
 inline constexpr unsigned all = mixed | labels;
 }  // namespace listed
+
+// Returns the types in the list of a table, or those of a mixed list.
+unsigned types_in_table(std::optional<ipam::Table> table);
 
 struct GivenValue {
   std::string_view name;
@@ -54,12 +59,17 @@ struct FilterKey {
   ParsedValue parse(const GivenValue& given) const;
   // Reads the value after < or >. The result is a NumberRange.
   ParsedValue parse_bound(const GivenValue& given) const;
+  // Returns the fixed values that a filter box can suggest, if there are any.
+  std::vector<std::string_view> choices(std::optional<ipam::Table> table) const;
+  bool takes_patterns() const { return type == KeyType::text || type == KeyType::optional; }
 };
 
 // The keys that are query parameters of the address plan's lists.
 std::span<const FilterKey> plan_keys();
 // The keys that are query parameters only of the lists of VLANs and labels.
 std::span<const FilterKey> catalog_keys();
+// Returns the keys that the text of a filter can use for these types of objects.
+std::vector<const FilterKey*> filter_keys_of(unsigned types);
 // Returns the key of this name or alias in the text of a filter, or nullptr.
 const FilterKey* find_filter_key(std::string_view name);
 

@@ -33,13 +33,43 @@ NumberRange range_beside(const NumberRange& bound, std::string_view operation) {
 
 bool is_equality(const FilterTerm& term) { return term.operation == "=" || term.operation == "!="; }
 
+bool has_pattern(const Condition& one) {
+  return one.comparison == Comparison::pattern || one.comparison == Comparison::host_pattern;
+}
+
+TermCondition compare_pattern(const FilterKey& key, const FilterTerm& term) {
+  if (!key.takes_patterns())
+    return base::fail(fmt::format("{} takes no pattern, so compare it with = or !={}", key.name,
+                                  key.field == object_fields::addresses
+                                      ? ". For several addresses, write ip=FIRST-LAST or a CIDR"
+                                      : ""));
+  if (term.value.empty())
+    return base::fail(fmt::format("{}{} needs a pattern, such as web-*", term.key, term.operation));
+  const bool is_host = key.comparison == Comparison::same_host;
+  const std::string_view text = term.value;
+  auto pattern = TextPattern::parse(is_host ? without_root(text) : text);
+  if (!pattern)
+    return base::fail(
+        fmt::format("a pattern can have at most {} characters", pattern_characters_max));
+  return Condition{.field = key.field,
+                   .key = std::string(key.name),
+                   .comparison = is_host ? Comparison::host_pattern : Comparison::pattern,
+                   .any_of = {FilterValue(*std::move(pattern))},
+                   .is_negated = term.is_exclusion()};
+}
+
 TermCondition compare_key(const FilterKey& key, const FilterTerm& term, const FilterScope& scope) {
+  if (term.is_pattern()) return compare_pattern(key, term);
   Condition condition{.field = key.field,
                       .key = std::string(key.name),
                       .comparison = key.comparison,
                       .is_negated = term.operation == "!="};
   const bool is_folded = key.type == KeyType::text || key.type == KeyType::choice;
-  const std::string text = is_folded ? base::fold_case(term.value) : term.value;
+  std::string text = is_folded ? base::fold_case(term.value) : term.value;
+  // Tables show a count of zero as an empty cell.
+  if (text.empty() && is_equality(term) &&
+      (key.field == object_fields::network_count || key.field == object_fields::use_count))
+    text.push_back('0');
   const GivenValue given{key.name, text, scope.table};
   if (!is_equality(term)) {
     const bool is_metadata = key.field == object_fields::metadata && key.parser == nullptr;
@@ -137,13 +167,16 @@ std::optional<std::string> add_filter_terms(const FilterTerms& terms, const Filt
   for (const FilterTerm& term : terms) {
     auto condition = term.is_word() ? condition_of_word(term, scope) : comparison_of(term, scope);
     if (!condition) return condition.error();
-    const bool is_choice = (term.is_word() || term.operation == "=") &&
+    const bool is_choice = (term.is_word() || term.operation == "=" || term.operation == "~") &&
                            condition->field != nullptr && condition->field != object_fields::tags;
     const auto same = std::ranges::find_if(choices, [&](const Condition& one) {
       return one.field == condition->field && one.key == condition->key &&
-             one.comparison == condition->comparison;
+             (one.comparison == condition->comparison ||
+              has_pattern(one) != has_pattern(*condition));
     });
-    if (is_choice && same != choices.end()) {
+    if (is_choice && same != choices.end() && same->comparison != condition->comparison) {
+      same->alternatives.push_back(*std::move(condition));
+    } else if (is_choice && same != choices.end()) {
       same->any_of.push_back(condition->any_of.front());
       std::ranges::copy(condition->alternatives, std::back_inserter(same->alternatives));
     } else {

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace api {
 
@@ -13,6 +14,9 @@ inline constexpr std::string_view filter_parameter = "filter";
 // Returns true if any list has a filter with this name. Any other name is treated as a metadata
 // key, so users may omit the prefix "metadata.".
 bool is_filter_name(std::string_view name);
+
+// Returns the fields that the text of a filter can compare, in alphabetical order.
+std::vector<std::string_view> filter_field_names();
 
 // Returns the name of the filter parameter for a term KEY=VALUE from a search or from the CLI's
 // --where.

@@ -71,13 +71,6 @@ base::Result<Filter, http::Response> read_filter_in(
   return filter;
 }
 
-unsigned types_in_table(std::optional<ipam::Table> table) {
-  if (table == ipam::Table::networks) return listed::networks;
-  if (table == ipam::Table::allocations) return listed::allocations;
-  if (table == ipam::Table::reservations) return listed::reservations;
-  return table == ipam::Table::vlans ? listed::vlans : listed::mixed;
-}
-
 // Returns true if the text is one KEY=VALUE, whose key and value may contain unquoted spaces.
 bool is_single_equation(std::string_view text) {
   const std::size_t equals = text.find('=');
@@ -95,6 +88,13 @@ bool is_single_equation(std::string_view text) {
 
 bool is_filter_name(std::string_view name) {
   return metadata_key_of(name) || std::ranges::count(plan_keys(), name, &FilterKey::name) > 0;
+}
+
+std::vector<std::string_view> filter_field_names() {
+  std::vector<std::string_view> names;
+  for (const FilterKey* const key : filter_keys_of(listed::all)) names.push_back(key->name);
+  std::ranges::sort(names);
+  return names;
 }
 
 std::string filter_name_of_term(std::string_view key, std::string_view value) {

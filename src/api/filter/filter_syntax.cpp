@@ -7,20 +7,36 @@
 #include <utility>
 
 #include "api/core/problems.hpp"
+#include "api/core/query.hpp"
 #include "api/core/text.hpp"
+#include "api/filter/filter_keys.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 
 namespace api {
 namespace {
 
-constexpr std::array<std::string_view, 6> filter_operators = {"=", "!=", "<", "<=", ">", ">="};
+constexpr std::array<std::string_view, 8> filter_operators = {"=", "!=", "~", "!~",
+                                                              "<", "<=", ">", ">="};
+
+// Returns true if the parts end with the name of a field. If a space follows that name, one must
+// also begin `rest`, the text after the tilde, so that `owner ~bob` remains two words.
+bool expects_pattern(const FilterTerms& parts, std::string_view rest) {
+  auto name = parts.rbegin();
+  if (rest.starts_with(' '))
+    while (name + 1 != parts.rend() && name->is_word() && name->value.empty()) ++name;
+  return name->is_word() &&
+         (find_filter_key(name->value) != nullptr || metadata_key_of(name->value));
+}
 
 // Returns the operator with which the text begins, if any. It includes misspellings such as `=>`,
 // so that they can be refused.
-std::string_view leading_operator(std::string_view text, bool only_equals) {
+std::string_view leading_operator(std::string_view text, const FilterTerms& before,
+                                  bool only_equals) {
   if (only_equals) return text.substr(0, text.starts_with('=') ? 1 : 0);
   const std::string_view signs = text.substr(0, text.find_first_not_of("=!<>~"));
+  if ((signs == "~" || signs == "!~") && expects_pattern(before, text.substr(signs.size())))
+    return signs;
   return signs.find_first_of("=<>") != std::string_view::npos ? signs : std::string_view();
 }
 
@@ -31,7 +47,8 @@ FilterTerms split_filter_parts(std::string_view text, bool only_equals) {
   for (std::size_t at = 0; at < text.size(); ++at) {
     FilterTerm& part = parts.back();
     const std::string_view operation =
-        is_in_quotes || !part.is_word() ? "" : leading_operator(text.substr(at), only_equals);
+        is_in_quotes || !part.is_word() ? ""
+                                        : leading_operator(text.substr(at), parts, only_equals);
     if (text[at] == '"') {
       is_in_quotes = !is_in_quotes;
       part.is_quoted = true;
@@ -65,7 +82,7 @@ base::Result<FilterTerms, std::string> split_filter(std::string_view text) {
     }
     if (!part.is_word()) {
       if (std::ranges::count(filter_operators, part.operation) == 0)
-        return base::fail(fmt::format("{} is not an operator. Use =, !=, <, <=, > or >=",
+        return base::fail(fmt::format("{} is not an operator. Use =, !=, ~, !~, <, <=, > or >=",
                                       api::quoted(part.operation)));
       // In `site= printer`, the value is empty. Elsewhere, spaces may surround an operator.
       awaits_value =
@@ -80,6 +97,18 @@ base::Result<FilterTerms, std::string> split_filter(std::string_view text) {
     terms.push_back(std::move(part));
   }
   return terms;
+}
+
+std::string filter_text_of(const FilterTerms& terms) {
+  const auto written = [](const std::string& part, bool is_quoted) {
+    const bool is_plain = !is_quoted && part.find_first_of(" \t=!<>~") == std::string::npos;
+    return is_plain ? part : fmt::format("\"{}\"", part);
+  };
+  std::string text;
+  for (const FilterTerm& term : terms)
+    text += fmt::format("{}{}{}{}", text.empty() ? "" : " ", written(term.key, false),
+                        term.operation, written(term.value, term.is_quoted || term.value.empty()));
+  return text;
 }
 
 FilterTerms split_exact_search(std::string_view text) {

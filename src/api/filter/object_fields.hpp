@@ -40,8 +40,8 @@ Field strategy;
 Field used_percent;
 Field free_count;
 Field contents;       // hosts, subnets or link
-Field network_count;  // Only labels have these two fields.
-Field use_count;
+Field network_count;  // Only labels and VLANs have this field.
+Field use_count;      // Only labels have this field.
 
 inline constexpr double day_length_ms = 86'400'000;
 Field allocated_at;

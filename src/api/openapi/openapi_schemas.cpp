@@ -230,6 +230,8 @@ const SchemaText schemas[] = {
 "next_cursor":{"type":["string","null"]}}})"},
     {"FieldsInUse", R"({"type":"object","required":["complete","tags","metadata"],"properties":{
 "complete":{"type":"boolean"},"tags":{"$ref":"#/components/schemas/FieldValues"},
+"filters":{"type":"array","items":{"type":"object","required":["name","values"],"properties":{
+"name":{"type":"string"},"values":{"type":"array","items":{"type":"string"}}}}},
 "metadata":{"type":"array","items":{"$ref":"#/components/schemas/FieldValues"}}}})"},
     {"FieldValues", R"({"type":"object","required":["count","truncated","values"],"properties":{
 "key":{"type":"string"},"count":{"type":"integer"},"truncated":{"type":"boolean"},

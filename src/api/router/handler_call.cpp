@@ -2,6 +2,7 @@
 // sets `dry_run`.
 #include "api/core/json.hpp"
 #include "api/core/route_table.hpp"
+#include "api/review/review.hpp"
 #include "base/assert.hpp"
 
 namespace api {
@@ -27,6 +28,8 @@ Body run_handler(const Route& route, const Call& call) {
     auto* const write = std::get_if<Write>(&body);
     ASSERT(write != nullptr);
     write->is_dry_run = true;
+  } else if (auto* const run = std::get_if<Run>(&body)) {
+    add_filter_review(route, call, *run);
   }
   return body;
 }

@@ -22,6 +22,7 @@
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/finding.hpp"
 #include "api/filter/where.hpp"
+#include "api/review/review.hpp"
 #include "api/routes/bulk_move.hpp"
 #include "api/routes/transactions.hpp"
 
@@ -64,6 +65,7 @@ BulkObject bulk_summary(const ipam::Vlan& vlan) {
 struct BulkChange {
   Caller caller;
   Filter filter;
+  FilterReview review;
   bool has_ids = false;
   std::set<std::uint64_t> ids;  // the ids that the request lists or the scan has found
   // The operation to apply to each object, with a placeholder for the id.
@@ -225,6 +227,7 @@ std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& t
   auto filter = read_filter(query.pairs(), type.table);
   if (!filter) return filter.error();
   change.filter = *std::move(filter);
+  change.review = {change.caller, query.pairs(), {types_in_table(type.table), type.table}, true};
   return std::nullopt;
 }
 
@@ -287,7 +290,8 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
     transaction.operations.push_back(bulk_operation(change, host));
     change.matched.push_back(bulk_summary(host));
   }
-  change.warnings = move.warnings_for(state, hosts);
+  for (std::string& warning : move.warnings_for(state, hosts))
+    change.warnings.push_back(std::move(warning));
   return std::nullopt;
 }
 
@@ -446,10 +450,13 @@ Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
                               const BulkType& type) {
   if (!write.early_response) {
     if (!change.has_ids) co_await scan_for_bulk(steps, change, type);
+    change.review.has_matches = !change.ids.empty();
+    change.warnings = co_await filter_warnings(steps, change.review);
     write.early_response = prepare_bulk(change, type, write.is_dry_run, steps.state(),
                                         steps.view().version, write.command);
   }
   const Decided* const decided = co_await propose(steps, write);
+  if (decided->replayed) change.warnings.clear();  // They describe the state after the change.
   change.revision = decided->replayed ? decided->first_revision : decided->revision;
   co_return render_bulk(change, write.is_dry_run, decided->outcome);
 }

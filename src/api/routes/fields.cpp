@@ -9,6 +9,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/filter_keys.hpp"
 #include "base/ascii.hpp"
 #include "base/stable_sort.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
@@ -175,6 +176,21 @@ class FieldCounter {
     json.end_array();
   }
 
+  void write_filter_keys(JsonWriter& json) const {
+    json.key("filters");
+    json.begin_array();
+    for (const FilterKey* const key : filter_keys_of(types_in_table(wanted_.table))) {
+      json.begin_object();
+      json.text("name", key->name);
+      json.key("values");
+      json.begin_array();
+      for (const std::string_view value : key->choices(wanted_.table)) json.text(value);
+      json.end_array();
+      json.end_object();
+    }
+    json.end_array();
+  }
+
   http::Response response(ipam::Revision revision) const {
     http::Response answer = list_head(revision);
     JsonWriter json(answer.body);
@@ -193,6 +209,7 @@ class FieldCounter {
       json.end_object();
     }
     json.end_array();
+    if (wanted_.has_tags && wanted_.has_metadata && wanted_.prefix.empty()) write_filter_keys(json);
     json.end_object();
     return answer;
   }

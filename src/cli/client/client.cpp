@@ -58,7 +58,9 @@ base::Result<std::string, CommandError> Client::get_after_work(std::string_view 
 
 base::Result<http::Response, CommandError> Client::stream(
     std::string_view path, const Query& query, const client::Connection::TakeBytes& take) {
-  return exchange(make_get(path, query), take);
+  auto response = exchange(make_get(path, query), take);
+  if (response) note_warning(*response);
+  return response;
 }
 
 base::Result<std::unique_ptr<client::BodyReader>, CommandError> Client::open(std::string_view path,
@@ -167,7 +169,8 @@ void Client::note_warning(const http::Response& response) {
   for (const http::Header& header : response.headers) {
     if (!base::equal_ignoring_case(header.name, "Warning")) continue;
     const std::size_t begin = header.value.find('"') + 1;
-    std::string text = header.value.substr(begin, header.value.find('"', begin) - begin);
+    std::string text = header.value.substr(begin, header.value.rfind('"') - begin);
+    std::erase(text, '\\');  // A backslash only ever escapes a quote.
     // A command may send a dry run before its write.
     if (std::ranges::count(server_warnings_, text) == 0)
       server_warnings_.push_back(std::move(text));

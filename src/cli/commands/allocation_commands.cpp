@@ -222,9 +222,7 @@ CommandResult list_allocations(Context& context) {
 }  // namespace
 
 std::vector<Command> allocation_commands() {
-  OptionSpec where = where_option("instead of naming a network, let ipam choose one of the "
-                                  "networks");
-  where.help += ". ipam uses the lowest matching network that has enough free addresses";
+  const OptionSpec where = choosing_where_option("a network", "free addresses");
   return {
       {{"allocate",
         "Allocate an address or a block of addresses. Without --ip, ipam chooses the next free "

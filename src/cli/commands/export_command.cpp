@@ -72,7 +72,6 @@ CommandResult export_rows(Context& context) {
   add_at(arguments, query);
   add_place_filters(arguments, query);
   if (auto added = add_where(context.arguments, query); !added) return added;
-  warn_of_unknown_labels(context, query);
   std::ostream& out = context.io.out;
   std::string tail;
   const auto streamed = context.client.stream("/export", query, [&](std::string_view bytes) {

@@ -440,9 +440,7 @@ CommandResult network_delete(Context& context) {
 }  // namespace
 
 std::vector<Command> network_commands() {
-  OptionSpec parent = where_option("instead of naming the parent network, let ipam choose one of "
-                                   "the networks");
-  parent.help += ". ipam uses the lowest matching network that has enough free space";
+  OptionSpec parent = choosing_where_option("the parent network", "free space");
   parent.replaces_positionals = true;
   return {
       {{"network add",

@@ -1,7 +1,5 @@
 #include "cli/lists/list.hpp"
 
-#include <fmt/format.h>
-
 #include <memory>
 #include <utility>
 
@@ -73,28 +71,11 @@ ListRequest limited_list(const Arguments& arguments, std::string path, Query que
   return request;
 }
 
-void warn_of_unknown_labels(Context& context, const Query& query) {
-  for (const auto& [kind, name] : query) {
-    if ((kind != "site" && kind != "tenant" && kind != "role") || name.empty()) continue;
-    Query probe{{"kind", kind}, {"name", name}};
-    add_at(context.arguments, probe);
-    const auto body = context.client.get("/labels", probe);
-    if (!body) continue;
-    if (const auto labels = context.client.list(*body); !labels || !labels->empty()) continue;
-    std::string text = fmt::format("there is no {0} '{1}'; see `ipam {0} list`", kind, name);
-    if (name.starts_with('!'))
-      text += fmt::format(". To exclude a {0}, use --where '{0}!=\"{1}\"'", kind, name.substr(1));
-    context.client.warn(std::move(text));
-  }
-}
-
 CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout) {
   const bool is_json = context.format == OutputFormat::json;
   if (is_json && !is_arranged(context.arguments)) return copy_json_list(context, request);
   auto printer = std::make_unique<ListPrinter>(context, layout);
-  bool is_empty = true;
   const auto take = [&](boost::json::object& row) {
-    is_empty = false;
     if (layout.prepare && !is_json) layout.prepare(row);
     printer->add(row);
   };
@@ -108,7 +89,6 @@ CommandResult print_list(Context& context, const ListRequest& request, const Lis
   if (!read) return base::fail(with_partial_output(read.error(), printer->output()));
   const bool has_more = context.client.has_more_rows() || printer->has_omitted_rows();
   auto printed = printer->finish();
-  if (is_empty) warn_of_unknown_labels(context, request.query);
   if (printed && has_more) note_more_rows(context);
   return printed;
 }

@@ -16,9 +16,6 @@ std::uint64_t limit_or(const Arguments& arguments, std::uint64_t fallback);
 // Adds --at and --limit to the request. Without --limit, it requests the complete list.
 ListRequest limited_list(const Arguments& arguments, std::string path, Query query);
 
-// Warns if the query names a site, tenant or role that does not exist.
-void warn_of_unknown_labels(Context& context, const Query& query);
-
 // Prints a list in the chosen format. Unless --sort or --columns is given, JSON is copied from the
 // response unchanged. If a limit leaves out rows, a note on standard error says so.
 CommandResult print_list(Context& context, const ListRequest& request, const ListLayout& layout);

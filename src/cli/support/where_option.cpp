@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "api/filter/filter_names.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/dry_run.hpp"
@@ -115,8 +117,10 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
     return base::fail(usage(
         fmt::format("cannot ask for confirmation without a terminal; pass --yes to {} {}",
                     words.verb, words.objects(count))));
-  context.io.err << bulk_objects_table(context, words, *report, confirmed_objects_shown_max)
-                 << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
+  context.io.err << bulk_objects_table(context, words, *report, confirmed_objects_shown_max);
+  for (const std::string& warning : context.client.warnings(false))
+    context.io.err << "Warning: " << printable(warning) << '\n';
+  context.io.err << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
                                 words.objects(count))
                  << std::flush;
   std::string reply;
@@ -134,15 +138,29 @@ OptionSpec where_option(std::string_view purpose) {
   return {.name = "where",
           .value_name = "FILTER",
           .help = fmt::format("{} that match this filter, such as site=London or 'tag!=old'. If "
-                              "you repeat the option with different keys, all filters must match",
+                              "you repeat the option with different keys, all filters must match. "
+                              "See 'ipam help filters'",
                               purpose),
           .repeats = true};
 }
 
+OptionSpec choosing_where_option(std::string_view network, std::string_view need) {
+  OptionSpec option = where_option("");
+  option.help = fmt::format("instead of naming {}, let ipam choose the lowest one that has enough "
+                            "{} and matches these KEY=VALUE terms, such as site=London; can be "
+                            "repeated", network, need);
+  return option;
+}
+
 CommandResult add_where(const Arguments& arguments, Query& query) {
+  // Only some routes have the parameter `ip`, so a range and its alternatives go into the filter.
+  const bool has_range = std::ranges::any_of(arguments.all("where"), [](const std::string& one) {
+    return one.starts_with("ip=") && one.find('-') != std::string::npos;
+  });
   for (const std::string& filter : arguments.all("where")) {
     if (filter.empty()) return base::fail(usage("--where needs a filter, such as site=London"));
-    query.push_back(api::parameter_of_where(filter));
+    if (has_range && filter.starts_with("ip=")) query.emplace_back(api::filter_parameter, filter);
+    else query.push_back(api::parameter_of_where(filter));
   }
   return base::Ok{};
 }

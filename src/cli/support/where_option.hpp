@@ -12,6 +12,8 @@ namespace cli {
 // Returns the --where option. Its help text is `purpose` followed by "that match this filter", so
 // `purpose` is a phrase such as "list only networks".
 OptionSpec where_option(std::string_view purpose);
+// Returns the --where option of a command that chooses a network, which takes only KEY=VALUE.
+OptionSpec choosing_where_option(std::string_view network, std::string_view need);
 // Appends the filters of --where to `query`. The server checks and applies them.
 CommandResult add_where(const Arguments& arguments, Query& query);
 // Stores the filters of --where in the `where` field of `body`. If --vrf or --from-vrf is given, it

@@ -1,8 +1,12 @@
 """Sends filter_table.json through the API and the CLI. The browser tests read the same table."""
+import csv
+import fnmatch
+import itertools
 import json
 from pathlib import Path
 from urllib.parse import urlencode
 
+from api.messages import admin_and_red_team
 from cli.standalone import start_server
 from harness import check, check_equal, test
 
@@ -106,3 +110,87 @@ def a_search_takes_a_filter_and_finds_a_site_by_its_postal_address(env):
     check_equal([one['network']['cidr'] for one in results], ['192.0.2.0/30'], 'a comparison')
     check('Site London' in env.ipam('search', 'baker', 'street').stdout, 'the site is missing')
     check('sites' not in read(client, 'search', q='baker').json(), 'an exact search changed')
+
+
+def warning_of(response):
+    return response.headers.get('warning', '').replace('\\', '')
+
+
+@test()
+def a_mistaken_filter_gets_a_warning_with_its_correction(env):
+    client = start_with_table(env)
+    for kind, text, advice in TABLE['warnings']:
+        messages = [warning_of(read(client, kind, filter=text)),
+                    warning_of(read(client, 'export', filter=text)),
+                    warning_of(read(client, 'search', filter=text)),
+                    env.ipam(*COMMANDS[kind], '--where', text, '--output', 'json').stderr]
+        if kind != 'vlans':
+            messages.append(warning_of(preview(client, kind, text)))
+        check(all(advice in one if advice else not one for one in messages), f'{text}: {messages}')
+    check('hostname~sw-*' in env.ipam('search', 'sw-*').stderr, 'a search with a wildcard')
+    check('excludes nothing' in warning_of(preview(client, 'addresses', 'vlan=120 hostname!~p*')),
+          'the excluded host is outside the selection')
+    check('hostname!~' in env.ipam('help', 'filters').stdout, 'the help lacks patterns')
+
+    client.post('/allocations', {'cidr': '2001:db8::/64', 'count': 900, 'contiguous': False})
+    streamed = read(client, 'allocations', filter='site!=Londn')
+    check('content-length' not in streamed.headers and len(streamed.json()) == 905, streamed)
+    check('site!=London' in warning_of(streamed), streamed.headers)
+
+
+@test()
+def an_exact_filter_that_finds_nothing_is_explained_and_not_widened(env):
+    start_with_table(env)
+    for text, better in (('tag=prod desk', 'tag="prod" desk'), ('owner=sales', 'owner="sales"'),
+                         ('site=london', 'site=London'), ('vlan=120 desk', 'vlan="120" desk')):
+        for command in (('list',), ('release', '--yes')):
+            result = env.ipam(*command, '--where', text)
+            check(f"Try '{better}'" in result.stderr and 'desk' not in result.stdout, result)
+        check('desk' in env.ipam('list', '--where', better).stdout, better)
+    for text in ('tag=prod rack=9', '10.1.0.0/16 rack=9'):
+        better = env.ipam('network', 'list', '--where', text).stderr.split("'")[-2]
+        check('10.1.0.0/29' in env.ipam('network', 'list', '--where', better).stdout, better)
+
+
+@test()
+def a_filter_warning_reveals_nothing_about_other_vrfs(env):
+    admin, red = admin_and_red_team(env)
+    admin.post('/networks', {'cidr': '10.9.0.0/24', 'metadata': {'site': 'London'}})
+    admin.post('/allocations',
+               {'cidr': '10.9.0.0/24', 'hostname': 'desk', 'metadata': {'tag': 'Used'}})
+
+    def warning(key, value):
+        return warning_of(read(red, 'addresses', filter=f'{key}!={value}')).replace(value, 'X')
+
+    for key, hidden in (('site', 'London'), ('site', 'Londn'), ('hostname', 'desk'),
+                        ('tag', 'Used')):
+        check('excludes nothing' in warning(key, hidden), hidden)
+        check_equal(warning(key, hidden), warning(key, 'absent'), hidden)
+
+
+@test()
+def filter_patterns_agree_with_fnmatch(env):
+    _, client = start_server(env)
+    texts = ['', 'a', 'aa', 'aü', 'üa', 'aüa', 'aaüü', 'a' * 200 + 'ü']
+    for i, text in enumerate(texts):
+        client.post('/networks', {'cidr': f'10.{i}.0.0/24', 'description': text.upper()})
+    patterns = [''.join(one) for size in (1, 2, 3, 4)
+                for one in itertools.product('aü*?', repeat=size)]
+    for pattern in patterns + ['*a' * 100 + '?', '*a' * 100 + 'b', '?' * 201, '?' * 255]:
+        found = read(client, 'networks', filter=f'description~{pattern}').json()
+        check_equal([one['description'].lower() for one in found],
+                    [one for one in texts if fnmatch.fnmatchcase(one, pattern)], pattern)
+    read(client, 'networks', 400, filter='description~' + '?' * 256)
+
+
+@test()
+def a_csv_list_protects_only_formulas(env):
+    _, client = start_server(env)
+    formulas = ['=1+1', '+1+1', '-A1', '@SUM(A1)', "-cmd|' /C calc'!A0", '+SUM (A1,B1)', '\uff1d1']
+    texts = ['-48V rack', '-48V rack 2', '- spare', '-5', '+44 20 7946 0000', '@netops', "'=1"]
+    client.post('/networks', {'cidr': '10.0.0.0/24'})
+    for text in formulas + texts:
+        client.post('/allocations', {'cidr': '10.0.0.0/24', 'description': text})
+    rows = csv.DictReader(env.ipam('list', '--output', 'csv').stdout.splitlines())
+    check_equal([row['Description'] for row in rows], ["'" + one for one in formulas] + texts,
+                'the descriptions')

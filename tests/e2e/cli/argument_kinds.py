@@ -232,7 +232,7 @@ def a_wrong_guess_gets_the_next_step(env):
     start_with_two_vrfs(env)
     for line, code, advice in (
             ('network edit net-2 --metadata dns=10.0.0.53,10.0.0.54', EXIT_USAGE, 'double quotes'),
-            ('list --site !Leeds', 0, """--where 'site!="Leeds"'"""),
+            ('list --site !Leeds', 0, "Try 'site!=Leeds'"),
             ('network list --where tenant=Acme', 0, "there is no tenant 'Acme'"),
             ('export --site Leds', 0, "there is no site 'Leds'"),
             ('reservation add 10.0.1.7 --name x', EXIT_USAGE, "'--reason'"),

@@ -8,11 +8,10 @@ TEST_CASE("--where can be repeated, and an unknown name is a metadata key") {
   world.answer(200, "[]");
   CHECK(world.run({"network", "list", "--where", "site=New York", "--where", "rack no=7"}) == 0);
   CHECK(world.requests.at(0) == "GET /api/v1/networks?site=New%20York&metadata.rack%20no=7");
-  CHECK(world.requests.at(1) == "GET /api/v1/labels?kind=site&name=New%20York");
   CHECK(world.run({"list", "--where", ""}) == 2);
   world.answer(201, "{}");
   CHECK(world.run({"allocate", "--where", "site=London", "--vrf", "blue"}) == 0);
-  CHECK(world.requests.at(2) ==
+  CHECK(world.requests.at(1) ==
         R"(POST /api/v1/allocations {"where":{"site":["London"],"vrf":["blue"]}})");
 }
 

@@ -162,6 +162,10 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
   const Decided* const decided = steps.decided();
   ASSERT(decided != nullptr);
   std::optional<http::Response> refusal = stored_refusal(decided->outcome);
+  // A stored response has no headers, but the first request must get its warnings.
+  if (refusal && write.early_response && !decided->replayed)
+    for (const http::Header& header : write.early_response->headers)
+      if (header.name == "Warning") refusal->headers.push_back(header);
   const auto* const error = std::get_if<ipam::Error>(&decided->outcome);
   if (error != nullptr && *error == if_key_is_unknown) refusal = write.early_response;
   if (refusal) co_await steps.refuse(*refusal);

@@ -1,0 +1,329 @@
+#include "api/review/review.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <type_traits>
+#include <utility>
+
+#include "api/catalog/catalog_view.hpp"
+#include "api/core/steps/runner.hpp"
+#include "api/core/warnings.hpp"
+#include "api/filter/candidates.hpp"
+#include "api/filter/filter_parameters.hpp"
+#include "api/review/doubts.hpp"
+#include "base/unicode.hpp"
+
+namespace api {
+namespace {
+
+// An exact parameter may have an index, so a list spends only this many steps on a guess about it.
+constexpr std::size_t guess_steps_max = 20;
+// The index lookups of a probe count as this many visits.
+constexpr std::size_t probe_lookup_visits = 200;
+
+constexpr std::pair<std::string_view, unsigned> reviewed_lists[] = {
+    {"/networks", listed::networks},
+    {"/stats/totals", listed::networks},
+    {"/allocations", listed::allocations},
+    {"/addresses", listed::allocations},
+    {"/networks/{id}/reservations", listed::reservations},
+    {"/vlans", listed::vlans | listed::counted},
+    {"/labels", listed::labels},
+    {"/search", listed::mixed},
+    {"/export", listed::mixed}};
+
+// Looks for one object that matches a filter. It pins no view, because its result is only advice.
+struct MatchProbe {
+  const Caller& caller;
+  const Filter& filter;
+  std::size_t& step_visits;
+  Candidates candidates = {};
+  std::uint64_t position = 1;
+  bool is_found = false;
+
+  // Returns true if another step is needed.
+  template <class Object>
+  bool step(const ipam::StateMachine& state) {
+    constexpr bool is_record =
+        std::is_same_v<Object, ipam::Vlan> || std::is_same_v<Object, ipam::Label>;
+    CatalogView view(state, caller, filter);
+    std::size_t visits = 0;
+    bool is_paused = false;
+    const std::function<bool(const Object&)> take = [&](const Object& object) {
+      position = object.id.value();
+      is_paused = visits++ + view.visits() >= list_visits_max;
+      if (is_paused) return false;
+      if constexpr (is_record)
+        is_found = view.show(object, &object).has_value();
+      else if constexpr (std::is_same_v<Object, ipam::Network>)
+        is_found = caller.may_see(object.vrf) && filter.admits(object);
+      else
+        is_found = filter.admits_in(state, object) && caller.network(state, object.network_id);
+      return !is_found;
+    };
+    if constexpr (is_record) {
+      state.catalog().visit(decltype(Object::id)(position), take);
+    } else {
+      candidates.gather(state, state);
+      candidates.visit<Object>(state, state, position, take);
+    }
+    step_visits += probe_lookup_visits + visits + view.visits();
+    return is_paused;
+  }
+};
+
+struct ProbedType {
+  unsigned type = 0;
+  std::optional<ipam::Table> indexed;
+  bool (MatchProbe::*step)(const ipam::StateMachine&) = nullptr;
+};
+constexpr ProbedType probed_types[] = {
+    {listed::networks, ipam::Table::networks, &MatchProbe::step<ipam::Network>},
+    {listed::reservations, ipam::Table::reservations, &MatchProbe::step<ipam::Reservation>},
+    {listed::vlans, std::nullopt, &MatchProbe::step<ipam::Vlan>},
+    {listed::labels, std::nullopt, &MatchProbe::step<ipam::Label>},
+    {listed::allocations, ipam::Table::allocations, &MatchProbe::step<ipam::Allocation>}};
+
+// Tries one doubtful term and its corrections on the data.
+class TermReview {
+ public:
+  TermReview(Steps& steps, const FilterReview& review, const FilterDoubt& doubt,
+             std::size_t& visits)
+      : steps_(steps), review_(review), doubt_(doubt), term_(doubt.term()), step_visits_(visits) {}
+
+  // Returns an empty string if the term gives no cause for a warning.
+  Task<std::string> warning() {
+    corrections_ = doubt_.corrections();
+    if (key_ != nullptr && !term_.is_pattern() && !term_.value.empty())
+      unknown_label_ = ipam::parse_label_kind(key_->name);
+    if (unknown_label_) co_await look_up_label(*unknown_label_);
+    if (!is_suspect()) co_return std::string();
+    std::optional<Filter> own = filter_of_term();
+    if (!own) co_return std::string();
+    const bool has_effect = co_await finds(*own, SIZE_MAX);
+    if (has_effect) co_return std::string();
+
+    const bool is_guess = doubt_.is_exact && !review_.is_bulk;
+    for (const FilterCorrection& one : corrections_) {
+      std::optional<Filter> other = filter_of(one.terms, Filter());
+      if (!other) continue;
+      const std::size_t steps_max = is_guess && one.terms.size() == 1 ? guess_steps_max : SIZE_MAX;
+      bool is_better = one.is_certain;
+      if (!is_better) is_better = co_await finds(*other, steps_max);
+      if (is_better) co_return message(&one);
+    }
+    if (unknown_label_ || term_.is_exclusion()) co_return message(nullptr);
+    co_return std::string();
+  }
+
+ private:
+  Task<> yield_if_due() {
+    if (step_visits_ < list_visits_max) co_return;
+    step_visits_ = 0;
+    co_await steps_.yield();
+  }
+
+  bool is_suspect() const {
+    if (review_.scope.is_past) return unknown_label_ && !review_.has_matches;
+    if (unknown_label_) return true;
+    if (!term_.is_exclusion()) return !review_.has_matches && !corrections_.empty();
+    // A list may well exclude a valid status that no object has today.
+    return review_.is_bulk ||
+           (!term_.value.empty() && (key_ == nullptr || key_->type != KeyType::choice));
+  }
+
+  bool may_see(const ipam::Label& label) const {
+    return !review_.caller.is_limited() ||
+           steps_.state().catalog().network_count(ipam::Term::label(label.kind, label.name),
+                                                  review_.caller.vrfs) > 0;
+  }
+
+  // Clears unknown_label_ if the label exists. Otherwise, a similar name becomes a correction.
+  Task<> look_up_label(ipam::LabelKind kind) {
+    const auto exact = steps_.state().catalog().labels().find_name(kind, term_.value);
+    if (exact && may_see(*exact)) {
+      unknown_label_.reset();
+      // A common lookup in an index must stay cheap, even if it finds nothing.
+      if (doubt_.is_exact && !review_.is_bulk) corrections_.clear();
+      co_return;
+    }
+    const std::string wanted = base::fold_case(term_.value);
+    std::string similar;
+    bool is_same = false;
+    ipam::LabelId position(1);
+    for (std::size_t step = 0; step < guess_steps_max; ++step) {
+      std::size_t visits = 0;
+      steps_.state().catalog().labels().visit(kind, position, [&](const ipam::Label& label) {
+        position = label.id;
+        const std::string name = base::fold_case(label.name);
+        if (is_one_typo_apart(name, wanted) && may_see(label)) {
+          similar = label.name;
+          is_same = name == wanted;
+        }
+        return !is_same && ++visits < list_visits_max;
+      });
+      step_visits_ += visits;
+      co_await yield_if_due();
+      if (visits < list_visits_max) break;
+    }
+    if (is_same && !doubt_.is_exact) {
+      unknown_label_.reset();
+    } else if (!similar.empty()) {
+      const FilterTerm respelled{term_.key, term_.operation, similar};
+      corrections_.insert(is_same ? corrections_.begin() : corrections_.end(),
+                          FilterCorrection{FilterTerms(1, respelled), "", true});
+    }
+  }
+
+  // Adds the terms to `filter`. An exclusion is reversed, so that it finds what it would exclude.
+  std::optional<Filter> filter_of(FilterTerms terms, Filter filter) const {
+    for (FilterTerm& term : terms)
+      if (term_.is_exclusion() && term.is_exclusion()) term.operation.erase(0, 1);
+    // Repeated tags would all be required, whereas each excludes objects independently.
+    if (term_.is_exclusion() && key_ != nullptr && key_->name == "tag") terms.resize(1);
+    if (add_filter_terms(terms, review_.scope, filter)) return std::nullopt;
+    return filter;
+  }
+
+  std::optional<Filter> filter_of_term() const {
+    if (doubt_.is_exact) {
+      auto exact = read_filter(Query::Pairs(1, std::pair(term_.key, term_.value)));
+      if (!exact) return std::nullopt;
+      return *std::move(exact);
+    }
+    Filter others;
+    if (review_.is_bulk && term_.is_exclusion())
+      if (const auto all = read_filter(review_.pairs, review_.scope.table))
+        for (const Condition& one : all->conditions())
+          if (!one.is_negated) others.add(one);
+    return filter_of(FilterTerms(1, term_), std::move(others));
+  }
+
+  Task<bool> finds(Filter& filter, std::size_t steps_max) {
+    filter.resolve(steps_.state());
+    for (const ProbedType& type : probed_types) {
+      if ((type.type & review_.scope.types) == 0) continue;
+      MatchProbe probe{review_.caller, filter, step_visits_};
+      if (type.indexed) probe.candidates = Candidates(*type.indexed, filter, review_.caller.vrfs);
+      bool has_more = true;
+      for (std::size_t step = 0; has_more && step < steps_max; ++step) {
+        co_await yield_if_due();
+        has_more = (probe.*type.step)(steps_.state());
+      }
+      if (probe.is_found) co_return true;
+    }
+    co_return false;
+  }
+
+  std::string message(const FilterCorrection* correction) const {
+    std::string text = fmt::format("The term '{}{}{}' {} nothing", term_.key, term_.operation,
+                                   term_.value, term_.is_exclusion() ? "excludes" : "matches");
+    if (unknown_label_)
+      text += fmt::format(", because there is no {} '{}'", ipam::noun_of(*unknown_label_),
+                          term_.value);
+    if (correction == nullptr) return text + ". Check its spelling.";
+    return fmt::format("{}. {}{}Try '{}'.", text, correction->note,
+                       correction->note.empty() ? "" : " ", doubt_.corrected(correction->terms));
+  }
+
+  Steps& steps_;
+  const FilterReview& review_;
+  const FilterDoubt& doubt_;
+  const FilterTerm& term_;
+  std::size_t& step_visits_;  // All terms share this count of the work in the current step.
+  const FilterKey* key_ = find_filter_key(term_.key);
+  std::optional<ipam::LabelKind> unknown_label_;
+  std::vector<FilterCorrection> corrections_;
+};
+
+// Adds the warnings to the first piece of a response. `search` is the text of a broad search.
+Task<> review_response(Steps& steps, FilterReview review, const std::string& search,
+                       http::Response& response) {
+  if (response.status != 200 || steps.has_sent() || response.header("Warning") != nullptr)
+    co_return;
+  // A short export counts as empty, which only means that more of its terms are tried.
+  review.has_matches = response.body.starts_with("[{") ||
+                       response.body.size() >= list_piece_bytes ||
+                       response.body.find(R"("results":[{)") != std::string::npos;
+  // A search also tries `site survey` as two words, so its text needs no warning if that worked.
+  if (!search.empty() && (!review.has_matches || search.find('!') != std::string::npos))
+    review.pairs.emplace_back(filter_parameter, search);
+  const std::vector<std::string> warnings = co_await filter_warnings(steps, review);
+  add_warnings(response, warnings);
+}
+
+// Runs the list and passes on its effects. Awaiting it directly would not do, because a long list
+// sends its headers before it returns.
+Task<http::Response> run_reviewed(Steps& steps, const Start& start, const FilterReview& review,
+                                  const std::string& search) {
+  Runner list(start);
+  while (true) {
+    Effect next = list.next(steps.view());
+    if (auto* const response = std::get_if<http::Response>(&next)) {
+      co_await review_response(steps, review, search, *response);
+      co_return std::move(*response);
+    }
+    if (auto* const send = std::get_if<effect::Send>(&next)) {
+      co_await review_response(steps, review, search, send->piece);
+      co_await steps.send(send->piece);
+    } else if (const auto* const ask = std::get_if<effect::Ask>(&next)) {
+      auto answer = co_await steps.ask<ipam::HistoryAnswer>(ask->query);
+      list.provide(std::move(answer));
+    } else if (std::holds_alternative<effect::Pause>(next)) {
+      const http::Response unused;  // Only a list that has sent a piece pauses.
+      co_await steps.wait_while_busy(unused);
+    } else {
+      ASSERT(std::holds_alternative<effect::Yield>(next));
+      co_await steps.yield();
+    }
+  }
+}
+
+// Returns true if the list may have objects that are not in the current state.
+bool includes_history(const Route& route, const Query& query) {
+  if (query.find("at") != nullptr) return true;
+  if (route.pattern != "/allocations") return false;
+  if (const auto all = query.boolean("all"); all && *all) return true;
+  if (query.find("status") == nullptr && query.find(filter_parameter) == nullptr) return false;
+  const auto filter = read_filter(query.pairs(), ipam::Table::allocations);
+  return filter && std::ranges::any_of(filter->conditions(), [](const Condition& one) {
+    return one.field == object_fields::status && (one.admits_value(std::string_view("released")) ||
+                                                  one.admits_value(std::string_view("expired")));
+  });
+}
+
+}  // namespace
+
+Task<std::vector<std::string>> filter_warnings(Steps& steps, const FilterReview& review) {
+  std::vector<std::string> warnings;
+  const std::vector<FilterDoubt> doubts = doubts_about(review.pairs);
+  std::size_t step_visits = 0;
+  for (const FilterDoubt& doubt : doubts) {
+    TermReview term(steps, review, doubt, step_visits);
+    std::string warning = co_await term.warning();
+    if (!warning.empty()) warnings.push_back(std::move(warning));
+  }
+  co_return warnings;
+}
+
+void add_filter_review(const Route& route, const Call& call, Run& run) {
+  for (const auto& [pattern, types] : reviewed_lists) {
+    if (route.pattern != pattern || call.query.find("cursor") != nullptr) continue;
+    // Clients look up a label by its exact name to learn whether it exists.
+    if (types == listed::labels && call.query.find(filter_parameter) == nullptr) return;
+    const auto is_broad = call.query.boolean("broad");
+    const std::string search = is_broad && *is_broad ? call.query.text("q").value_or("") : "";
+    if (search.empty() && doubts_about(call.query.pairs()).empty()) return;
+    const FilterScope scope{.types = types, .is_past = includes_history(route, call.query)};
+    FilterReview review{call.caller, call.query.pairs(), scope};
+    run.start = [start = std::move(run.start), review = std::move(review), search](Steps& steps) {
+      return run_reviewed(steps, start, review, search);
+    };
+    return;
+  }
+}
+
+}  // namespace api

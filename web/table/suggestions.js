@@ -1,0 +1,69 @@
+// Suggests fields and values for the last term in the filter box of a table.
+import {read, screenOf} from '../core/api.js';
+import {fill, make} from '../core/elements.js';
+
+const {filterTerm} = await screenOf('core/cards');
+
+const shownMax = 50;
+// Allocations and reservations inherit these fields, so the values of networks are offered too.
+const inherited = ['site', 'tenant', 'role', 'vlan', 'vlan_group'];
+// The groups are the earlier terms, and the field, operator and value of the last one.
+const lastTerm = /^((?:(?:[^\s"]|"[^"]*")*\s)*)([^\s"=!<>~]*)(?:(!?[=~])"?([^"]*))?$/;
+
+/** @typedef {Map<string, string[]>} Vocabulary the values of each field */
+
+/** @type {WeakMap<import('./table.js').Table, Promise<Vocabulary>>} */
+const vocabularies = new WeakMap();
+
+/** @param {import('./table.js').Options} options @returns {Promise<Vocabulary>} */
+async function readVocabulary({type = 'allocation', filterFields}) {
+  if (filterFields) return new Map(filterFields.map((name) => [name, []]));
+  const types = ['network', 'vlan'].includes(type) ? [type] : [type, 'network'];
+  /** @type {Api.FieldsInUse[]} */
+  const [own, outer] = await Promise.all(types.map(async (one) =>
+    (await read('fields', {type: one, limit: 1000})).data));
+  const fields = new Map(own.filters?.map(({name, values}) => [name, values]));
+  const add = (/** @type {string} */ name, /** @type {Api.FieldValues} */ {values}) =>
+    fields.set(name, [...fields.get(name) ?? [], ...values.map(({value}) => value)]);
+  add('tag', own.tags);
+  for (const one of [...own.metadata, ...outer?.metadata ?? []])
+    if (one.key && inherited.includes(one.key)) add(one.key, one);
+  for (const one of own.metadata) add(`metadata.${one.key}`, one);
+  return fields;
+}
+
+/**
+ * Returns complete filters, because the chosen option replaces all text in the box.
+ * @param {import('./table.js').Table} table
+ * @param {Vocabulary} fields
+ */
+function completions({filter, rows, layout}, fields) {
+  const [all, before, key, operator, start] = lastTerm.exec(filter.value) ?? [];
+  if (all === undefined) return [];
+  const begins = (/** @type {string} */ text, /** @type {string} */ typed) =>
+    text.toLowerCase().startsWith(typed.toLowerCase());
+  if (!operator)
+    return [...fields.keys()].filter((name) => begins(name, key) || begins(name, `metadata.${key}`))
+        .map((name) => `${before}${name.includes(' ') ? `"${name}"` : name}=`);
+  const name = [key.toLowerCase(), key, `metadata.${key}`].find((one) => fields.has(one));
+  if (!name) return [];
+  // The server counts no values of fields such as the owner, so the table supplies them.
+  const objects = [...layout.sample ?? [], ...rows.map((row) => row.object)];
+  const values = [...new Set([...fields.get(name) ?? [], ...objects.map((one) => one?.[name])])]
+      .filter((value) => typeof value === 'string' && value !== '' && !value.includes('"'));
+  return values.filter((value) => begins(value, start)).map((value) =>
+    `${before}${key}${operator}${filterTerm('', value).slice(1)}`);
+}
+
+/**
+ * @param {import('./table.js').Table} table
+ * @param {boolean} isFresh whether to read the fields and values again
+ */
+export async function suggest(table, isFresh) {
+  // The filter works without suggestions, so a failure needs no message.
+  const reading = (!isFresh && vocabularies.get(table)) ||
+    readVocabulary(table.options).catch(() => new Map());
+  vocabularies.set(table, reading);
+  fill(table.suggestions, ...completions(table, await reading).slice(0, shownMax).map((value) =>
+    make('option', {value})));
+}
