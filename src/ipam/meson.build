@@ -33,7 +33,7 @@ ipam_sources = files(
   'rules/transaction_decisions.cpp',
   'rules/upkeep/audit_cut.cpp', 'rules/upkeep/unsaved_records.cpp', 'rules/catalog/vid_ranges.cpp',
   'rules/catalog/vlan_decisions.cpp', 'rules/networks/vrf_decisions.cpp',
-  'state_machine_queries.cpp',
+  'rules/addresses/live_hosts.cpp', 'state_machine_queries.cpp',
   'undo/edited_fields.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
   'undo/undo_ranges.cpp', 'undo/undo_references.cpp', 'estimated_records.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.

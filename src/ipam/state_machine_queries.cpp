@@ -166,13 +166,14 @@ std::vector<Prefix> StateMachine::free_blocks(NetworkId id, std::optional<int> l
   const AddressPlan& plan = implementation_->plan;
   const NetworkState* network = plan.network(id);
   ASSERT(network != nullptr);
-  return length ? ipam::free_blocks(plan, *network, *length, limit)
-                : largest_free_blocks(plan, *network, limit);
+  return length ? ipam::free_blocks(plan, *network, plan.allocatable(*network), *length, limit)
+                : largest_free_blocks(plan, *network, plan.allocatable(*network), limit);
 }
 
 std::optional<Prefix> StateMachine::largest_free_block(NetworkId id, U128 first, U128 last) const {
   const AddressPlan& plan = implementation_->plan;
-  return ipam::largest_free_block(plan, *plan.network(id), first, last);
+  const NetworkState& network = *plan.network(id);
+  return ipam::largest_free_block(plan, network, plan.allocatable(network), first, last);
 }
 
 void StateMachine::for_each_network_containing(

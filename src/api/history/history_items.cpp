@@ -132,10 +132,19 @@ bool write_history_counts(JsonWriter& json, const std::map<std::string, std::uin
   return has_undoable;
 }
 
+// A VRF-limited caller gets `details` only for alerts. Those of other actions may name another VRF.
+bool may_read_details(const Caller& caller, const HistoryEntry& entry) {
+  const std::string& action = entry.audit.action;
+  if (!caller.is_limited() || ipam::is_discovery_action(action) || action == ipam::gap_end_action)
+    return true;
+  if (!is_threshold_action(action) || !entry.change.after) return false;
+  const auto* const network = std::get_if<ipam::Network>(&*entry.change.after);
+  return network != nullptr && caller.may_see(network->vrf);
+}
+
 void write_history_item(JsonWriter& json, const HistoryItem& item, const HistoryRequest& wanted) {
   const HistoryEntry& entry = item.entry;
   const ipam::AuditEntry& audit = entry.audit;
-  const bool is_discovery = ipam::is_discovery_action(audit.action);
   json.begin_object();
   json.text("event_id", event_id_of(audit));
   if (!item.cursor.empty()) json.text("cursor", item.cursor);
@@ -147,10 +156,7 @@ void write_history_item(JsonWriter& json, const HistoryItem& item, const History
   if (entry.id) json.text("kind", to_string(entry.id->kind));
   if (const auto& object = entry.change.after ? entry.change.after : entry.change.before)
     json.text("name", ipam::display_name(*object));
-  // A VRF-limited caller gets `details` only for discovery entries and gap_end. The details of
-  // other actions may name another VRF.
-  if (!wanted.filter.caller.is_limited() || is_discovery || audit.action == ipam::gap_end_action)
-    json.text("details", audit.details);
+  if (may_read_details(wanted.filter.caller, entry)) json.text("details", audit.details);
   if (!audit.message.empty()) json.text("message", audit.message);
   json.key("changes");
   if (!entry.is_known)

@@ -125,6 +125,7 @@ const SchemaText schemas[] = {
 "allocated":{"$ref":"#/components/schemas/Cells"},
 "delegated":{"$ref":"#/components/schemas/Cells"},
 "reserved":{"$ref":"#/components/schemas/Cells"},
+"observed":{"$ref":"#/components/schemas/Cells"},
 "states":{"type":"string","pattern":"^[-.adgrq]+$"}}})"},
     {"Cells", R"({"description":"The share of each cell, in thousandths. The remainder is free",
 "type":"array","items":{"type":"integer","minimum":0,"maximum":1000}})"},

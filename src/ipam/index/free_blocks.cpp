@@ -18,17 +18,18 @@ bool is_own(const AddressPlan& plan, const NetworkState& network, const Address&
 }
 
 // Of the block's addresses, those that the network hands out are free, and the others in no child.
-bool is_free(const AddressPlan& plan, const NetworkState& network, const Prefix& block) {
+bool is_free(const AddressPlan& plan, const NetworkState& network, const AddressSet& free,
+             const Prefix& block) {
   const U128 first = std::max(block.base.value, network.usable.first.value);
   const U128 last = std::min(block.last().value, network.usable.last.value);
-  if (first <= last && !network.free.is_free(first, last)) return false;
+  if (first <= last && !free.is_free(first, last)) return false;
   return is_own(plan, network, block.base) && is_own(plan, network, block.last());
 }
 
 // The lowest free block of the length that begins at `from` or above. O(log runs). REQUIRES: longer
 // than the network's.
 std::optional<Prefix> first_free_block(const AddressPlan& plan, const NetworkState& network,
-                                       int length, U128 from) {
+                                       const AddressSet& free, int length, U128 from) {
   const Prefix& whole = network.network.prefix;
   const Family family = whole.base.family;
   ASSERT(length > whole.length && length <= bits_of(family));
@@ -37,18 +38,18 @@ std::optional<Prefix> first_free_block(const AddressPlan& plan, const NetworkSta
   // The first and the last one have addresses that are not in the set.
   const Prefix lowest{whole.base, length};
   const Prefix highest{{family, whole.last().value - (size - 1)}, length};
-  if (from <= lowest.base.value && is_free(plan, network, lowest)) return lowest;
-  const auto start = network.free.first_block(bits, std::max(from, lowest.base.value + size));
+  if (from <= lowest.base.value && is_free(plan, network, free, lowest)) return lowest;
+  const auto start = free.first_block(bits, std::max(from, lowest.base.value + size));
   if (start && *start < highest.base.value) return Prefix{{family, *start}, length};
-  if (from <= highest.base.value && is_free(plan, network, highest)) return highest;
+  if (from <= highest.base.value && is_free(plan, network, free, highest)) return highest;
   return std::nullopt;
 }
 
 // The free runs in order, with what the network does not hand out where it is in no child.
 class Runs {
  public:
-  Runs(const AddressPlan& plan, const NetworkState& network)
-      : set_(network.free),
+  Runs(const AddressPlan& plan, const NetworkState& network, const AddressSet& free)
+      : set_(free),
         first_(network.network.prefix.base.value),
         last_(network.network.prefix.last().value),
         usable_(network.usable),
@@ -116,14 +117,14 @@ void for_each_block(const FreeRun& run, Family family, const Visit& visit) {
 
 }  // namespace
 
-std::vector<Prefix> free_blocks(const AddressPlan& plan, const NetworkState& network, int length,
-                                std::size_t limit) {
+std::vector<Prefix> free_blocks(const AddressPlan& plan, const NetworkState& network,
+                                const AddressSet& free, int length, std::size_t limit) {
   const U128 size = U128{1} << (bits_of(network.network.prefix.base.family) - length);
   const U128 last = network.network.prefix.last().value;
   std::vector<Prefix> blocks;
   U128 from = network.network.prefix.base.value;
   while (blocks.size() < limit) {
-    const auto block = first_free_block(plan, network, length, from);
+    const auto block = first_free_block(plan, network, free, length, from);
     if (!block) break;
     blocks.push_back(*block);
     if (last - block->base.value < size) break;
@@ -133,25 +134,25 @@ std::vector<Prefix> free_blocks(const AddressPlan& plan, const NetworkState& net
 }
 
 std::optional<Prefix> largest_free_block(const AddressPlan& plan, const NetworkState& network,
-                                         U128 first, U128 last) {
+                                         const AddressSet& free, U128 first, U128 last) {
   const Prefix& whole = network.network.prefix;
   const int width = bits_of(whole.base.family);
-  const auto run = network.free.longest_run(first, last);
+  const auto run = free.longest_run(first, last);
   const U128 longest = run ? run->last - run->first + 1 : 0;
   // A run has a block of a quarter of its addresses, so few lengths are tried.
   for (int length = whole.length + 1; length <= width; ++length) {
     const U128 size = U128{1} << (width - length);
     if (size - 1 > longest) continue;  // one address may be at the edge, and not in the set
-    const auto block = first_free_block(plan, network, length, first);
+    const auto block = first_free_block(plan, network, free, length, first);
     if (block && block->last().value <= last) return block;
   }
   return std::nullopt;
 }
 
 std::vector<Prefix> largest_free_blocks(const AddressPlan& plan, const NetworkState& network,
-                                        std::size_t limit) {
+                                        const AddressSet& free, std::size_t limit) {
   std::vector<Prefix> blocks;
-  Runs runs(plan, network);
+  Runs runs(plan, network, free);
   while (blocks.size() < limit) {
     const auto run = runs.next();
     if (!run) break;
@@ -164,7 +165,7 @@ std::vector<Prefix> largest_free_blocks(const AddressPlan& plan, const NetworkSt
 }
 
 std::vector<Prefix> best_free_blocks(const AddressPlan& plan, const NetworkState& network,
-                                     int length, std::size_t limit) {
+                                     const AddressSet& free, int length, std::size_t limit) {
   // What is left of a block that was broken up is smaller than all others that have room, so the
   // next one comes from there: each block is used up in turn. So many of them suffice, as each has
   // room for one at least.
@@ -172,7 +173,7 @@ std::vector<Prefix> best_free_blocks(const AddressPlan& plan, const NetworkState
     return a.length != b.length ? a.length > b.length : a.base < b.base;
   };
   std::vector<Prefix> largest;  // a heap: the worst one comes first
-  Runs runs(plan, network);
+  Runs runs(plan, network, free);
   while (const auto run = runs.next())
     for_each_block(*run, network.network.prefix.base.family, [&](const Prefix& block) {
       const bool is_full = largest.size() >= limit;

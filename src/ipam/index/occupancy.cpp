@@ -73,12 +73,15 @@ std::vector<PartUse> uses_of_parts(const AddressPlan& plan, const NetworkState& 
     const U128 begin = first + number * size;
     return Range{begin, last - begin < size ? last : begin + (size - 1)};
   };
+  const AddressSet& unobserved = plan.allocatable(network);
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const Range part = part_at(i).cut_to(usable);
     if (part.size() == 0) continue;
     parts[i].kept_back = network.withheld_in(part.first, part.last);
-    parts[i].allocated =
-        part.size() - network.free.free_count(part.first, part.last) - parts[i].kept_back;
+    const U128 free = network.free.free_count(part.first, part.last);
+    parts[i].allocated = part.size() - free - parts[i].kept_back;
+    if (&unobserved != &network.free)
+      parts[i].observed = free - unobserved.free_count(part.first, part.last);
   }
   const Prefix& prefix = network.network.prefix;
   for (const U128 end : {prefix.base.value, prefix.last().value}) {

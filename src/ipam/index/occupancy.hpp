@@ -17,6 +17,8 @@ struct PartUse {
   U128 delegated = 0;
   // The number of gateway, reserved and quarantined addresses.
   U128 kept_back = 0;
+  // The number of free addresses at which a host was recently seen.
+  U128 observed = 0;
 
   friend bool operator==(const PartUse&, const PartUse&) = default;
 };

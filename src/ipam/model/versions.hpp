@@ -124,6 +124,11 @@ struct Rules {
   bool allocators_undo_releases = version >= 5;
   // In earlier versions, a reservation changes its VRF only together with its network.
   bool reservations_change_vrfs = version >= 5;
+
+  // Version 6.
+  // New subnets avoid observed hosts, and a transaction avoids the addresses that it has released.
+  bool choices_avoid_live_hosts = version >= 6;
+  bool alerts_name_their_vrf = version >= 6;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

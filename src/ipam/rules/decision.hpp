@@ -27,6 +27,8 @@ inline constexpr std::size_t changes_per_operation = 2;
 // An idempotency key adds its own record, and usually displaces one.
 inline constexpr std::size_t changes_per_key = 2;
 
+class Vacated;
+
 struct Decision {
   AddressPlan& plan;
   Counters& counters;  // counters.now is the time of this command
@@ -46,6 +48,7 @@ struct Decision {
   bool is_importing = false;
   bool matches_rows = false;  // The import skips or updates the objects that already exist.
   EarlierChoices* earlier_choices = nullptr;  // Only a transaction has them.
+  Vacated* vacated = nullptr;                 // The same holds here (live_hosts.hpp).
   // The network through which the caller was last allowed into a VLAN or a VLAN group. It is tried
   // first, so that the operations of a transaction do not all repeat the search.
   NetworkId vlan_witness = {};
@@ -208,6 +211,8 @@ MetadataPatch replacing_with(const Metadata& metadata);
 Error named_network_not_found(const Prefix& network, const Address& address);
 std::string name_of(const Network& network);  // "net-1 (10.0.0.0/24)"
 std::string in_vrf(const Vrf& vrf);  // " in VRF blue"; nothing for the default one
+// Returns a string such as "10.0.0.0/24 in VRF blue".
+std::string name_in_alert(const Decision& decision, const Network& network);
 Error network_exists(const Network& existing);
 Error not_longer(const Prefix& whole);  // of a prefix_length that no block of it has
 // Why a network cannot have this prefix for what its parent has of it; nullopt: it can.

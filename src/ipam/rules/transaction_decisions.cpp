@@ -2,8 +2,12 @@
 // Where one is refused the journal takes back what those before it did.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
+#include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/decision.hpp"
@@ -177,6 +181,31 @@ Outcome decide_operation(Decision& decision, const Operation& operation,
   return decide(body);
 }
 
+// Decides an operation again that found no room outside the addresses which the transaction has
+// released. Programs replace a host in a full network in this way, so only a move is refused.
+Outcome decide_with_vacated(Decision& decision, const Operation& operation,
+                            const std::vector<Outcome>& outcomes, Error full) {
+  if (decision.vacated->has_moved_host()) {
+    full.detail += "; the addresses that hosts leave in this write are not used again";
+    return full;
+  }
+  Vacated* const vacated = std::exchange(decision.vacated, nullptr);
+  decision.earlier_choices->clear();
+  Outcome outcome = decide_operation(decision, operation, outcomes);
+  decision.vacated = vacated;
+  if (const auto* const one = std::get_if<Allocation>(&outcome)) vacated->note_taken(*one);
+  else vacated->forget_remainders();
+  decision.warn(fmt::format("Operation {} takes addresses that this write has released, because "
+                            "there was no other room. Make sure that their former hosts have left.",
+                            outcomes.size()));
+  return outcome;
+}
+
+bool changes_only_allocations(const CommandBody& body) {
+  return std::holds_alternative<Allocate>(body) || std::holds_alternative<UpdateAllocation>(body) ||
+         std::holds_alternative<RenewLease>(body) || std::holds_alternative<Release>(body);
+}
+
 // Returns true if the operation cannot give room to a network that an earlier one has passed over.
 // select_network() itself accounts for the subnets that `where` creates.
 bool keeps_earlier_choices(const CommandBody& body) {
@@ -232,6 +261,13 @@ Outcome Decision::decide(const Transaction& command) {
                   changes_per_key);
   EarlierChoices choices;
   earlier_choices = &choices;
+  Vacated released;
+  const auto may_choose = [](const Operation& one) {
+    return std::holds_alternative<Allocate>(one.body) ||
+           std::holds_alternative<CarveNetworks>(one.body);
+  };
+  if (rules.choices_avoid_live_hosts && std::ranges::any_of(command.operations, may_choose))
+    vacated = &released;
   std::vector<Observation> left_behind;
   for (const Operation& operation : command.operations) {
     if (!keeps_earlier_choices(operation.body)) choices.clear();
@@ -241,9 +277,14 @@ Outcome Decision::decide(const Transaction& command) {
     auto too_much = check_cost();
     Outcome outcome = too_much ? Outcome(*std::move(too_much))
                                : decide_operation(*this, operation, outcomes.of_operations);
+    if (const auto* const full = std::get_if<Error>(&outcome);
+        full != nullptr && full->code == ErrorCode::network_full && !released.empty())
+      outcome = decide_with_vacated(*this, operation, outcomes.of_operations, *full);
+    if (!changes_only_allocations(operation.body)) released.forget_remainders();
     if (auto* error = std::get_if<Error>(&outcome)) {
       error->operation = static_cast<std::uint32_t>(outcomes.of_operations.size());
       earlier_choices = nullptr;
+      vacated = nullptr;
       attempt.undo();
       return outcome;
     }
@@ -253,6 +294,7 @@ Outcome Decision::decide(const Transaction& command) {
     outcomes.of_operations.push_back(std::move(outcome));
   }
   earlier_choices = nullptr;
+  vacated = nullptr;
   attempt.keep();
   if (command.omits_results)
     for (Outcome& outcome : outcomes.of_operations) outcome = std::monostate();

@@ -145,27 +145,28 @@ TEST_CASE("free blocks are those in which nothing is, whatever is in the network
       CAPTURE(seed);
       CAPTURE(cidr);
       RandomNetwork random(seed, cidr);
+      const NetworkState& state = random.network();
       const int width = bits_of(random.whole().base.family);
       for (int length = random.whole().length + 1; length <= width; ++length) {
         auto expected = random.blocks(length);
-        REQUIRE(free_blocks(random.plan, random.network(), length, 1000) == expected);
+        REQUIRE(free_blocks(random.plan, state, state.free, length, 1000) == expected);
         expected.resize(std::min<std::size_t>(expected.size(), 3));
-        REQUIRE(free_blocks(random.plan, random.network(), length, 3) == expected);
+        REQUIRE(free_blocks(random.plan, state, state.free, length, 3) == expected);
       }
       auto largest = random.largest();
-      REQUIRE(largest_free_blocks(random.plan, random.network(), 1000) == largest);
+      REQUIRE(largest_free_blocks(random.plan, state, state.free, 1000) == largest);
       largest.resize(std::min<std::size_t>(largest.size(), 3));
-      REQUIRE(largest_free_blocks(random.plan, random.network(), 3) == largest);
+      REQUIRE(largest_free_blocks(random.plan, state, state.free, 3) == largest);
       base::Random places(seed);
       const U128 base = random.whole().base.value;
       for (int i = 0; i < 5; ++i) {
         const std::uint64_t first = places.below(256);
         const std::uint64_t last = first + places.below(256 - first);
-        REQUIRE(largest_free_block(random.plan, random.network(), base + first, base + last) ==
+        REQUIRE(largest_free_block(random.plan, state, state.free, base + first, base + last) ==
                 random.largest_in(first, last));
       }
       const int length = random.whole().length + 1 + static_cast<int>(seed % 8);
-      const auto best = best_free_blocks(random.plan, random.network(), length, 5);
+      const auto best = best_free_blocks(random.plan, state, state.free, length, 5);
       REQUIRE(random.best(length, 5) == best);
     }
   }
@@ -180,11 +181,12 @@ TEST_CASE("the free blocks of the widest networks are found without overflow") {
     plan.add_network(network);
     const NetworkState& state = *plan.network(NetworkId(1));
     const int width = bits_of(network.prefix.base.family);
-    CHECK(largest_free_blocks(plan, state, 10) == std::vector<Prefix>{network.prefix});
-    CHECK(free_blocks(plan, state, 1, 10).size() == 2);
-    CHECK(free_blocks(plan, state, width, 10).size() == 10);
-    CHECK(largest_free_block(plan, state, 0, network.prefix.last().value) ==
-          free_blocks(plan, state, 1, 1)[0]);
-    CHECK(best_free_blocks(plan, state, 1, 10) == free_blocks(plan, state, 1, 10));
+    CHECK(largest_free_blocks(plan, state, state.free, 10) == std::vector<Prefix>{network.prefix});
+    CHECK(free_blocks(plan, state, state.free, 1, 10).size() == 2);
+    CHECK(free_blocks(plan, state, state.free, width, 10).size() == 10);
+    CHECK(largest_free_block(plan, state, state.free, 0, network.prefix.last().value) ==
+          free_blocks(plan, state, state.free, 1, 1)[0]);
+    CHECK(best_free_blocks(plan, state, state.free, 1, 10) ==
+          free_blocks(plan, state, state.free, 1, 10));
   }
 }

@@ -82,8 +82,19 @@ struct Tried {
 Tried one_by_one(base::Random& random, StateMachine& machine, Revision revision, TimeMs now) {
   Tried tried;
   const std::uint64_t count = random.between(1, 8);
+  bool has_released = false;
   while (tried.operations.size() < count && !tried.has_failed) {
-    tried.operations.push_back({random_body(random, machine), {}});
+    CommandBody body = random_body(random, machine);
+    has_released = has_released || std::holds_alternative<Release>(body);
+    // After a release, a transaction would choose other addresses, so the operation names one.
+    if (auto* const allocate = std::get_if<Allocate>(&body); allocate != nullptr && has_released) {
+      const Network* const network = machine.network(std::get<NetworkId>(allocate->network));
+      AllocateOptions options;
+      options.ip = (network != nullptr ? network->prefix : prefix_of("10.0.0.0/24")).base;
+      options.ip->value += random.between(1, 8);
+      allocate->options = options;
+    }
+    tried.operations.push_back({std::move(body), {}});
     Applied applied = machine.apply(revision, now, {.body = tried.operations.back().body});
     tried.has_failed = failed(applied.outcome);
     tried.outcomes.push_back(std::move(applied.outcome));
@@ -139,6 +150,36 @@ TEST_CASE("a transaction does what its operations do one by one, or nothing") {
   }
   CHECK(committed > unit::rounds(200));
   CHECK(refused > unit::rounds(200));
+}
+
+TEST_CASE("from version 6 on, a transaction chooses no address that it has released") {
+  constexpr std::uint64_t hosts = 40;
+  for (std::uint64_t seed = 1; seed <= unit::rounds(100u); ++seed) {
+    CAPTURE(seed);
+    base::Random random(seed);
+    const Prefix prefix = prefix_of(seed % 2 == 0 ? "10.0.0.0/24" : "2001:db8::/64");
+    Allocate allocate;
+    allocate.network = NetworkId(1);
+    Transaction setup{{{CreateNetwork{prefix, "", {}}, {}}}};
+    setup.operations.insert(setup.operations.end(), hosts, Operation{allocate, {}});
+    StateMachine machine;
+    machine.apply(Revision(1), transactions_start, {.body = setup});
+    Transaction replace;
+    for (std::uint64_t i = 0; i < hosts; ++i) {
+      replace.operations.push_back({Release{AllocationId(1 + (seed + 7 * i) % hosts)}, {}});
+      if (random.chance(30))
+        replace.operations.push_back({UpdateNetwork{.id = NetworkId(1), .description = "d"}, {}});
+      if (random.chance(60)) replace.operations.push_back({allocate, {}});
+    }
+    for (const CommandVersion version : {CommandVersion{5}, CommandVersion{6}}) {
+      const Outcome outcome =
+          machine.preview(Revision(2), transactions_start, {.body = replace}, version);
+      U128 next = prefix.base.value + hosts + 1;
+      for (const Outcome& one : std::get<Outcomes>(outcome).of_operations)
+        if (const auto* const host = std::get_if<Allocation>(&one))
+          REQUIRE((host->first.value == next++) == (version == 6));
+    }
+  }
 }
 
 TEST_CASE("an operation refers to the results of earlier ones") {

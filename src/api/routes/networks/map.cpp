@@ -31,7 +31,7 @@ constexpr ipam::U128 half_of_ipv6 = ipam::U128{1} << 127;
 ipam::PartUse mean_of_halves(const std::vector<ipam::PartUse>& halves) {
   ipam::PartUse mean;
   for (const auto use : {&ipam::PartUse::allocated, &ipam::PartUse::delegated,
-                         &ipam::PartUse::kept_back})
+                         &ipam::PartUse::kept_back, &ipam::PartUse::observed})
     for (const ipam::PartUse& half : halves) mean.*use += (half.*use + 1) / 2;
   return mean;
 }
@@ -61,21 +61,23 @@ http::Response render_map(const ipam::StateMachine& state, const Caller& caller,
   json.address("last", last);
   json.text("addresses_per_cell",
             is_all_of_ipv6 ? std::string(two_to_the_128) : ipam::to_string(size));
+  auto parts = state.uses_of_parts(id, first.value, last.value, size);
+  if (is_all_of_ipv6) parts = {mean_of_halves(parts)};
+  const auto write = [&](std::string_view name, ipam::U128 ipam::PartUse::*use) {
+    json.key(name);
+    json.begin_array();
+    for (const ipam::PartUse& part : parts) json.number(part_of(part.*use, size));
+    json.end_array();
+  };
   if (size == 1) {
     json.text("states", state.states_of_addresses(id, first.value, last.value));
   } else {
-    auto parts = state.uses_of_parts(id, first.value, last.value, size);
-    if (is_all_of_ipv6) parts = {mean_of_halves(parts)};
-    const auto write = [&](std::string_view name, ipam::U128 ipam::PartUse::*use) {
-      json.key(name);
-      json.begin_array();
-      for (const ipam::PartUse& part : parts) json.number(part_of(part.*use, size));
-      json.end_array();
-    };
     write("allocated", &ipam::PartUse::allocated);
     write("delegated", &ipam::PartUse::delegated);
     write("reserved", &ipam::PartUse::kept_back);
   }
+  if (std::ranges::any_of(parts, [](const ipam::PartUse& part) { return part.observed > 0; }))
+    write("observed", &ipam::PartUse::observed);
   json.end_object();
   return json_response(200, std::move(body));
 }

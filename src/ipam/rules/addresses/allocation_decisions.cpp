@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/digest.hpp"
 #include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/placement.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/addresses/taking.hpp"
@@ -119,6 +121,8 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
   const bool was_reached = state.is_threshold_reached();
   if (const auto found = take_addresses(decision, state, allocation, claim))
     return std::visit(Refusal{decision, state, allocation.first, count}, *found);
+  if (decision.vacated != nullptr) decision.vacated->note_taken(allocation);
+  if (claim.overrides.observation) warn_of_other_device(decision, state.network.vrf, allocation);
   ++decision.counters.next_allocation;
   decision.changes.emplace_back(std::in_place_type<AllocationPut>, allocation);
   decision.audit("ip_allocated", to_string(allocation.id),
@@ -190,11 +194,22 @@ Outcome allocate_in_reservation(Decision& decision, const NetworkState& state,
   const Reservation* const reservation = decision.plan.reservation(id);
   if (reservation == nullptr || reservation->network_id != state.network.id)
     return Error{ErrorCode::reservation_not_found, "reservation not found: " + to_string(id)};
-  const auto found = free_addresses_in(decision.plan, *reservation, 0, 1, decision.version);
+  auto found = free_addresses_in(decision.plan, *reservation, 0, 1, decision.version);
+  while (!found.empty() && decision.vacated != nullptr) {
+    const auto end = decision.vacated->end_of_range(state.network.vrf, found.front());
+    if (!end) break;
+    decision.plan.note_steps(1);
+    found.clear();
+    if (*end < reservation->last.value)
+      found = free_addresses_in(decision.plan, *reservation, *end + 1, 1, decision.version);
+  }
   if (found.empty())
     return Error{ErrorCode::network_full,
                  fmt::format("no available IP addresses in the range {}, so none was allocated",
                              held_range(reservation->first, reservation->last))};
+  if (is_dhcp_pool(*reservation))
+    decision.warn(fmt::format("{} lies in a DHCP pool, so a client may have leased it. Check the "
+                              "DHCP server's leases before you use it.", to_string(found.front())));
   return hand_out(decision, state, command, found.front().value, 1, claim);
 }
 
@@ -227,6 +242,10 @@ std::optional<U128> sticky_address(Decision& decision, const NetworkState& state
   const LastHeld* held = decision.plan.last_held(state.network.id, options.owner);
   if (held == nullptr) return std::nullopt;
   const Address& address = held->address;
+  // Several hosts of a move may have the same owner.
+  if (decision.vacated != nullptr && decision.vacated->has_moved_host() &&
+      decision.vacated->end_of_range(state.network.vrf, address))
+    return std::nullopt;
   const auto excludes = [&](const AddressRange& range) {
     return range.first <= address && address <= range.last;
   };
@@ -270,7 +289,7 @@ Outcome allocate_with_options(Decision& decision, const NetworkState& state,
       return hand_out(decision, state, command, *address, 1, claim);
   Digest seed(decision.revision.value());
   seed.add(decision.counters.next_allocation);
-  Placement placement(state, decision.plan.allocatable(state), options, seed.value());
+  Placement placement(state, choosable(decision, state), options, seed.value());
   if (options.scattered) return hand_out_scattered(decision, state, command, placement);
   const auto first = placement.find(command.count);
   if (!first) return no_room(decision.plan, state, command);
@@ -337,7 +356,7 @@ Outcome Decision::decide(const Allocate& command) {
     U128 skipped = 0;
     const auto has_room = [&](const NetworkState& one) {
       if (!hands_out_addresses(one.network.status())) return false;
-      if (has_room_for(command, one, plan.allocatable(one))) return true;
+      if (has_room_for(command, one, choosable(*this, one))) return true;
       skipped += skipped_count(plan, one, command);
       return false;
     };
@@ -369,7 +388,7 @@ Outcome Decision::decide(const Allocate& command) {
     return not_active_for_addresses(network);
   if (command.options || (network.extras && network.extras->strategy != Strategy::first))
     return allocate_with_options(*this, *state, command);
-  const auto first = plan.allocatable(*state).first_fit(command.count);
+  const auto first = choosable(*this, *state).first_fit(command.count);
   if (!first) return network_full(plan, *state, command);
   return hand_out(*this, *state, command, *first, command.count);
 }

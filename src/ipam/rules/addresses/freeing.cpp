@@ -8,6 +8,7 @@
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
+#include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 
 namespace ipam {
@@ -136,6 +137,8 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending) {
   std::string details = sentence(expires ? "Expired" : "Released", ended, state.network);
   const AddressRange range{ended.first, ended.last};
   remember_owner(decision, ended);
+  if (decision.vacated != nullptr)
+    decision.vacated->add(state.network.vrf, range, has_just_moved(decision, ended));
   forget_ended_host(decision, state.network.vrf, ended, ending);
   decision.changes.emplace_back(AllocationPut{std::move(ended)});
   free_addresses(decision, state.network, range, id);

@@ -123,6 +123,10 @@ Outcome Decision::decide(const UpdateAllocation& command) {
 Outcome Decision::decide(const RenewLease& command) {
   if (auto error = check_active(*this, command.id, command.fence)) return *std::move(error);
   Allocation renewed = plan.allocation(command.id).unpacked();
+  if (!renewed.expires_at)
+    warn(fmt::format("{} was permanent, and the renewal makes it expire. To make it permanent "
+                     "again, run `ipam allocation edit {} --permanent`.",
+                     held_range(renewed.first, renewed.last), to_string(renewed.id)));
   renewed.expires_at = counters.now + static_cast<TimeMs>(command.ttl_seconds) * 1000;
   put_allocation(renewed);
   audit("ip_renewed", to_string(renewed.id),

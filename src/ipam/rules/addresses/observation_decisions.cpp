@@ -97,7 +97,7 @@ void audit_addresses(Decision& decision, std::string_view action, std::string_vi
   for (const auto& [id, found] : by_network) {
     std::string details =
         fmt::format("Found {} {}{} in {}: {}", found.count, noun, found.count == 1 ? "" : "s",
-                    to_string(decision.plan.network(id)->network.prefix), found.first_ones);
+                    name_in_alert(decision, decision.plan.network(id)->network), found.first_ones);
     if (found.count > audited_addresses_max)
       details += fmt::format(" and {} more", found.count - audited_addresses_max);
     decision.audit(std::string(action), to_string(id), std::move(details));

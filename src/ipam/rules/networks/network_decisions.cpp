@@ -5,6 +5,7 @@
 #include "ipam/index/free_blocks.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
+#include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/addresses/selection.hpp"
@@ -76,6 +77,11 @@ std::string name_of(const Network& network) {
 
 std::string in_vrf(const Vrf& vrf) {
   return vrf.id == vrf_default ? std::string() : " in VRF " + vrf.name;
+}
+
+std::string name_in_alert(const Decision& decision, const Network& network) {
+  const Vrf& vrf = decision.plan.vrf(network.vrf)->vrf;
+  return to_string(network.prefix) + (decision.rules.alerts_name_their_vrf ? in_vrf(vrf) : "");
 }
 
 Error network_exists(const Network& existing) {
@@ -163,8 +169,9 @@ void report_crossing(Decision& decision, const Network& network, bool is_reached
   decision.changes.push_back(ThresholdCrossed{network.id, percent, is_reached});
   decision.audit(is_reached ? "threshold_reached" : "threshold_cleared", to_string(network.id),
                  fmt::format("{} {} its threshold of {}%: {} of {} addresses are {}",
-                             to_string(network.prefix), is_reached ? "has reached" : "is below",
-                             percent, to_string(count), to_string(total), counted));
+                             name_in_alert(decision, network),
+                             is_reached ? "has reached" : "is below", percent, to_string(count),
+                             to_string(total), counted));
 }
 
 }  // namespace
@@ -394,6 +401,10 @@ Outcome Decision::decide(const UpdateNetwork& command) {
 
 namespace {
 
+const AddressSet& room_for_subnets(Decision& decision, const NetworkState& parent) {
+  return decision.rules.choices_avoid_live_hosts ? choosable(decision, parent) : parent.free;
+}
+
 base::Result<const NetworkState*, Error> parent_for(Decision& decision,
                                                     const CarveNetworks& command) {
   if (!command.where) {
@@ -404,8 +415,8 @@ base::Result<const NetworkState*, Error> parent_for(Decision& decision,
     const Prefix& whole = state.network.prefix;
     return hands_out_blocks(state.network.status()) && command.prefix_length > whole.length &&
            command.prefix_length <= bits_of(whole.base.family) &&
-           free_blocks(decision.plan, state, command.prefix_length, command.count).size() ==
-               command.count;
+           free_blocks(decision.plan, state, room_for_subnets(decision, state),
+                       command.prefix_length, command.count).size() == command.count;
   };
   return select_network(decision, *command.where, Role::editor,
                         {.count = command.count, .prefix_length = command.prefix_length},
@@ -443,14 +454,19 @@ Outcome Decision::decide(const CarveNetworks& command) {
   if (command.prefix_length <= whole.length || command.prefix_length > width)
     return not_longer(whole);
   const bool is_best = command.strategy == CarveStrategy::best;
-  if (is_best) plan.note_steps(parent->free.run_count());
+  const AddressSet& room = room_for_subnets(*this, *parent);
+  if (is_best) plan.note_steps(room.run_count());
   const auto blocks =
-      is_best ? best_free_blocks(plan, *parent, command.prefix_length, command.count)
-              : free_blocks(plan, *parent, command.prefix_length, command.count);
+      is_best ? best_free_blocks(plan, *parent, room, command.prefix_length, command.count)
+              : free_blocks(plan, *parent, room, command.prefix_length, command.count);
   if (blocks.size() < command.count)
     return Error{ErrorCode::network_full,
-                 fmt::format("no free /{} in {}: {} wanted, {} left", command.prefix_length,
-                             to_string(whole), command.count, blocks.size())};
+                 fmt::format("no free /{} in {}: {} wanted, {} left{}", command.prefix_length,
+                             to_string(whole), command.count, blocks.size(),
+                             room.free_count() == parent->free.free_count()
+                                 ? ""
+                                 : "; a block with a recently seen host is not free, but can be "
+                                   "added by its CIDR")};
   auto metadata = subnet_metadata(*this, parent->network, command);
   if (!metadata) return metadata.error();
   NetworkExtras extras;

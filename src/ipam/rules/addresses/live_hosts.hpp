@@ -1,0 +1,46 @@
+// Keeps a write away from addresses that a device may still use although they are free: those that
+// were recently observed, and those that the same transaction has released. This code does no I/O.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+
+// The addresses that a transaction has released so far. It lives as long as the transaction.
+class Vacated {
+ public:
+  void add(VrfId vrf, const AddressRange& range, bool has_moved);
+  bool empty() const { return ranges_.empty(); }
+  // A host that has moved uses its old address until somebody reconfigures it.
+  bool has_moved_host() const { return has_moved_host_; }
+  // Returns the last address of the released range that contains `address`, if there is one.
+  std::optional<U128> end_of_range(VrfId vrf, const Address& address) const;
+
+  // Returns AddressPlan::allocatable() without the released addresses.
+  const AddressSet& remainder(AddressPlan& plan, const NetworkState& state);
+  // Must follow each new allocation.
+  void note_taken(const Allocation& allocation);
+  // Must follow every other change of the free addresses, apart from a release.
+  void forget_remainders() { remainders_.clear(); }
+
+ private:
+  std::map<std::pair<VrfId, Address>, Address> ranges_;  // The ranges do not overlap.
+  // Excluding the ranges from each search instead would make a large move take quadratic time.
+  std::map<NetworkId, AddressSet> remainders_;
+  bool has_moved_host_ = false;
+};
+
+// Returns the addresses from which ipam may choose. The set stays current while it allocates them.
+inline const AddressSet& choosable(Decision& decision, const NetworkState& state) {
+  return decision.vacated != nullptr ? decision.vacated->remainder(decision.plan, state)
+                                     : decision.plan.allocatable(state);
+}
+
+// Warns if a device that may not be the new host was recently seen at one of its addresses.
+void warn_of_other_device(Decision& decision, VrfId vrf, const Allocation& host);
+
+}  // namespace ipam
