@@ -138,6 +138,7 @@ api_sources = files(
   'router/route.cpp',
   'router/table.cpp',
   'variants.cpp',
+  'core/metadata_warnings.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "api/core/conditions.hpp"
+#include "api/core/metadata_warnings.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/write.hpp"
 #include "api/router/idempotency.hpp"
 #include "api/router/networks_by_cidr.hpp"
 #include "base/ascii.hpp"
@@ -140,6 +142,10 @@ void finish_action(const Route& route, const Conditions& conditions, const http:
     body = route.method == http::Method::get ? with_conditions(route, conditions, std::move(body))
                                              : with_precondition(conditions, std::move(body));
   set_idempotency_key(route, request, caller, body);
+  // propose() adds these warnings, and a plain write would bypass it.
+  if (auto* const write = std::get_if<Write>(&body);
+      write != nullptr && write->is_plain() && !metadata_warnings(write->command.body).empty())
+    write->run = propose_and_render;
 }
 
 Body finished_action(const Route& route, const Conditions& conditions, const Call& call,

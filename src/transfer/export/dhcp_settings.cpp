@@ -26,11 +26,12 @@ bool is_boot_file_character(char c) { return c == '\\' || is_plain_setting_chara
 
 std::optional<std::string> parse_server_list(std::string_view text) {
   std::string list;
-  for (const std::string_view word : base::split_list(text, base::blanks)) {
+  for (const std::string_view word : base::split_list(text, " \t,")) {
     const auto address = ipam::parse_address(word);
     if (!address || address->family != ipam::Family::ipv4) return std::nullopt;
     list += (list.empty() ? "" : " ") + ipam::to_string(*address);
   }
+  if (list.empty()) return std::nullopt;
   return list;
 }
 

@@ -28,10 +28,9 @@ struct SettingKind {
 };
 
 inline constexpr auto setting_kinds = std::to_array<SettingKind>({
-    {Setting::dns, "dhcp.dns", "domain-name-servers", "6", "IPv4 addresses separated by spaces",
-     false},
+    {Setting::dns, "dhcp.dns", "domain-name-servers", "6", "a list of IPv4 addresses", false},
     {Setting::domain, "dhcp.domain", "domain-name", "15", "a domain name", false},
-    {Setting::ntp, "dhcp.ntp", "ntp-servers", "42", "IPv4 addresses separated by spaces", false},
+    {Setting::ntp, "dhcp.ntp", "ntp-servers", "42", "a list of IPv4 addresses", false},
     {Setting::lease, "dhcp.lease", "valid-lifetime", "", "60 to 4294967295 seconds", false},
     {Setting::next_server, "dhcp.next-server", "next-server", "", "the IPv4 address of a host",
      true},

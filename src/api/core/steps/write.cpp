@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/core/audit_actions.hpp"
+#include "api/core/metadata_warnings.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
@@ -23,6 +24,10 @@ class WriteSteps {
   }
   static Steps::Wait<void> ask_for_last_entry(Steps& steps, ipam::Revision revision) {
     return steps.end_step(effect::Ask{ipam::AuditQuery{.limit = 1, .revision = revision}, true});
+  }
+  static void warn(Steps& steps, const std::vector<std::string>& texts) {
+    std::vector<std::string>& warnings = steps.decided_.value().warnings;
+    warnings.insert(warnings.end(), texts.begin(), texts.end());
   }
   static std::optional<ipam::HistoryAnswer> take_answer(Steps& steps) {
     return std::exchange(steps.answer_, std::nullopt);
@@ -157,6 +162,7 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
     if (!has_key || write.early_response->status >= 500) co_await respond_early(steps, write);
     if_key_is_unknown = store_early_response(write, steps.view().version);
   }
+  const std::vector<std::string> warnings = metadata_warnings(write.command.body);
   co_await WriteSteps::propose(steps, write.command);
 
   const Decided* const decided = steps.decided();
@@ -169,6 +175,7 @@ Task<const Decided*> propose(Steps& steps, Write& write) {
   const auto* const error = std::get_if<ipam::Error>(&decided->outcome);
   if (error != nullptr && *error == if_key_is_unknown) refusal = write.early_response;
   if (refusal) co_await steps.refuse(*refusal);
+  if (error == nullptr) WriteSteps::warn(steps, warnings);
   co_return decided;
 }
 
