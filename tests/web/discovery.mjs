@@ -194,3 +194,15 @@ await flow('a network with many observations is shown in pages', async (page) =>
   await page.getByLabel('Filter addresses').fill('discovery=unknown');
   await page.getByText('3,000 unallocated hosts').waitFor();
 }, at(large));
+
+await api('networks', {vrf, cidr: '10.90.0.0/16',
+  metadata: {'site': 'Seen', 'dhcp.dns': '10.0.0.53', 'dhcp.lease': '600'}});
+await api('networks', {vrf, cidr: '10.90.9.0/24', metadata: {'site': 'Seen', 'dhcp.lease': '900'}});
+await observe({ip: '10.90.0.1'});
+
+await flow('a subnet shows what it inherits, and its site shows an unknown host', async (page) => {
+  await pane(page).getByText('10.0.0.53 (from 10.90.0.0/16)').waitFor();
+  checkEqual(await pane(page).getByText('600 (from').count(), 0);
+  await pane(page).getByRole('link', {name: 'Seen', exact: true}).last().click();
+  await page.locator('.site-map canvas[aria-label$="unknown host"]').waitFor();
+}, {hash: `#/vrf/${vrf}/details/10.90.9.0/24`});

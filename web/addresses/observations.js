@@ -219,18 +219,10 @@ export class Marks {
    * @param {string} number the last number of the cell's address
    * @param {[number, number, number, number]} box
    */
-  draw(paint, cell, number, [x, y, width, height]) {
+  draw(paint, cell, number, box) {
     const status = this.cells.get(cell)?.reduce((a, b) => moreUrgent(a, b)).status;
     if (!status) return;
-    const {context, style} = paint;
-    context.save();
-    paint.box(style.getPropertyValue(`--${status}`), [x, y, width, height]);
-    context.fillStyle = paint.colours.sheet;
-    const hasNumber = number !== '' && width >= numberWidthMin;
-    context.font = `bold ${hasNumber ? 10 : Math.min(11, height + 1)}px ${style.fontFamily}`;
-    context.fillText(`${findingOf(status)?.symbol}${hasNumber ? number : ''}`, x + width / 2,
-        y + height / 2 + 0.5, width - 2);
-    context.restore();
+    paint.mark(status, findingOf(status)?.symbol + (box[2] >= numberWidthMin ? number : ''), box);
   }
 
   /**

@@ -35,7 +35,8 @@ export function blocksIn({first, size, count, data}, subnets) {
   }
   if (data.states) return blocks;
   const isFree = (/** @type {number} */ cell) => cell < count &&
-    !data.allocated?.[cell] && !data.delegated?.[cell] && !data.reserved?.[cell];
+    !data.allocated?.[cell] && !data.delegated?.[cell] && !data.reserved?.[cell] &&
+    !data.observed?.[cell];
   for (let from = 0, to = 0; from < count; from = ++to) {
     while (isFree(to)) ++to;
     const run = blocksOf({...first, value: first.value + BigInt(from) * size},
@@ -178,6 +179,22 @@ export class Paint {
       this.box(colour, box);
     }
     context.globalAlpha = 1;
+  }
+
+  /**
+   * Covers a cell with the mark of a discovery status.
+   * @param {string} status
+   * @param {string} text
+   * @param {Box} box
+   */
+  mark(status, text, [x, y, width, height]) {
+    const {context, style} = this;
+    context.save();
+    this.box(style.getPropertyValue(`--${status}`), [x, y, width, height]);
+    context.fillStyle = this.colours.sheet;
+    context.font = `bold ${text.length > 1 ? 10 : Math.min(11, height + 1)}px ${style.fontFamily}`;
+    context.fillText(text, x + width / 2, y + height / 2 + 0.5, width - 2);
+    context.restore();
   }
 
   /** @param {Box} box */

@@ -330,6 +330,7 @@ export class AddressMap {
       const number = grid.hasNumbers ? this.lastNumber(cell) : '';
       if (!covered[cell] && data.states) paint.address(data.states[cell], number, box);
       else if (!covered[cell]) paint.share(data, cell, box);
+      if (data.observed?.[cell]) paint.mark('unknown', '?', box);
       this.marks?.draw(paint, cell, number, box);
       if (this.changed.has(cell)) paint.outline(box, paint.colours.kept);
     }
@@ -394,7 +395,7 @@ export class AddressMap {
     const {data, size} = this.shown;
     const {first, last} = this.rangeOf(cell);
     const ip = formatAddress(first);
-    const marked = this.marks?.describe(cell) ?? '';
+    const marked = this.marks?.describe(cell) || (data.observed?.[cell] ? ', unknown host' : '');
     const subnet = this.subnetAt(cell);
     const title = subnet && [subnet.cidr, subnet.description].filter(Boolean).join(', ');
     if (data.states) {

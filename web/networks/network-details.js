@@ -7,11 +7,27 @@ import {labelOf} from '../table/table-layout.js';
 import {card, pairs, siteLink, stateBadge, tenantLink, withLinks} from '../core/widgets.js';
 
 /**
+ * Returns the DNS and DHCP settings that a network takes from its ancestors, with their source.
+ * @param {Api.Network} network
+ * @param {Api.Network[]} ancestors
+ */
+function inheritedSettings(network, ancestors) {
+  /** @type {Map<string, string>} */
+  const settings = new Map();
+  for (const {cidr, metadata} of ancestors)
+    for (const [key, value] of Object.entries(metadata ?? {}))
+      if (value && !network.metadata?.[key] && /^(dhcp\.|dns\.(domain|sync|shared)$)/.test(key))
+        settings.set(key, `${value} (from ${cidr})`);
+  return [...settings];
+}
+
+/**
  * @param {Element} element
  * @param {Api.Network} network
+ * @param {Api.Network[]} ancestors the enclosing networks, the largest first
  * @param {Api.Vlan} [vlan]
  */
-export function showDetails(element, network, vlan) {
+export function showDetails(element, network, ancestors, vlan) {
   const {stats, threshold_percent: threshold, quarantine_seconds: quarantine} = network;
   const prefix = prefixOfNetwork(network);
   const mono = (/** @type {string | false | null | undefined} */ text) =>
@@ -24,7 +40,8 @@ export function showDetails(element, network, vlan) {
   // date.
   const isShownElsewhere = (/** @type {string} */ key) =>
     key === 'vlan' || (Boolean(vlan?.name) && /^vlan[ _-]?name$/i.test(key));
-  const others = Object.entries(metadata).filter(([key]) => !isShownElsewhere(key));
+  const others = Object.entries(metadata).filter(([key]) => !isShownElsewhere(key))
+      .concat(inheritedSettings(network, ancestors));
   fill(element,
       card('Addresses', [], pairs([['Usage', stats && usageText(network, stats)],
         ['Netmask', mono(prefix.family === 4 && maskOf(prefix))], ['Hosts', mono(hosts)],

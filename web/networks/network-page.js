@@ -97,7 +97,7 @@ async function showNetwork(element, context) {
       // A live update must not replace what the user is typing.
       const isTyping = inside.contains(document.activeElement) &&
         document.activeElement?.matches('input[type=text], input:not([type])');
-      if (changes === null || !isTyping) await showPart(inside, network, view, data.at(-2)?.cidr);
+      if (changes === null || !isTyping) await showPart(inside, network, view, data.slice(0, -1));
     };
   return Promise.all([changes instanceof Set && tree.touch(changes, data), tree.reveal(data),
     pane.show(network, {parent: data.at(-2), permission, view, part,
@@ -108,9 +108,10 @@ async function showNetwork(element, context) {
  * @param {Element} part
  * @param {Api.Network} network
  * @param {string} view
- * @param {string} [parent] the CIDR of the parent network
+ * @param {Api.Network[]} ancestors the enclosing networks, the largest first
  */
-async function showPart(part, network, view, parent) {
+async function showPart(part, network, view, ancestors) {
+  const parent = ancestors.at(-1)?.cidr;
   const {changed, choose} = actions;
   if (view === 'plan')
     return (await screenOf('networks/planner')).showPlanner(part, network, {
@@ -122,7 +123,8 @@ async function showPart(part, network, view, parent) {
         await changed();
       }});
   if (view === 'details')
-    return (await screenOf('networks/network-details')).showDetails(part, network, await pane.vlan);
+    return (await screenOf('networks/network-details'))
+        .showDetails(part, network, ancestors, await pane.vlan);
   if (view === 'history') return (await screenOf('activity/activity')).showHistory(part, network);
   return (await screenOf('networks/reservations')).showReservations(part, network, {changed,
     reserve: () => pane.reserve('')});
