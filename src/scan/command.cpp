@@ -95,17 +95,20 @@ base::Result<ipam::Prefix, cli::CommandError> find_prefix(cli::Context& context,
 }
 
 // Returns the usable addresses of a network, which must exist in the address plan.
-base::Result<Range, cli::CommandError> find_range(cli::Client& client, const ipam::Prefix& prefix,
+base::Result<Range, cli::CommandError> find_range(cli::Context& context, const ipam::Prefix& prefix,
                                                   const std::string& vrf) {
   const std::string cidr = ipam::to_string(prefix);
-  TRY(const auto body, client.get("/networks", {{"cidr", cidr}, {"vrf", vrf}}));
-  TRY(const auto networks, client.list(body));
-  for (const boost::json::value& network : networks) {
-    if (cli::text_of(network.as_object(), "cidr") != cidr) continue;
-    const boost::json::value* const is_pool = network.as_object().if_contains("pool");
+  TRY(const auto own, cli::find_vrf(context, cidr, vrf));
+  if (!own.networks.empty()) {
+    const boost::json::value* const is_pool = own.networks.begin()->second.if_contains("pool");
     const auto usable = ipam::usable_range(prefix, is_pool != nullptr && *is_pool == true);
     return Range{static_cast<Ipv4>(usable.first.value), static_cast<Ipv4>(usable.last.value)};
   }
+  TRY(const auto others, cli::find_vrf(context, cidr));
+  if (!others.networks.empty() && !context.arguments.has("vrf"))
+    return base::fail(cli::failed(fmt::format(
+        "nothing was scanned, because {} is in the VRF {}; give --vrf and --interface", cidr,
+        cli::printable(others.networks.begin()->first))));
   return base::fail(cli::failed(fmt::format(
       "the network {0} is not in the address plan, so nothing was scanned. Add it with `ipam "
       "network add {0}{1}`", cidr, vrf == "default" ? "" : " --vrf " + vrf)));
@@ -141,7 +144,7 @@ cli::CommandResult check_scan(const cli::Arguments& arguments) {
 base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, ScanRequest request) {
   for (const std::string& name : context.arguments.positionals()) {
     TRY(const auto prefix, find_prefix(context, name, request.vrf));
-    TRY(const auto range, find_range(context.client, prefix, request.vrf));
+    TRY(const auto range, find_range(context, prefix, request.vrf));
     request.options.networks.push_back({ipam::to_string(prefix), range});
   }
   if (auto allowed = check_permission(context.client, request.vrf); !allowed)

@@ -8,8 +8,10 @@
 #include <set>
 #include <span>
 
+#include "base/try.hpp"
 #include "cli/commands/observation_commands.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/lookup.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/export/dhcp_writer.hpp"
 #include "transfer/text/switch_word.hpp"
@@ -159,7 +161,8 @@ CommandResult adopt_one(Context& context) {
   const Arguments& arguments = context.arguments;
   const std::string& ip = arguments.positional(0);
   Query query = {{"limit", "1"}};
-  if (const auto vrf = arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+  TRY(const auto vrf, vrf_or_default(context, ip));
+  if (vrf) query.emplace_back("vrf", *vrf);
   const auto found = context.client.get("/addresses/" + ip, query);
   if (!found) return base::fail(found.error());
   const auto address = context.client.object(*found);
@@ -314,7 +317,7 @@ std::vector<Command> adopt_commands() {
          {"description", 'd', "TEXT", "description of the new allocations"},
          {"tags", 't', "A,B", "tags of the new allocations, separated by commas"},
          metadata_option("custom key-value pairs to store with the new allocations"),
-         {"vrf", 0, "VRF", "VRF of the address or CIDR", {}, "default"},
+         {"vrf", 0, "VRF", "VRF of the address or CIDR; needed only if several VRFs have it"},
          {"dry-run", 0, "", "show which allocations would be created, without changing anything"}},
         {"ipam adopt 192.168.1.77 -H printer", "ipam adopt 192.168.1.0/24 --all --dry-run"}},
        check_adopt,

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
@@ -61,6 +62,7 @@ CommandResult put_allocation_source(Context& context, boost::json::object& body)
   const auto reservation = arguments.get("reservation");
   std::optional<std::string> vrf = arguments.get("vrf");
   if (arguments.has("cidr") && !is_network_id(*name)) {
+    TRY(vrf, vrf_or_default(context, *name));
     if (!reservation) {
       body["cidr"] = *name;
       if (vrf) body["vrf"] = *vrf;
@@ -232,8 +234,8 @@ std::vector<Command> allocation_commands() {
          {"network-id", 'n', "NETWORK", "network to allocate from, given by id or CIDR"},
          {"cidr", 'c', "CIDR", "CIDR of the network to allocate from, instead of --network-id"},
          {"vrf", 0, "VRF",
-          "VRF of the network to allocate from. If you give --cidr without this option, ipam uses "
-          "the VRF named 'default'"},
+          "VRF of the network to allocate from. If you give --cidr without this option, ipam "
+          "prefers the VRF named 'default'"},
          where,
          {"count", 'k', "N",
           "number of consecutive addresses to allocate as one block (default 1)"},

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
@@ -44,7 +45,7 @@ boost::json::object fence_body(const Arguments& arguments) {
 
 // Refuses an address in the middle of a block, because the whole block would be released.
 FoundObject find_allocation_to_release(Context& context, const std::string& name) {
-  auto holder = find_allocation(context, name);
+  auto holder = find_allocation(context, name, /*is_release=*/true);
   const auto address = ipam::parse_address(name);
   if (!holder || !address || ipam::parse_address(text_of(*holder, "ip")) == address) return holder;
   return base::fail(failed(
@@ -171,7 +172,7 @@ CommandResult check_allocation_edit(const Arguments& arguments) {
   boost::json::object attributes;
   if (!put_attributes(arguments, attributes) && !arguments.has("hostname") &&
       !arguments.has("description") && !arguments.has("tags") && !arguments.has("metadata") &&
-      !changes_tags(arguments))
+      !changes_tags(arguments) && !arguments.has("permanent"))
     return base::fail(usage("'ipam allocation edit' needs something to change, such as "
                             "--hostname, --description or --tags"));
   if (const auto pairs = arguments.get("metadata"))
@@ -191,6 +192,7 @@ CommandResult edit(Context& context) {
     if (!metadata) return base::fail(metadata.error());
     body["metadata"] = *std::move(metadata);
   }
+  if (arguments.has("permanent")) body["expires_at"] = nullptr;
   if (arguments.has("unique-hostname")) body["unique_hostname"] = true;
   if (arguments.has("where")) return change_matching(context, "allocation.update", body);
   auto id = find_allocation_id(context, context.arguments.positional(0));
@@ -278,9 +280,10 @@ base::Result<std::optional<std::string>, CommandError> destination_vrf(
 FoundId find_moved_host(Context& context, const std::string& name) {
   if (!ipam::parse_address(name) || context.arguments.has("vrf"))
     return find_allocation_id(context, name);
+  TRY(const VrfMatch match, find_vrf(context, name));
+  if (match.vrf != "default") return find_allocation_id(context, name);
   const auto address = look_up_address(context, name, std::nullopt);
   if (!address) return base::fail(address.error());
-  if (client::member(*address, "network").is_null()) return find_allocation_id(context, name);
   const boost::json::value& holder = client::member(*address, "allocation");
   if (holder.is_object()) return text_of(holder.as_object(), "id");
   return base::fail(failed(fmt::format(
@@ -420,6 +423,7 @@ std::vector<Command> lease_commands() {
          {"description", 'd', "TEXT", "new description"},
          {"tags", 't', "A,B", "replace all tags with these, separated by commas"},
          metadata_option("metadata to change; a KEY without a value is removed"),
+         {"permanent", 0, "", "remove the expiry time of a lease"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"},
          network,
          fence_option("edit")}, "new "), "instead of one allocation, edit all allocations"),
@@ -441,7 +445,7 @@ std::vector<Command> lease_commands() {
        move_hosts},
       {{"lease renew",
         "Renew a lease. A lease is an allocation with an expiry time. The new expiry time is the "
-        "current time plus --ttl.",
+        "current time plus --ttl. To remove it, use 'ipam allocation edit --permanent'.",
         {{"ALLOCATION", "the allocation, given by its IP address or by an id such as alloc-7"}},
         with_dry_run_option(
             {{"ttl", 'T', "SECONDS",

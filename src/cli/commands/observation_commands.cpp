@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/try.hpp"
 #include "cli/commands/imported_file.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
@@ -138,6 +139,16 @@ CommandResult observation_forget(Context& context) {
     return base::fail(failed(prefix.error()));
   Query query;
   if (auto added = add_block(context, within, query); !added) return added;
+  // Observations outlive their network, so the VRF 'default' may have some even without one.
+  if (!context.arguments.has("vrf")) {
+    TRY(const VrfMatch match, find_vrf(context, context.arguments.positional(0)));
+    if (match.is_elsewhere())
+      context.client.warn(printable(fmt::format(
+          "only the VRF default was changed, but {0} is in the VRF {1}; add --vrf {1}",
+          match.subject, match.vrf.value_or(""))));
+    else if (!match.vrf && match.is_ambiguous())
+      context.client.warn("only the VRF default was changed, but " + match.ambiguity());
+  }
   const auto body = context.client.remove("/observations", query);
   if (!body || context.format != OutputFormat::table)
     return print_record(context, body, {"report", {{"Forgotten", field("forgotten")}}});
@@ -153,8 +164,8 @@ CommandResult observation_forget(Context& context) {
 base::Result<std::string, CommandError> find_observed_network(Context& context,
                                                               const std::string& name) {
   if (name.find('/') != std::string::npos && !context.arguments.has("vrf")) {
-    auto id = find_network_in(context, name, "default", "vrf");
-    if (id || !id.error().message.starts_with("network not found")) return id;
+    TRY(const VrfMatch match, find_vrf(context, name));
+    if (match.vrf) return find_network_in(context, name, match.vrf, "vrf");
   }
   return find_network(context, name);
 }
@@ -193,8 +204,8 @@ std::vector<Command> observation_commands() {
                   "instead of the hosts of one network",
           .replaces_positionals = true},
          {"vrf", 0, "VRF",
-          "VRF of the network (default: the VRF named 'default'). With --all, only the networks in "
-          "this VRF are listed"},
+          "VRF of the network; needed only if several VRFs have it. With --all, only the "
+          "networks in this VRF are listed"},
          {"limit", 0, "N", "maximum number of addresses to list"}},
         {"ipam observation list 192.168.1.0/24",
          "ipam observation list 192.168.1.0/24 --status unknown,conflict",

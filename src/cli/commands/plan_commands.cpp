@@ -34,6 +34,11 @@ base::Result<AddressMap, CommandError> read_map(const ipam::Prefix& network,
                              "server have the same version"));
   for (std::size_t i = 0; i < allocated.size(); ++i)
     map.cells.push_back({part(allocated[i]), part(delegated[i]), part(reserved[i])});
+  const auto observed = parts("observed");
+  for (std::size_t i = 0; i < std::min(count, observed.size()); ++i) {
+    if (map.states.empty()) map.cells[i].observed = part(observed[i]);
+    else if (part(observed[i]) > 0) map.states[i] = '?';
+  }
   return map;
 }
 
@@ -49,6 +54,7 @@ boost::json::array map_rows(const AddressMap& map) {
       row["allocated"] = map.cells[i].allocated;
       row["delegated"] = map.cells[i].delegated;
       row["reserved"] = map.cells[i].kept_back;
+      row["observed"] = map.cells[i].observed;
     } else {
       row["state"] = std::string(1, map.states[i]);
     }
@@ -82,10 +88,12 @@ CommandResult map(Context& context) {
   if (context.format == OutputFormat::table) {
     context.io.out << draw_map(*drawn, canvas_of(context.io));
   } else if (drawn->states.empty()) {
-    print_rows(context,
-               {{"First", field("first")}, {"Allocated", field("allocated")},
-                {"Delegated", field("delegated")}, {"Reserved", field("reserved")}},
-               map_rows(*drawn));
+    std::vector<Column> columns = {{"First", field("first")},
+                                   {"Allocated", field("allocated")},
+                                   {"Delegated", field("delegated")},
+                                   {"Reserved", field("reserved")}};
+    if (cells->contains("observed")) columns.push_back({"Observed", field("observed")});
+    print_rows(context, columns, map_rows(*drawn));
   } else {
     print_rows(context, {{"Address", field("first")}, {"State", field("state")}}, map_rows(*drawn));
   }

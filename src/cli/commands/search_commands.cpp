@@ -3,11 +3,13 @@
 
 #include <set>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/lookup.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
@@ -75,7 +77,14 @@ void warn_of_older_holders(Context& context, const boost::json::value& address) 
 
 CommandResult address_show(Context& context) {
   Query query;
-  if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+  std::optional<std::string> vrf = context.arguments.get("vrf");
+  if (!vrf) {
+    TRY(const VrfMatch match, find_vrf(context, context.arguments.positional(0)));
+    if (match.is_elsewhere()) vrf = match.vrf;
+    if (match.is_ambiguous())
+      context.client.warn("this is the address in the VRF default, but " + match.ambiguity());
+  }
+  if (vrf) query.emplace_back("vrf", *vrf);
   add_at(context.arguments, query);
   auto answer = context.client.get("/addresses/" + context.arguments.positional(0), query);
   if (!answer) return base::fail(answer.error());
@@ -107,6 +116,7 @@ CommandResult address_show(Context& context) {
     print_field(context.io, "Network",
                 fmt::format("{} ({})", text_of(network->as_object(), "id"),
                             text_of(network->as_object(), "cidr")));
+  if (vrf && !context.arguments.has("vrf")) print_field(context.io, "VRF", *vrf);
   print_field(context.io, "Quarantine until", text_of(*address, "quarantine_ends_at"));
   if (const auto* reserved = address->if_contains("reservation"); reserved && reserved->is_object())
     print_field(context.io, "Reservation",
@@ -251,7 +261,7 @@ std::vector<Command> search_commands() {
       {{"address show",
         "Show the current and past allocations of an address.",
         {{"IP", "the address to look up"}},
-        {{"vrf", 0, "VRF", "VRF of the address (default: the VRF named 'default')"},
+        {{"vrf", 0, "VRF", "VRF of the address; needed only if several VRFs have it"},
          at_option()},
         {"ipam address show 192.168.1.1", "ipam address show 2001:db8::1 --output json"}},
        nullptr,

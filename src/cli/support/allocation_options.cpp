@@ -17,9 +17,18 @@ namespace {
 constexpr std::string_view metadata_comma_advice =
     R"(If a value contains a comma, put the pair in double quotes: --metadata '"dns=a,b",rack=7')";
 
+// Returns true if `item` is a further element of the list in `pair`. In an edit, a name after
+// dns.aliases is a key to remove.
+bool continues_list(std::string_view pair, std::string_view item, bool removes) {
+  if (item.find('=') != std::string_view::npos) return false;
+  if (pair.starts_with("dns.aliases=")) return !removes;
+  return (pair.starts_with("dhcp.dns=") || pair.starts_with("dhcp.ntp=")) &&
+         (!removes || ipam::parse_address(item));
+}
+
 // Splits the value of --metadata like a row of CSV. A backslash cannot serve as an escape, because
 // scripts may already pass values that end in one. Returns nullopt if a quoted pair is malformed.
-std::optional<std::vector<std::string>> split_metadata(std::string_view text) {
+std::optional<std::vector<std::string>> split_metadata(std::string_view text, bool removes) {
   std::vector<std::string> pairs;
   while (!(text = base::trim(text)).empty()) {
     std::string pair;
@@ -35,9 +44,16 @@ std::optional<std::vector<std::string>> split_metadata(std::string_view text) {
     text.remove_prefix(std::min(rest.size() + 1, text.size()));
     if (is_quoted && !base::trim(rest).empty()) return std::nullopt;
     pair += base::trim(rest);
-    if (!pair.empty()) pairs.push_back(std::move(pair));
+    if (pair.empty()) continue;
+    if (!pairs.empty() && continues_list(pairs.back(), pair, removes)) pairs.back() += "," + pair;
+    else pairs.push_back(std::move(pair));
   }
   return pairs;
+}
+
+std::vector<std::string> edited_metadata(const Arguments& arguments) {
+  return split_metadata(arguments.get("metadata").value_or(""), true)
+      .value_or(std::vector<std::string>());
 }
 
 std::string option_name_of(const ipam::Attribute& attribute) {
@@ -198,7 +214,7 @@ base::Result<boost::json::value, CommandError> read_metadata(const std::string& 
     return usage(fmt::format("--metadata must be KEY=VALUE,..., not '{}'. {}", text,
                              metadata_comma_advice));
   };
-  const auto items = split_metadata(pairs);
+  const auto items = split_metadata(pairs, removes);
   if (!items) return base::fail(malformed(pairs));
   boost::json::object metadata;
   const auto is_address = [](const std::string& text) {
@@ -221,9 +237,19 @@ base::Result<boost::json::value, CommandError> read_metadata(const std::string& 
   return boost::json::value(std::move(metadata));
 }
 
+void warn_of_cut_values(Context& context) {
+  bool follows_value = false;
+  for (const std::string& item : edited_metadata(context.arguments)) {
+    if (item.find('=') != std::string::npos)
+      follows_value = true;
+    else if (follows_value)
+      context.client.warn(fmt::format("'{}' was read as a metadata key to remove. {}",
+                                      printable(item), metadata_comma_advice));
+  }
+}
+
 void warn_of_missing_keys(Context& context, const std::string& path) {
-  std::vector<std::string> keys = split_metadata(context.arguments.get("metadata").value_or(""))
-                                      .value_or(std::vector<std::string>());
+  std::vector<std::string> keys = edited_metadata(context.arguments);
   std::erase_if(keys, [](const std::string& item) { return item.find('=') != std::string::npos; });
   if (keys.empty()) return;
   const auto body = context.client.get(path);

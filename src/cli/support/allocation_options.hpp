@@ -53,5 +53,7 @@ base::Result<boost::json::value, CommandError> read_metadata(const std::string& 
 // Warns if --metadata removes a key that the object at `path` does not have. Call it before the
 // edit. Such a key is usually the rest of a value that contains a comma.
 void warn_of_missing_keys(Context& context, const std::string& path);
+// A bulk edit does not read its objects, so it warns of each key to remove that follows a value.
+void warn_of_cut_values(Context& context);
 
 }  // namespace cli

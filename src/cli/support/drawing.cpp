@@ -95,7 +95,7 @@ struct State {
 constexpr State states[] = {
     {'a', "32", "allocated"},   {'d', "34", "in a network within"}, {'g', "33", "gateway"},
     {'r', "33", "reserved"},    {'q', "33", "in quarantine"},       {'-', "2", "not usable"},
-    {'.', "2", "free"},
+    {'?', "31", "seen but not allocated"}, {'.', "2", "free"},
 };
 
 // Returns the width of the address at the start of a line. The last of the sixteen lines has the
@@ -137,6 +137,8 @@ std::string map_legend(const AddressMap& map, const Canvas& canvas) {
   std::string text;
   if (map.states.empty()) {
     text = "· free  ░ up to 1/3 in use  ▒ up to 2/3  ▓ more  █ all  d in networks within\n";
+    if (std::ranges::any_of(map.cells, [](const Use& use) { return use.observed > 0; }))
+      text += "? has a host that was seen but is not allocated\n";
     if (!canvas.has_colors) return text;
     text += "mostly";
     for (const Kind& kind : kinds)
@@ -154,11 +156,11 @@ std::string map_legend(const AddressMap& map, const Canvas& canvas) {
 }
 
 std::string cell_text(const AddressMap& map, std::size_t cell, const Canvas& canvas) {
-  if (map.states.empty()) {
+  if (map.states.empty() && map.cells[cell].observed <= 0) {
     const Use& use = map.cells[cell];
     return paint(shade_of(use), color_of(use), canvas);
   }
-  const char letter = map.states[cell];
+  const char letter = map.states.empty() ? '?' : map.states[cell];
   const auto* const state = std::find_if(std::begin(states), std::end(states),
                                          [letter](const State& it) { return it.letter == letter; });
   return paint(std::string_view(&letter, 1), state == std::end(states) ? "0" : state->color,

@@ -25,6 +25,7 @@ struct Use {
   double allocated = 0;
   double delegated = 0;  // the share that belongs to subnets
   double kept_back = 0;  // reserved, quarantined and unusable addresses
+  double observed = 0;   // the share that is free, but where hosts were recently seen
 };
 
 struct TreeRow {

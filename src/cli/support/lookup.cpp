@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-#include <set>
+#include <vector>
 
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "ipam/model/address.hpp"
 
@@ -59,7 +59,35 @@ bool holds_address(const boost::json::object& allocation, const ipam::Address& a
          address <= *last;
 }
 
-FoundObject find_holder(Context& context, const std::string& name) {
+// The allocation that the user means may have ended, and another VRF may have the same address.
+CommandResult check_vrf_of_holder(Context& context, const std::string& ip,
+                                  const boost::json::object& holder, bool is_release) {
+  TRY(const VrfMatch match, find_vrf(context, ip));
+  if (!match.is_ambiguous()) return base::Ok{};
+  for (const auto& [vrf, network] : match.networks) {
+    if (text_of(network, "id") != text_of(holder, "network_id")) continue;
+    if (vrf == match.vrf) return base::Ok{};
+    if (is_release) break;
+    context.client.warn(fmt::format("this is the allocation in the VRF {}, but {}", printable(vrf),
+                                    match.ambiguity()));
+    return base::Ok{};
+  }
+  return base::fail(failed(match.ambiguity()));
+}
+
+// REQUIRES: a network matches.
+FoundId sole_network(Context& context, const VrfMatch& match, const std::string& vrf_option) {
+  if (match.is_ambiguous()) return base::fail(failed(match.ambiguity(vrf_option)));
+  const boost::json::object& network = match.networks.begin()->second;
+  context.client.remember_network(text_of(network, "id"), text_of(network, "cidr"));
+  return text_of(network, "id");
+}
+
+bool narrows_allocation(const Arguments& arguments) {
+  return arguments.has("network-id") || arguments.has("vrf");
+}
+
+FoundObject find_holder(Context& context, const std::string& name, bool is_release) {
   const auto address = ipam::parse_address(name);
   if (!address)
     return base::fail(failed(fmt::format(
@@ -89,14 +117,52 @@ FoundObject find_holder(Context& context, const std::string& name) {
     return base::fail(failed(
         fmt::format("IP {} is allocated in several networks ({}); choose one with --vrf", ip,
                     fmt::join(networks, ", "))));
+  if (narrows_allocation(context.arguments)) return *holder;
+  if (auto checked = check_vrf_of_holder(context, ip, *holder, is_release); !checked)
+    return base::fail(checked.error());
   return *holder;
 }
 
-bool narrows_allocation(const Arguments& arguments) {
-  return arguments.has("network-id") || arguments.has("vrf");
+}  // namespace
+
+std::string VrfMatch::ambiguity(const std::string& vrf_option) const {
+  std::string names;
+  for (const auto& entry : networks) names += (names.empty() ? "" : ", ") + entry.first;
+  return printable(fmt::format("{} exists in several VRFs ({}); choose one with --{}", subject,
+                               names, vrf_option));
 }
 
-}  // namespace
+base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::string& subject,
+                                              const std::optional<std::string>& only) {
+  const auto address = ipam::parse_address(subject);
+  const auto prefix = ipam::parse_prefix(subject);
+  if (!address && !prefix) return VrfMatch{subject};
+  VrfMatch match{address ? ipam::to_string(*address) : ipam::to_string(*prefix)};
+  const Query query = {{address ? "contains" : "cidr", match.subject}};
+  TRY(const auto candidates, get_candidates(context, "/networks", query, only));
+  const auto length_of = [](const boost::json::object& network) {
+    const auto own = ipam::parse_prefix(text_of(network, "cidr"));
+    return own ? static_cast<int>(own->length) : -1;
+  };
+  for (const boost::json::value& candidate : candidates) {
+    const boost::json::object& network = candidate.as_object();
+    if (!address && text_of(network, "cidr") != match.subject) continue;
+    const std::string vrf = text_of(network, "vrf");
+    boost::json::object& best = match.networks[vrf.empty() ? "default" : vrf];
+    if (length_of(network) >= length_of(best)) best = network;
+  }
+  if (match.networks.contains("default")) match.vrf = "default";
+  else if (match.networks.size() == 1) match.vrf = match.networks.begin()->first;
+  return match;
+}
+
+base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
+                                                                      const std::string& subject) {
+  if (context.arguments.has("vrf")) return context.arguments.get("vrf");
+  TRY(const VrfMatch match, find_vrf(context, subject));
+  if (!match.vrf && match.is_ambiguous()) return base::fail(failed(match.ambiguity()));
+  return match.is_elsewhere() ? match.vrf : std::optional<std::string>();
+}
 
 FoundObject get_object(Context& context, const std::string& path, Query query) {
   add_at(context.arguments, query);
@@ -118,47 +184,22 @@ FoundId find_network_in(Context& context, const std::string& name,
   const auto prefix = ipam::parse_prefix(name);
   if (!prefix) return base::fail(failed(prefix.error()));
   const std::string cidr = ipam::to_string(*prefix);
-  const auto networks = get_candidates(context, "/networks", {{"cidr", cidr}}, vrf);
-  if (!networks) return base::fail(networks.error());
-  std::vector<std::string> ids;
-  for (const boost::json::value& network : *networks)
-    if (text_of(network.as_object(), "cidr") == cidr)
-      ids.push_back(text_of(network.as_object(), "id"));
-  if (ids.empty() && vrf && !context.arguments.has(vrf_option))
+  TRY(const VrfMatch match, find_vrf(context, cidr, vrf));
+  if (!match.networks.empty()) return sole_network(context, match, vrf_option);
+  if (vrf && !context.arguments.has(vrf_option))
     return base::fail(failed(fmt::format("network not found: {} in the VRF {}; for another VRF, "
                                          "give --{}", cidr, printable(*vrf), vrf_option)));
-  if (ids.empty()) return base::fail(failed("network not found: " + cidr + in_vrf_text(vrf)));
-  if (ids.size() > 1)
-    return base::fail(failed(
-        fmt::format("{} exists in several VRFs; use the network's id ({}) or --{}", cidr,
-                    fmt::join(ids, ", "), vrf_option)));
-  context.client.remember_network(ids.front(), cidr);
-  return ids.front();
+  return base::fail(failed("network not found: " + cidr + in_vrf_text(vrf)));
 }
 
 FoundId find_network_of_address(Context& context, const std::string& ip) {
   const auto address = read_address_argument(ip);
   if (!address) return base::fail(address.error());
   const auto vrf = context.arguments.get("vrf");
-  const auto networks =
-      get_candidates(context, "/networks", {{"contains", ipam::to_string(*address)}}, vrf);
-  if (!networks) return base::fail(networks.error());
-  if (networks->empty())
-    return base::fail(failed(fmt::format(
-        "no network contains {}{}; create one with `ipam network add`", ip, in_vrf_text(vrf))));
-  std::set<std::string> vrfs;
-  for (const boost::json::value& network : *networks)
-    vrfs.insert(printable(text_of(network.as_object(), "vrf")));
-  if (vrfs.size() > 1)
-    return base::fail(failed(fmt::format("{} exists in several VRFs ({}); choose one with --vrf",
-                                         ip, fmt::join(vrfs, ", "))));
-  const auto length_of = [](const boost::json::value& network) {
-    const auto prefix = ipam::parse_prefix(text_of(network.as_object(), "cidr"));
-    return prefix ? static_cast<int>(prefix->length) : -1;
-  };
-  const auto& smallest = std::ranges::max_element(*networks, {}, length_of)->as_object();
-  context.client.remember_network(text_of(smallest, "id"), text_of(smallest, "cidr"));
-  return text_of(smallest, "id");
+  TRY(const VrfMatch match, find_vrf(context, ip, vrf));
+  if (!match.networks.empty()) return sole_network(context, match, "vrf");
+  return base::fail(failed(fmt::format(
+      "no network contains {}{}; create one with `ipam network add`", ip, in_vrf_text(vrf))));
 }
 
 CommandResult add_block(Context& context, const std::string& name, Query& query) {
@@ -172,8 +213,8 @@ CommandResult add_block(Context& context, const std::string& name, Query& query)
   return base::Ok{};
 }
 
-FoundObject find_allocation(Context& context, const std::string& name) {
-  if (!is_allocation_id(name)) return find_holder(context, name);
+FoundObject find_allocation(Context& context, const std::string& name, bool is_release) {
+  if (!is_allocation_id(name)) return find_holder(context, name, is_release);
   auto allocation = get_object(context, "/allocations/" + name);
   if (!allocation || !narrows_allocation(context.arguments)) return allocation;
   const std::string actual = text_of(*allocation, "network_id");

@@ -2,6 +2,8 @@
 // and --at. find_network(), which most commands need, is declared in commands.hpp.
 #pragma once
 
+#include <map>
+#include <optional>
 #include <string>
 
 #include "cli/commands.hpp"
@@ -16,14 +18,37 @@ FoundObject get_object(Context& context, const std::string& path, Query query = 
 inline bool is_network_id(const std::string& name) { return name.starts_with("net-"); }
 inline bool is_allocation_id(const std::string& name) { return name.starts_with("alloc-"); }
 
+// The VRFs in which an address or a CIDR has a network.
+struct VrfMatch {
+  std::string subject;
+  // The most specific network of each VRF, by the name of the VRF.
+  std::map<std::string, boost::json::object> networks = {};
+  // The VRF 'default' if it has such a network, and otherwise the only VRF that has one.
+  std::optional<std::string> vrf = {};
+
+  bool is_ambiguous() const { return networks.size() > 1; }
+  bool is_elsewhere() const { return vrf && *vrf != "default"; }
+  // Returns the message that names the VRFs and asks for the option.
+  std::string ambiguity(const std::string& vrf_option = "vrf") const;
+};
+// Every command finds its VRF here. An address needs a network that contains it, a CIDR needs
+// exactly that network, and any other string matches nothing. `only` limits the search to one VRF.
+base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::string& subject,
+                                              const std::optional<std::string>& only = {});
+// Returns --vrf or VrfMatch::vrf, where nullopt stands for the VRF 'default'. Fails if only other
+// VRFs match, and several of them.
+base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
+                                                                      const std::string& subject);
+
 // Returns the most specific network that contains the address. Fails if several VRFs have one.
 FoundId find_network_of_address(Context& context, const std::string& ip);
 // Adds `within` and `vrf` for a network's ID, or for a CIDR that need not be a network.
 CommandResult add_block(Context& context, const std::string& name, Query& query);
 
 // `name` is an allocation's ID, or an address that an active allocation holds. The allocation must
-// be in the network of --network-id, if that is given.
-FoundObject find_allocation(Context& context, const std::string& name);
+// be in the network of --network-id, if that is given. If several VRFs contain the address and its
+// only holder is outside the VRF 'default', a release fails and other commands get a warning.
+FoundObject find_allocation(Context& context, const std::string& name, bool is_release = false);
 // Like find_allocation(), but sends no request for an ID that needs no check.
 FoundId find_allocation_id(Context& context, const std::string& name);
 

@@ -6,6 +6,7 @@
 
 #include "api/filter/filter_names.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 
 namespace cli {
@@ -214,6 +215,7 @@ bool changes_tags(const Arguments& arguments) {
 
 CommandResult change_matching(Context& context, std::string_view op, boost::json::object fields) {
   const Arguments& arguments = context.arguments;
+  warn_of_cut_values(context);
   boost::json::object body = bulk_body(arguments, op, std::move(fields));
   if (auto put = put_where(arguments, body); !put) return put;
   if (const auto name = arguments.get("network-id")) {

@@ -109,7 +109,7 @@ def cli_fails_over_and_allocates_each_address_once(env):
         return ','.join(url_of(node) for node in sorted(cluster.nodes, key=lambda n: n != first))
 
     def allocate(servers, hostname):
-        done = env.ipam('allocate', '-c', CIDR, '-H', hostname, '--output', 'json',
+        done = env.ipam('allocate', '-n', 'net-1', '-H', hostname, '--output', 'json',
                         '--server', servers)
         allocated[hostname] = json.loads(done.stdout)['ip']
 

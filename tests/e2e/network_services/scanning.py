@@ -151,7 +151,8 @@ def scan_refuses_what_it_cannot_probe(env):
             ([NETWORK, '--dns-server', '127.0.0.1'], 2, 'requires --resolve'),
             ([NETWORK, '--resolve', '--dns-server', 'ns1'], 2, 'IP address'),
             ([NETWORK, '--vrf', 'red', '--interface', 'lan', '--resolve'], 2, '--dns-server'),
-            ([NETWORK, '--vrf', 'red'], 2, '--interface'), ([NETWORK], 1, 'ipam network add'),
+            ([NETWORK, '--vrf', 'red'], 2, '--interface'), ([NETWORK], 1, 'in the VRF red'),
+            (['10.99.0.0/24'], 1, 'ipam network add'),
             (['10.88.0.0/24'], 1, 'cannot send a probe'), (['10.55.0.0/24'], 1, 'no carrier'),
             (['10.88.0.0/24', '--interface', 'missing'], 1, 'does not exist')):
         complains(env.ipam('scan', *arguments, expect=None), code, text)

@@ -2,6 +2,7 @@
 // three formats.
 #include <doctest/doctest.h>
 
+#include "command_rows.hpp"
 #include "world.hpp"
 
 namespace {
@@ -24,37 +25,15 @@ const std::string stats_fields =
     R"("utilization_percent":17.7,"first_available":"192.168.1.46",)"
     R"("last_allocated":"192.168.1.45"})";
 
-struct Answer {
-  int status;
-  std::string body;
-};
+using command_rows::check;
+using command_rows::check_failure;
+using command_rows::Row;
 
-struct Row {
-  std::vector<std::string> args;
-  std::vector<Answer> answers;
-  std::vector<std::string> requests;
-  std::string out;
-};
-
-void check(const Row& row) {
-  World world;
-  CAPTURE(row.args);
-  for (const Answer& answer : row.answers) world.answer(answer.status, answer.body);
-  CHECK(world.run(row.args) == 0);
-  CHECK(world.err == "");
-  CHECK(world.requests == row.requests);
-  CHECK(world.out == row.out);
-}
-
-// Fails with this code and line, after exactly these requests.
-void check_failure(const Row& row, int code) {
-  World world;
-  CAPTURE(row.args);
-  for (const Answer& answer : row.answers) world.answer(answer.status, answer.body);
-  CHECK(world.run(row.args) == code);
-  CHECK(world.err == "Error: " + row.out + "\n");
-  CHECK(world.requests == row.requests);
-  CHECK(world.out == "");
+// Adds the request by which a command finds the VRF of 192.168.1.1, or of the subject in `query`.
+Row with_vrf_lookup(int position, Row row, const std::string& query = "contains=192.168.1.1") {
+  row.answers.insert(row.answers.begin() + position, {200, "[" + network + "]"});
+  row.requests.insert(row.requests.begin() + position, "GET /api/v1/networks?" + query);
+  return row;
 }
 
 const std::string network_csv =
@@ -163,7 +142,7 @@ TEST_CASE("network add and list know VRFs and filters") {
   check_failure({{"network", "delete", "192.168.1.0/24"},
                  {{200, "[" + network + "," + blue + "]"}},
                  {"GET /api/v1/networks?cidr=192.168.1.0%2F24"},
-                 "192.168.1.0/24 exists in several VRFs; use the network's id (net-1, net-1) or "
+                 "192.168.1.0/24 exists in several VRFs (blue, default); choose one with "
                  "--vrf"}, 1);
 }
 
@@ -356,12 +335,16 @@ TEST_CASE("allocate one address") {
   check({short_args, {{201, allocation}}, {request}, text});
   check({long_args, {{201, allocation}}, {request}, text});
   const std::string by_cidr = R"(POST /api/v1/allocations {"cidr":"192.168.1.0/24"})";
-  check({{"allocate", "-c", "192.168.1.0/24", "--output", "json"}, {{201, allocation}}, {by_cidr},
-         allocation + "\n"});
-  check({{"allocate", "--cidr", "192.168.1.0/24", "--output", "csv"}, {{201, allocation}},
+  check(with_vrf_lookup(0,
+        {{"allocate", "-c", "192.168.1.0/24", "--output", "json"}, {{201, allocation}}, {by_cidr},
+         allocation + "\n"},
+        "cidr=192.168.1.0%2F24"));
+  check(with_vrf_lookup(0,
+        {{"allocate", "--cidr", "192.168.1.0/24", "--output", "csv"}, {{201, allocation}},
          {by_cidr},
          allocation_csv_header + "alloc-7,192.168.1.1,,net-1,web-01,allocated,"
-                                 "2024-01-15T11:35:00Z,,,2024-01-15T10:35:00Z,,\r\n"});
+                                 "2024-01-15T11:35:00Z,,,2024-01-15T10:35:00Z,,\r\n"},
+        "cidr=192.168.1.0%2F24"));
   check({{"allocate", "-n", "192.168.1.0/24", "--output", "json"},
          {{200, "[" + network + "]"}, {201, allocation}},
          {"GET /api/v1/networks?cidr=192.168.1.0%2F24",
@@ -404,10 +387,11 @@ TEST_CASE("allocation show, edit and lease renew take an id or an address") {
       "IP: 192.168.1.1\nID: alloc-7\nNetwork: net-1\nHostname: web-01\nStatus: allocated\n"
       "Allocated: 2024-01-15T10:35:00Z\nExpires: 2024-01-15T11:35:00Z\n";
   const std::string find = "GET /api/v1/allocations?ip=192.168.1.1";
-  check({{"allocation", "show", "192.168.1.1"},
+  check(with_vrf_lookup(1,
+        {{"allocation", "show", "192.168.1.1"},
          {{200, "[" + allocation + "]"}, {200, allocation}},
          {find, "GET /api/v1/allocations/alloc-7"},
-         fields});
+         fields}));
   check({{"allocation", "edit", "alloc-7", "-d", "", "-t", "a,b", "--metadata", "x=1,y", "--fence",
           "7"},
          {{200, R"({"metadata":{"y":"2"}})"}, {200, allocation}},
@@ -443,20 +427,23 @@ TEST_CASE("search and address show") {
          {{200, R"({"results":[]})"}}, {search + "&cursor=alloc-9"}, "{\"results\":[]}\n"});
   check({{"search", "x"}, {{200, R"({"results":[],"next_cursor":null})"}},
          {"GET /api/v1/search?q=x&limit=100&broad=true"}, "Nothing found\n"});
-  check({{"address", "show", "192.168.1.1"},
+  check(with_vrf_lookup(0,
+        {{"address", "show", "192.168.1.1"},
          {{200, R"({"ip":"192.168.1.1","status":"allocated","network":)" + network +
                     R"(,"allocation":)" + allocation +
                     R"(,"quarantine_ends_at":null,"history":[]})"}, {200, results}},
          {"GET /api/v1/addresses/192.168.1.1", "GET /api/v1/search?hostname=web-01"},
          "IP: 192.168.1.1\nStatus: allocated\nNetwork: net-1 (192.168.1.0/24)\n"
          "ID       IP           Network  Hostname  Status     Expires\n"
-         "alloc-7  192.168.1.1  net-1    web-01    allocated  2024-01-15T11:35:00Z\n"});
+         "alloc-7  192.168.1.1  net-1    web-01    allocated  2024-01-15T11:35:00Z\n"}));
   const std::string reservation =
       R"({"id":"res-1","start":"10.0.0.5","end":"10.0.0.9","reason":"DHCP","tags":[]})";
-  check({{"address", "show", "10.0.0.5"},
+  check(with_vrf_lookup(0,
+        {{"address", "show", "10.0.0.5"},
          {{200, R"({"ip":"10.0.0.5","status":"reserved","reservation":)" + reservation + "}"}},
          {"GET /api/v1/addresses/10.0.0.5"},
-         "IP: 10.0.0.5\nStatus: reserved\nReservation: res-1 (10.0.0.5 - 10.0.0.9) DHCP\n"});
+         "IP: 10.0.0.5\nStatus: reserved\nReservation: res-1 (10.0.0.5 - 10.0.0.9) DHCP\n"},
+        "contains=10.0.0.5"));
   check({{"search", "dhcp"},
          {{200, R"({"results":[{"type":"reservation","reservation":)" + reservation +
                     R"(}],"next_cursor":null})"}},
@@ -503,19 +490,23 @@ TEST_CASE("wrong usage of allocate never reaches a server") {
 TEST_CASE("release finds the allocation by its address") {
   const std::string find = "GET /api/v1/allocations?ip=192.168.1.1";
   const std::string post = "POST /api/v1/allocations/alloc-7/release";
-  check({{"release", "192.168.1.1"}, {{200, "[" + allocation + "]"}, {204, ""}}, {find, post},
-         "IP released successfully\nIP: 192.168.1.1\nID: alloc-7\n"});
-  check({{"release", "192.168.1.1", "--fence", "7"}, {{200, "[" + allocation + "]"}, {204, ""}},
+  check(with_vrf_lookup(1,
+        {{"release", "192.168.1.1"}, {{200, "[" + allocation + "]"}, {204, ""}}, {find, post},
+         "IP released successfully\nIP: 192.168.1.1\nID: alloc-7\n"}));
+  check(with_vrf_lookup(1,
+        {{"release", "192.168.1.1", "--fence", "7"}, {{200, "[" + allocation + "]"}, {204, ""}},
          {find, post + R"( {"fence":7})"},
-         "IP released successfully\nIP: 192.168.1.1\nID: alloc-7\n"});
-  check({{"release", "192.168.1.1", "--output", "json"},
-         {{200, "[" + allocation + "]"}, {204, ""}}, {find, post}, ""});
+         "IP released successfully\nIP: 192.168.1.1\nID: alloc-7\n"}));
+  check(with_vrf_lookup(1,
+        {{"release", "192.168.1.1", "--output", "json"},
+         {{200, "[" + allocation + "]"}, {204, ""}}, {find, post}, ""}));
   check({{"release", "192.168.1.1", "-n", "net-1"}, {{200, "[" + allocation + "]"}, {204, ""}},
          {find + "&network_id=net-1", post},
          "IP released successfully\nIP: 192.168.1.1\nID: alloc-7\n"});
-  check({{"release", "192.168.1.1"}, {{200, "[" + block + "]"}, {204, ""}},
+  check(with_vrf_lookup(1,
+        {{"release", "192.168.1.1"}, {{200, "[" + block + "]"}, {204, ""}},
          {find, "POST /api/v1/allocations/alloc-8/release"},
-         "IP released successfully\nIP range: 192.168.1.1 - 192.168.1.5\nID: alloc-8\n"});
+         "IP released successfully\nIP range: 192.168.1.1 - 192.168.1.5\nID: alloc-8\n"}));
 }
 
 TEST_CASE("release refuses what is not held, held twice, or inside a block") {
@@ -527,10 +518,12 @@ TEST_CASE("release refuses what is not held, held twice, or inside a block") {
   check_failure({{"release", "192.168.1.1"}, {{200, "[" + allocation + "," + other + "]"}}, {find},
                  "IP 192.168.1.1 is allocated in several networks (net-1, net-2); choose one with "
                  "--vrf"}, 1);
-  check_failure({{"release", "192.168.1.3"}, {{200, "[" + block + "]"}},
-                 {"GET /api/v1/allocations?ip=192.168.1.3"},
-                 "IP 192.168.1.3 is inside the block 192.168.1.1 - 192.168.1.5 (alloc-8): release "
-                 "its first address 192.168.1.1, which releases the whole block"}, 1);
+  check_failure(with_vrf_lookup(1,
+        {{"release", "192.168.1.3"}, {{200, "[" + block + "]"}},
+         {"GET /api/v1/allocations?ip=192.168.1.3"},
+         "IP 192.168.1.3 is inside the block 192.168.1.1 - 192.168.1.5 (alloc-8): release "
+         "its first address 192.168.1.1, which releases the whole block"},
+        "contains=192.168.1.3"), 1);
   check_failure({{"release", "not-an-ip"}, {}, {}, "invalid IP address 'not-an-ip'; to find the "
                  "address of a host, run `ipam search 'not-an-ip'`"}, 1);
   check_failure({{"release", "192.168.1.1", "-n", ""}, {}, {},
