@@ -3,26 +3,20 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
-#include <openssl/sha.h>
 
 #include "base/assert.hpp"
 
 namespace base {
 
-// OpenSSL 3 deprecates these functions in favor of EVP, which runs the same code but allocates,
-// wipes and frees a context for each hash. Every write hashes one or two short strings.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 Sha256 sha256(BytesView bytes) {
+  // Looking up the algorithm takes longer than hashing a short string, so it is done once.
+  static const EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "SHA256", nullptr);
   Sha256 out;
-  SHA256_CTX context;
-  const bool is_done = SHA256_Init(&context) == 1 &&
-                       SHA256_Update(&context, bytes.data(), bytes.size()) == 1 &&
-                       SHA256_Final(out.data(), &context) == 1;
+  const bool is_done =
+      EVP_Digest(bytes.data(), bytes.size(), out.data(), nullptr, algorithm, nullptr) == 1;
   ASSERT_MSG(is_done, "OpenSSL cannot hash");
   return out;
 }
-#pragma GCC diagnostic pop
 
 Sha256 hmac_sha256(BytesView key, BytesView bytes) {
   Sha256 out;

@@ -148,13 +148,6 @@ void finish_action(const Route& route, const Conditions& conditions, const http:
     write->run = propose_and_render;
 }
 
-Body finished_action(const Route& route, const Conditions& conditions, const Call& call,
-                     Fields&& fields) {
-  Body body = call_handler(route, call, std::move(fields));
-  finish_action(route, conditions, call.request, call.caller, body);
-  return body;
-}
-
 Body body_of_action(const Route& route, const http::Request& request, const Caller& caller,
                     std::string_view id, std::string_view inner_id,
                     std::optional<ipam::TimeMs> now, bool is_netbox_strict) {
@@ -174,7 +167,9 @@ Body body_of_action(const Route& route, const http::Request& request, const Call
   if (query->find("vrf") != nullptr && route.has_vrf_for_cidr())
     return Answer{invalid_parameter(
         "vrf can be used only if the network is given by its CIDR, not by its id")};
-  return finished_action(route, *conditions, call, std::move(fields));
+  Body body = call_handler(route, call, std::move(fields));
+  finish_action(route, *conditions, request, caller, body);
+  return body;
 }
 
 }  // namespace
@@ -186,16 +181,12 @@ Action action_of(const Route& route, const http::Request& request, const Caller&
     return {0, Answer{*std::move(refused)}, &route};
   const auto revision = min_revision(request);
   if (!revision) return {0, Answer{revision.error()}, &route};
-  // A function with one return statement builds the large result in place.
-  const auto accepted = [&] {
-    Action action{*revision,
-                  body_of_action(route, request, caller, id, inner_id, now, is_netbox_strict),
-                  &route, caller.token};
-    if (caller.has_grants && !proposes_command(action.body))
-      action.grantee = std::make_shared<const Caller>(caller);
-    return action;
-  };
-  return accepted();
+  Action action{*revision,
+                body_of_action(route, request, caller, id, inner_id, now, is_netbox_strict), &route,
+                caller.token};
+  if (caller.has_grants && !proposes_command(action.body))
+    action.grantee = std::make_shared<const Caller>(caller);
+  return action;
 }
 
 }  // namespace api

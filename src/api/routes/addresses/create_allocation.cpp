@@ -32,11 +32,8 @@ http::Response render_created_allocation(const ipam::Outcome& outcome) {
   }
   const auto* allocation = std::get_if<ipam::Allocation>(&outcome);
   ASSERT(allocation);
-  constexpr std::string_view collection = "/api/v1/allocations/";
-  std::array<char, collection.size() + ipam::id_bytes_max> location;
-  char* const end = ipam::write(std::ranges::copy(collection, location.data()).out, allocation->id);
-  return with_entity_tag(created({location.data(), end}, allocation_json(*allocation)),
-                         allocation->revision);
+  const std::string location = "/api/v1/allocations/" + ipam::to_string(allocation->id);
+  return with_entity_tag(created(location, allocation_json(*allocation)), allocation->revision);
 }
 
 // The network of "network_id", "cidr" or "where": exactly one. An id that cannot exist is a 404
