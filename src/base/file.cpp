@@ -9,6 +9,7 @@
 #include <cstdio>
 
 #include "base/assert.hpp"
+#include "base/file_descriptor.hpp"
 
 namespace base {
 namespace {
@@ -17,21 +18,9 @@ namespace fs = std::filesystem;
 
 std::error_code last_error() { return {errno, std::generic_category()}; }
 
-// Owns a descriptor and closes it. The descriptor is negative if the file could not be opened.
-class OpenFile {
- public:
-  OpenFile(const fs::path& path, int flags, mode_t mode = 0)
-      : descriptor_(::open(path.c_str(), flags | O_CLOEXEC, mode)) {}
-  OpenFile(const OpenFile&) = delete;
-  OpenFile& operator=(const OpenFile&) = delete;
-  ~OpenFile() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  int descriptor() const { return descriptor_; }
-
- private:
-  const int descriptor_;
-};
+FileDescriptor open_file(const fs::path& path, int flags, mode_t mode = 0) {
+  return FileDescriptor(::open(path.c_str(), flags | O_CLOEXEC, mode));
+}
 
 std::error_code write_draft(const fs::path& draft, std::string_view text, Durability durability,
                             Permissions permissions) {
@@ -39,13 +28,13 @@ std::error_code write_draft(const fs::path& draft, std::string_view text, Durabi
   // file instead of reusing it, because it could have wider permissions or be a symbolic link.
   ::unlink(draft.c_str());
   const mode_t mode = permissions ? static_cast<mode_t>(*permissions) : 0644;
-  const OpenFile file(draft, O_WRONLY | O_CREAT | O_EXCL, mode);
-  if (file.descriptor() < 0) return last_error();
+  const FileDescriptor file = open_file(draft, O_WRONLY | O_CREAT | O_EXCL, mode);
+  if (!file.is_open()) return last_error();
   // Some file systems have no permissions and refuse this call. The mode that open() has set is
   // never wider than the requested one, so such a failure is harmless.
-  if (permissions) ::fchmod(file.descriptor(), mode);
-  if (const std::error_code error = write_all(file.descriptor(), text)) return error;
-  if (durability == Durability::synced && ::fsync(file.descriptor()) != 0) return last_error();
+  if (permissions) ::fchmod(file.get(), mode);
+  if (const std::error_code error = write_all(file.get(), text)) return error;
+  if (durability == Durability::synced && ::fsync(file.get()) != 0) return last_error();
   return {};
 }
 
@@ -69,13 +58,13 @@ std::error_code write_and_rename(const fs::path& path, std::string_view text, Du
 }  // namespace
 
 Result<std::string, std::error_code> read_file(const fs::path& path, std::size_t bytes_max) {
-  const OpenFile file(path, O_RDONLY | O_NOCTTY);
-  if (file.descriptor() < 0) return fail(last_error());
+  const FileDescriptor file = open_file(path, O_RDONLY | O_NOCTTY);
+  if (!file.is_open()) return fail(last_error());
   // The size that stat() reports is not used, because it is 0 for pipes and for files in /proc.
   std::string text;
   std::array<char, 16384> buffer{};
   while (true) {
-    const ssize_t count = ::read(file.descriptor(), buffer.data(), buffer.size());
+    const ssize_t count = ::read(file.get(), buffer.data(), buffer.size());
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) return fail(last_error());
     if (count == 0) return text;
@@ -122,8 +111,8 @@ std::error_code rename_new(const fs::path& from, const fs::path& to) {
 
 std::error_code sync_parent_directory(const fs::path& path) {
   const fs::path parent = path.has_parent_path() ? path.parent_path() : ".";
-  const OpenFile directory(parent, O_RDONLY | O_DIRECTORY);
-  if (directory.descriptor() < 0 || ::fsync(directory.descriptor()) != 0) return last_error();
+  const FileDescriptor directory = open_file(parent, O_RDONLY | O_DIRECTORY);
+  if (!directory.is_open() || ::fsync(directory.get()) != 0) return last_error();
   return {};
 }
 

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/file_descriptor.hpp"
 #include "client/lookup.hpp"
 #include "http/response_parser.hpp"
 
@@ -26,13 +27,15 @@ struct SocketWait {
 };
 
 // Waits until the socket can do what `events` says; the reason where it cannot in time.
-std::optional<std::string> wait_for(const Socket& socket, short events, const SocketWait& wait) {
+std::optional<std::string> wait_for(const base::FileDescriptor& socket, short events,
+                                    const SocketWait& wait) {
   return wait.limits.wait(socket.get(), events, WaitLimits::Clock::now() + wait.timeout);
 }
 
-base::Result<Socket, std::string> connect_address(const addrinfo& address,
-                                                  const SocketWait& wait) {
-  Socket socket(::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+base::Result<base::FileDescriptor, std::string> connect_address(
+    const addrinfo& address, const SocketWait& wait) {
+  base::FileDescriptor socket(
+      ::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   if (socket.get() < 0) return base::fail(std::string(std::strerror(errno)));
   if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) == 0) return socket;
   if (errno != EINPROGRESS) return base::fail(std::string(std::strerror(errno)));
@@ -45,8 +48,8 @@ base::Result<Socket, std::string> connect_address(const addrinfo& address,
 }
 
 // Tries the addresses of the name in turn; the error is the last one's.
-base::Result<Socket, std::string> connect_to(const Endpoint& endpoint,
-                                             const SocketWait& wait, bool limits_lookup) {
+base::Result<base::FileDescriptor, std::string> connect_to(
+    const Endpoint& endpoint, const SocketWait& wait, bool limits_lookup) {
   const auto addresses = limits_lookup ? look_up_within(endpoint, wait.limits) : look_up(endpoint);
   if (!addresses) return base::fail(addresses.error());
   std::string reason = "no address";
@@ -59,7 +62,7 @@ base::Result<Socket, std::string> connect_to(const Endpoint& endpoint,
   return base::fail(reason);
 }
 
-std::optional<std::string> send_all(const Socket& socket, std::string_view bytes,
+std::optional<std::string> send_all(const base::FileDescriptor& socket, std::string_view bytes,
                                     const SocketWait& wait) {
   while (!bytes.empty()) {
     const ssize_t sent = ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
@@ -75,7 +78,8 @@ std::optional<std::string> send_all(const Socket& socket, std::string_view bytes
 }
 
 // At least one byte; 0 at the end.
-base::Result<std::size_t, std::string> receive_some(const Socket& socket, std::span<char> into,
+base::Result<std::size_t, std::string> receive_some(const base::FileDescriptor& socket,
+                                                    std::span<char> into,
                                                     const SocketWait& wait) {
   while (true) {
     const ssize_t received = ::recv(socket.get(), into.data(), into.size(), 0);

@@ -2,8 +2,6 @@
 // is used from one thread.
 #pragma once
 
-#include <unistd.h>
-
 #include <chrono>
 #include <cstddef>
 #include <memory>
@@ -13,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/file_descriptor.hpp"
 #include "base/result.hpp"
 #include "client/endpoint.hpp"
 #include "client/proxy.hpp"
@@ -21,21 +20,6 @@
 #include "net/tls_engine.hpp"
 
 namespace client {
-
-// Owns a descriptor.
-class Socket {
- public:
-  explicit Socket(int descriptor) : descriptor_(descriptor) {}
-  Socket(Socket&& other) noexcept : descriptor_(std::exchange(other.descriptor_, -1)) {}
-  Socket& operator=(Socket&&) = delete;
-  ~Socket() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
-  int get() const { return descriptor_; }
-
- private:
-  int descriptor_;
-};
 
 // How a connection reaches its host. The default is a direct connection.
 struct Dialing {
@@ -71,7 +55,7 @@ class Channel {
   bool refused() const { return refused_; }
 
  private:
-  Channel(Socket socket, Endpoint endpoint, WaitLimits limits)
+  Channel(base::FileDescriptor socket, Endpoint endpoint, WaitLimits limits)
       : socket_(std::move(socket)), endpoint_(std::move(endpoint)), limits_(limits) {}
   std::optional<std::string> tunnel(const Proxy& proxy, Timeout timeout);
   std::optional<std::string> handshake(Timeout timeout);
@@ -79,7 +63,7 @@ class Channel {
   std::optional<std::string> feed(Timeout timeout, bool& ended);
   std::string advice();
 
-  Socket socket_;
+  base::FileDescriptor socket_;
   Endpoint endpoint_;
   WaitLimits limits_;
   TlsSettingNames names_;

@@ -10,6 +10,7 @@
 #include <system_error>
 #include <thread>
 
+#include "base/file_descriptor.hpp"
 #include "client/channel.hpp"
 #include "ipam/model/address.hpp"
 
@@ -25,7 +26,7 @@ struct BackgroundLookup {
   BackgroundLookup() { ++running_lookups; }
   ~BackgroundLookup() { --running_lookups; }
 
-  Socket done{::eventfd(0, EFD_CLOEXEC)};
+  base::FileDescriptor done{::eventfd(0, EFD_CLOEXEC)};
   std::promise<base::Result<HostAddresses, std::string>> result;
 };
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <string>
 
+#include "base/file_descriptor.hpp"
 #include "client/channel.hpp"
 #include "net/tls_context.hpp"
 #include "oidc/cached.hpp"
@@ -30,7 +31,7 @@ class Transport {
   const std::string ca_file_;
   const std::string https_proxy_;
   const std::string no_proxy_;
-  const client::Socket stopped_;  // This eventfd is readable after stop().
+  const base::FileDescriptor stopped_;  // This eventfd is readable after stop().
   Cached<net::TlsContext::Pointer> tls_;
 };
 

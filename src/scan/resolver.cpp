@@ -14,6 +14,7 @@
 
 #include "api/core/text.hpp"
 #include "base/file.hpp"
+#include "base/file_descriptor.hpp"
 #include "base/text.hpp"
 #include "client/channel.hpp"
 #include "ipam/model/address.hpp"
@@ -36,8 +37,8 @@ bool is_numeric_host(std::string_view host) {
 
 // Sends a query from a new socket and returns that socket. A separate socket for each query makes
 // the source port unpredictable, and lets the kernel report an unreachable server for that query.
-base::Result<client::Socket, std::string> send_datagram(const client::Endpoint& server,
-                                                        const std::string& message) {
+base::Result<base::FileDescriptor, std::string> send_datagram(
+    const client::Endpoint& server, const std::string& message) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
   hints.ai_socktype = SOCK_DGRAM;
@@ -46,7 +47,8 @@ base::Result<client::Socket, std::string> send_datagram(const client::Endpoint& 
   if (const int error = ::getaddrinfo(server.host.c_str(), port.c_str(), &hints, &address))
     return base::fail(std::string(::gai_strerror(error)));
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(address, ::freeaddrinfo);
-  client::Socket socket(::socket(address->ai_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  base::FileDescriptor socket(
+      ::socket(address->ai_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (socket.get() < 0 || ::connect(socket.get(), address->ai_addr, address->ai_addrlen) != 0 ||
       ::send(socket.get(), message.data(), message.size(), 0) < 0)
     return base::fail(std::string(std::strerror(errno)));
@@ -75,7 +77,7 @@ class Resolver {
 
  private:
   struct Pending {
-    client::Socket socket;
+    base::FileDescriptor socket;
     PtrQuestion question;
     std::size_t server = 0;
   };

@@ -12,6 +12,8 @@
 #include <cstring>
 #include <string_view>
 
+#include "base/file_descriptor.hpp"
+
 namespace scan {
 namespace {
 
@@ -55,7 +57,7 @@ Route parse_route(std::string_view message) {
 }  // namespace
 
 base::Result<RoutingTable, std::string> RoutingTable::open(const std::string& interface) {
-  client::Socket socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
+  base::FileDescriptor socket(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
   if (socket.get() < 0)
     return base::fail(fmt::format("cannot read the routing table: {}", std::strerror(errno)));
   return RoutingTable(std::move(socket),

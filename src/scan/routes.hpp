@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "base/file_descriptor.hpp"
 #include "base/result.hpp"
-#include "client/channel.hpp"
 #include "scan/targets.hpp"
 
 namespace scan {
@@ -20,10 +20,10 @@ class RoutingTable {
   Route find(Ipv4 ip) const;
 
  private:
-  RoutingTable(client::Socket socket, unsigned interface_index)
+  RoutingTable(base::FileDescriptor socket, unsigned interface_index)
       : socket_(std::move(socket)), interface_index_(interface_index) {}
 
-  client::Socket socket_;
+  base::FileDescriptor socket_;
   unsigned interface_index_;  // 0 means any interface.
 };
 

@@ -47,14 +47,9 @@ std::optional<std::string_view> receive_packet(int socket, PacketBuffer& buffer,
 
 }  // namespace
 
-Sockets::~Sockets() {
-  if (arp_ >= 0) ::close(arp_);
-  for (const int socket : echo_) ::close(socket);
-}
-
 bool Sockets::open_arp() {
-  arp_ = ::socket(AF_PACKET, SOCK_DGRAM | socket_flags, htons(ETHERTYPE_ARP));
-  return arp_ >= 0;
+  arp_ = base::FileDescriptor(::socket(AF_PACKET, SOCK_DGRAM | socket_flags, htons(ETHERTYPE_ARP)));
+  return arp_.is_open();
 }
 
 base::Result<base::Ok, std::string> Sockets::open_echo(const std::string& interface) {
@@ -70,7 +65,7 @@ base::Result<base::Ok, std::string> Sockets::open_echo(const std::string& interf
           "cannot open a socket for probes: {}. Run the command as root or with the capability "
           "CAP_NET_RAW, or include your group ({}) in the sysctl net.ipv4.ping_group_range",
           std::strerror(errno), ::getegid()));
-    echo_.push_back(socket);
+    echo_.emplace_back(socket);
     if (!interface.empty() && ::setsockopt(socket, SOL_SOCKET, SO_BINDTODEVICE, interface.data(),
                                            static_cast<socklen_t>(interface.size())) != 0)
       return base::fail(fmt::format("cannot use the interface '{}': {}. Run the command as root or "
@@ -89,31 +84,32 @@ int Sockets::send(const Target& target) {
     to.sll_halen = ETHER_ADDR_LEN;
     std::fill_n(to.sll_addr, ETHER_ADDR_LEN, 0xff);
     const Mac mac = target.source->mac.value_or(Mac{});
-    return send_packet(arp_, arp_request(mac, target.source->ip, target.ip), to);
+    return send_packet(arp_.get(), arp_request(mac, target.source->ip, target.ip), to);
   }
   sockaddr_in to{};
   to.sin_family = AF_INET;
   to.sin_addr.s_addr = htonl(target.ip);
-  return send_packet(echo_[echoes_sent_++ % echo_.size()], echo_request(target.ip, token_), to);
+  const int socket = echo_[echoes_sent_++ % echo_.size()].get();
+  return send_packet(socket, echo_request(target.ip, token_), to);
 }
 
 void Sockets::receive(Time timeout, Sweep& sweep) {
-  std::vector<pollfd> sockets = {{arp_, POLLIN, 0}};  // poll ignores a negative descriptor.
-  for (const int socket : echo_) sockets.push_back({socket, POLLIN, 0});
+  std::vector<pollfd> sockets = {{arp_.get(), POLLIN, 0}};  // poll ignores a negative descriptor.
+  for (const base::FileDescriptor& socket : echo_) sockets.push_back({socket.get(), POLLIN, 0});
   const auto seconds = std::chrono::floor<std::chrono::seconds>(timeout);
   const timespec wait{seconds.count(), std::chrono::nanoseconds(timeout - seconds).count()};
   if (::ppoll(sockets.data(), sockets.size(), &wait, nullptr) <= 0) return;
   for (const pollfd& socket : sockets) {
     bool has_more = socket.revents != 0;
     for (int count = 0; has_more && count < packets_per_receive_max; ++count)
-      has_more = socket.fd == arp_ ? receive_arp(sweep) : receive_echo(socket.fd, sweep);
+      has_more = socket.fd == arp_.get() ? receive_arp(sweep) : receive_echo(socket.fd, sweep);
   }
 }
 
 bool Sockets::receive_arp(Sweep& sweep) const {
   PacketBuffer buffer{};
   sockaddr_ll from{};
-  const auto packet = receive_packet(arp_, buffer, from);
+  const auto packet = receive_packet(arp_.get(), buffer, from);
   if (!packet) return false;
   // Ignore frames that are addressed to other hosts or other VLANs. The socket receives such frames
   // if the interface is in promiscuous mode.

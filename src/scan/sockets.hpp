@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/file_descriptor.hpp"
 #include "base/result.hpp"
 #include "scan/sweep.hpp"
 
@@ -16,9 +17,6 @@ class Sockets {
  public:
   // `token` distinguishes this scan's echo replies from those of other programs.
   explicit Sockets(std::uint32_t token) : token_(token) {}
-  ~Sockets();
-  Sockets(const Sockets&) = delete;
-  Sockets& operator=(const Sockets&) = delete;
 
   // Opens the ARP socket. Returns false if the process may not send ARP requests.
   bool open_arp();
@@ -37,8 +35,8 @@ class Sockets {
   bool receive_echo(int socket, Sweep& sweep) const;
 
   const std::uint32_t token_;
-  int arp_ = -1;
-  std::vector<int> echo_;
+  base::FileDescriptor arp_;
+  std::vector<base::FileDescriptor> echo_;
   bool is_echo_raw_ = false;
   std::size_t echoes_sent_ = 0;
 };

@@ -97,7 +97,7 @@ IMPURE = [
                             r'(?:socket|connect|accept|getaddrinfo)\s*\(\s*AF_')),
     ('a file', re.compile(r'\bfstream\b|\b[io]fstream\b|\bstd::filesystem\b|'
                           r'#\s*include\s*<(?:filesystem|cstdio|stdio\.h|fcntl\.h|unistd\.h)>|'
-                          r'#\s*include\s*[<"](?:src/)?base/file\.hpp|' + CALL +
+                          r'#\s*include\s*[<"](?:src/)?base/file(?:_descriptor)?\.hpp|' + CALL +
                           r'fopen\s*\(|(?<!\w)::(?:open|openat|creat)\s*\(')),
     ('randomness', re.compile(CALL + r's?rand\s*\(|\brandom_device\b|\bmt19937|\bgetrandom\b')),
 ]

@@ -18,24 +18,19 @@ constexpr std::size_t spool_read_bytes = std::size_t{16} << 10;
 
 // Creates a temporary file and unlinks it at once, so that no file remains if a signal ends the
 // process.
-int open_unnamed_file() {
+base::FileDescriptor open_unnamed_file() {
   std::error_code error;
   std::string name = (std::filesystem::temp_directory_path(error) / "ipam-list-XXXXXX").string();
-  if (error) return -1;
-  const int file = ::mkostemp(name.data(), O_CLOEXEC);
-  if (file >= 0) ::unlink(name.c_str());
+  if (error) return {};
+  base::FileDescriptor file(::mkostemp(name.data(), O_CLOEXEC));
+  if (file.is_open()) ::unlink(name.c_str());
   // Do not use the file if it received the descriptor of a closed standard stream, because the
   // program's output could end up in it. The spool then keeps its bytes in memory.
-  if (file < 0 || file > STDERR_FILENO) return file;
-  ::close(file);
-  return -1;
+  if (file.get() > STDERR_FILENO) return file;
+  return {};
 }
 
 }  // namespace
-
-Spool::~Spool() {
-  if (file_ >= 0) ::close(file_);
-}
 
 void Spool::append(std::string_view bytes) {
   if (can_write_ && tail_.size() + bytes.size() > spool_memory_bytes)
@@ -56,11 +51,11 @@ void Spool::clear() {
 }
 
 bool Spool::move_tail_to_file() {
-  if (file_ < 0) file_ = open_unnamed_file();
-  if (file_ < 0) return false;
+  if (!file_.is_open()) file_ = open_unnamed_file();
+  if (!file_.is_open()) return false;
   while (!tail_.empty()) {
     const ssize_t written =
-        ::pwrite(file_, tail_.data(), tail_.size(), static_cast<off_t>(file_bytes_));
+        ::pwrite(file_.get(), tail_.data(), tail_.size(), static_cast<off_t>(file_bytes_));
     if (written < 0 && errno == EINTR) continue;
     if (written <= 0) return false;
     file_bytes_ += static_cast<std::uint64_t>(written);
@@ -73,7 +68,7 @@ bool Spool::read(std::uint64_t offset, std::size_t count, std::string& out) cons
   ASSERT(offset + count <= size());
   out.resize(out.size() + count);
   while (count > 0 && offset < file_bytes_) {
-    const ssize_t got = ::pread(file_, &out[out.size() - count],
+    const ssize_t got = ::pread(file_.get(), &out[out.size() - count],
                                 std::min<std::uint64_t>(count, file_bytes_ - offset),
                                 static_cast<off_t>(offset));
     if (got < 0 && errno == EINTR) continue;

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/file_descriptor.hpp"
 #include "cli/common/command_error.hpp"
 
 namespace cli {
@@ -14,11 +15,6 @@ namespace cli {
 // unnamed file in TMPDIR. If that file cannot be created or written, the bytes stay in memory.
 class Spool {
  public:
-  Spool() = default;
-  Spool(const Spool&) = delete;
-  Spool& operator=(const Spool&) = delete;
-  ~Spool();
-
   void append(std::string_view bytes);
   // Appends a record that SpoolReader can read.
   void append_record(std::string_view record);
@@ -30,7 +26,7 @@ class Spool {
  private:
   bool move_tail_to_file();
 
-  int file_ = -1;
+  base::FileDescriptor file_;
   std::uint64_t file_bytes_ = 0;
   std::string tail_;
   bool can_write_ = true;

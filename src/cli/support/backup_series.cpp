@@ -66,8 +66,6 @@ base::Result<std::unique_ptr<BackupSeries>, std::string> BackupSeries::open(
   return series;
 }
 
-BackupSeries::~BackupSeries() { ::close(descriptor_); }
-
 std::filesystem::path BackupSeries::next_file(ipam::TimeMs now) const {
   std::string time = ipam::to_rfc3339(now - now % 1000);
   std::erase_if(time, [](char c) { return c == '-' || c == ':'; });

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "base/file_descriptor.hpp"
 #include "base/result.hpp"
 #include "ipam/model/timestamp.hpp"
 
@@ -24,9 +25,6 @@ class BackupSeries {
   // backups. All errors of this class are messages for the user.
   static base::Result<std::unique_ptr<BackupSeries>, std::string> open(
       const std::filesystem::path& directory);
-  ~BackupSeries();
-  BackupSeries(const BackupSeries&) = delete;
-  BackupSeries& operator=(const BackupSeries&) = delete;
 
   // Returns the path for a backup that begins at `now`.
   std::filesystem::path next_file(ipam::TimeMs now) const;
@@ -45,7 +43,7 @@ class BackupSeries {
       : directory_(std::move(directory)), descriptor_(descriptor) {}
 
   const std::filesystem::path directory_;
-  const int descriptor_;
+  const base::FileDescriptor descriptor_;
   std::vector<File> earlier_;  // The existing backups, newest first.
 };
 

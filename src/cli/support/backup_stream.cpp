@@ -106,14 +106,10 @@ base::Result<std::unique_ptr<OutputStream>, std::string> OutputStream::open(cons
   return stream;
 }
 
-OutputStream::~OutputStream() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
 bool OutputStream::write(std::string_view bytes) {
   if (is_standard_output()) return (io_.out << bytes << std::flush).good();
   while (!bytes.empty()) {
-    const ssize_t written = ::write(descriptor_, bytes.data(), bytes.size());
+    const ssize_t written = ::write(descriptor_.get(), bytes.data(), bytes.size());
     if (written < 0 && errno == EINTR) continue;
     if (written <= 0) return false;
     bytes.remove_prefix(static_cast<std::size_t>(written));
@@ -128,7 +124,7 @@ base::Result<base::Ok, std::string> OutputStream::copy_from(std::istream& source
   const auto take = [&](std::string_view bytes) { return is_written = write(bytes); };
   // Pipes and most devices cannot be synced and return EINVAL.
   if (source && for_each_piece(source, take) && is_written &&
-      (is_standard_output() || ::fsync(descriptor_) == 0 || errno == EINVAL))
+      (is_standard_output() || ::fsync(descriptor_.get()) == 0 || errno == EINVAL))
     return base::Ok();
   return base::fail(fmt::format("the backup could not be written to {}: {}. Discard the incomplete "
                                 "output",

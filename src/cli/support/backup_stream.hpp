@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/file_descriptor.hpp"
 #include "base/result.hpp"
 #include "cli/run.hpp"
 
@@ -48,11 +49,8 @@ class OutputStream {
   // REQUIRES: is_stream(name), and `io` outlives the returned object.
   static base::Result<std::unique_ptr<OutputStream>, std::string> open(const std::string& name,
                                                                        Io& io);
-  ~OutputStream();
-  OutputStream(const OutputStream&) = delete;
-  OutputStream& operator=(const OutputStream&) = delete;
 
-  bool is_standard_output() const { return descriptor_ < 0; }
+  bool is_standard_output() const { return !descriptor_.is_open(); }
   // Copies all of `source` to the stream, and syncs the stream if it is a disk.
   base::Result<base::Ok, std::string> copy_from(std::istream& source);
 
@@ -63,7 +61,7 @@ class OutputStream {
 
   const std::string name_;
   Io& io_;
-  const int descriptor_;
+  const base::FileDescriptor descriptor_;
 };
 
 }  // namespace cli

@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <system_error>
 
+#include "base/file_descriptor.hpp"
 #include "cli/common/output.hpp"
 #include "client/channel.hpp"
 #include "client/json.hpp"
@@ -92,7 +93,7 @@ base::Result<boost::json::value, KeaError> send_to_kea(const std::string& socket
   address.sun_family = AF_UNIX;
   if (socket_path.size() >= sizeof(address.sun_path)) return fail(error_text(ENAMETOOLONG));
   socket_path.copy(address.sun_path, socket_path.size());
-  const client::Socket socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const base::FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (socket.get() < 0) return fail(error_text(errno));
   const timeval limit{command_time_max.count(), 0};
   for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})

@@ -16,6 +16,7 @@
 
 #include "base/assert.hpp"
 #include "base/file.hpp"
+#include "base/file_descriptor.hpp"
 #include "base/text.hpp"
 #include "cli/common/output.hpp"
 #include "client/channel.hpp"
@@ -119,8 +120,8 @@ base::Result<std::string, std::string> run_to_end(Program program) {
   const auto not_started = [](int error) {
     return base::fail("could not be started: " + errno_text(error));
   };
-  const client::Socket input(::memfd_create("input", MFD_CLOEXEC));
-  const client::Socket output(::memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING));
+  const base::FileDescriptor input(::memfd_create("input", MFD_CLOEXEC));
+  const base::FileDescriptor output(::memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING));
   if (input.get() < 0 || output.get() < 0) return not_started(errno);
   if (const std::error_code error = base::write_all(input.get(), program.input))
     return not_started(error.value());

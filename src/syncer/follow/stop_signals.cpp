@@ -28,8 +28,8 @@ void note_stop_signal(int /*number*/) {
 }  // namespace
 
 StopSignals::StopSignals() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  if (descriptor_ < 0) throw std::system_error(errno, std::generic_category(), "eventfd");
-  const int earlier = stop_descriptor.exchange(descriptor_);
+  if (!descriptor_.is_open()) throw std::system_error(errno, std::generic_category(), "eventfd");
+  const int earlier = stop_descriptor.exchange(descriptor_.get());
   ASSERT(earlier < 0);
   struct sigaction action {};
   action.sa_handler = note_stop_signal;
@@ -42,7 +42,6 @@ StopSignals::~StopSignals() {
   ::sigaction(SIGTERM, &earlier_terminate_, nullptr);
   ::sigaction(SIGINT, &earlier_interrupt_, nullptr);
   stop_descriptor = -1;
-  ::close(descriptor_);
 }
 
 }  // namespace syncer

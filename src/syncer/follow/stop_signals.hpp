@@ -4,6 +4,8 @@
 
 #include <csignal>
 
+#include "base/file_descriptor.hpp"
+
 namespace syncer {
 
 class StopSignals {
@@ -15,10 +17,10 @@ class StopSignals {
   ~StopSignals();
 
   // This descriptor becomes readable when a signal arrives, and it stays readable.
-  int descriptor() const { return descriptor_; }
+  int descriptor() const { return descriptor_.get(); }
 
  private:
-  int descriptor_;
+  base::FileDescriptor descriptor_;
   struct sigaction earlier_terminate_ {};
   struct sigaction earlier_interrupt_ {};
 };

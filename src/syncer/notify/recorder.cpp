@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/file.hpp"
+#include "base/file_descriptor.hpp"
 #include "metrics/text_format.hpp"
 #include "syncer/notify/receiver.hpp"
 
@@ -34,7 +35,8 @@ base::Result<StateFile, std::string> StateFile::lock(const std::string& name) {
     return unusable("it is not a regular file");
   // The lock file is opened read-only, which is enough for flock(). A service can therefore lock a
   // file that root has created.
-  client::Socket descriptor(::open((path + ".lock").c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0644));
+  base::FileDescriptor descriptor(
+      ::open((path + ".lock").c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0644));
   if (descriptor.get() >= 0 && ::flock(descriptor.get(), LOCK_EX | LOCK_NB) == 0)
     return StateFile{path, std::move(descriptor)};
   if (errno != EWOULDBLOCK) return unusable(std::generic_category().message(errno));

@@ -12,8 +12,8 @@
 #include <string>
 #include <thread>
 
+#include "base/file_descriptor.hpp"
 #include "base/result.hpp"
-#include "client/channel.hpp"
 #include "syncer/notify/events.hpp"
 
 namespace syncer::notify {
@@ -29,7 +29,7 @@ struct StateFile {
   base::Result<std::optional<Position>, std::string> read() const;
 
   std::string path;  // An absolute path without symbolic links.
-  client::Socket lock_descriptor;
+  base::FileDescriptor lock_descriptor;
 };
 
 struct MetricsFile {

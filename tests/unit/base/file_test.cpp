@@ -2,6 +2,7 @@
 #include "base/file.hpp"
 
 #include <doctest/doctest.h>
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -9,6 +10,7 @@
 #include <iterator>
 #include <string>
 
+#include "base/file_descriptor.hpp"
 #include "tests/unit/temporary_directory.hpp"
 
 namespace {
@@ -86,3 +88,19 @@ TEST_CASE_FIXTURE(FileFixture, "a temporary file that a crash left behind is not
 }
 
 }  // namespace
+
+TEST_CASE("a file descriptor is closed by its last owner, or when it is replaced") {
+  const auto is_open = [](int descriptor) { return ::fcntl(descriptor, F_GETFD) >= 0; };
+  const int first = ::open("/dev/null", O_RDONLY);
+  const int second = ::open("/dev/null", O_RDONLY);
+  {
+    base::FileDescriptor owner;
+    CHECK_FALSE(owner.is_open());
+    owner = base::FileDescriptor(first);
+    CHECK(is_open(first));
+    owner = base::FileDescriptor(second);
+    CHECK_FALSE(is_open(first));
+    CHECK(is_open(second));
+  }
+  CHECK_FALSE(is_open(second));
+}

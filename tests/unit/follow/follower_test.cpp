@@ -10,6 +10,7 @@
 #include <future>
 #include <optional>
 
+#include "base/file_descriptor.hpp"
 #include "client/channel.hpp"
 #include "client/failover_connection.hpp"
 
@@ -63,8 +64,8 @@ class ScriptedNode {
  private:
   int peer() const { return peer_ ? peer_->get() : -1; }
 
-  client::Socket listener_{::socket(AF_INET, SOCK_STREAM, 0)};
-  std::optional<client::Socket> peer_;
+  base::FileDescriptor listener_{::socket(AF_INET, SOCK_STREAM, 0)};
+  std::optional<base::FileDescriptor> peer_;
   std::uint16_t port_ = 0;
 };
 

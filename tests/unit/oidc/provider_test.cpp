@@ -9,6 +9,7 @@
 #include <cstdlib>
 #include <future>
 
+#include "base/file_descriptor.hpp"
 #include "client/channel.hpp"
 #include "samples.hpp"
 
@@ -29,7 +30,7 @@ struct SilentProvider {
     settings.issuer = fmt::format("https://localhost:{}", ntohs(address.sin_port));
   }
 
-  client::Socket listener{::socket(AF_INET, SOCK_STREAM, 0)};
+  base::FileDescriptor listener{::socket(AF_INET, SOCK_STREAM, 0)};
   oidc::Settings settings = sample_settings();
 };
 
@@ -48,7 +49,7 @@ TEST_CASE("stop ends running and later calls") {
   oidc::Provider provider(silent.settings);
   const auto deadline = std::chrono::steady_clock::now() + 1h;
   auto running = std::async(std::launch::async, [&] { return provider.start(deadline); });
-  const client::Socket accepted(::accept(silent.listener.get(), nullptr, nullptr));
+  const base::FileDescriptor accepted(::accept(silent.listener.get(), nullptr, nullptr));
   provider.stop();
   CHECK(running.wait_for(3s) == std::future_status::ready);
   check_failure(running.get(), kind_failed, "stopping");

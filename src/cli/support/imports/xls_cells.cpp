@@ -14,6 +14,7 @@
 #include <iostream>
 #include <system_error>
 
+#include "base/file_descriptor.hpp"
 #include "transfer/workbook/cell_text.hpp"
 #include "transfer/workbook/zip_reader.hpp"
 
@@ -32,21 +33,16 @@ constexpr int freexl_failed = 1, freexl_too_large = 2;  // exit codes of the chi
 class AnonymousFile {
  public:
   AnonymousFile() : descriptor_(::memfd_create("ipam-xls", MFD_CLOEXEC)) {}
-  AnonymousFile(const AnonymousFile&) = delete;
-  AnonymousFile& operator=(const AnonymousFile&) = delete;
-  ~AnonymousFile() {
-    if (descriptor_ >= 0) ::close(descriptor_);
-  }
 
-  int descriptor() const { return descriptor_; }
-  std::string path() const { return fmt::format("/proc/self/fd/{}", descriptor_); }
+  int descriptor() const { return descriptor_.get(); }
+  std::string path() const { return fmt::format("/proc/self/fd/{}", descriptor()); }
   bool write(std::string_view bytes) const {
     std::ofstream file(path(), std::ios::binary);
     return (file << bytes).flush().good();
   }
 
  private:
-  int descriptor_;
+  base::FileDescriptor descriptor_;
 };
 
 std::string freexl_text(const FreeXL_CellValue& cell) {
