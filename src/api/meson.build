@@ -2,7 +2,6 @@ api_sources = files(
   'core/audit_actions.cpp',
   'core/caller.cpp',
   'core/conditions.cpp',
-  'core/error_wording.cpp',
   'core/field_parsers.cpp',
   'core/forwarded.cpp',
   'core/json.cpp',

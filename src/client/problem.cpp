@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "client/json.hpp"
+#include "client/released_text.hpp"
 
 namespace client {
 
@@ -12,12 +13,17 @@ Problem parse_problem(int status, std::string_view text) {
   const boost::json::value document = parse_or_null(text);
   Problem problem{.status = status,
                   .reason = string_of(member(document, "reason")),
-                  .field = string_of(member(document, "field"))};
+                  .field = string_of(member(document, "field")),
+                  .summary = string_of(member(document, "summary")),
+                  .cause = string_of(member(document, "cause")),
+                  .holder = string_of(member(document, "holder")),
+                  .last_expired_event = string_of(member(document, "last_expired_event")),
+                  .can_force = member(document, "can_force") == boost::json::value(true)};
   for (const std::string_view key : {"error", "detail", "title"})
     if (problem.detail.empty()) problem.detail = view_of(member(document, key));
   problem.is_about_item = !member(document, "operation").is_null() ||
-                          !member(document, "position").is_null() ||
-                          problem.detail.starts_with("operations[");
+                          !member(document, "position").is_null();
+  add_members_from_text(problem);
   return problem;
 }
 

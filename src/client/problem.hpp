@@ -19,6 +19,12 @@ struct Problem {
   std::string field = {};
   // True if the error concerns one operation of a transaction or one row of an import.
   bool is_about_item = false;
+  // "Errors" in api/reference.md defines these members.
+  std::string summary = {};
+  std::string cause = {};
+  std::string holder = {};
+  std::string last_expired_event = {};
+  bool can_force = false;
 };
 
 Problem read_problem(const http::Response& response);

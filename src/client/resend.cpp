@@ -3,6 +3,7 @@
 #include <string>
 
 #include "api/core/route_table.hpp"
+#include "client/problem.hpp"
 
 namespace client {
 
@@ -43,7 +44,7 @@ bool is_held_up(const http::Response& response) {
 }
 
 bool is_unconfirmed_read(const http::Response& response) {
-  return response.status == 503 && response.body.find("consistency=stale") != std::string::npos;
+  return response.status == 503 && read_problem(response).cause == "NO_LEADER";
 }
 
 }  // namespace client

@@ -24,12 +24,7 @@ Error unexpected_response() {
 // Returns the problem's detail without its advice about API fields, parameters and headers, because
 // a container runtime cannot follow that advice.
 std::string without_api_advice(const client::Problem& problem) {
-  const std::string& detail = problem.detail;
-  const std::size_t advice =
-      std::min({detail.find("force: true"), detail.find("override"),
-                detail.find("consistency=stale"), detail.find("Idempotency-Key")});
-  if (advice == std::string::npos) return detail;
-  return detail.substr(0, detail.find_last_of(";.", advice));
+  return problem.summary.empty() ? problem.detail : problem.summary;
 }
 
 Error refusal_of(const client::Problem& problem) {

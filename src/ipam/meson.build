@@ -10,7 +10,7 @@ ipam_sources = files(
   'keys/key_index.cpp',
   'keys/key_table.cpp', 'model/address.cpp', 'model/audit_chain.cpp',
   'model/catalog/label_references.cpp', 'model/catalog/label.cpp', 'model/addresses/mac.cpp',
-  'model/model.cpp',
+  'model/model.cpp', 'model/released_text.cpp',
   'model/imports/export_stamp.cpp', 'rules/imports/outdated_rows.cpp',
   'rules/imports/netbox_numbering.cpp',
   'model/plan_object.cpp', 'model/timestamp.cpp', 'model/catalog/vlan.cpp', 'pinned_view.cpp',

@@ -114,7 +114,7 @@ async function tryToken(secret, isKept) {
   }
 }
 
-const hasExpired = (/** @type {Refusal} */ {message}) => message.includes('token has expired');
+const hasExpired = (/** @type {Refusal} */ {problem}) => problem.cause === 'TOKEN_EXPIRED';
 
 /**
  * Returns a form that calls `act` when it is submitted, and displays any error.

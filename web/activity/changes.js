@@ -170,24 +170,25 @@ const originOf = (/** @type {Item} */ {user, timestamp, message}) =>
   [user, localTime(timestamp), message].filter(Boolean).join(' · ');
 
 /**
- * Rewords the conflicts that prevent an undo. It shows names instead of IDs. Objects that were
- * changed by the same later write share one line, which describes that write.
- * @param {string[]} conflicts
+ * Describes the conflicts that prevent an undo. Objects that were changed by the same later write
+ * share one line, which describes that write.
+ * @param {{summary: string, name?: string, revision?: number, fields: string[]}[]} conflicts
  */
 async function explainConflicts(conflicts) {
-  /** @type {Map<string, string[]>} */
-  const names = new Map();
+  /** @type {Map<string, typeof conflicts>} */
+  const groups = new Map();
   for (const conflict of conflicts) {
-    const [, name = '', reason = conflict] = /^[a-z]+-\d+ \((.+?)\) (.+)$/.exec(conflict) ?? [];
-    names.set(reason, [...names.get(reason) ?? [], name]);
+    const key = `${conflict.revision} ${conflict.fields}`;
+    groups.set(key, [...groups.get(key) ?? [], conflict]);
   }
-  return Promise.all([...names].map(async ([reason, objects]) => {
-    const [, revision, fields] =
-      /^was changed again in revision (\d+)(?: or earlier: (.+))?$/.exec(reason) ?? [];
+  return Promise.all([...groups.values()].map(async (group) => {
+    const [{revision, fields}] = group;
     const [later] = revision ? (await read('history', {revision, limit: 1})).data : [];
-    if (!later) return objects.map((name) => [`${name} ${reason}`.trim()]);
-    return [[`${objects.join(', ')} ${objects.length > 1 ? 'were' : 'was'} changed again` +
-      (fields ? ` (${fields}).` : '.'), quiet(`Last change: ${originOf(later)}`)]];
+    if (!later) return group.map((one) => [one.summary]);
+    const names = group.map(({name}) => name).join(', ');
+    return [[`${names} ${group.length > 1 ? 'were' : 'was'} changed again` +
+      (fields.length > 0 ? ` (${fields.join(', ')}).` : '.'),
+    quiet(`Last change: ${originOf(later)}`)]];
   })).then((lines) => lines.flat());
 }
 
@@ -230,7 +231,7 @@ async function undo(shown, verb) {
     trial = await write('POST', path, {dry_run: true}, {key: ''});
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    const {conflicts} = error.problem;
+    const conflicts = error.problem.conflict_details;
     await ask('This change cannot be undone', 'OK', [], async () => null, {subtitle,
       hasCancel: false, text: !conflicts ? text('', [[error.message]]) :
         text('Undo these later changes first, or make the change manually:',

@@ -54,15 +54,15 @@ export const overridesOf = (/** @type {Values} */ body, /** @type {Set<string>} 
  */
 export async function explain(error, hasAddress, place = '') {
   if (!(error instanceof Refusal)) throw error;
-  const [message, advice] = `${place}${error.message}`.split(/; (?=[^;]*set force: true$)/);
-  if (advice && hasAddress)
+  const message = `${place}${error.message}`;
+  const {can_force: canForce, holder: id} = error.problem;
+  if (canForce && hasAddress)
     throw new Objection('force', `${message.replace(/ by res-\d+/, '')}.`);
   if (error.reason === 'HOSTNAME_IN_USE') throw new Objection('hostname', `${message}.`);
-  const id = error.status === 409 && /alloc-\d+/.exec(message)?.[0];
-  const holder = id ? await readOptional(`allocations/${id}`) : {};
+  const holder = id?.startsWith('alloc-') ? await readOptional(`allocations/${id}`) : {};
   const names = [hostName(holder), holder.description, holder.owner].filter(Boolean).join(', ');
   error.message = `${message}${names && ` (${names})`}` +
-    (advice ? '. Enter a specific address to allocate it anyway.' : '');
+    (canForce ? '. Enter a specific address to allocate it anyway.' : '');
   throw error;
 }
 
@@ -72,12 +72,12 @@ export async function explain(error, hasAddress, place = '') {
  * @param {Once} once
  */
 async function checkMac({mac, network_id: network, id}, once) {
-  if (!mac || once.isRepeat || once.accepted.has('mac')) return;
+  if (!mac || once.isRepeat || once.accepted.has('DUPLICATE_MAC')) return;
   const other = (await readOptional('allocations', {network_id: network, mac, limit: 2})).find(
       (/** @type {Api.Allocation} */ one) => one.id !== id);
   if (other)
-    throw new Objection('mac', `The MAC address ${other.mac} is already used by ${other.ip}` +
-      `${hostName(other) && ` (${hostName(other)})`}.`);
+    throw new Objection('DUPLICATE_MAC', `The MAC address ${other.mac} is already used by ` +
+      `${other.ip}${hostName(other) && ` (${hostName(other)})`}.`);
 }
 
 /**

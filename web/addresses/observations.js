@@ -318,8 +318,8 @@ export async function adopt(network, observations) {
     const isUnknown = error instanceof Refusal && (error.status < 400 || error.status >= 500);
     if (isUnknown && isRetried) error.message += ' The hosts may or may not have been adopted.';
     else if (error instanceof Refusal)
-      error.message = `Nothing was adopted: ${error.message.replace(/^operations\[\d+\]: /, '')
-          .replace(/; [^;]*set force: true$/, '. Open the address to allocate it anyway.')}`;
+      error.message = `Nothing was adopted: ${error.message}` +
+        (error.problem.can_force ? '. Open the address to allocate it anyway.' : '');
     throw error;
   } finally {
     isAdopting = false;

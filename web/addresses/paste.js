@@ -85,7 +85,6 @@ async function preview({id, cidr}, {rows, ...shared}, accepted) {
   } catch (error) {
     const host = error instanceof Refusal && hosts[error.problem.operation];
     if (!host) throw error;
-    error.message = error.message.replace(/^operations\[\d+\]: /, '');
     return explain(error, 'ip' in host.values, `Line ${host.line}: `).catch((explained) => {
       if (explained instanceof Objection) explained.button = 'Continue anyway';
       throw explained;

@@ -3,7 +3,7 @@
 /**
  * @template [Data=any]
  * @typedef {{data: Data, etag: string | null, next: string | null, total: number | null,
- *   revision: string | null, warnings: string[]}} Answer
+ *   revision: string | null, warnings: string[], warningReasons: Record<number, string>}} Answer
  *   `revision` is set only for a write that changed something and can be undone.
  */
 
@@ -255,7 +255,7 @@ function refusalOf(response, text) {
   if (response.type === 'opaqueredirect' || (response.status === 401 && !isOurs))
     return new Refusal(403, 'SIGNED_OUT', 'You are signed out. Reload the page to sign in.');
   const problem = isOurs ? JSON.parse(text) : {};
-  return new Refusal(response.status, problem.reason ?? '', problem.detail ||
+  return new Refusal(response.status, problem.reason ?? '', problem.summary || problem.detail ||
       response.statusText || `The request failed with HTTP status ${response.status}.`, problem);
 }
 
@@ -284,6 +284,8 @@ async function send(method, path, headers, body, signal) {
   const total = header('X-Total-Count');
   return {data, etag: header('ETag'), next: link && link[1], total: total ? Number(total) : null,
     revision: header('X-Ipam-Undo-Revision'),
+    warningReasons: Object.fromEntries(
+        header('X-Ipam-Warning-Reason')?.split(',').map((one) => one.trim().split('=')) ?? []),
     warnings: [...(header('Warning') ?? '').matchAll(/"((?:\\.|[^"\\])*)"/g)]
         .map(([, one]) => one.replaceAll('\\', ''))};
 }

@@ -112,8 +112,6 @@ const messageField = {name: 'message', label: 'Message',
 const plain = (/** @type {string} */ text, /** @type {() => unknown} */ onclick, name = 'do') =>
   make('button', {type: 'button', class: name, onclick}, text);
 
-const messageOf = (/** @type {Error} */ {message}) => message.replace(/^operations\[\d+\]: /, '');
-
 /** Capitalizes an API message, unless it begins with an ID or an address. */
 const capitalized = (/** @type {string} */ text) =>
   text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
@@ -234,7 +232,7 @@ function livePreview(draw) {
       if (run === runs) shownRun = run;
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      node = make('p', {class: 'quiet'}, `No preview: ${messageOf(error)}`);
+      node = make('p', {class: 'quiet'}, `No preview: ${error.message}`);
     }
     if (run === runs) fill(element, node);
   };
@@ -286,7 +284,7 @@ export function form({button, fields, version, current, said, back, act, done, d
       async () => derive && inputs.propose(await derive(inputs.values()))));
 
   /** @param {Refusal} error */
-  const showError = (error) => fill(problem, linked(capitalized(messageOf(error))),
+  const showError = (error) => fill(problem, linked(capitalized(error.message)),
       isRepeat && ` The change may or may not have been applied. Click ${button} to retry safely.`,
       error instanceof Objection && plain(error.button ?? `${button} anyway`, () => {
         accepted.add(error.reason);
@@ -315,9 +313,8 @@ export function form({button, fields, version, current, said, back, act, done, d
       const result = await act(values, {key, etag: version?.etag, message: message?.get(), again,
         accepted, isRepeat, applied: (given) => (answer = given)});
       // Omit a warning that the user has already overridden as an objection.
-      const warnings = (answer?.warnings ?? []).filter((one) =>
-        !(accepted.has('mac') && one.startsWith('the MAC address')) &&
-        !(accepted.has('case') && one.includes('only in case')));
+      const warnings = (answer?.warnings ?? []).filter((_, index) =>
+        !accepted.has(answer?.warningReasons[index] ?? ''));
       const text = [said?.(result), ...warnings, !element.isConnected ?
         'The change was applied because it was sent before you canceled.' :
         times > 1 && 'The request succeeded after a retry. It was applied only once.',

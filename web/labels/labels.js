@@ -42,9 +42,9 @@ export const createLabel = (kind) => ask(`New ${nounOf(kind)}`, 'Create', fields
     async (values, once) => {
       const alike = await readAlike(kind, values.name);
       const isExact = alike.some(({name}) => name === values.name);
-      if (alike.length > 0 && !isExact && !once.accepted.has('case'))
-        throw new Objection('case', `The ${nounOf(kind)} ${alike[0].name} already exists, and ` +
-          'its name differs only in case.');
+      if (alike.length > 0 && !isExact && !once.accepted.has('SIMILAR_LABEL'))
+        throw new Objection('SIMILAR_LABEL', `The ${nounOf(kind)} ${alike[0].name} already ` +
+          'exists, and its name differs only in case.');
       return (await write('POST', 'labels', bodyOf({...values, kind}), once)).data;
     }, {said: ({name}) => `Created ${nounOf(kind)} ${name}.`});
 

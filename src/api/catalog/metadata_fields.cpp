@@ -95,10 +95,10 @@ void warn_of_duplicate_mac(const ipam::StateMachine& state, const ipam::Outcome&
     allocation = scattered->data();
   if (allocation == nullptr) return;
   if (const auto other = other_holder_of_mac(state, *allocation))
-    add_warnings(response,
-                 {fmt::format("the MAC address {} is also used by {} ({}) in this network",
-                              ipam::mac_of(*other).value_or(""), ipam::to_string(other->first),
-                              ipam::to_string(other->id))});
+    add_warning(response, "DUPLICATE_MAC",
+                fmt::format("the MAC address {} is also used by {} ({}) in this network",
+                            ipam::mac_of(*other).value_or(""), ipam::to_string(other->first),
+                            ipam::to_string(other->id)));
 }
 
 Task<http::Response> run_with_mac(Steps& steps, Write& write, bool sets_mac) {

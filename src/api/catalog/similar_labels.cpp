@@ -73,7 +73,7 @@ struct SimilarLabelCheck {
         "the {0} {1} differs from the {0} {2} only in case; if they are the same {0}, "
         "merge the two labels",
         noun_of(kind), name, other->name);
-    add_warnings(response, {text});
+    add_warning(response, "SIMILAR_LABEL", text);
   }
 };
 

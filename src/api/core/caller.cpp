@@ -60,7 +60,10 @@ const ipam::Network* Caller::network(const ipam::PinnedView& plan, ipam::Network
 // An unknown secret and none are told the same: only who has a secret of ours learns more.
 http::Response denied(Denial denial) {
   switch (denial) {
-    case Denial::expired_token: return problem(Problem::unauthenticated, "the token has expired");
+    case Denial::expired_token:
+      return problem({.problem = Problem::unauthenticated,
+                      .detail = "the token has expired",
+                      .cause = "TOKEN_EXPIRED"});
     case Denial::unknown_session:
       return problem(Problem::unauthenticated, "your session has ended; sign in again");
     case Denial::other_issuer:
@@ -85,8 +88,9 @@ http::Response denied(Denial denial) {
     case Denial::no_token:
     case Denial::unknown_token: break;
   }
-  return problem(Problem::unauthenticated,
-                 "a valid token is needed: send it as Authorization: Bearer TOKEN");
+  return problem({.problem = Problem::unauthenticated,
+                  .detail = "a valid token is needed: send it as Authorization: Bearer TOKEN",
+                  .cause = "TOKEN_UNKNOWN"});
 }
 
 }  // namespace api

@@ -4,12 +4,13 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
-#include "api/core/error_wording.hpp"
 #include "api/core/json_writer.hpp"
 #include "api/core/render.hpp"
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "ipam/model/released_text.hpp"
 
 namespace api {
 
@@ -187,6 +188,27 @@ std::string describe_silent(const std::vector<std::uint64_t>& silent) {
   return text + (silent.size() == 1 ? " does not answer" : " do not answer");
 }
 
+void write_conflict(JsonWriter& json, const ipam::ConflictFacts& conflict) {
+  json.begin_object();
+  json.text("summary", conflict.summary);
+  if (!conflict.name.empty()) json.text("name", conflict.name);
+  if (conflict.changed_in) json.count("revision", conflict.changed_in.value());
+  json.key("fields");
+  json.begin_array();
+  for (const std::string& field : conflict.fields) json.text(field);
+  json.end_array();
+  json.end_object();
+}
+
+// Returns an error whose advice only a direct user of the API can follow.
+http::Response problem_with_api_advice(Problem kind, std::string_view summary,
+                                       std::string_view advice, std::string cause = {}) {
+  return problem({.problem = kind,
+                  .detail = fmt::format("{}. {}", summary, advice),
+                  .summary = std::string(summary),
+                  .cause = std::move(cause)});
+}
+
 }  // namespace
 
 std::span<const ProblemRow> problem_table() { return table; }
@@ -226,6 +248,10 @@ http::Response problem_with_conflicts(std::string_view detail,
     json.begin_array();
     for (const std::string& conflict : conflicts) json.text(conflict);
     json.end_array();
+    json.key("conflict_details");
+    json.begin_array();
+    for (const std::string& line : conflicts) write_conflict(json, ipam::facts_of_conflict(line));
+    json.end_array();
   });
 }
 
@@ -242,10 +268,18 @@ Problem problem_of(ipam::ErrorCode code) {
   return row != nullptr ? row->problem : P::invalid_argument;
 }
 
-http::Response problem(const ipam::Error& error) {
+http::Response problem(const ipam::Error& error, const std::string& context) {
+  std::string detail = context + ipam::detail_for_users(error);
   if (error.code == ipam::ErrorCode::precondition_failed)
-    return problem_precondition_failed(detail_for_users(error), error.current);
-  return problem(problem_of(error.code), detail_for_users(error), error.operation);
+    return problem_precondition_failed(detail, error.current);
+  const ipam::ErrorFacts facts = ipam::facts_of(error);
+  return problem({.problem = problem_of(error.code),
+                  .detail = std::move(detail),
+                  .operation = error.operation,
+                  .summary = facts.summary.empty() ? "" : context + facts.summary,
+                  .cause = facts.is_token_expired ? "TOKEN_EXPIRED" : "",
+                  .holder = facts.holder,
+                  .can_force = facts.can_force});
 }
 
 http::Response member_change_response(MemberChangeResult result, std::uint64_t node_id,
@@ -297,19 +331,22 @@ http::Response problem_no_leader(std::string_view missing) {
 }
 
 http::Response problem_outcome_unreadable() {
-  return problem(P::outcome_unknown,
-                 "a request with this Idempotency-Key was already processed, but this node cannot "
-                 "read its stored result. The request was not executed again. Retry it with the "
-                 "same key on another node, and check the log of this node");
+  return problem_with_api_advice(
+      P::outcome_unknown,
+      "a request with this Idempotency-Key was already processed, but this node cannot read its "
+      "stored result",
+      "The request was not executed again. Retry it with the same key on another node, and check "
+      "the log of this node");
 }
 
 http::Response problem_outcome_unknown() {
-  return problem(P::outcome_unknown,
-                 "the change was sent to the cluster, but its result is not known yet: it may or "
-                 "may not happen. If the request had an Idempotency-Key, retry it with the "
-                 "same key to any node. The change is applied only once. If the request had no "
-                 "key, check the current state first, because repeating an allocation allocates a "
-                 "second address");
+  return problem_with_api_advice(
+      P::outcome_unknown,
+      "the change was sent to the cluster, but its result is not known yet: it may or may not "
+      "happen",
+      "If the request had an Idempotency-Key, retry it with the same key to any node. The change "
+      "is applied only once. If the request had no key, check the current state first, because "
+      "repeating an allocation allocates a second address");
 }
 
 http::Response problem_store_timeout() {
@@ -325,9 +362,11 @@ http::Response problem_installing_snapshot() {
 }
 
 http::Response problem_read_timeout() {
-  return problem(P::read_timeout,
-                 "the read timed out because no leader confirmed that this node is up to date. Try "
-                 "again, or add ?consistency=stale to read this node's possibly outdated data");
+  return problem_with_api_advice(
+      P::read_timeout,
+      "the read timed out because no leader confirmed that this node is up to date",
+      "Try again, or add ?consistency=stale to read this node's possibly outdated data",
+      "NO_LEADER");
 }
 
 http::Response problem_revision_not_reached(std::uint64_t wanted, std::uint64_t applied) {

@@ -147,14 +147,15 @@ http::Response problem_with(Problem problem, std::string_view detail, std::strin
 // The same with the members that `write_more` adds.
 http::Response problem_with_members(Problem problem, std::string_view detail,
                                     const std::function<void(JsonWriter&)>& write_more);
-// 409 UNDO_CONFLICT with the member `conflicts`.
+// 409 UNDO_CONFLICT with the members `conflicts` and `conflict_details`.
 http::Response problem_with_conflicts(std::string_view detail,
                                       const std::vector<std::string>& conflicts);
 // 412 with the entity tag of now, in the header and as current_etag.
 http::Response problem_precondition_failed(std::string_view detail, ipam::Revision current);
 
 Problem problem_of(ipam::ErrorCode code);
-http::Response problem(const ipam::Error& error);
+// `context` is put before the detail.
+http::Response problem(const ipam::Error& error, const std::string& context = {});
 
 // 204 where the change is done.
 // `silent`: who does not answer, where that is the reason and known.

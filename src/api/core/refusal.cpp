@@ -43,6 +43,10 @@ struct ProblemDocument final : http::DeferredBody {
     json.text("reason", row.reason);
     if (!refusal.field.empty()) json.text("field", refusal.field);
     if (refusal.operation) json.count("operation", *refusal.operation);
+    if (!refusal.summary.empty()) json.text("summary", refusal.summary);
+    if (!refusal.cause.empty()) json.text("cause", refusal.cause);
+    if (!refusal.holder.empty()) json.text("holder", refusal.holder);
+    if (refusal.can_force) json.boolean("can_force", true);
     if (more.size() > 2) json.raw(std::string_view(more).substr(1, more.size() - 2));
     json.end_object();
     return body;
@@ -57,8 +61,10 @@ struct ProblemDocument final : http::DeferredBody {
 http::Response problem(Refusal refusal, const std::function<void(JsonWriter&)>& write_more) {
   const ProblemRow& row = row_of(refusal.problem);
   ASSERT(row.status >= 400);
-  if (refusal.operation)
+  if (refusal.operation) {
+    if (refusal.summary.empty()) refusal.summary = refusal.detail;
     refusal.detail = fmt::format("operations[{}]: {}", *refusal.operation, refusal.detail);
+  }
   http::Response response;
   response.status = row.status;
   response.content_type = problem_content_type;

@@ -26,6 +26,11 @@ struct Refusal {
   std::string field = {};
   // The operation of a transaction that failed, counted from 0.
   std::optional<std::uint32_t> operation = {};
+  // These members spare clients from reading the detail. "Errors" in reference.md defines them.
+  std::string summary = {};
+  std::string cause = {};
+  std::string holder = {};
+  bool can_force = false;
 };
 
 // Returns an error response whose body is a problem document. `write_more` can add further JSON

@@ -64,4 +64,11 @@ void add_warnings(http::Response& response, const std::vector<std::string>& text
         omitted, texts.size(), summary_of_addresses(std::span(texts).last(omitted)))));
 }
 
+void add_warning(http::Response& response, std::string_view reason, std::string_view text) {
+  const auto index = std::ranges::count_if(
+      response.headers, [](const http::Header& header) { return header.name == "Warning"; });
+  response.headers.push_back({"X-Ipam-Warning-Reason", fmt::format("{}={}", index, reason)});
+  response.headers.push_back(warning_header(text));
+}
+
 }  // namespace api

@@ -3,11 +3,15 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "http/message.hpp"
 
 namespace api {
+
+// Adds a warning that programs can recognize by its reason, which is never renamed.
+void add_warning(http::Response& response, std::string_view reason, std::string_view text);
 
 // Adds a Warning header (RFC 7234 §5.5) for each text. Quotes are escaped. Backslashes and
 // characters outside printable ASCII become question marks.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "api/core/json_writer.hpp"
 #include "api/core/problems.hpp"
 #include "api/query/pages.hpp"
 #include "base/text.hpp"
@@ -206,12 +207,14 @@ class HistoryFeed {
     const ipam::RevisionQuery query{entry.revision};
     const auto known = co_await steps.ask<ipam::KnownRevision>(query);
     const auto last = co_await last_entry(steps, end_, std::max(known.oldest, entry.revision));
-    refusal_ = problem(
+    const std::string last_id = event_id_of(last ? *last : entry);
+    refusal_ = problem_with_members(
         Problem::history_expired,
         fmt::format("the filters and the caller's VRFs cannot be applied to the event {}, because "
                     "--history-retention has deleted the versions of its object. To skip the "
                     "expired events, continue after the event {}",
-                    event_id_of(entry), event_id_of(last ? *last : entry)));
+                    event_id_of(entry), last_id),
+        [&last_id](JsonWriter& json) { json.text("last_expired_event", last_id); });
   }
 
   http::Response page(ipam::Revision revision, std::string body, bool has_more) const {

@@ -1,11 +1,10 @@
 #include "api/history/undo_surroundings.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "api/core/steps/steps.hpp"
+#include "ipam/model/released_text.hpp"
 
 namespace api {
 
@@ -144,17 +143,14 @@ bool UndoSurroundings::find_ended_labels(const ipam::Catalog& catalog,
   return !ended_labels_.empty();
 }
 
-// Only the details name a merged label. They enter the hash chain, so their wording is fixed.
 void UndoSurroundings::follow_label(const ipam::AuditEntry& entry) {
   const auto id = ipam::parse_label_id(entry.resource);
-  if (!id || entry.details.starts_with("Updated ")) return;
+  if (!id) return;
   for (auto& [index, name] : ended_labels_) {
     auto& label = std::get<ipam::Label>(objects_[index]);
-    const std::string start = *id == label.id
-                                  ? fmt::format("Renamed {} {} to ", noun_of(label.kind), name)
-                                  : fmt::format("Merged {} {} into ", noun_of(label.kind), name);
-    if (!entry.details.starts_with(start)) continue;
-    name = entry.details.substr(start.size());
+    auto next = ipam::next_label_name(entry, label, name);
+    if (!next) continue;
+    name = *std::move(next);
     label.id = *id;
   }
 }

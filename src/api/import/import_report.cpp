@@ -4,10 +4,10 @@
 
 #include <functional>
 
-#include "api/core/error_wording.hpp"
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
 #include "base/stable_sort.hpp"
+#include "ipam/model/released_text.hpp"
 
 namespace api {
 namespace {
@@ -165,10 +165,7 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
   for (const ipam::Error& error : report.refused) {
     refused.push_back(refused_by_command(error, rows_decided, file.plan));
     // A missing grant refuses only this row, so the others may have changed something.
-    constexpr std::string_view of_request = " Nothing was changed.";
-    std::string& detail = refused.back().detail;
-    if (const std::size_t at = detail.rfind(of_request); at != std::string::npos)
-      detail.erase(at, of_request.size());
+    refused.back().detail = ipam::detail_for_row(error);
   }
   json.begin_object();
   json.count("created", report.created);
@@ -222,7 +219,8 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
   if (!first.source.empty()) place += " in " + api::quoted(first.source);
   const std::string detail =
       fmt::format("nothing was imported:{}{} {}", place, place.empty() ? "" : ":", first.text);
-  return problem_with_members(problem, detail, [&](JsonWriter& json) {
+  const Refusal refusal{.problem = problem, .detail = detail, .summary = first.text};
+  return api::problem(refusal, [&](JsonWriter& json) {
     write_file_position(json, first);
     write_file_messages(json, "errors", errors);
     write_how_read(json, file, file.warnings);

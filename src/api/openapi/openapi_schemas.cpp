@@ -406,6 +406,11 @@ const SchemaText schemas[] = {
 "type":{"type":"string"},"title":{"type":"string"},"status":{"type":["integer","string"]},
 "detail":{"type":"string"},"error":{"type":"string"},"code":{"type":"integer"},
 "reason":{"type":"string"},"field":{"type":"string"},"operation":{"type":"integer","minimum":0},
+"summary":{"type":"string"},"cause":{"type":"string"},"holder":{"type":"string"},
+"can_force":{"type":"boolean"},"last_expired_event":{"type":"string"},
+"conflict_details":{"type":"array","items":{"type":"object","properties":{
+"summary":{"type":"string"},"name":{"type":"string"},"revision":{"type":"integer","minimum":0},
+"fields":{"type":"array","items":{"type":"string"}}}}},
 "current_etag":{"type":"string"},"count":{"type":"integer","minimum":0},
 "conflicts":{"type":"array","items":{"type":"string"}},"sign_in":{"type":"boolean"},
 "position":{"type":"integer","minimum":0},"source":{"type":"string"},"format":{"type":"string"},

@@ -18,9 +18,10 @@ http::Header next_page_link(const http::Request& request, std::string_view curso
 }
 
 http::Response invalid_cursor(std::string_view cursor) {
-  return problem(Problem::invalid_parameter,
-                 fmt::format("cursor must come from a Link header of this list, not {}",
-                             quoted(cursor)));
+  return problem({.problem = Problem::invalid_parameter,
+                  .detail = fmt::format("cursor must come from a Link header of this list, not {}",
+                                        quoted(cursor)),
+                  .field = "cursor"});
 }
 
 Refusable<PageRequest> PageRequest::read(const Call& call,

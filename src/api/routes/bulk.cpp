@@ -13,7 +13,6 @@
 #include <map>
 #include <set>
 
-#include "api/core/error_wording.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
@@ -431,9 +430,8 @@ http::Response render_bulk(const BulkChange& change, bool dry_run, const ipam::O
                    "changed. Try again");
   const std::size_t host = std::exchange(error.operation, std::nullopt).value_or(UINT32_MAX) / 2;
   if (!change.move || host >= change.matched.size()) return problem(error);
-  return problem(problem_of(error.code),
-                 fmt::format("nothing was moved, because {} cannot move: {}",
-                             change.matched[host].title, detail_for_users(error)));
+  return problem(error, fmt::format("nothing was moved, because {} cannot move: ",
+                                    change.matched[host].title));
 }
 
 // Collects the ids of the objects that match the filter.

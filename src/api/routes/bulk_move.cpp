@@ -30,10 +30,13 @@ std::optional<http::Response> check_computed_range(const ipam::StateMachine& sta
         state.network_of(address, target.vrf) != &target ||
         state.allocation_of(address, target.vrf))
       return;
-    refusal = problem(kind, fmt::format("nothing was moved, because {} cannot move: {} {}; to "
-                                        "allocate it anyway, set force: true",
-                                        ipam::to_string(host.first), ipam::to_string(address),
-                                        reason));
+    const std::string summary =
+        fmt::format("nothing was moved, because {} cannot move: {} {}", ipam::to_string(host.first),
+                    ipam::to_string(address), reason);
+    refusal = problem({.problem = kind,
+                       .detail = summary + "; to allocate it anyway, set force: true",
+                       .summary = summary,
+                       .can_force = true});
   };
   const auto old_gateway = state.network(host.network_id)->gateway();
   if (const auto gateway = target.gateway()) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <utility>
 
 namespace cli {
 
@@ -149,18 +148,6 @@ void name_option(std::string& detail, const std::string& refused_field,
     detail += " (check --" + option + ")";
 }
 
-// Replaces the server's advice in `detail` with `advice`. Only the statement of the problem is
-// kept, which ends at the first semicolon or at the end of the first sentence.
-std::string with_advice(std::string detail, std::string_view advice) {
-  for (const std::string_view separator : {"; ", ". "}) {
-    const std::size_t end = detail.find(separator);
-    if (end != std::string::npos) detail.resize(end);
-  }
-  detail += "; ";
-  detail += advice;
-  return detail;
-}
-
 }  // namespace
 
 std::string in_cli_terms(const client::Problem& problem,
@@ -171,14 +158,12 @@ std::string in_cli_terms(const client::Problem& problem,
   // file, not to CLI options.
   if (problem.is_about_item) return detail;
   if (reason == "STALE_FENCE")
-    return with_advice(std::move(detail), "check the allocation with `ipam allocation show` first");
-  if (reason == "READ_TIMEOUT" && detail.find("consistency=stale") != std::string::npos)
-    return with_advice(std::move(detail), "try again, or check `ipam cluster status`");
-  if (reason == "OUTCOME_UNKNOWN" && detail.find("Idempotency-Key") != std::string::npos) {
-    return with_advice(std::move(detail),
-                       "check `ipam audit` before you try again, because repeating an allocation "
-                       "can allocate a second address");
-  }
+    return problem.summary + "; check the allocation with `ipam allocation show` first";
+  if (problem.cause == "NO_LEADER")
+    return problem.summary + "; try again, or check `ipam cluster status`";
+  if (reason == "OUTCOME_UNKNOWN" && !problem.summary.empty())
+    return problem.summary + "; check `ipam audit` before you try again, because repeating an "
+                             "allocation can allocate a second address";
   const bool is_invalid =
       reason == "INVALID_ARGUMENT" || reason == "INVALID_FIELD" || reason == "INVALID_PARAMETER";
   if (is_invalid || !problem.field.empty()) name_option(detail, problem.field, is_given);
@@ -196,20 +181,10 @@ std::string in_cli_terms(const client::Problem& problem,
   return detail;
 }
 
-std::string blocking_allocation(const client::Problem& problem) {
-  constexpr std::array reasons{"ADDRESS_IN_USE", "ALLOCATION_IN_THE_WAY",
-                               "CHILD_HOLDS_ALLOCATIONS"};
-  constexpr std::string_view prefix = "alloc-";
-  const std::size_t begin = problem.detail.find(prefix);
-  if (begin == std::string::npos || std::ranges::find(reasons, problem.reason) == reasons.end())
-    return {};
-  const std::size_t end = problem.detail.find_first_not_of("0123456789", begin + prefix.size());
-  return problem.detail.substr(begin, end - begin);
-}
-
 std::string with_host(std::string message, std::string_view id, std::string_view name) {
   const std::size_t at = message.find(id);
-  if (name.empty() || at == std::string::npos) return message;
+  if (name.empty()) return message;
+  if (at == std::string::npos) return fmt::format("{}; the holder is {} ({})", message, name, id);
   return message.replace(at, id.size(), fmt::format("{} ({})", name, id));
 }
 

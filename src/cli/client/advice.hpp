@@ -21,10 +21,8 @@ std::string in_cli_terms(const client::Problem& problem,
 // CIDR is returned unchanged.
 std::string with_cidr(std::string message, std::string_view id, std::string_view cidr);
 
-// Returns the id of the existing allocation that caused the request to fail, or an empty string.
-std::string blocking_allocation(const client::Problem& problem);
-
-// Returns `message` with the allocation `id` replaced by "NAME (id)". The name may be empty.
+// Returns `message` with "NAME (id)" in place of the allocation `id`, or at its end if it lacks the
+// id. The name may be empty.
 std::string with_host(std::string message, std::string_view id, std::string_view name);
 
 }  // namespace cli

@@ -9,6 +9,7 @@
 #include "cli/client/advice.hpp"
 #include "cli/common/output.hpp"
 #include "client/resend.hpp"
+#include "ipam/model/model.hpp"
 
 namespace cli {
 
@@ -191,7 +192,8 @@ base::Result<http::Response, CommandError> Client::exchange(
   if (!response || (response->status >= 200 && response->status <= 299)) return response;
   const client::Problem problem = client::read_problem(*response);
   CommandError error = error_of(problem);
-  if (const std::string id = blocking_allocation(problem); !id.empty())
+  const std::string& id = problem.holder;
+  if (ipam::parse_allocation_id(id) && problem.reason != "HOSTNAME_IN_USE")
     error.message = with_host(std::move(error.message), id, printable(host_of(id)));
   return base::fail(std::move(error));
 }
@@ -254,7 +256,8 @@ CommandError Client::error_of(const http::Request& request,
 
 CommandError Client::error_of(const client::Problem& problem) const {
   if (!problem.detail.empty())
-    return {ExitCode::failed, printable(reworded(problem)), problem.status};
+    return {ExitCode::failed, printable(reworded(problem)), problem.status, problem.holder,
+            problem.can_force};
   const std::string_view phrase = http::reason_phrase(problem.status);  // may be empty
   return {ExitCode::failed,
           fmt::format("{} returned {}{}{}", server_name(), problem.status,
@@ -264,7 +267,7 @@ CommandError Client::error_of(const client::Problem& problem) const {
 
 std::string Client::reworded(const client::Problem& problem) const {
   // The server gives the same response to a missing token and to an unknown one.
-  if (problem.status == 401 && !token_.empty() && problem.detail.ends_with("Bearer TOKEN"))
+  if (problem.cause == "TOKEN_UNKNOWN" && !token_.empty())
     return "a valid token is needed: the one that was sent is revoked, mistyped or for another "
            "server. Check it, or create a new one";
   std::string text = in_cli_terms(problem, [this](const std::string& option) {

@@ -187,7 +187,7 @@ CommandResult adopt_one(Context& context) {
   if (!leases) return base::fail(leases.error());
   const auto created = context.client.post("/allocations", body);
   if (created) warn_of_pool_lease(context, *leases, body);
-  if (!created && created.error().message.find("--force") != std::string::npos)
+  if (!created && created.error().can_force)
     return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
                                          created.error().message, printable(network_id), ip)));
   if (created && text_of(seen, "status") == "conflict")

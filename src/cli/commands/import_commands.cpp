@@ -24,6 +24,7 @@
 #include "cli/support/imports/import_spool.hpp"
 #include "cli/support/imports/source_comparison.hpp"
 #include "cli/support/imports/xls_cells.hpp"
+#include "client/problem.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/repeated_rows.hpp"
 
@@ -424,13 +425,13 @@ class Importer {
     }
     std::uint64_t count = 0;
     bool has_existing_object = false;
-    const auto print = [&](const Place& place, std::string_view text) {
-      if (text.find(" already exists") != std::string_view::npos) has_existing_object = true;
+    const auto print = [&](const Place& place, std::string_view text, bool exists = false) {
+      if (exists) has_existing_object = true;
       if (++count <= transfer::Findings::errors_max)
         context_.io.err << import_message({place.position, with_file_row(text), place.source});
     };
     if (!print_all_refused(body, print))
-      print(place_of(*problem), without_position(error.message));
+      print(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     error.message =
         fmt::format("{} row{} cannot be imported{}", count, count == 1 ? "" : "s", so_far());
     if (has_existing_object && on_conflict_ == "fail")
@@ -459,20 +460,23 @@ class Importer {
         const bool is_there = text_of(object, "action") == "keep";
         if (list == "changes" && (!is_there || outdated.contains(number_of(object, "position"))))
           continue;
-        print(place_of(object), is_there ? text_of(object, "object") + " already exists"
-                                         : text_of(object, "detail"));
+        if (is_there)
+          print(place_of(object), text_of(object, "object") + " already exists", true);
+        else
+          print(place_of(object), text_of(object, "detail"), is_taken(object));
         is_any = true;
       }
     }
     return is_any;
   }
 
-  // What the server says of a piece, which is not what happened to the file.
-  static std::string_view without_position(std::string_view message) {
-    constexpr std::string_view of_piece = "nothing was imported: at ";
-    const std::size_t end =
-        message.starts_with(of_piece) ? message.find(": ", of_piece.size()) : message.npos;
-    return end == message.npos ? message : message.substr(end + 2);
+  // The detail gives the row's position in the batch, which is not its position in the file.
+  static std::string text_of_row(const client::Problem& problem) {
+    return problem.summary.empty() ? problem.detail : problem.summary;
+  }
+
+  static bool is_taken(const boost::json::object& refused) {
+    return text_of(refused, "reason").ends_with("_EXISTS");
   }
 
   static std::uint64_t number_of(const boost::json::object& object, std::string_view name) {

@@ -113,8 +113,7 @@ CommandResult label_edit(Context& context) {
   boost::json::object body = *label_body(context.arguments, true);
   if (context.arguments.positionals().size() > 2) body["name"] = context.arguments.positional(2);
   auto edited = edit_record(context, label_layout(), label_path(context), body);
-  if (edited || edited.error().message.find("already exists as label-") == std::string::npos)
-    return edited;
+  if (edited || edited.error().holder.empty()) return edited;
   CommandError error = edited.error();
   error.message += "; to combine the two, use `ipam label merge`";
   return base::fail(std::move(error));

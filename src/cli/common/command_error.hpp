@@ -17,6 +17,9 @@ struct CommandError {
   std::string message;
   // The HTTP status if the server refused the request, and otherwise 0.
   int status = 0;
+  // These repeat the members of the server's error.
+  std::string holder = {};
+  bool can_force = false;
 };
 
 inline CommandError failed(std::string message) { return {ExitCode::failed, std::move(message)}; }

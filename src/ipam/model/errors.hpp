@@ -68,7 +68,7 @@ constexpr bool is_valid(ErrorCode code) {
 struct Error {
   ErrorCode code = ErrorCode::invalid_argument;
   // A sentence without a capital letter or a full stop. It must not change for command versions 1
-  // to 4, in which it enters the digest. api/core/error_wording.hpp rewords those for users.
+  // to 4, in which it enters the digest. released_text.hpp rewords those for users.
   std::string detail;
   std::optional<std::uint32_t> operation = {};  // of the transaction, counted from 0, that failed
   Revision current = {};  // of the object, where a precondition failed

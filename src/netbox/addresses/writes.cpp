@@ -4,13 +4,13 @@
 // free addresses, and checks that the objects have not changed since the translation.
 #include <fmt/format.h>
 
-#include "api/core/error_wording.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/steps/write.hpp"
 #include "api/query/first_outcome.hpp"
 #include "base/ascii.hpp"
+#include "ipam/model/released_text.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
 #include "netbox/core/page.hpp"
@@ -419,8 +419,8 @@ class Submission {
       return answer(409, json::object{{"detail", "other requests took the available addresses at "
                                                  "the same time, so none was allocated: try again, "
                                                  "with a new Idempotency-Key if you sent one"}});
-    std::string detail = api::detail_for_users(error);
-    if (detail.find("force: true") != std::string::npos) detail += " (at /api/v1/allocations)";
+    std::string detail = ipam::detail_for_users(error);
+    if (ipam::facts_of(error).can_force) detail += " (at /api/v1/allocations)";
     if (const std::string_view field = field_of(error.code); !field.empty())
       return refused(error.operation.value_or(0), {std::string(field), detail});
     const bool is_gone = error.code == ipam::ErrorCode::already_released;

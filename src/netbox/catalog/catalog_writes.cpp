@@ -1,11 +1,11 @@
 // Turns a request that writes labels or VLANs into one command, and renders its outcome.
 #include <fmt/format.h>
 
-#include "api/core/error_wording.hpp"
 #include "api/core/json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/steps/write.hpp"
+#include "ipam/model/released_text.hpp"
 #include "netbox/catalog/catalog_display.hpp"
 #include "netbox/catalog/catalog_form.hpp"
 #include "netbox/catalog/catalog_handlers.hpp"
@@ -110,12 +110,12 @@ class CatalogSubmission {
   // Converts an error into a response. A duplicate VLAN or label is reported as a field error, as
   // NetBox does.
   http::Response refused(const ipam::Error& error) const {
-    const std::string detail = api::detail_for_users(error);
+    const std::string detail = ipam::detail_for_users(error);
     const std::size_t operation = error.operation.value_or(0);
     const std::size_t index = operation < owners_.size() ? owners_[operation] : 0;
     if (error.code == ipam::ErrorCode::vlan_exists) return refused(index, {"vid", detail});
     if (error.code == ipam::ErrorCode::label_exists)
-      return refused(index, {detail.ends_with("another slug") ? "slug" : "name", detail});
+      return refused(index, {ipam::facts_of(error).holder.empty() ? "slug" : "name", detail});
     return api::problem(api::problem_of(error.code), detail);
   }
 

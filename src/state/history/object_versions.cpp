@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "ipam/model/released_text.hpp"
+
 namespace state {
 namespace {
 
@@ -12,11 +14,7 @@ ipam::ObjectId latest_id(sqlite::Statement& last_entry, ipam::ObjectId id) {
     const std::string resource = ipam::to_string(id);
     last_entry.start(resource);
     std::optional<ipam::ObjectId> next;
-    if (last_entry.step()) {
-      const ipam::AuditEntry entry = read_audit(last_entry);
-      if (entry.action == ipam::restored_action)
-        next = ipam::parse_object_id(entry.details.substr(entry.details.rfind(' ') + 1));
-    }
+    if (last_entry.step()) next = ipam::restored_id(read_audit(last_entry));
     last_entry.reset();
     if (!next || next->kind != id.kind || next->number <= id.number) return id;
     id = *next;

@@ -49,7 +49,8 @@ std::string reset_command(const Options& options, std::string_view start) {
 cli::CommandError history_error(const cli::Client& client, const http::Response& response,
                                 const Options& options) {
   const Refusal refusal = classify_refusal(response);
-  const std::string detail = as_one_line(client::read_problem(response).detail);
+  const client::Problem problem = client::read_problem(response);
+  const std::string detail = as_one_line(problem.detail);
   if (refusal == Refusal::server_too_old)
     return cli::usage(
         "the server is too old for ipam notify, because its history cannot be read in order. "
@@ -60,12 +61,10 @@ cli::CommandError history_error(const cli::Client& client, const http::Response&
         "continue with the oldest remaining event, run: {}",
         reset_command(options, "start")));
   if (refusal == Refusal::history_expired) {
-    // Extract the event ID at the end of the server's message, for the suggested --reset command.
-    // It identifies the last event whose history has expired.
-    const std::string last_word = detail.substr(detail.rfind(' ') + 1);
+    const std::string& event = problem.last_expired_event;
     return cli::usage(
         fmt::format("{}. To do that, run: {}", detail,
-                    reset_command(options, parse_start(last_word) ? last_word : "EVENT_ID")));
+                    reset_command(options, parse_start(event) ? event : "EVENT_ID")));
   }
   if (refusal == Refusal::other_database)
     return cli::usage(fmt::format(

@@ -1,7 +1,6 @@
 // Tests the state machine's error messages that the API rewords for users, by causing each error.
-#include "api/core/error_wording.hpp"
-
 #include "both_apis.hpp"
+#include "ipam/model/released_text.hpp"
 
 using namespace api_test;
 
@@ -41,7 +40,7 @@ class Refusals {
     return post("allocations", fmt::format(R"({{"network_id":"net-1",{}}})", fields));
   }
 
-  bool shows(const api::Rewording& row) const {
+  bool shows(const ipam::Rewording& row) const {
     return std::ranges::any_of(refusals_, [&row](const api::Refusal& refusal) {
       return refusal.problem == api::problem_of(row.code) &&
              refusal.detail.find(row.shown) != std::string::npos;
@@ -185,7 +184,7 @@ TEST_CASE("every rewording applies to an error that the state machine gives") {
   cause_reshaping_errors(refusals);
   cause_limit_errors(refusals);
   cause_invalid_commands(refusals);
-  for (const api::Rewording& row : api::rewording_table())
+  for (const ipam::Rewording& row : ipam::rewording_table())
     CHECK_MESSAGE(refusals.shows(row), "no error contained: ", row.stored);
 }
 
@@ -219,4 +218,35 @@ TEST_CASE("a problem is rendered late, and a stored one keeps its further member
   CHECK(stored.body.ends_with(R"("reason":"NOT_FOUND","oldest":7})"));
   api::restore_refusal(stored);
   CHECK(http::with_rendered_body(stored).body == stored.body);
+}
+
+TEST_CASE("an error names the holder and the override, also in a retry and a transaction") {
+  World world;
+  succeed(world, post("networks", R"({"cidr":"10.0.0.0/24"})"));
+  succeed(world, Refusals::allocation(R"("hostname":"alloc-7")"));
+  const auto same_name = Refusals::allocation(R"("hostname":"alloc-7","unique_hostname":true)");
+  CHECK(text_at(send(world, same_name), "holder") == "alloc-1");
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    const auto taken = send(world, with_key(Refusals::allocation(R"("ip":"10.0.0.1")"), "key"));
+    CHECK(text_at(taken, "holder") == "alloc-1");
+    CHECK_FALSE(parsed(taken).as_object().contains("can_force"));
+  }
+  const auto unusable = send(world, post("transactions", R"({"operations":[
+      {"op":"allocation.create","network_id":"net-1","ip":"10.0.0.0"}]})"));
+  CHECK(text_at(unusable, "can_force") == "true");
+  // Released clients look for both ends of this detail.
+  CHECK(text_at(unusable, "detail") == "operations[0]: " + text_at(unusable, "summary") +
+                                           "; to record it anyway, set force: true");
+  const auto outside = send(world, Refusals::allocation(R"("ip":"10.9.0.1")"));
+  CHECK_FALSE(parsed(outside).as_object().contains("can_force"));
+  CHECK(text_at(send(world, get("networks?cursor=x")), "field") == "cursor");
+}
+
+TEST_CASE("the name of an object cannot imitate the rest of an undo's conflict") {
+  const ipam::ConflictFacts facts = ipam::facts_of_conflict(
+      "label-1 (site A (old) B) was changed again in revision 7 or earlier: name, slug");
+  CHECK(facts.name == "site A (old) B");
+  CHECK(facts.changed_in.value() == 7);
+  CHECK(facts.fields == std::vector<std::string>{"name", "slug"});
+  CHECK(ipam::facts_of_conflict("net-1 is gone").summary == "net-1 is gone");
 }

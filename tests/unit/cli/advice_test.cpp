@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cli/client/advice.hpp"
+#include "client/released_text.hpp"
 
 namespace {
 
@@ -11,7 +12,9 @@ namespace {
 // is the JSON field that the server refused.
 std::string advised(std::string reason, std::string detail, const std::string& given = "",
                     std::string field = "") {
-  return cli::in_cli_terms({400, std::move(reason), std::move(detail), std::move(field)},
+  client::Problem problem{400, std::move(reason), std::move(detail), std::move(field)};
+  client::add_members_from_text(problem);
+  return cli::in_cli_terms(problem,
                            [&given](const std::string& option) { return option == given; });
 }
 

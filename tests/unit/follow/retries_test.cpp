@@ -56,7 +56,7 @@ TEST_CASE("ipam's problems are classified by their reason") {
   };
   CHECK(of(404, "VRF_NOT_FOUND") == Refusal::permanent);
   CHECK(of(404, "NOT_FOUND") == Refusal::server_too_old);
-  CHECK(of(400, "INVALID_PARAMETER", "unknown query parameter") == Refusal::server_too_old);
+  CHECK(of(400, "UNKNOWN_PARAMETER") == Refusal::server_too_old);
   CHECK(of(400, "INVALID_PARAMETER", "cursor is invalid") == Refusal::other_database);
   CHECK(of(410, "CURSOR_MISMATCH") == Refusal::other_database);
   CHECK(of(410, "EVENTS_LOST") == Refusal::events_lost);
