@@ -13,6 +13,13 @@
 
 #define TRY(target, ...) TRY_WITH(TRY_NAME(__COUNTER__), target, __VA_ARGS__)
 
+// Does the same for a result whose value is not needed. It is a single statement.
+#define TRY_VOID(...)                                     \
+  do {                                                    \
+    if (auto try_result = __VA_ARGS__; !try_result)       \
+      return ::base::fail(std::move(try_result.error())); \
+  } while (false)
+
 #define TRY_WITH(result, target, ...)                          \
   auto result = __VA_ARGS__;                                   \
   if (!result) return ::base::fail(std::move(result.error())); \
