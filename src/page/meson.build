@@ -5,6 +5,7 @@ page_files = files(
   '../../web/activity/activity-export.js',
   '../../web/activity/activity.js',
   '../../web/activity/changes.js',
+  '../../web/activity/released-text.js',
   '../../web/addresses/address-forms.js',
   '../../web/addresses/address-list.js',
   '../../web/addresses/move.js',

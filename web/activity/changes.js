@@ -5,8 +5,9 @@ import {counted, duration, fill, icon, localTime, make, unbroken} from '../core/
 import {linkTo} from '../core/place.js';
 import {timeAgo, withLinks} from '../core/widgets.js';
 
-const [{ask, undoWarnings, warningLines}, {ago, numberText, quiet}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('core/cards')]);
+const [{ask, undoWarnings, warningLines}, {ago, numberText, quiet},
+  {briefAllocation, holderIn, withoutFields}] = await Promise.all(
+    [screenOf('forms/dialogs'), screenOf('core/cards'), screenOf('activity/released-text')]);
 
 const pageSize = 50;
 const entriesPageSize = 100; // entries on one page of an expanded write
@@ -68,9 +69,6 @@ function differences({action, changes, details}) {
 const objectLink = (/** @type {{resource: string, name?: string}} */ {resource, name}) =>
   make('a', {class: !resource.startsWith('vlan') && 'mono', href: `#/find/${resource}`}, name);
 
-/** Returns the host's name in an entry about an allocation. @param {Item} entry */
-const holderIn = ({details}) => / for (.+)$/.exec(details ?? '')?.[1];
-
 /**
  * Describes one entry in a sentence that links to its object.
  * @param {Item} entry
@@ -78,11 +76,8 @@ const holderIn = ({details}) => / for (.+)$/.exec(details ?? '')?.[1];
  */
 function sentence({action, name, resource, details, changes}, isBrief = false) {
   let text = details || `${action.replaceAll('_', ' ')}: ${name || resource}`;
-  if (isBrief && resource.startsWith('alloc-'))
-    text = text.replace(/ in [\da-f.:]+\/\d+/, '')
-        .replace(/( for [\w-]+)(\.[a-z][\w-]*){2,}(?=$|:)/i, '$1');
-  if (details && action.endsWith('_updated') && changes?.length)
-    text = text.replace(/: [a-z_, ]+$/, '');
+  if (isBrief && resource.startsWith('alloc-')) text = briefAllocation(text);
+  if (details && action.endsWith('_updated') && changes?.length) text = withoutFields(text);
   const at = name && /^(net|alloc|vlan)-/.test(resource) ? text.indexOf(name) : -1;
   if (at < 0 || !name) return unbroken(text);
   return [text.slice(0, at), objectLink({resource, name}),
