@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/try.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lists/id_names.hpp"
 #include "cli/write_message.hpp"
@@ -74,7 +75,7 @@ void add_shared_options(CommandSpec& spec) {
 }
 
 CommandResult check_shared_options(const CommandSpec& spec, const Arguments& arguments) {
-  if (auto checked = check_message(arguments); !checked) return checked;
+  TRY_VOID(check_message(arguments));
   for (const char* option : {"sort", "columns"})
     if (arguments.has(option) && names_in(arguments, option).empty())
       return base::fail(usage(fmt::format("--{} needs at least one name", option)));
@@ -105,9 +106,8 @@ CommandResult print_json_object(Context& context, const std::string& response) {
 }
 
 CommandResult print_all_fields(Context& context, const std::string& response) {
-  const auto object = context.client.object(response);
-  if (!object) return base::fail(object.error());
-  context.io.out << render_fields(IdNames(context).with_names(*object));
+  TRY(const auto object, context.client.object(response));
+  context.io.out << render_fields(IdNames(context).with_names(object));
   return base::Ok{};
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/try.hpp"
+
 namespace client {
 
 namespace {
@@ -34,9 +36,8 @@ std::string describe(const ConnectionError& error,
 }
 
 base::Result<OpenResponse, ConnectionError> Connection::open(const http::Request& request) {
-  auto response = perform(request);
-  if (!response) return base::fail(response.error());
-  OpenResponse opened{std::move(*response), nullptr};
+  TRY(auto response, perform(request));
+  OpenResponse opened{std::move(response), nullptr};
   if (opened.head.status == 200)
     opened.body = std::make_unique<CompleteBodyReader>(std::exchange(opened.head.body, {}));
   return opened;

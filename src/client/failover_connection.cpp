@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "client/attempts.hpp"
 #include "client/resend.hpp"
 
@@ -92,14 +93,12 @@ base::Result<OpenResponse, ConnectionError> FailoverConnection::open(const http:
   std::unique_ptr<BodyReader> body;
   const auto attempt = [&](Connection& node, const http::Request& sent) -> Answer {
     streaming_ = current_;
-    auto opened = node.open(sent);
-    if (!opened) return base::fail(opened.error());
-    body = std::move(opened->body);
-    return std::move(opened->head);
+    TRY(auto opened, node.open(sent));
+    body = std::move(opened.body);
+    return std::move(opened.head);
   };
-  auto head = try_nodes(request, attempt, false);
-  if (!head) return base::fail(head.error());
-  return OpenResponse{std::move(*head), std::move(body)};
+  TRY(auto head, try_nodes(request, attempt, false));
+  return OpenResponse{std::move(head), std::move(body)};
 }
 
 void FailoverConnection::limit_waits(WaitLimits limits) {

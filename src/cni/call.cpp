@@ -206,7 +206,7 @@ std::string version_of(const json::value& input) {
 Result<Call> read_call(const cli::Environment& environment, const json::value& input,
                        std::string_view hostname) {
   Call call;
-  if (auto done = read_verb(environment, input, call); !done) return base::fail(done.error());
+  TRY_VOID(read_verb(environment, input, call));
   if (call.verb != Verb::status && call.verb != Verb::gc) {
     TRY(call.attachment, read_attachment(environment, call.verb));
   }

@@ -72,7 +72,7 @@ class Collector {
   explicit Collector(const CollectOptions& options) : options_(options) {}
 
   Result<CollectReport> run(const std::vector<PluginSection>& in_files) {
-    if (Done done = find_setups(in_files); !done) return base::fail(done.error());
+    TRY_VOID(find_setups(in_files));
     std::vector<std::pair<Group, Error>> failures;
     std::set<std::string> checked_prefixes;
     for (const Group& group : groups()) {
@@ -372,7 +372,7 @@ class Collector {
       return base::fail(Error{Code::check_failed, "it is unknown whether the container runs"});
     json::object request = allocation_request(call, network, address);
     if (options_.is_dry_run) {
-      if (Done done = preview(std::move(request), client); !done) return done;
+      TRY_VOID(preview(std::move(request), client));
     } else {
       json::array requests;
       requests.emplace_back(std::move(request));

@@ -103,7 +103,7 @@ Result<std::string> add(const Call& call, PlanClient& client) {
     TRY(auto network, find_network(call, config, client));
     networks.push_back(std::move(network));
   }
-  if (auto done = check_networks(call, networks); !done) return base::fail(done.error());
+  TRY_VOID(check_networks(call, networks));
   TRY(const auto requested, match_requested(call, networks));
   TRY(auto held, take_again(call, networks, client));
   json::array requests;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/try.hpp"
 #include "client/json.hpp"
 
 namespace oidc {
@@ -45,8 +46,7 @@ Outcome<Discovery> read_discovery(const boost::json::object& document, const Url
                                   const Settings& settings) {
   Discovery discovery;
   discovery.issuer = client::view_of(client::member(document, "issuer"));
-  if (const auto checked = check_named_issuer(discovery.issuer, source, settings); !checked)
-    return base::fail(checked.error());
+  TRY_VOID(check_named_issuer(discovery.issuer, source, settings));
   std::vector<std::pair<std::string_view, Url*>> endpoints = {
       {"authorization_endpoint", &discovery.authorization},
       {"token_endpoint", &discovery.token},
@@ -57,10 +57,9 @@ Outcome<Discovery> read_discovery(const boost::json::object& document, const Url
   if (!is_ad_fs && !client::member(document, "userinfo_endpoint").is_null())
     endpoints.emplace_back("userinfo_endpoint", &discovery.user_info.emplace(Url{}));
   for (const auto& [key, place] : endpoints) {
-    auto url = parse_https_url(client::view_of(client::member(document, key)),
-                               fmt::format("{} in {}", key, source.text));
-    if (!url) return base::fail(url.error());
-    *place = std::move(*url);
+    TRY(auto url, parse_https_url(client::view_of(client::member(document, key)),
+                                  fmt::format("{} in {}", key, source.text)));
+    *place = std::move(url);
   }
   discovery.takes_secret_in_body = lists(
       client::member(document, "token_endpoint_auth_methods_supported"), "client_secret_post");

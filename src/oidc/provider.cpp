@@ -78,9 +78,8 @@ class Provider::Flow {
     Secrets secrets;
     TRY(const auto tokens, exchange(discovery, code, verifier, secrets, deadline));
     TRY(const auto claims, verified_claims(discovery, tokens.id_token, secrets, deadline));
-    const auto checked = check_id_claims(claims, discovery.issuer, settings_, nonce_of(verifier),
-                                         unix_seconds_now(), secrets);
-    if (!checked) return base::fail(checked.error());
+    TRY_VOID(check_id_claims(claims, discovery.issuer, settings_, nonce_of(verifier),
+                             unix_seconds_now(), secrets));
     if (!discovery.user_info || !needs_user_info(claims, settings_))
       return person_of(claims, {}, settings_);
 
@@ -89,7 +88,7 @@ class Provider::Flow {
     TRY(const auto request, user_info_request(discovery, tokens));
     TRY(const auto info,
         fetch(*discovery.user_info, request, Resource::personal, secrets, deadline));
-    if (const auto same = check_user_info(info, claims); !same) return base::fail(same.error());
+    TRY_VOID(check_user_info(info, claims));
     return person_of(claims, info, settings_);
   }
 

@@ -9,6 +9,7 @@
 #include <random>
 #include <span>
 
+#include "base/try.hpp"
 #include "ipam/model/address.hpp"
 #include "scan/interfaces.hpp"
 #include "scan/routes.hpp"
@@ -123,15 +124,14 @@ base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
 
 base::Result<Findings, std::string> probe(const Options& options,
                                           const std::function<void(const Progress&)>& show) {
-  const auto locals = local_addresses(options.interface);
-  if (!locals) return base::fail(locals.error());
+  TRY(const auto locals, local_addresses(options.interface));
   const auto routes = RoutingTable::open(options.interface);
   if (!routes) return base::fail(routes.error());
   Sockets sockets(std::random_device{}());
   std::vector<Range> ranges;
   ranges.reserve(options.networks.size());
   for (const Network& network : options.networks) ranges.push_back(network.range);
-  const Targets targets = choose_targets(ranges, *locals, sockets.open_arp(),
+  const Targets targets = choose_targets(ranges, locals, sockets.open_arp(),
                                          [&routes](Ipv4 ip) { return routes->find(ip); });
   Findings findings{targets.own};
   for (const Network& network : options.networks) explain_unreachable(network, targets, findings);
@@ -143,14 +143,13 @@ base::Result<Findings, std::string> probe(const Options& options,
     findings.lacked_arp = findings.lacked_arp || target.method == Method::attached_echo;
   }
   if (needs_echo) {
-    const auto opened = sockets.open_echo(options.interface);
-    if (!opened) return base::fail(opened.error());
+    TRY_VOID(sockets.open_echo(options.interface));
   }
   Sweep sweep(targets.probed, options.rate);
-  if (const auto done = run_sweep(sweep, sockets, show); !done) return base::fail(done.error());
+  TRY_VOID(run_sweep(sweep, sockets, show));
   const std::vector<Host> replies = sweep.hosts();
   for (const Host& reply : replies)
-    if (!is_own_reply(reply, targets, *locals)) findings.hosts.push_back(reply);
+    if (!is_own_reply(reply, targets, locals)) findings.hosts.push_back(reply);
   for (const Network& network : options.networks)
     explain_silence(network, targets, replies, findings);
   return findings;

@@ -11,6 +11,7 @@
 #include "api/discovery/census.hpp"
 #include "api/filter/finding.hpp"
 #include "api/query/pages.hpp"
+#include "base/try.hpp"
 
 namespace api {
 namespace {
@@ -33,9 +34,7 @@ struct FindingFilter {
 base::Result<FindingFilter, http::Response> read_finding_filter(const Query& query,
                                                                 const PageRequest& page) {
   FindingFilter filter;
-  const auto statuses = read_finding_statuses(query);
-  if (!statuses) return base::fail(statuses.error());
-  filter.statuses = *statuses;
+  TRY(filter.statuses, read_finding_statuses(query));
   for (const auto& [name, bound] : {std::pair("from", &filter.from), std::pair("to", &filter.to)}) {
     const std::string* const text = query.find(name);
     if (text == nullptr) continue;

@@ -10,6 +10,7 @@
 #include "api/filter/matching.hpp"
 #include "api/history/object_changes.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/gap.hpp"
 #include "ipam/model/records/audit_actions.hpp"
@@ -82,9 +83,8 @@ base::Result<HistoryFilter, http::Response> HistoryFilter::read(const Query& que
   filter.message_text = base::fold_case(query.text("q").value_or(""));
   if (auto refusal = read_history_place(query, filter)) return base::fail(*std::move(refusal));
   if (auto refusal = read_history_actions(query, filter)) return base::fail(*std::move(refusal));
-  const auto revision = query.whole_number("revision", ipam::number_max, 0);
-  if (!revision) return base::fail(revision.error());
-  if (*revision != 0) filter.revision = ipam::Revision(*revision);
+  TRY(const auto revision, query.whole_number("revision", ipam::number_max, 0));
+  if (revision != 0) filter.revision = ipam::Revision(revision);
   Query::Pairs pairs = query.pairs();
   std::erase_if(pairs, [](const auto& one) {
     return one.first != ipam::site_key && one.first != ipam::tenant_key;

@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
 #include "api/filter/filter_parameters.hpp"
+#include "base/try.hpp"
 
 namespace api {
 namespace {
@@ -30,13 +31,11 @@ std::optional<AddressPlace> parse_address_place(std::string_view key) {
 
 base::Result<AddressWalkRequest, http::Response> AddressWalkRequest::read(
     const Call& call, std::initializer_list<std::string_view> others) {
-  auto filter = read_filter(call.query.pairs(), ipam::Table::allocations, others);
-  if (!filter) return base::fail(filter.error());
-  auto page = PageRequest::read(call, {});
-  if (!page) return base::fail(page.error());
+  TRY(auto filter, read_filter(call.query.pairs(), ipam::Table::allocations, others));
+  TRY(auto page, PageRequest::read(call, {}));
   ipam::AddressRange range{{}, highest_address_of(ipam::Family::ipv6)};
   const auto blocks =
-      filter->required<WantedAddresses>(object_fields::addresses, Comparison::within);
+      filter.required<WantedAddresses>(object_fields::addresses, Comparison::within);
   if (blocks.size() == 1) range = {blocks.front().prefix.base, blocks.front().last};
   for (const std::string_view name : {"from", "to"}) {
     const std::string* const text = call.query.find(name);
@@ -50,9 +49,9 @@ base::Result<AddressWalkRequest, http::Response> AddressWalkRequest::read(
     else
       range.last = std::min(range.last, *bound);
   }
-  if (page->cursor && !parse_address_place(page->cursor->key))
-    return base::fail(page->refuse_cursor());
-  return AddressWalkRequest{call.caller, *std::move(filter), *std::move(page), range};
+  if (page.cursor && !parse_address_place(page.cursor->key))
+    return base::fail(page.refuse_cursor());
+  return AddressWalkRequest{call.caller, std::move(filter), std::move(page), range};
 }
 
 Task<http::Response> AddressWalk::read(Steps& steps) {

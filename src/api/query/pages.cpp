@@ -9,6 +9,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
+#include "base/try.hpp"
 
 namespace api {
 
@@ -27,16 +28,12 @@ http::Response invalid_cursor(std::string_view cursor) {
 Refusable<PageRequest> PageRequest::read(const Call& call,
                                          std::span<const std::string_view> sorts) {
   PageRequest page;
-  const auto is_counted = call.query.boolean("count");
-  if (!is_counted) return base::fail(is_counted.error());
-  page.is_counted = *is_counted;
+  TRY(page.is_counted, call.query.boolean("count"));
   page.request.path = call.request.path;
   page.request.query = call.request.query;
   const std::string* const cursor = call.query.find("cursor");
   if (call.query.find("limit") || cursor) {
-    const auto limit = call.query.whole_number("limit", page_limit_max, page_limit_default);
-    if (!limit) return base::fail(limit.error());
-    page.limit = *limit;
+    TRY(page.limit, call.query.whole_number("limit", page_limit_max, page_limit_default));
   }
   if (cursor) {
     const std::size_t dot = cursor->find('.');

@@ -13,6 +13,7 @@
 
 #include "api/demo/demo_plan.hpp"
 #include "app/embedded.hpp"
+#include "base/try.hpp"
 #include "server/serve.hpp"
 
 namespace server {
@@ -50,7 +51,7 @@ cli::CommandResult create_demo_plan(const std::string& directory) {
 }
 
 cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, cli::Io& io) {
-  if (auto created = create_demo_plan(directory); !created) return created;
+  TRY_VOID(create_demo_plan(directory));
   // The demo ignores the settings in environment variables, so that no variable can make it use
   // real data.
   ServerOptions options;
@@ -85,11 +86,10 @@ cli::CommandResult run_demo(const cli::Arguments& arguments, cli::OutputFormat, 
   const auto port = cli::parse_number("--port", arguments.get("port").value_or("0"), 0, 65535);
   if (!port) return base::fail(cli::usage(port.error()));
   mask_stop_signals(SIG_BLOCK);
-  const auto directory = make_demo_directory();
-  if (!directory) return base::fail(directory.error());
-  auto result = serve_demo(*directory, static_cast<std::uint16_t>(*port), io);
+  TRY(const auto directory, make_demo_directory());
+  auto result = serve_demo(directory, static_cast<std::uint16_t>(*port), io);
   std::error_code ignored;
-  std::filesystem::remove_all(*directory, ignored);
+  std::filesystem::remove_all(directory, ignored);
   return result;
 }
 

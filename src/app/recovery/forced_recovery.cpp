@@ -4,6 +4,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/try.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/set_aside.hpp"
 #include "server/replica/whole_log.hpp"
@@ -26,14 +27,11 @@ base::Result<state::WrittenGap, std::string> force_recovery(sqlite::FileSystem& 
     raft::PersistBatch batch = plan.batch;
     if (!gap.is_off()) {
       base::Logger logger(base::LogLevel::off, base::LogFormat::text);
-      auto applied = apply_whole_log(logger, spec, node, state::Execution::caller);
-      if (!applied) return base::fail(applied.error());
+      TRY_VOID(apply_whole_log(logger, spec, node, state::Execution::caller));
       const state::Position end{plan.log_end.index.value(), batch.hard_state->term.value(),
                                 raft::encode(plan.before)};
-      const auto skipped = state::write_gap(files, spec.data_dir / "state.db", end, gap,
-                                            "the cluster was recovered without a quorum");
-      if (!skipped) return base::fail(skipped.error());
-      written = *skipped;
+      TRY(written, state::write_gap(files, spec.data_dir / "state.db", end, gap,
+                                    "the cluster was recovered without a quorum"));
       const raft::Index last(written.revision.value());
       if (last > plan.log_end.index) batch = raft::batch_after_gap(plan, last);
     }

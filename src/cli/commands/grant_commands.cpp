@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/access_columns.hpp"
@@ -21,11 +22,9 @@ using VrfNames = std::map<std::string, std::string>;
 base::Result<VrfNames, CommandError> read_vrf_names(Context& context) {
   VrfNames names;
   if (context.format == OutputFormat::json) return names;
-  const auto body = context.client.get("/vrfs");
-  if (!body) return base::fail(body.error());
-  const auto vrfs = context.client.list(*body);
-  if (!vrfs) return base::fail(vrfs.error());
-  for (const boost::json::value& vrf : *vrfs)
+  TRY(const auto body, context.client.get("/vrfs"));
+  TRY(const auto vrfs, context.client.list(body));
+  for (const boost::json::value& vrf : vrfs)
     names.emplace(text_of(vrf.as_object(), "id"), text_of(vrf.as_object(), "name"));
   return names;
 }
@@ -55,9 +54,8 @@ base::Result<Query, CommandError> network_query(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
   if (const auto network = arguments.get("network"); network && is_network_id(*network)) {
-    const auto id = find_network(context, *network);
-    if (!id) return base::fail(id.error());
-    query.emplace_back("network", *id);
+    TRY(const auto id, find_network(context, *network));
+    query.emplace_back("network", id);
     return query;
   }
   for (const char* const name : {"network", "vrf"})
@@ -82,63 +80,53 @@ CommandResult grant_add(Context& context) {
     body["vrfs"] = boost::json::value_from(split_list(*vrfs));
   // Read the VRF names before adding the grant. If this read failed afterwards, the command would
   // report an error although the grant was added.
-  const auto names = read_vrf_names(context);
-  if (!names) return base::fail(names.error());
-  const auto response = context.client.post("/grants", body);
-  if (!response) return base::fail(response.error());
+  TRY(const auto names, read_vrf_names(context));
+  TRY(const auto response, context.client.post("/grants", body));
   if (context.format == OutputFormat::json) {
-    print_json(context.io, *response);
+    print_json(context.io, response);
     return base::Ok{};
   }
-  const auto grant = context.client.object(*response);
-  if (!grant) return base::fail(grant.error());
+  TRY(const auto grant, context.client.object(response));
   if (context.format == OutputFormat::table) context.io.out << "Grant added successfully\n";
-  print_rows(context, grant_columns(*names), {*grant});
+  print_rows(context, grant_columns(names), {grant});
   return base::Ok{};
 }
 
 CommandResult grant_list(Context& context) {
-  const auto names = read_vrf_names(context);
-  if (!names) return base::fail(names.error());
-  const auto query = network_query(context);
-  if (!query) return base::fail(query.error());
-  return print_list(context, {"/grants", *query},
-                    {grant_columns(*names)});
+  TRY(const auto names, read_vrf_names(context));
+  TRY(const auto query, network_query(context));
+  return print_list(context, {"/grants", query},
+                    {grant_columns(names)});
 }
 
 CommandResult grant_delete(Context& context) {
-  const auto response = context.client.remove("/grants/" + context.arguments.positional(0));
-  if (!response) return base::fail(response.error());
+  TRY_VOID(context.client.remove("/grants/" + context.arguments.positional(0)));
   if (context.format == OutputFormat::table) context.io.out << "Grant deleted successfully\n";
   return base::Ok{};
 }
 
 CommandResult show_whoami(Context& context) {
-  const auto query = network_query(context);
-  if (!query) return base::fail(query.error());
-  const auto response = context.client.get("/whoami", *query);
-  if (!response) return base::fail(response.error());
+  TRY(const auto query, network_query(context));
+  TRY(const auto response, context.client.get("/whoami", query));
   if (context.format == OutputFormat::json) {
-    print_json(context.io, *response);
+    print_json(context.io, response);
     return base::Ok{};
   }
-  const auto caller = context.client.object(*response);
-  if (!caller) return base::fail(caller.error());
-  const auto names = read_vrf_names(context);
-  if (!names) return base::fail(names.error());
-  const boost::json::array& rows = client::elements_of(client::member(*caller, "grants"));
+  TRY(const auto caller, context.client.object(response));
+  TRY(const auto names, read_vrf_names(context));
+  const boost::json::array& rows = client::elements_of(client::member(caller, "grants"));
   if (context.format == OutputFormat::table) {
-    print_field(context.io, "User", text_of(*caller, "user"));
-    print_field(context.io, "Role", text_of(*caller, "role"));
-    print_field(context.io, "VRFs", named_vrfs(*caller, *names));
-    if (const std::string groups = text_of(*caller, "groups"); !groups.empty())
+    print_field(context.io, "User", text_of(caller, "user"));
+    print_field(context.io, "Role", text_of(caller, "role"));
+    print_field(context.io, "VRFs", named_vrfs(caller, names));
+    if (const std::string groups = text_of(caller, "groups"); !groups.empty())
       print_field(context.io, "Groups", groups);
     if (const auto network = context.arguments.get("network"))
-      print_field(context.io, "Network", *network + " as " + text_of(*caller, "permission"));
+      print_field(context.io, "Network", *network + " as " + text_of(caller, "permission"));
     if (rows.empty()) return base::Ok{};
     context.io.out << "\n";
   }
-  print_rows(context, grant_columns(*names), rows);
+  print_rows(context, grant_columns(names), rows);
   return base::Ok{};
 }
 

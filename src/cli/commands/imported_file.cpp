@@ -11,6 +11,7 @@
 
 #include "base/file.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "transfer/sighting_reader.hpp"
 #include "transfer/sightings/parsers.hpp"
 
@@ -125,9 +126,8 @@ void warn_if_cleanup_file(Io& io, const std::filesystem::path& path) {
 
 base::Result<ImportedFile, CommandError> ImportedFile::open(Context& context,
                                                             const std::string& name) {
-  auto input = Input::open(context, name);
-  if (!input) return base::fail(input.error());
-  ImportedFile file(*std::move(input));
+  TRY(auto input, Input::open(context, name));
+  ImportedFile file(std::move(input));
   std::error_code error;
   // Only a regular file is checked for being a Kea lease file, because a pipe can be read only
   // once.

@@ -1,6 +1,7 @@
 // ipam label add, list, show, edit, rename, merge and delete.
 #include <fmt/format.h>
 
+#include "base/try.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/place_options.hpp"
@@ -46,11 +47,9 @@ CommandResult check_label_name(const Arguments& arguments) {
 base::Result<std::string, CommandError> find_label_id(Client& client, const std::string& kind,
                                                       const std::string& name) {
   for (const char* key : {"name", "slug"}) {
-    auto answer = client.get("/labels", {{"kind", kind}, {key, name}});
-    if (!answer) return base::fail(answer.error());
-    auto labels = client.list(*answer);
-    if (!labels) return base::fail(labels.error());
-    if (!labels->empty()) return text_of(labels->front().as_object(), "id");
+    TRY(auto answer, client.get("/labels", {{"kind", kind}, {key, name}}));
+    TRY(auto labels, client.list(answer));
+    if (!labels.empty()) return text_of(labels.front().as_object(), "id");
   }
   return base::fail(failed(fmt::format("{} not found: {}", kind, name)));
 }
@@ -59,9 +58,8 @@ base::Result<std::string, CommandError> find_label_id(Client& client, const std:
 base::Result<std::string, CommandError> label_path(Context& context) {
   const std::vector<std::string>& words = context.arguments.positionals();
   if (words.size() == 1) return "/labels/" + words[0];
-  const auto id = find_label_id(context.client, words[0], words[1]);
-  if (!id) return id;
-  return "/labels/" + *id;
+  TRY(const auto id, find_label_id(context.client, words[0], words[1]));
+  return "/labels/" + id;
 }
 
 base::Result<boost::json::object, CommandError> label_body(const Arguments& arguments, bool edits) {
@@ -76,7 +74,7 @@ base::Result<boost::json::object, CommandError> label_body(const Arguments& argu
 }
 
 CommandResult check_label_add(const Arguments& arguments) {
-  if (auto body = label_body(arguments, false); !body) return base::fail(body.error());
+  TRY_VOID(label_body(arguments, false));
   return check_label_kind(arguments);
 }
 
@@ -88,7 +86,7 @@ CommandResult label_add(Context& context) {
 }
 
 CommandResult check_label_list(const Arguments& arguments) {
-  if (auto checked = check_label_kind(arguments); !checked) return checked;
+  TRY_VOID(check_label_kind(arguments));
   return check_limit(arguments);
 }
 
@@ -104,7 +102,7 @@ CommandResult label_show(Context& context) {
 }
 
 CommandResult check_label_edit(const Arguments& arguments) {
-  if (auto checked = check_label_name(arguments); !checked) return checked;
+  TRY_VOID(check_label_name(arguments));
   return check_changes<ipam::Label>(label_body(arguments, true), "--description");
 }
 
@@ -121,12 +119,11 @@ CommandResult label_edit(Context& context) {
 
 CommandResult label_merge(Context& context) {
   const Arguments& arguments = context.arguments;
-  const auto path = label_path(context);
-  if (!path) return base::fail(path.error());
-  const auto into = find_label_id(context.client, arguments.positional(0), arguments.positional(2));
-  if (!into) return base::fail(into.error());
+  TRY(const auto path, label_path(context));
+  TRY(const auto into,
+      find_label_id(context.client, arguments.positional(0), arguments.positional(2)));
   const auto answer =
-      context.client.post(*path + "/merge", with_dry_run(arguments, {{"into", *into}}));
+      context.client.post(path + "/merge", with_dry_run(arguments, {{"into", into}}));
   const boost::json::value report = client::parse_or_null(answer ? *answer : "");
   for (const boost::json::value& warning : client::elements_of(client::member(report, "warnings")))
     context.client.warn(client::string_of(warning));

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
@@ -38,21 +39,19 @@ std::vector<Column> service_columns() {
 
 // Lists the services of one kind, or all of them if `kind` is empty.
 CommandResult list_services(Context& context, std::string_view kind) {
-  auto body = context.client.get("/services");
-  if (!body) return base::fail(body.error());
-  auto services = context.client.list(*body);
-  if (!services) return base::fail(services.error());
+  TRY(auto body, context.client.get("/services"));
+  TRY(auto services, context.client.list(body));
   if (!kind.empty()) {
     const auto is_other = [kind](const boost::json::value& service) {
       return text_of(service.as_object(), "kind") != kind;
     };
-    services->erase(std::remove_if(services->begin(), services->end(), is_other), services->end());
-    *body = boost::json::serialize(*services);
+    services.erase(std::remove_if(services.begin(), services.end(), is_other), services.end());
+    body = boost::json::serialize(services);
   }
-  auto printed = print_returned_list(context, *body, {service_columns(), "No services found"});
+  auto printed = print_returned_list(context, body, {service_columns(), "No services found"});
   if (!printed || !context.arguments.has("check")) return printed;
   std::vector<std::string> faults;
-  for (const boost::json::value& service : *services) {
+  for (const boost::json::value& service : services) {
     const std::string state = text_of(service.as_object(), "state");
     if (state == "failing" || state == "silent")
       faults.push_back(fmt::format("{} is {}", text_of(service.as_object(), "name"), state));
@@ -65,13 +64,11 @@ CommandResult list_services(Context& context, std::string_view kind) {
 // Finds a service by ID or by name. A matching ID takes precedence, so that every service can be
 // selected even if another service has that ID as its name.
 base::Result<std::string, CommandError> find_service(Client& client, const std::string& wanted) {
-  const auto body = client.get("/services");
-  if (!body) return base::fail(body.error());
-  const auto services = client.list(*body);
-  if (!services) return base::fail(services.error());
+  TRY(const auto body, client.get("/services"));
+  TRY(const auto services, client.list(body));
   std::string id;
   std::vector<std::string> matches;
-  for (const boost::json::value& value : *services) {
+  for (const boost::json::value& value : services) {
     const boost::json::object& service = value.as_object();
     if (text_of(service, "id") == wanted) return wanted;
     if (text_of(service, "name") != wanted) continue;
@@ -90,10 +87,8 @@ base::Result<std::string, CommandError> find_service(Client& client, const std::
 }
 
 CommandResult service_forget(Context& context) {
-  const auto id = find_service(context.client, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
-  const auto removed = context.client.remove("/services/" + *id);
-  if (!removed) return base::fail(removed.error());
+  TRY(const auto id, find_service(context.client, context.arguments.positional(0)));
+  TRY_VOID(context.client.remove("/services/" + id));
   if (context.format == OutputFormat::table)
     context.io.out << "The service was removed from the list. It returns if it reports again.\n";
   return base::Ok{};

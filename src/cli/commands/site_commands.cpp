@@ -3,6 +3,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "base/try.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/where_option.hpp"
@@ -46,41 +47,36 @@ CommandResult list_totals(Context& context) {
   std::string key = context.arguments.get("by").value_or("site");
   Query query = {{"by", key}};
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
-  if (auto added = add_where(context.arguments, query); !added) return added;
+  TRY_VOID(add_where(context.arguments, query));
   key.front() = static_cast<char>(key.front() - 'a' + 'A');
   return print_list(context, {"/stats/totals", query}, {totals_columns(key), "No networks found"});
 }
 
 base::Result<boost::json::array, CommandError> get_site_list(Client& client, const char* path,
                                                              const Query& query) {
-  const auto body = client.get(path, query);
-  if (!body) return base::fail(body.error());
-  return client.list(*body);
+  TRY(const auto body, client.get(path, query));
+  return client.list(body);
 }
 
 // Returns the label, the totals, the networks and the VLANs of a site.
 base::Result<boost::json::object, CommandError> read_site(Client& client, const std::string& name) {
   boost::json::object site;
   for (const char* const key : {"name", "like", "slug"}) {
-    const auto labels = get_site_list(client, "/labels", {{"kind", "site"}, {key, name}});
-    if (!labels) return base::fail(labels.error());
-    if (labels->empty()) continue;
-    site = labels->front().as_object();
+    TRY(const auto labels, get_site_list(client, "/labels", {{"kind", "site"}, {key, name}}));
+    if (labels.empty()) continue;
+    site = labels.front().as_object();
     break;
   }
   if (site.empty())
     return base::fail(
         failed(fmt::format("site not found: {}; see `ipam label list site`", printable(name))));
   const Query of_site = {{"site", text_of(site, "name")}};
-  const auto totals = get_site_list(client, "/stats/totals", of_site);
-  if (!totals) return base::fail(totals.error());
-  site["totals"] = totals->empty() ? boost::json::value() : totals->front();
-  auto networks = get_site_list(client, "/networks", {of_site.front(), {"stats", "true"}});
-  if (!networks) return base::fail(networks.error());
-  site["networks"] = *std::move(networks);
-  auto vlans = get_site_list(client, "/vlans", of_site);
-  if (!vlans) return base::fail(vlans.error());
-  site["vlans"] = *std::move(vlans);
+  TRY(const auto totals, get_site_list(client, "/stats/totals", of_site));
+  site["totals"] = totals.empty() ? boost::json::value() : totals.front();
+  TRY(auto networks, get_site_list(client, "/networks", {of_site.front(), {"stats", "true"}}));
+  site["networks"] = std::move(networks);
+  TRY(auto vlans, get_site_list(client, "/vlans", of_site));
+  site["vlans"] = std::move(vlans);
   return site;
 }
 
@@ -91,33 +87,32 @@ CommandResult print_site_networks(Context& context, const boost::json::object& s
 }
 
 CommandResult show_site(Context& context) {
-  const auto site = read_site(context.client, context.arguments.positional(0));
-  if (!site) return base::fail(site.error());
+  TRY(const auto site, read_site(context.client, context.arguments.positional(0)));
   if (context.format == OutputFormat::json) {
-    print_json(context.io, boost::json::serialize(*site));
+    print_json(context.io, boost::json::serialize(site));
     return base::Ok{};
   }
-  if (context.format == OutputFormat::csv) return print_site_networks(context, *site);
-  print_field(context.io, "Site", text_of(*site, "name"));
-  print_field(context.io, "Description", text_of(*site, "description"));
-  if (const auto* const metadata = client::member(*site, "metadata").if_object())
+  if (context.format == OutputFormat::csv) return print_site_networks(context, site);
+  print_field(context.io, "Site", text_of(site, "name"));
+  print_field(context.io, "Description", text_of(site, "description"));
+  if (const auto* const metadata = client::member(site, "metadata").if_object())
     for (const auto& entry : *metadata)
       print_field(context.io, printable(std::string(entry.key())),
                   client::string_of(entry.value()));
-  if (const auto* const totals = site->at("totals").if_object()) {
+  if (const auto* const totals = site.at("totals").if_object()) {
     context.io.out << '\n';
     print_rows(context, totals_columns("Site"), boost::json::array(1, *totals));
     context.io.out << '\n';
-    if (auto printed = print_site_networks(context, *site); !printed) return printed;
+    TRY_VOID(print_site_networks(context, site));
   }
-  if (site->at("vlans").as_array().empty()) return base::Ok{};
+  if (site.at("vlans").as_array().empty()) return base::Ok{};
   context.io.out << '\n';
   print_rows(context,
              {{"VID", field("vid"), Shown::always, false, true},
               {"Name", field("name"), Shown::always, true},
               {"Status", field("status")},
               {"Networks", field("network_count"), Shown::always, false, true}},
-             site->at("vlans").as_array());
+             site.at("vlans").as_array());
   return base::Ok{};
 }
 

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <memory>
 
+#include "base/try.hpp"
 #include "cli/commands/utilization.hpp"
 #include "cli/common/packed.hpp"
 #include "cli/lists/list.hpp"
@@ -175,13 +176,11 @@ struct FreeBlocks {
 };
 
 base::Result<FreeBlocks, CommandError> free_blocks(Client& client, const std::string& id) {
-  auto answer = client.get("/networks/" + id + "/free",
-                           {{"limit", std::to_string(free_blocks_asked)}});
-  if (!answer) return base::fail(answer.error());
-  auto list = client.list(*answer);
-  if (!list) return base::fail(list.error());
+  TRY(auto answer,
+      client.get("/networks/" + id + "/free", {{"limit", std::to_string(free_blocks_asked)}}));
+  TRY(auto list, client.list(answer));
   FreeBlocks free;
-  for (const boost::json::value& block : *list) {
+  for (const boost::json::value& block : list) {
     const auto prefix = ipam::parse_prefix(text_of(block.as_object(), "cidr"));
     if (!prefix) return base::fail(failed(prefix.error()));
     free.shown.push_back(*prefix);
@@ -211,7 +210,7 @@ class TreePrinter {
     while (const PlanNetwork* const next = plan_.peek()) {
       if (has_headings && vrf != next->vrf) add_row({0, "VRF " + printable(next->vrf)});
       vrf = next->vrf;
-      if (auto added = add_network(has_headings ? 1 : 0); !added) return added;
+      TRY_VOID(add_network(has_headings ? 1 : 0));
     }
     SpoolReader rows(rows_);
     std::string line;
@@ -241,22 +240,21 @@ class TreePrinter {
     row.depth = depth;
     add_row(row);
     if (!has_next_in(network)) return base::Ok{};
-    auto free = free_blocks(context_.client, id);
-    if (!free) return base::fail(free.error());
-    auto block = free->shown.begin();
+    TRY(auto free, free_blocks(context_.client, id));
+    auto block = free.shown.begin();
     const auto add_free = [&](auto is_before) {
-      for (; block != free->shown.end() && is_before(*block); ++block)
+      for (; block != free.shown.end() && is_before(*block); ++block)
         add_row({depth + 1, ipam::to_string(*block), std::nullopt, free_text(*block)});
     };
     while (has_next_in(network)) {
       add_free([this](const ipam::Prefix& it) { return it < plan_.peek()->prefix; });
-      if (auto added = add_network(depth + 1); !added) return added;
+      TRY_VOID(add_network(depth + 1));
     }
     add_free([](const ipam::Prefix&) { return true; });
-    if (free->others > 0)
+    if (free.others > 0)
       add_row({depth + 1, "…", std::nullopt,
-               fmt::format("{}{} smaller free blocks: ipam network free {}", free->others,
-                           free->are_all ? "" : " or more", id)});
+               fmt::format("{}{} smaller free blocks: ipam network free {}", free.others,
+                           free.are_all ? "" : " or more", id)});
     return base::Ok{};
   }
 
@@ -301,8 +299,7 @@ CommandResult check_tree(const Arguments& arguments) {
 CommandResult print_tree(Context& context) {
   Query query{{"stats", "true"}};
   if (!context.arguments.positionals().empty()) {
-    if (auto added = add_block(context, context.arguments.positional(0), query); !added)
-      return added;
+    TRY_VOID(add_block(context, context.arguments.positional(0), query));
   } else if (const auto vrf = context.arguments.get("vrf")) {
     query.emplace_back("vrf", *vrf);
   }
@@ -311,11 +308,11 @@ CommandResult print_tree(Context& context) {
   if (context.format == OutputFormat::json && !depth) return print_list(context, request, {});
   SortedPlan plan(context.format,
                   depth ? *parse_number("--depth", *depth, 1, depth_max) : depth_max);
-  if (auto read = plan.read(context.client, request); !read) return read;
+  TRY_VOID(plan.read(context.client, request));
   if (context.format != OutputFormat::table) {
     print_plan_records(context, plan);
   } else if (plan.peek() != nullptr) {
-    if (auto printed = TreePrinter(context, plan).print(); !printed) return printed;
+    TRY_VOID(TreePrinter(context, plan).print());
   } else if (!plan.has_failed()) {
     context.io.out << "No networks found\n";
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/try.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/lookup.hpp"
@@ -83,30 +84,27 @@ base::Result<std::string, CommandError> vlan_path(Context& context) {
       title += fmt::format(" with the {} '{}'", option, *text);
     }
   if (!vid) {
-    const auto id = find_vlan_by_name(context, name, query);
-    if (!id) return base::fail(id.error());
-    return "/vlans/" + *id;
+    TRY(const auto id, find_vlan_by_name(context, name, query));
+    return "/vlans/" + id;
   }
-  auto answer = context.client.get("/vlans", query);
-  if (!answer) return base::fail(answer.error());
-  auto vlans = context.client.list(*answer);
-  if (!vlans) return base::fail(vlans.error());
-  if (vlans->empty()) return base::fail(failed(title + " was not found"));
-  if (vlans->size() == 1) return "/vlans/" + text_of(vlans->front().as_object(), "id");
+  TRY(auto answer, context.client.get("/vlans", query));
+  TRY(auto vlans, context.client.list(answer));
+  if (vlans.empty()) return base::fail(failed(title + " was not found"));
+  if (vlans.size() == 1) return "/vlans/" + text_of(vlans.front().as_object(), "id");
   constexpr std::size_t named_max = 10;
   std::vector<std::string> groups;
-  for (const boost::json::value& vlan : *vlans)
+  for (const boost::json::value& vlan : vlans)
     if (groups.size() < named_max)
       groups.push_back("'" + printable(text_of(vlan.as_object(), "group")) + "'");
   return base::fail(failed(fmt::format("{} exists in {} groups ({}{}); choose one with --group",
-                                       title, vlans->size(), fmt::join(groups, ", "),
-                                       vlans->size() > named_max ? ", ..." : "")));
+                                       title, vlans.size(), fmt::join(groups, ", "),
+                                       vlans.size() > named_max ? ", ..." : "")));
 }
 
 bool is_vid_list(const std::string& word) { return word.find_first_of("-,", 1) != word.npos; }
 
 CommandResult check_vlan_add(const Arguments& arguments) {
-  if (auto body = record_body<ipam::Vlan>(arguments, false); !body) return base::fail(body.error());
+  TRY_VOID(record_body<ipam::Vlan>(arguments, false));
   if (arguments.positionals().empty()) return base::Ok{};
   for (const char* const option : {"range", "skip-vlan-1"})
     if (arguments.has(option))
@@ -141,11 +139,11 @@ CommandResult add_vlan_ranges(Context& context, const boost::json::object& field
   }
   boost::json::object body;
   body["operations"] = std::move(operations);
-  const auto answer = context.client.post("/transactions", with_dry_run(context.arguments, body));
-  if (!answer) return base::fail(answer.error());
+  TRY(const auto answer,
+      context.client.post("/transactions", with_dry_run(context.arguments, body)));
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, "VLANs added successfully") << '\n';
-  return print_returned_list(context, *answer, {vlan_columns()});
+  return print_returned_list(context, answer, {vlan_columns()});
 }
 
 // Returns the VID ranges to choose from, with VID 1 removed. The ranges come from --range, or from
@@ -155,11 +153,9 @@ base::Result<std::string, CommandError> ranges_above_vlan_1(Context& context) {
   std::string text = arguments.get("range").value_or("");
   if (!arguments.has("range")) {
     const std::string group = arguments.get("group").value_or(arguments.get("site").value_or(""));
-    const auto body = context.client.get("/vlan-groups", {{"group", group}});
-    if (!body) return base::fail(body.error());
-    const auto groups = context.client.list(*body);
-    if (!groups) return base::fail(groups.error());
-    text = groups->empty() ? "1-4094" : vid_ranges_text(groups->front().as_object(), "ranges");
+    TRY(const auto body, context.client.get("/vlan-groups", {{"group", group}}));
+    TRY(const auto groups, context.client.list(body));
+    text = groups.empty() ? "1-4094" : vid_ranges_text(groups.front().as_object(), "ranges");
   }
   std::vector<std::string> kept;
   for (const ipam::VidRange& range :
@@ -181,9 +177,8 @@ CommandResult vlan_add(Context& context) {
   }
   if (const auto ranges = arguments.get("range")) body["vid_ranges"] = *ranges;
   if (arguments.has("skip-vlan-1")) {
-    const auto ranges = ranges_above_vlan_1(context);
-    if (!ranges) return base::fail(ranges.error());
-    body["vid_ranges"] = *ranges;
+    TRY(const auto ranges, ranges_above_vlan_1(context));
+    body["vid_ranges"] = ranges;
   }
   return add_record(context, vlan_layout(), std::string("/vlans"), body);
 }
@@ -193,7 +188,7 @@ CommandResult vlan_list(Context& context) {
   for (const char* filter : {"group", "vid", "name", "status", "tag"})
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   add_place_filters(context.arguments, query);
-  if (auto added = add_where(context.arguments, query); !added) return added;
+  TRY_VOID(add_where(context.arguments, query));
   return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)),
                     {vlan_columns(), "No VLANs found"});
 }
@@ -222,7 +217,7 @@ base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& ar
 }
 
 CommandResult check_vlan_edit(const Arguments& arguments) {
-  if (auto checked = check_vlan_name(arguments); !checked) return checked;
+  TRY_VOID(check_vlan_name(arguments));
   const auto changes = vlan_changes(arguments);
   if (changes && changes->empty() && changes_tags(arguments)) return base::Ok{};
   return check_changes<ipam::Vlan>(changes, "--name");

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "base/stable_sort.hpp"
+#include "base/try.hpp"
 #include "ipam/model/timestamp.hpp"
 
 namespace cli {
@@ -66,14 +67,12 @@ boost::json::object report_body(const Arguments& arguments, SeenHosts hosts) {
 }
 
 CommandResult send_report(Context& context, SeenHosts hosts, ReportTotals& totals) {
-  const auto body = context.client.post("/observations", report_body(context.arguments, hosts));
-  if (!body) return base::fail(body.error());
-  const auto response = context.client.object(*body);
-  if (!response) return base::fail(response.error());
-  totals.recorded += reported_count(*response, "recorded");
-  totals.unchanged += reported_count(*response, "unchanged");
-  totals.outside += reported_count(*response, "outside");
-  if (const auto* list = response->if_contains("suspect"); list != nullptr && list->is_array())
+  TRY(const auto body, context.client.post("/observations", report_body(context.arguments, hosts)));
+  TRY(const auto response, context.client.object(body));
+  totals.recorded += reported_count(response, "recorded");
+  totals.unchanged += reported_count(response, "unchanged");
+  totals.outside += reported_count(response, "outside");
+  if (const auto* list = response.if_contains("suspect"); list != nullptr && list->is_array())
     for (const boost::json::value& suspect : list->as_array())
       if (suspect.is_object()) totals.suspects.push_back(suspect);
   return base::Ok{};

@@ -1,6 +1,7 @@
 #include "cli/support/records.hpp"
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "cli/lists/id_names.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
@@ -32,18 +33,17 @@ CommandResult print_record(Context& context, const ResponseBody& answer, const R
     print_json(context.io, *answer);
     return base::Ok{};
   }
-  auto record = context.client.object(*answer);
-  if (!record) return base::fail(record.error());
+  TRY(auto record, context.client.object(*answer));
   if (context.format == OutputFormat::csv) {
     boost::json::array rows;
-    rows.emplace_back(*record);
+    rows.emplace_back(record);
     print_rows(context, layout.columns, rows);
     return base::Ok{};
   }
   message = result_heading(context.arguments, message);
   if (!message.empty()) context.io.out << message << '\n';
   for (const Column& line : layout.lines.empty() ? layout.columns : layout.lines) {
-    const std::string text = line.text(*record);
+    const std::string text = line.text(record);
     print_field(context.io, line.title, line.holds_ids ? IdNames(context).names_of(text) : text);
   }
   return base::Ok{};
@@ -75,8 +75,7 @@ CommandResult edit_record(Context& context, const RecordLayout& layout, const Re
 
 CommandResult delete_record(Context& context, const RecordLayout& layout, const RecordPath& path) {
   if (!path) return base::fail(path.error());
-  const auto answer = context.client.remove(*path, dry_run_query(context.arguments));
-  if (!answer) return base::fail(answer.error());
+  TRY_VOID(context.client.remove(*path, dry_run_query(context.arguments)));
   if (context.format != OutputFormat::table) return base::Ok{};
   if (context.arguments.has("dry-run"))
     context.io.out << "Nothing was changed; the " << layout.noun << " would be deleted\n";

@@ -8,6 +8,7 @@
 
 #include "base/assert.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/pinned_view.hpp"
@@ -209,10 +210,9 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
     // variable get every object.
     if (text.empty())
       return base::fail(std::string("must have a value. Give one, or omit the parameter"));
-    auto value =
-        lookup != nullptr ? parse_lookup_value(row, *lookup, text) : parse_filter_value(row, text);
-    if (!value) return base::fail(value.error());
-    condition.any_of.push_back(*std::move(value));
+    TRY(auto value,
+        lookup != nullptr ? parse_lookup_value(row, *lookup, text) : parse_filter_value(row, text));
+    condition.any_of.push_back(std::move(value));
     // Also match the lower-case form of a boolean. Python clients send "True" for a boolean custom
     // field, but the stored value is "true".
     const std::string lower = base::lower_case(text);

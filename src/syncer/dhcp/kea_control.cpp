@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/try.hpp"
 #include "client/json.hpp"
 #include "syncer/dhcp/kea_config.hpp"
 #include "syncer/dhcp/lease_safety.hpp"
@@ -49,11 +50,10 @@ base::Result<KeaStatus, KeaError> read_kea_status(const std::string& socket) {
 }
 
 base::Result<boost::json::value, KeaError> read_kea_configuration(const std::string& socket) {
-  auto response = send_to_kea(socket, "config-get");
-  if (!response) return response;
-  if (!client::member(*response, "Dhcp4").is_object())
+  TRY(auto response, send_to_kea(socket, "config-get"));
+  if (!client::member(response, "Dhcp4").is_object())
     return base::fail(incomplete_kea_response("config-get", "Dhcp4"));
-  return std::move(response->get_object()["Dhcp4"]);
+  return std::move(response.get_object()["Dhcp4"]);
 }
 
 base::Result<std::vector<KeaCommand>, ReloadNeeded> commands_for_kea(

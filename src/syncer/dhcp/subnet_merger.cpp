@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 
+#include "base/try.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "syncer/dhcp/kea_config.hpp"
 #include "transfer/dhcp/kea_settings.hpp"
@@ -146,9 +147,7 @@ base::Result<KeaNodes, std::string> SubnetMerger::merge(const KeaNodes& planned,
   for (const KeaNode*& subnet : subnets) {
     const auto prefix = parse_kea_prefix(subnet->text_of("subnet"));
     if (!prefix || owners.at(*prefix) == nullptr) continue;
-    const Merged merged = merge_subnet(*owners.at(*prefix), *subnet, *prefix);
-    if (!merged) return base::fail(merged.error());
-    subnet = *merged;
+    TRY(subnet, merge_subnet(*owners.at(*prefix), *subnet, *prefix));
   }
   for (const KeaNode* const entry : entries) {
     std::vector<ipam::Prefix> others = planned_overlaps(owners, *entry);
@@ -188,9 +187,8 @@ SubnetMerger::Merged SubnetMerger::merge_subnet(const KeaNode& entry, const KeaN
     for (const KeaNode* const member : planned.children)
       if (member->key == "id") put_kea_member(subnet, member);
   add_planned_settings(subnet, planned);
-  const Merged pools = merge_pools(entry, planned);
-  if (!pools) return base::fail(pools.error());
-  put_kea_member(subnet, *pools);
+  TRY(const auto pools, merge_pools(entry, planned));
+  put_kea_member(subnet, pools);
   put_kea_member(subnet, merge_hosts(entry, planned));
   for (const KeaNode* const member : planned.children)
     if (is_resized && member->key == "subnet") put_kea_member(subnet, member);

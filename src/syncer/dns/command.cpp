@@ -96,8 +96,7 @@ base::Result<Configuration, cli::CommandError> read_configuration(const cli::Arg
 }
 
 cli::CommandResult check_dns_sync(const cli::Arguments& arguments) {
-  const auto configuration = read_configuration(arguments);
-  if (!configuration) return base::fail(configuration.error());
+  TRY_VOID(read_configuration(arguments));
   return base::Ok{};
 }
 

@@ -68,8 +68,7 @@ base::Result<const Plan*, SourceError> Synchronizer::past_plan(std::uint64_t rev
   if (revision == plan_->revision()) return &*plan_;
   if (past_ && past_->revision() == revision) return &*past_;
   if (!is_needed) {
-    const auto probed = source_.probe(revision);
-    if (!probed) return base::fail(probed.error());
+    TRY_VOID(source_.probe(revision));
     return nullptr;
   }
   past_.reset();

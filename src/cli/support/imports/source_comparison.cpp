@@ -6,6 +6,7 @@
 #include <compare>
 #include <map>
 
+#include "base/try.hpp"
 #include "client/json.hpp"
 #include "transfer/export/writer.hpp"
 #include "transfer/reader.hpp"
@@ -115,9 +116,8 @@ base::Result<boost::json::array, CommandError> compare_with_source(
     Context& context, std::vector<transfer::Row>& rows) {
   std::string target_vrf = context.arguments.get("vrf").value_or("");
   if (ipam::parse_vrf_id(target_vrf)) {
-    const auto vrf = context.client.get("/vrfs/" + target_vrf);
-    if (!vrf) return base::fail(vrf.error());
-    target_vrf = client::string_of(client::member(client::parse_or_null(*vrf), "name"));
+    TRY(const auto vrf, context.client.get("/vrfs/" + target_vrf));
+    target_vrf = client::string_of(client::member(client::parse_or_null(vrf), "name"));
   }
   if (target_vrf.empty()) target_vrf = ipam::vrf_default_name;
   SourceComparison comparison(rows, target_vrf);
