@@ -26,6 +26,7 @@ from api import sign_in  # noqa: E402
 from cli import demo, standalone  # noqa: E402
 from cluster import preloads  # noqa: E402
 from harness.programs import copy_of_binary, install_from_npm, need  # noqa: E402
+from harness.rewriting_proxy import start_proxy  # noqa: E402
 from imports import workbook_files  # noqa: E402
 
 # Versions that run on Node.js 18, which Debian 12 has.
@@ -105,6 +106,16 @@ def start_for_filters(env):
     """Starts a standalone server that will hold only the objects of the table of filters."""
     url = f'http://127.0.0.1:{standalone.start_server(env, "--db", env.path("filters"))[1].port}'
     return {'filters': {'url': url, 'api': url}}
+
+
+def start_wordless(env):
+    """Starts a standalone server behind a proxy that replaces all errors and warnings."""
+    database = ('--db', env.path('wordless'))
+    port = standalone.start_server(env, *database, '--auth', 'required')[1].port
+    token = env.ipam('token', 'create', 'admin', '--role', 'admin', *database, '--output', 'json')
+    return {'wordless': {'url': f'http://127.0.0.1:{start_proxy(env, port)}',
+                         'api': f'http://127.0.0.1:{port}',
+                         'token': json.loads(token.stdout)['secret']}}
 
 
 def grow_network(env, directory):
@@ -204,6 +215,7 @@ def main():
                 (start_standalone, env, {'alone', 'migration', 'demo'}),
                 (start_aged, env, {'aged'}), (start_for_filters, env, {'filters'}),
                 (form_relayed, relayed_env, {'relayed'}),
+                (start_wordless, env, {'wordless'}),
                 (start_disposable, disposable_env, {'outage', 'empty'})]
     try:
         with concurrent.futures.ThreadPoolExecutor() as threads:
