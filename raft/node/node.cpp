@@ -108,10 +108,12 @@ void Node::change_members(const MemberChange& change,
   loop_.change_members(change, std::move(done));
 }
 
-void Node::broadcast(const base::SharedBytes& data) {
+void Node::broadcast(const base::SharedBytes& data, std::uint32_t command_version_min) {
   ASSERT(data != nullptr);
-  for (const auto& [id, member] : core().configuration().members)
-    if (id != core().id()) send({core().id(), id, Term(), HostMessage{data}});
+  for (const PeerStatus& peer : peers())
+    if (core().configuration().contains(peer.id) &&
+        peer.process.command_version >= command_version_min)
+      send({core().id(), peer.id, Term(), HostMessage{data}});
   flush_messages();
 }
 

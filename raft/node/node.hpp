@@ -71,8 +71,9 @@ class Node : public Proposer, private HostLoop::Shell {
   void change_members(const MemberChange& change, std::function<void(MemberChangeReply)> done);
   // Sends `data` once to each other member, without the log and without a leader. A member misses
   // it if it is not connected, if its queue is full, or if its peer protocol is older than 5.
+  // Members whose ProcessInfo::command_version is below `command_version_min` are left out.
   // REQUIRES: `data` is not null.
-  void broadcast(const base::SharedBytes& data);
+  void broadcast(const base::SharedBytes& data, std::uint32_t command_version_min = 0);
   void on_state_durable(Index index) override { loop_.on_state_durable(index); }
   // Cuts the log up to what the host's state holds durably; see Driver.
   void cut_log() { loop_.cut_log(); }

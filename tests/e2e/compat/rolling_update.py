@@ -64,6 +64,8 @@ class MixedCluster(Cluster):
 
     def replace(self, node: Any, program: str) -> None:
         check_equal(node.process.stop(), 0, f'exit code of node {node.id}')
+        check('ignored the status' not in node.process.log(),
+              f'node {node.id} was sent a message that it cannot read')
         self.start_node(node, program)
         node.wait_healthy()
 
