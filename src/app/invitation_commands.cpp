@@ -191,7 +191,13 @@ void describe_invitation(const Invitation& invitation, bool was_member, const st
 }
 
 cli::CommandResult check_invite(const cli::Arguments& arguments) {
-  if (arguments.get("file") == "") return base::fail(cli::usage("--file must not be empty"));
+  const std::string file = arguments.get("file").value_or("-");
+  if (file.empty()) return base::fail(cli::usage("--file must not be empty"));
+  struct stat target = {};
+  if (file != "-" && ::stat(file.c_str(), &target) == 0 && !S_ISREG(target.st_mode))
+    return base::fail(cli::usage(
+        fmt::format("--file '{}' is not a regular file. Name a file, or - for standard output",
+                    cli::printable(file))));
   ClusterConfig config;
   return identify_node(arguments.positional(0), arguments.positional(1), config);
 }

@@ -13,6 +13,7 @@
 #include "app/recovery/start_advice.hpp"
 #include "base/file.hpp"
 #include "cli/support/backup_stream.hpp"
+#include "client/endpoint.hpp"
 #include "server/config/new_file.hpp"
 #include "server/datadir/machine_servers.hpp"
 
@@ -62,6 +63,18 @@ cli::CommandResult read_address_option(const cli::Arguments& arguments, const st
       fmt::format("--{} '{}' {}: it must be host:port", option, address, endpoint.error())));
 }
 
+cli::CommandResult check_node_ports(const ClusterConfig& config) {
+  const auto peers = client::parse_endpoint(config.raft_addr);
+  const auto clients = client::parse_endpoint(config.api_addr);
+  if (!peers || !clients || peers->port != clients->port) return base::Ok();
+  if (clients->host != peers->host && clients->host != "0.0.0.0" && clients->host != "::")
+    return base::Ok();
+  return base::fail(cli::usage(
+      fmt::format("the Raft address {} has the same port as the API. Give the node another Raft "
+                  "port, or move the API with --api-addr",
+                  config.raft_addr)));
+}
+
 cli::CommandResult check_node_files(const Invitation& node, const std::string& directory) {
   for (const auto& [name, content] : node.files) {
     const std::filesystem::path file = std::filesystem::path(directory) / name;
@@ -89,6 +102,7 @@ cli::CommandResult write_node_files(const Invitation& node, const std::string& d
 
 cli::CommandResult create_node_directory(const Invitation& node, const std::string& directory,
                                          const cli::Arguments& arguments, cli::Io& io) {
+  if (auto checked = check_node_ports(node.config); !checked) return checked;
   if (auto ready = prepare_directory(directory); !ready) return ready;
   if (auto checked = check_node_files(node, directory); !checked) return checked;
   if (auto written = write_node_files(node, directory); !written) return written;

@@ -24,6 +24,9 @@ base::Result<std::string, cli::CommandError> choose_directory(const cli::Argumen
 cli::CommandResult read_address_option(const cli::Arguments& arguments, const std::string& option,
                                        std::string& address);
 
+// Refuses a node that could not start because Raft and the API would need the same port.
+cli::CommandResult check_node_ports(const ClusterConfig& config);
+
 // Fails if the directory has one of the node's files with another content.
 cli::CommandResult check_node_files(const Invitation& node, const std::string& directory);
 

@@ -210,6 +210,8 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
     node->config.initial_members.clear();
     cluster = node->config;
   }
+  if (cluster && cluster->has_authority())
+    if (auto checked = check_node_ports(*cluster); !checked) return checked;
   sqlite::PosixFileSystem files;
   if (auto usable = check_restore_source(file, directory); !usable)
     return base::fail(failed(usable.error()));

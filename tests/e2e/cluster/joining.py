@@ -67,12 +67,15 @@ def invited_nodes_outlive_their_certificates(env):
 @test()
 def invitation_mistakes_change_nothing(env):
     first, second = Cluster(env, 2).nodes
-    for wrong in '0.0.0.0', 'https://localhost', 'localhost:0', 'localhost --name a:443':
+    for wrong in ('0.0.0.0', 'https://localhost', 'localhost:0', 'localhost --name a:443',
+                  'localhost:8080', 'localhost:8080 --from /dev/null'):
         shell(env, f'./ipam cluster create {wrong} --data-dir node2', 2)
     shell(env, './ipam cluster create localhost --data-dir node2 --from /dev/null', 1)
     create(first)
     invite = f'./ipam cluster invite 2 {second.address}'
     shell(env, f'{invite} --db node1 --file missing/file', 1)
+    shell(env, f'{invite} --db node1 --file node1', 2)
+    shell(env, f'mkfifo pipe; {invite} --db node1 --file pipe', 2)
     refusal = shell(env, f'{invite} --server https://localhost:{first.http_port} --ca-cert '
                     'node1/ca.pem --token "$(cat node1/local.token)" --db elsewhere', 1).stderr
     check("member's data directory" in refusal, refusal)
@@ -86,6 +89,7 @@ def invitation_mistakes_change_nothing(env):
     check('incomplete' in shell(env, f'head -c 900 one | {join} -', 1).stderr, 'no reason')
     check('ipam_invitation' not in shell(env, f'{join} "$(cat one)"', 2).stderr, 'it is quoted')
     shell(env, f'{join} one --node-id 3', 2)
+    shell(env, f'{join} one --api-addr {second.address}', 2)
     check(not Path(second.directory).exists(), 'a refused command has created the directory')
     shell(env, './ipam cluster join --data-dir node1 --invitation one', 1)
     shell(env, f'mkdir node2; echo mine > node2/ca.key; {join} one', 1)
