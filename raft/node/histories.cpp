@@ -40,7 +40,7 @@ std::string Fork::describe() const {
   if (is_undecided)
     return fmt::format(
         "the Raft logs of this node and node {} have diverged. One of the two nodes "
-        "was rolled back to an old disk snapshot, but ipam cannot tell which one. "
+        "was rolled back to an old disk snapshot, but this node cannot tell which one. "
         "{}",
         other.value(), both);
   const std::string peer = fmt::format("node {}", other.value());

@@ -44,14 +44,14 @@ std::optional<PeerRefusal> check_programs(const Handshake& self, const Handshake
         RefusalReason::old_program,
         fmt::format("the binary of node {} supports the format of the replicated log (the command "
                     "version) up to version {}, and this cluster uses version {}. Upgrade that "
-                    "node to the ipam release that the other nodes run",
+                    "node to the release that the other nodes run",
                     other.node_id.value(), known_there, self.command_version_in_force)};
   if (known < other.command_version_in_force)
     return PeerRefusal{
         RefusalReason::old_program,
         fmt::format("the other node's cluster uses version {} of the replicated log's format (the "
                     "command version), but the binary of this node (node {}) supports only "
-                    "versions up to {}. Upgrade this node to the ipam release that the other nodes "
+                    "versions up to {}. Upgrade this node to the release that the other nodes "
                     "run",
                     other.command_version_in_force, self.node_id.value(), known)};
   return std::nullopt;

@@ -176,12 +176,12 @@ TEST_CASE("a node whose program does not know the commands in force is refused b
   const std::string there = check(member, old)->text;
   CHECK(there == "the binary of node 4 supports the format of the replicated log (the command "
                  "version) up to version 1, and this cluster uses version 2. Upgrade that node to "
-                 "the ipam release that the other nodes run");
+                 "the release that the other nodes run");
   CHECK(check(member, old)->reason == RefusalReason::old_program);
   const std::string here = check(old, member)->text;
   CHECK(here == "the other node's cluster uses version 2 of the replicated log's format (the "
                 "command version), but the binary of this node (node 4) supports only versions up "
-                "to 1. Upgrade this node to the ipam release that the other nodes run");
+                "to 1. Upgrade this node to the release that the other nodes run");
 }
 
 TEST_CASE("of two processes with one id, the one at its address counts, else the first one heard") {
