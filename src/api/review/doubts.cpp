@@ -8,6 +8,7 @@
 #include "api/filter/filter_keys.hpp"
 #include "api/filter/filter_names.hpp"
 #include "base/text.hpp"
+#include "base/unicode.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "transfer/rows/values.hpp"
 
@@ -19,6 +20,18 @@ constexpr std::string_view wildcard_note = "Wildcards work only after ~ and !~."
 
 bool has_any_of(std::string_view text, std::string_view characters) {
   return text.find_first_of(characters) != std::string_view::npos;
+}
+
+// Returns the term's key as operators other than = need it.
+std::string qualified_key_of(const FilterTerm& term) {
+  if (find_filter_key(term.key) != nullptr || metadata_key_of(term.key)) return term.key;
+  return "metadata." + term.key;
+}
+
+std::u32string characters_of_label(std::string_view name) {
+  std::u32string characters;
+  while (!name.empty()) characters.push_back(base::take_code_point(name));
+  return characters;
 }
 
 FilterCorrection correction_to(const FilterTerm& term, std::string_view note,
@@ -64,8 +77,7 @@ std::vector<FilterCorrection> FilterDoubt::corrections() const {
   std::vector<FilterCorrection> all;
   if (is_exact) add_inexact_readings(own, all);
   const FilterKey* const key = find_filter_key(own.key);
-  const std::string name =
-      key != nullptr || metadata_key_of(own.key) ? own.key : "metadata." + own.key;
+  const std::string name = qualified_key_of(own);
   const std::string like = own.is_exclusion() ? "!~" : "~";
   if (has_any_of(own.value, ",|")) {
     FilterTerms terms;
@@ -97,11 +109,13 @@ std::string FilterDoubt::corrected(const FilterTerms& replacement) const {
   FilterTerms terms = filter;
   const auto place = terms.erase(terms.begin() + static_cast<std::ptrdiff_t>(index));
   terms.insert(place, replacement.begin(), replacement.end());
-  // A warning shows ? for each character outside ASCII, which only a pattern still matches.
+  // A warning shows ? for a backslash or a character outside ASCII, which only a pattern matches.
   for (FilterTerm& one : terms)
     if ((one.operation == "=" || one.operation == "!=") &&
-        std::ranges::any_of(one.value, [](char c) { return (c & 0x80) != 0; }))
+        std::ranges::any_of(one.value, [](char c) { return (c & 0x80) != 0 || c == '\\'; })) {
+      one.key = qualified_key_of(one);
       one.operation.back() = '~';
+    }
   // Quotes keep --where from reading the text as one exact KEY=VALUE.
   const auto first = std::ranges::find(terms, std::string("="), &FilterTerm::operation);
   if (first != terms.end() && (terms.size() > 1 || first->key.starts_with("metadata.")) &&
@@ -130,16 +144,20 @@ std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs) {
 }
 
 bool is_one_typo_apart(std::string_view one, std::string_view other) {
-  while (!one.empty() && other.starts_with(one.front())) {
-    one.remove_prefix(1);
-    other.remove_prefix(1);
+  const std::u32string first = characters_of_label(one);
+  const std::u32string second = characters_of_label(other);
+  std::u32string_view left = first;
+  std::u32string_view right = second;
+  while (!left.empty() && right.starts_with(left.front())) {
+    left.remove_prefix(1);
+    right.remove_prefix(1);
   }
-  while (!one.empty() && other.ends_with(one.back())) {
-    one.remove_suffix(1);
-    other.remove_suffix(1);
+  while (!left.empty() && right.ends_with(left.back())) {
+    left.remove_suffix(1);
+    right.remove_suffix(1);
   }
-  return (one.size() <= 1 && other.size() <= 1) ||
-         (one.size() == 2 && other.size() == 2 && one[0] == other[1] && one[1] == other[0]);
+  return (left.size() <= 1 && right.size() <= 1) ||
+         (left.size() == 2 && right.size() == 2 && left[0] == right[1] && left[1] == right[0]);
 }
 
 }  // namespace api

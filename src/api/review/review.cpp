@@ -113,6 +113,13 @@ class TermReview {
       const std::size_t steps_max = is_guess && one.terms.size() == 1 ? guess_steps_max : SIZE_MAX;
       bool is_better = one.is_certain;
       if (!is_better) is_better = co_await finds(*other, steps_max);
+      // Repeated tags are all required above, whereas each excludes objects independently.
+      const bool excludes_tags =
+          term_.is_exclusion() && one.terms.size() > 1 && key_ != nullptr && key_->name == "tag";
+      for (std::size_t i = 0; excludes_tags && !is_better && i < one.terms.size(); ++i) {
+        std::optional<Filter> tag = filter_of(FilterTerms(1, one.terms[i]), Filter());
+        if (tag) is_better = co_await finds(*tag, steps_max);
+      }
       if (is_better) co_return message(&one);
     }
     if (unknown_label_ || term_.is_exclusion()) co_return message(nullptr);
@@ -182,8 +189,6 @@ class TermReview {
   std::optional<Filter> filter_of(FilterTerms terms, Filter filter) const {
     for (FilterTerm& term : terms)
       if (term_.is_exclusion() && term.is_exclusion()) term.operation.erase(0, 1);
-    // Repeated tags would all be required, whereas each excludes objects independently.
-    if (term_.is_exclusion() && key_ != nullptr && key_->name == "tag") terms.resize(1);
     if (add_filter_terms(terms, review_.scope, filter)) return std::nullopt;
     return filter;
   }

@@ -153,6 +153,19 @@ def an_exact_filter_that_finds_nothing_is_explained_and_not_widened(env):
 
 
 @test()
+def a_corrected_filter_selects_what_was_meant(env):
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': '10.0.0.0/24', 'metadata': {'site': 'Zürich'}})
+    client.post('/allocations', {'cidr': '10.0.0.0/24', 'hostname': 'desk', 'tags': ['old'],
+                                 'owner': 'CORP\\bob', 'metadata': {'room': 'Büro'}})
+    for text in ('room=büro', 'owner=corp\\bob', 'site=Zurich', 'tag!=spare,old'):
+        warning = env.ipam('list', '--where', text).stderr
+        check('Try' in warning, warning)
+        listed = env.ipam('list', '--where', warning.split("'")[-2]).stdout
+        check_equal('desk' in listed, '!=' not in text, warning)
+
+
+@test()
 def a_filter_warning_reveals_nothing_about_other_vrfs(env):
     admin, red = admin_and_red_team(env)
     admin.post('/networks', {'cidr': '10.9.0.0/24', 'metadata': {'site': 'London'}})
