@@ -75,20 +75,19 @@ cli::CommandResult create_cluster(const cli::Arguments& arguments, cli::OutputFo
   Invitation node;
   ClusterConfig& config = node.config;
   const std::string id = arguments.get("node-id").value_or("1");
-  if (auto read = identify_node(id, arguments.positional(0), config); !read) return read;
-  if (auto read = read_address_option(arguments, "api-addr", config.api_addr); !read) return read;
+  TRY_VOID(identify_node(id, arguments.positional(0), config));
+  TRY_VOID(read_address_option(arguments, "api-addr", config.api_addr));
   if (arguments.has("name")) {
     const std::string names = fmt::format("{}", fmt::join(arguments.all("name"), ","));
     ServerOptions checked;
-    if (auto read = apply_setting(server_setting("tls-names"), "--name", names, checked); !read)
-      return read;
+    TRY_VOID(apply_setting(server_setting("tls-names"), "--name", names, checked));
     config.settings["tls_names"] = names;
   }
   // Nine digits are easy to compare, and fit into the integers of every client.
   std::random_device random;
   config.cluster_id =
       std::uniform_int_distribution<std::uint64_t>(100'000'000, 999'999'999)(random);
-  if (auto added = add_new_keys(node); !added) return added;
+  TRY_VOID(add_new_keys(node));
   TRY(const auto directory, choose_directory(arguments, default_node_directory(config.node_id)));
   if (const auto backup = arguments.get("from"))
     return restore_backup(*backup, node, directory, arguments, io);
@@ -206,8 +205,7 @@ cli::CommandResult invite_node(cli::Context& context) {
   const cli::Arguments& arguments = context.arguments;
   TRY(Invitation invitation, read_member_keys(context));
   ClusterConfig& config = invitation.config;
-  if (auto read = identify_node(arguments.positional(0), arguments.positional(1), config); !read)
-    return read;
+  TRY_VOID(identify_node(arguments.positional(0), arguments.positional(1), config));
   TRY(const bool was_member, list_other_members(context.client, config));
   const std::string text = encode_invitation(invitation);
   if (const auto usable = decode_invitation(text); !usable)
@@ -218,14 +216,13 @@ cli::CommandResult invite_node(cli::Context& context) {
       context.io.is_terminal ? fmt::format("node{}.invitation", config.node_id) : "-");
   std::optional<cli::DraftFile> draft;
   if (file == "-") {
-    if (auto hidden = make_output_private(); !hidden) return hidden;
+    TRY_VOID(make_output_private());
   } else if (!draft.emplace(file).write(text) || !draft->sync()) {
     return base::fail(cli::failed(draft->error()));
   }
   if (!was_member) {
     const boost::json::object body{{"node_id", config.node_id}, {"addr", config.raft_addr}};
-    if (const auto added = context.client.post("/cluster/nodes", body); !added)
-      return base::fail(added.error());
+    TRY_VOID(context.client.post("/cluster/nodes", body));
   }
   if (draft && !draft->finish(true)) return base::fail(cli::failed(draft->error()));
   if (!draft) context.io.out << text;

@@ -12,6 +12,7 @@
 #include "app/cluster_commands.hpp"
 #include "app/recovery/start_advice.hpp"
 #include "base/file.hpp"
+#include "base/try.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "client/endpoint.hpp"
 #include "server/config/new_file.hpp"
@@ -102,10 +103,10 @@ cli::CommandResult write_node_files(const Invitation& node, const std::string& d
 
 cli::CommandResult create_node_directory(const Invitation& node, const std::string& directory,
                                          const cli::Arguments& arguments, cli::Io& io) {
-  if (auto checked = check_node_ports(node.config); !checked) return checked;
-  if (auto ready = prepare_directory(directory); !ready) return ready;
-  if (auto checked = check_node_files(node, directory); !checked) return checked;
-  if (auto written = write_node_files(node, directory); !written) return written;
+  TRY_VOID(check_node_ports(node.config));
+  TRY_VOID(prepare_directory(directory));
+  TRY_VOID(check_node_files(node, directory));
+  TRY_VOID(write_node_files(node, directory));
   if (arguments.get("output") == "json") {
     io.out << serialize_cluster_config(node.config);
     return base::Ok();

@@ -77,7 +77,7 @@ base::Result<ScanRequest, cli::CommandError> read_request(const cli::Arguments& 
     return base::fail(cli::usage(fmt::format(
         "--vrf {} requires --interface, because other VRFs can contain the same addresses. Name "
         "the interface that is connected to this VRF", request.vrf)));
-  if (auto read = read_name_server(arguments, request); !read) return base::fail(read.error());
+  TRY_VOID(read_name_server(arguments, request));
   return request;
 }
 
@@ -121,8 +121,7 @@ cli::CommandResult check_permission(cli::Client& client, const std::string& vrf)
   report["vrf"] = vrf;
   report["dry_run"] = true;
   report["hosts"] = boost::json::array();
-  const auto response = client.post("/observations", report);
-  if (!response) return base::fail(response.error());
+  TRY_VOID(client.post("/observations", report));
   return base::Ok{};
 }
 
@@ -136,8 +135,7 @@ transfer::SeenHost to_seen_host(const Host& host, const Names& names) {
 }
 
 cli::CommandResult check_scan(const cli::Arguments& arguments) {
-  const auto request = read_request(arguments);
-  if (!request) return base::fail(request.error());
+  TRY_VOID(read_request(arguments));
   return base::Ok{};
 }
 
@@ -147,8 +145,7 @@ base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, Scan
     TRY(const auto range, find_range(context, prefix, request.vrf));
     request.options.networks.push_back({ipam::to_string(prefix), range});
   }
-  if (auto allowed = check_permission(context.client, request.vrf); !allowed)
-    return base::fail(allowed.error());
+  TRY_VOID(check_permission(context.client, request.vrf));
   cli::Io& io = context.io;
   auto findings = probe(request.options, [&io](const Progress& progress) {
     if (!io.has_user) return;

@@ -36,7 +36,7 @@ CertificateKeeper::Done CertificateKeeper::start() {
   if (!issued && !std::filesystem::exists(options_.issued_certificate, ec)) return issued;
   report_renewal(issued);
   watch_certificates();
-  if (auto loaded = load_tls(); !loaded) return loaded;
+  TRY_VOID(load_tls());
   return use_peer_tls();
 }
 

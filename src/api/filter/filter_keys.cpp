@@ -13,6 +13,7 @@
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/finding.hpp"
 #include "api/filter/matching.hpp"
+#include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/timestamp.hpp"
@@ -87,9 +88,8 @@ ParsedValue as_label_kind(const GivenValue& given) {
 }
 
 ParsedValue as_boolean(const GivenValue& given) {
-  const auto value = Query({{std::string(given.name), given.text}}).boolean(given.name);
-  if (!value) return base::fail(value.error());
-  return FilterValue(std::uint64_t{*value});
+  TRY(const auto value, Query({{std::string(given.name), given.text}}).boolean(given.name));
+  return FilterValue(std::uint64_t{value});
 }
 
 ParsedValue as_family(const GivenValue& given) {

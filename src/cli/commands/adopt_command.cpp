@@ -36,7 +36,7 @@ CommandResult check_adopt(const Arguments& arguments) {
   if (arguments.has("all") && arguments.has("hostname"))
     return base::fail(usage("--hostname cannot be combined with --all"));
   if (const auto pairs = arguments.get("metadata"))
-    if (auto read = read_metadata(*pairs, false); !read) return base::fail(read.error());
+    TRY_VOID(read_metadata(*pairs, false));
   return base::Ok{};
 }
 
@@ -79,9 +79,8 @@ bool is_in_dhcp_pool(const boost::json::object& address) {
 base::Result<boost::json::array, CommandError> complete_list(Context& context,
                                                              const std::string& path,
                                                              const Query& query) {
-  const auto body = context.client.get_first(path, query, UINT64_MAX);
-  if (!body) return base::fail(body.error());
-  return context.client.list(*body);
+  TRY(const auto body, context.client.get_first(path, query, UINT64_MAX));
+  return context.client.list(body);
 }
 
 // Returns the ids of the networks whose DHCP pools can serve hosts in this network. These networks
@@ -92,18 +91,15 @@ base::Result<std::set<std::string>, CommandError> networks_of_dhcp_subnet(Contex
   std::set<std::string> ids;
   Query subnet;
   while (!id.empty() && ids.insert(id).second) {
-    const auto body = context.client.get("/networks/" + id);
-    if (!body) return base::fail(body.error());
-    const auto network = context.client.object(*body);
-    if (!network) return base::fail(network.error());
-    if (has_dhcp_tag(*network))
-      subnet = {{"within", text_of(*network, "cidr")}, {"vrf", text_of(*network, "vrf")}};
-    id = text_of(*network, "parent_id");
+    TRY(const auto body, context.client.get("/networks/" + id));
+    TRY(const auto network, context.client.object(body));
+    if (has_dhcp_tag(network))
+      subnet = {{"within", text_of(network, "cidr")}, {"vrf", text_of(network, "vrf")}};
+    id = text_of(network, "parent_id");
   }
   if (subnet.empty()) return ids;
-  const auto children = complete_list(context, "/networks", subnet);
-  if (!children) return base::fail(children.error());
-  for (const boost::json::value& child : *children) ids.insert(text_of(child.as_object(), "id"));
+  TRY(const auto children, complete_list(context, "/networks", subnet));
+  for (const boost::json::value& child : children) ids.insert(text_of(child.as_object(), "id"));
   return ids;
 }
 
@@ -113,22 +109,18 @@ using PoolLeases = std::map<std::string, std::set<std::string>>;
 
 base::Result<PoolLeases, CommandError> read_pool_leases(Context& context,
                                                         const std::string& network_id) {
-  const auto ids = networks_of_dhcp_subnet(context, network_id);
-  if (!ids) return base::fail(ids.error());
+  TRY(const auto ids, networks_of_dhcp_subnet(context, network_id));
   PoolLeases leases;
-  for (const std::string& id : *ids) {
-    const auto body = context.client.get("/networks/" + id + "/reservations");
-    if (!body) return base::fail(body.error());
-    const auto pools = context.client.list(*body);
-    if (!pools) return base::fail(pools.error());
-    for (const boost::json::value& value : *pools) {
+  for (const std::string& id : ids) {
+    TRY(const auto body, context.client.get("/networks/" + id + "/reservations"));
+    TRY(const auto pools, context.client.list(body));
+    for (const boost::json::value& value : pools) {
       const boost::json::object& pool = value.as_object();
       if (!has_dhcp_tag(pool)) continue;
-      const auto rows =
+      TRY(const auto rows,
           complete_list(context, "/networks/" + id + "/observations",
-                        {{"from", text_of(pool, "start")}, {"to", text_of(pool, "end")}});
-      if (!rows) return base::fail(rows.error());
-      for (const boost::json::value& row : *rows)
+                        {{"from", text_of(pool, "start")}, {"to", text_of(pool, "end")}}));
+      for (const boost::json::value& row : rows)
         for (const char* key : {"mac", "other_mac", "planned_mac"})
           if (const std::string mac = text_of(row.as_object(), key); !mac.empty())
             leases[mac].insert(text_of(row.as_object(), "ip"));
@@ -163,30 +155,27 @@ CommandResult adopt_one(Context& context) {
   Query query = {{"limit", "1"}};
   TRY(const auto vrf, vrf_or_default(context, ip));
   if (vrf) query.emplace_back("vrf", *vrf);
-  const auto found = context.client.get("/addresses/" + ip, query);
-  if (!found) return base::fail(found.error());
-  const auto address = context.client.object(*found);
-  if (!address) return base::fail(address.error());
-  if (const auto holder = member_object(*address, "allocation"); !holder.empty())
+  TRY(const auto found, context.client.get("/addresses/" + ip, query));
+  TRY(const auto address, context.client.object(found));
+  if (const auto holder = member_object(address, "allocation"); !holder.empty())
     return base::fail(failed(fmt::format(
         "{0} is already allocated as {1}; to change it, use `ipam allocation edit {1}`", ip,
         printable(text_of(holder, "id")))));
-  const std::string network_id = text_of(member_object(*address, "network"), "id");
+  const std::string network_id = text_of(member_object(address, "network"), "id");
   if (network_id.empty())
     return base::fail(failed(fmt::format(
         "no network contains {}; create one with `ipam network add`, or check --vrf", ip)));
-  const boost::json::object seen = member_object(*address, "observation");
+  const boost::json::object seen = member_object(address, "observation");
   if (text_of(seen, "last_seen").empty())
     return base::fail(failed(fmt::format("{0} has not been seen, so it was not adopted; scan its "
                                          "network first, or use `ipam allocate {1} --ip {0}`",
                                          ip, printable(network_id))));
   boost::json::object body = adoption_of(seen, network_id, context);
-  if (is_in_dhcp_pool(*address)) body["override"] = boost::json::array{"reservation"};
+  if (is_in_dhcp_pool(address)) body["override"] = boost::json::array{"reservation"};
   if (arguments.has("dry-run")) body["dry_run"] = true;
-  const auto leases = read_pool_leases(context, network_id);
-  if (!leases) return base::fail(leases.error());
+  TRY(const auto leases, read_pool_leases(context, network_id));
   const auto created = context.client.post("/allocations", body);
-  if (created) warn_of_pool_lease(context, *leases, body);
+  if (created) warn_of_pool_lease(context, leases, body);
   if (!created && created.error().can_force)
     return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
                                          created.error().message, printable(network_id), ip)));
@@ -226,24 +215,21 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
     return base::Ok{};
   }
   const std::size_t half = operations.size() / 2;
-  if (auto first = select_adoptable(context, operations.first(half), accepted); !first)
-    return first;
+  TRY_VOID(select_adoptable(context, operations.first(half), accepted));
   return select_adoptable(context, operations.subspan(half), accepted);
 }
 
 CommandResult adopt_batch(Context& context, Adoptions operations, const PoolLeases& leases,
                           boost::json::array& adopted) {
   boost::json::array accepted;
-  if (auto selected = select_adoptable(context, operations, accepted); !selected) return selected;
+  TRY_VOID(select_adoptable(context, operations, accepted));
   if (accepted.empty()) return base::Ok{};
-  const auto body = post_adoptions(context, Adoptions(accepted.data(), accepted.size()),
-                                   context.arguments.has("dry-run"));
-  if (!body) return base::fail(body.error());
+  TRY(const auto body, post_adoptions(context, Adoptions(accepted.data(), accepted.size()),
+                                      context.arguments.has("dry-run")));
   for (const boost::json::value& one : accepted)
     warn_of_pool_lease(context, leases, one.as_object());
-  const auto results = context.client.list(*body);
-  if (!results) return base::fail(results.error());
-  adopted.insert(adopted.end(), results->begin(), results->end());
+  TRY(const auto results, context.client.list(body));
+  adopted.insert(adopted.end(), results.begin(), results.end());
   return base::Ok{};
 }
 
@@ -261,18 +247,15 @@ void print_adopted(Context& context, const boost::json::array& adopted) {
 }
 
 CommandResult adopt_all(Context& context) {
-  const auto id = find_observed_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
-  const auto rows = complete_list(context, "/networks/" + *id + "/observations",
-                                  {{"status", "unknown,conflict"}});
-  if (!rows) return base::fail(rows.error());
-  const auto leases = read_pool_leases(context, *id);
-  if (!leases) return base::fail(leases.error());
+  TRY(const auto id, find_observed_network(context, context.arguments.positional(0)));
+  TRY(const auto rows, complete_list(context, "/networks/" + id + "/observations",
+                                     {{"status", "unknown,conflict"}}));
+  TRY(const auto leases, read_pool_leases(context, id));
   boost::json::array operations, adopted;
-  for (const boost::json::value& row : *rows) {
+  for (const boost::json::value& row : rows) {
     const boost::json::object& seen = row.as_object();
     if (text_of(seen, "status") == "unknown") {
-      boost::json::object operation = adoption_of(seen, *id, context);
+      boost::json::object operation = adoption_of(seen, id, context);
       operation["op"] = "allocation.create";
       operations.emplace_back(std::move(operation));
     } else if (text_of(seen, "allocation_id").empty()) {
@@ -283,7 +266,7 @@ CommandResult adopt_all(Context& context) {
   }
   for (Adoptions rest(operations.data(), operations.size()); !rest.empty();) {
     const std::size_t size = std::min(rest.size(), adoptions_per_transaction);
-    if (auto done = adopt_batch(context, rest.first(size), *leases, adopted); !done) {
+    if (auto done = adopt_batch(context, rest.first(size), leases, adopted); !done) {
       if (!adopted.empty()) print_adopted(context, adopted);
       return done;
     }

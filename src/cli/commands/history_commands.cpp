@@ -1,6 +1,7 @@
 // `ipam history` and `ipam undo`.
 #include <fmt/format.h>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/write_message.hpp"
@@ -62,17 +63,13 @@ CommandResult show_history(Context& context) {
 }
 
 base::Result<std::string, CommandError> last_own_revision(Client& client) {
-  const auto whoami = client.get("/whoami");
-  if (!whoami) return base::fail(whoami.error());
-  const auto caller = client.object(*whoami);
-  if (!caller) return base::fail(caller.error());
-  const std::string user = text_of(*caller, "user");
-  const auto answer =
-      client.get_first("/history", {{"actor", user}}, entries_searched_for_last_write);
-  if (!answer) return base::fail(answer.error());
-  const auto items = client.list(*answer);
-  if (!items) return base::fail(items.error());
-  for (const boost::json::value& item : *items)
+  TRY(const auto whoami, client.get("/whoami"));
+  TRY(const auto caller, client.object(whoami));
+  const std::string user = text_of(caller, "user");
+  TRY(const auto answer,
+      client.get_first("/history", {{"actor", user}}, entries_searched_for_last_write));
+  TRY(const auto items, client.list(answer));
+  for (const boost::json::value& item : items)
     if (text_of(item.get_object(), "undoable") == "true")
       return text_of(item.get_object(), "revision");
   return base::fail(failed(fmt::format("nothing was undone, because {} has made no recent write; "
@@ -83,24 +80,21 @@ base::Result<std::string, CommandError> last_own_revision(Client& client) {
 CommandResult send_undo(Context& context, const std::string& revision, bool dry_run) {
   boost::json::object body;
   if (dry_run) body["dry_run"] = true;
-  const auto answer = context.client.post("/revisions/" + revision + "/undo", body);
-  if (!answer) return base::fail(answer.error());
+  TRY(const auto answer, context.client.post("/revisions/" + revision + "/undo", body));
   if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
+    print_json(context.io, answer);
     return base::Ok{};
   }
-  const auto report = context.client.object(*answer);
-  if (!report) return base::fail(report.error());
-  const boost::json::value* const objects = report->if_contains("objects");
-  auto rows = context.client.list(objects != nullptr ? boost::json::serialize(*objects) : "");
-  if (!rows) return base::fail(rows.error());
-  const std::size_t count = rows->size();
+  TRY(const auto report, context.client.object(answer));
+  const boost::json::value* const objects = report.if_contains("objects");
+  TRY(auto rows, context.client.list(objects != nullptr ? boost::json::serialize(*objects) : ""));
+  const std::size_t count = rows.size();
   if (context.format == OutputFormat::table) {
     context.io.out << fmt::format(
         "{} revision {} {} {} object{}:\n", dry_run ? "Undoing" : "Undid", revision,
         dry_run ? "would change" : "and changed", count, count == 1 ? "" : "s");
     if (context.io.has_user && count > undo_rows_on_terminal_max)
-      rows->resize(undo_rows_on_terminal_max);
+      rows.resize(undo_rows_on_terminal_max);
   }
   print_rows(context,
              {{"Action", field("action")},
@@ -108,9 +102,9 @@ CommandResult send_undo(Context& context, const std::string& revision, bool dry_
               {"Object", field("name")},
               {"ID", field("id")},
               {"Former ID", field("former_id"), Shown::always, false, false, true}},
-             *rows);
-  if (rows->size() < count) context.io.out << "and " << count - rows->size() << " more\n";
-  if (const auto* const warnings = report->if_contains("warnings"); warnings != nullptr)
+             rows);
+  if (rows.size() < count) context.io.out << "and " << count - rows.size() << " more\n";
+  if (const auto* const warnings = report.if_contains("warnings"); warnings != nullptr)
     for (const boost::json::value& warning : warnings->as_array())
       context.io.err << "Warning: " << printable(std::string(warning.as_string())) << ".\n";
   return base::Ok{};
@@ -120,19 +114,18 @@ CommandResult undo_write(Context& context) {
   const bool dry_run = context.arguments.has("dry-run");
   if (!context.arguments.positionals().empty())
     return send_undo(context, context.arguments.positional(0), dry_run);
-  const auto revision = last_own_revision(context.client);
-  if (!revision) return base::fail(revision.error());
+  TRY(const auto revision, last_own_revision(context.client));
   if (!dry_run && !context.io.has_user)
     return base::fail(usage(fmt::format("REVISION is required without a terminal; to undo your "
-                                        "last write, run `ipam undo {}`", *revision)));
-  if (auto shown = send_undo(context, *revision, true); !shown || dry_run) return shown;
+                                        "last write, run `ipam undo {}`", revision)));
+  if (auto shown = send_undo(context, revision, true); !shown || dry_run) return shown;
   context.io.out.flush();
-  context.io.err << "Undo revision " << *revision << "? [y/N] " << std::flush;
+  context.io.err << "Undo revision " << revision << "? [y/N] " << std::flush;
   std::string reply;
   std::getline(*context.io.in, reply);
   if (reply != "y" && reply != "Y" && reply != "yes")
     return base::fail(failed("nothing was undone"));
-  return send_undo(context, *revision, false);
+  return send_undo(context, revision, false);
 }
 
 CommandResult check_undo(const Arguments& arguments) {

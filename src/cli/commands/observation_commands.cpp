@@ -36,14 +36,13 @@ CommandResult check_observation_import(const Arguments& arguments) {
 // too large.
 base::Result<std::string, CommandError> read_observed_bytes(Context& context) {
   const std::string name = context.arguments.positional(0);
-  auto input = ImportedFile::open(context, name);
-  if (!input) return base::fail(input.error());
+  TRY(auto input, ImportedFile::open(context, name));
   std::string bytes, piece(std::size_t{64} << 10, '\0');
-  while (input->stream() && bytes.size() <= transfer::sightings::input_bytes_max) {
-    input->stream().read(piece.data(), static_cast<std::streamsize>(piece.size()));
-    bytes.append(piece, 0, static_cast<std::size_t>(input->stream().gcount()));
+  while (input.stream() && bytes.size() <= transfer::sightings::input_bytes_max) {
+    input.stream().read(piece.data(), static_cast<std::streamsize>(piece.size()));
+    bytes.append(piece, 0, static_cast<std::size_t>(input.stream().gcount()));
   }
-  if (input->is_broken())
+  if (input.is_broken())
     return base::fail(failed(fmt::format("cannot read {}: nothing was recorded", name)));
   return bytes;
 }
@@ -55,13 +54,12 @@ std::string with_line_number(const transfer::ReadError& message) {
 
 CommandResult observation_import(Context& context) {
   const Arguments& arguments = context.arguments;
-  const auto bytes = read_observed_bytes(context);
-  if (!bytes) return base::fail(bytes.error());
+  TRY(const auto bytes, read_observed_bytes(context));
   const auto encoding = transfer::find_encoding(arguments.get("encoding").value_or(""));
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   const transfer::sightings::SeenFile file = transfer::sightings::read_seen_file(
-      *bytes, arguments.get("format").value_or("auto"), now.count(),
+      bytes, arguments.get("format").value_or("auto"), now.count(),
       encoding ? &*encoding : nullptr);
   if (file.errors.size() == 1)
     return base::fail(failed("nothing was recorded: " + with_line_number(file.errors.front())));
@@ -94,10 +92,9 @@ CommandResult observation_list(Context& context) {
   // The ID of the listed network. It stays empty if the list spans several networks.
   std::string own_id;
   if (!arguments.has("all")) {
-    const auto id = find_observed_network(context, arguments.positional(0));
-    if (!id) return base::fail(id.error());
-    if (!arguments.has("subnets")) own_id = *id;
-    else if (auto added = add_block_of_network(context, *id, query); !added) return added;
+    TRY(const auto id, find_observed_network(context, arguments.positional(0)));
+    if (!arguments.has("subnets")) own_id = id;
+    else if (auto added = add_block_of_network(context, id, query); !added) return added;
   } else if (const auto vrf = arguments.get("vrf")) {
     query.emplace_back("vrf", *vrf);
   }
@@ -138,7 +135,7 @@ CommandResult observation_forget(Context& context) {
   if (const auto prefix = ipam::parse_prefix(within); !prefix && !is_network_id(within))
     return base::fail(failed(prefix.error()));
   Query query;
-  if (auto added = add_block(context, within, query); !added) return added;
+  TRY_VOID(add_block(context, within, query));
   // Observations outlive their network, so the VRF 'default' may have some even without one.
   if (!context.arguments.has("vrf")) {
     TRY(const VrfMatch match, find_vrf(context, context.arguments.positional(0)));
@@ -152,9 +149,8 @@ CommandResult observation_forget(Context& context) {
   const auto body = context.client.remove("/observations", query);
   if (!body || context.format != OutputFormat::table)
     return print_record(context, body, {"report", {{"Forgotten", field("forgotten")}}});
-  const auto response = context.client.object(*body);
-  if (!response) return base::fail(response.error());
-  const std::string count = printable(text_of(*response, "forgotten"));
+  TRY(const auto response, context.client.object(*body));
+  const std::string count = printable(text_of(response, "forgotten"));
   context.io.out << fmt::format("Forgot {} observation{}\n", count, count == "1" ? "" : "s");
   return base::Ok{};
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/tree_command.hpp"
 #include "cli/support/drawing.hpp"
@@ -64,38 +65,32 @@ boost::json::array map_rows(const AddressMap& map) {
 }
 
 CommandResult map(Context& context) {
-  auto id = find_network(context, context.arguments.positional(0));
-  if (!id) return base::fail(id.error());
-  auto found = context.client.get("/networks/" + *id);
-  if (!found) return base::fail(found.error());
-  const auto record = context.client.object(*found);
-  if (!record) return base::fail(record.error());
-  const auto network = ipam::parse_prefix(text_of(*record, "cidr"));
+  TRY(auto id, find_network(context, context.arguments.positional(0)));
+  TRY(auto found, context.client.get("/networks/" + id));
+  TRY(const auto record, context.client.object(found));
+  const auto network = ipam::parse_prefix(text_of(record, "cidr"));
   if (!network) return base::fail(failed(network.error()));
   Query query;
   if (context.format == OutputFormat::table)
     query.emplace_back("cells", std::to_string(map_cells(*network, canvas_of(context.io))));
-  auto answer = context.client.get("/networks/" + *id + "/map", query);
-  if (!answer) return base::fail(answer.error());
+  TRY(auto answer, context.client.get("/networks/" + id + "/map", query));
   if (context.format == OutputFormat::json) {
-    print_json(context.io, *answer);
+    print_json(context.io, answer);
     return base::Ok{};
   }
-  const auto cells = context.client.object(*answer);
-  if (!cells) return base::fail(cells.error());
-  const auto drawn = read_map(*network, *cells);
-  if (!drawn) return base::fail(drawn.error());
+  TRY(const auto cells, context.client.object(answer));
+  TRY(const auto drawn, read_map(*network, cells));
   if (context.format == OutputFormat::table) {
-    context.io.out << draw_map(*drawn, canvas_of(context.io));
-  } else if (drawn->states.empty()) {
+    context.io.out << draw_map(drawn, canvas_of(context.io));
+  } else if (drawn.states.empty()) {
     std::vector<Column> columns = {{"First", field("first")},
                                    {"Allocated", field("allocated")},
                                    {"Delegated", field("delegated")},
                                    {"Reserved", field("reserved")}};
-    if (cells->contains("observed")) columns.push_back({"Observed", field("observed")});
-    print_rows(context, columns, map_rows(*drawn));
+    if (cells.contains("observed")) columns.push_back({"Observed", field("observed")});
+    print_rows(context, columns, map_rows(drawn));
   } else {
-    print_rows(context, {{"Address", field("first")}, {"State", field("state")}}, map_rows(*drawn));
+    print_rows(context, {{"Address", field("first")}, {"State", field("state")}}, map_rows(drawn));
   }
   return base::Ok{};
 }

@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/try.hpp"
 #include "cli/shared_options.hpp"
 
 namespace cli {
@@ -97,12 +98,10 @@ CommandResult print_unpaged_list(Context& context, ListRequest request, std::uin
                                  const ListLayout& layout) {
   if (const auto limit = context.arguments.get("limit"))
     request.query.emplace_back("limit", *limit);
-  const auto body = context.client.get(request.path, request.query);
-  if (!body) return base::fail(body.error());
-  const auto rows = context.client.list(*body);
-  if (!rows) return base::fail(rows.error());
-  auto printed = print_returned_list(context, *body, layout);
-  if (printed && rows->size() >= limit_or(context.arguments, limit_default))
+  TRY(const auto body, context.client.get(request.path, request.query));
+  TRY(const auto rows, context.client.list(body));
+  auto printed = print_returned_list(context, body, layout);
+  if (printed && rows.size() >= limit_or(context.arguments, limit_default))
     context.io.err << "Note: the list has reached its --limit, so there may be more rows.\n";
   return printed;
 }

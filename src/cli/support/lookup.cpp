@@ -20,9 +20,8 @@ FoundList get_candidates(Context& context, const std::string& path, Query query,
                          const std::optional<std::string>& vrf) {
   if (vrf) query.emplace_back("vrf", *vrf);
   add_at(context.arguments, query);
-  const auto body = context.client.get(path, query);
-  if (!body) return base::fail(body.error());
-  return context.client.list(*body);
+  TRY(const auto body, context.client.get(path, query));
+  return context.client.list(body);
 }
 
 std::string in_vrf_text(const std::optional<std::string>& vrf) {
@@ -38,16 +37,14 @@ base::Result<ipam::Address, CommandError> read_address_argument(const std::strin
 // Returns `id` if that network is in `vrf`, which is a name or an ID.
 FoundId confirm_network_vrf(Context& context, const std::string& id, const std::string& vrf,
                             const std::string& vrf_option) {
-  const auto network = get_object(context, "/networks/" + id);
-  if (!network) return base::fail(network.error());
-  const std::string cidr = text_of(*network, "cidr");
-  const auto candidates = get_candidates(context, "/networks", {{"cidr", cidr}}, vrf);
-  if (!candidates) return base::fail(candidates.error());
-  for (const boost::json::value& candidate : *candidates)
+  TRY(const auto network, get_object(context, "/networks/" + id));
+  const std::string cidr = text_of(network, "cidr");
+  TRY(const auto candidates, get_candidates(context, "/networks", {{"cidr", cidr}}, vrf));
+  for (const boost::json::value& candidate : candidates)
     if (text_of(candidate.as_object(), "id") == id) return id;
   return base::fail(failed(printable(
       fmt::format("the network {} ({}) is in the VRF {}, not in {}; check --{}", cidr, id,
-                  text_of(*network, "vrf"), vrf, vrf_option))));
+                  text_of(network, "vrf"), vrf, vrf_option))));
 }
 
 bool holds_address(const boost::json::object& allocation, const ipam::Address& address) {
@@ -97,16 +94,14 @@ FoundObject find_holder(Context& context, const std::string& name, bool is_relea
   Query query = {{"ip", ip}};
   std::optional<std::string> vrf = context.arguments.get("vrf");
   if (const auto network = context.arguments.get("network-id")) {
-    const auto id = find_network(context, *network);
-    if (!id) return base::fail(id.error());
-    query.emplace_back("network_id", *id);
+    TRY(const auto id, find_network(context, *network));
+    query.emplace_back("network_id", id);
     vrf.reset();  // The network implies it.
   }
-  const auto allocations = get_candidates(context, "/allocations", query, vrf);
-  if (!allocations) return base::fail(allocations.error());
+  TRY(const auto allocations, get_candidates(context, "/allocations", query, vrf));
   const boost::json::object* holder = nullptr;
   std::vector<std::string> networks;
-  for (const boost::json::value& allocation : *allocations) {
+  for (const boost::json::value& allocation : allocations) {
     if (!holds_address(allocation.as_object(), *address)) continue;
     holder = &allocation.as_object();
     networks.push_back(text_of(*holder, "network_id"));
@@ -118,8 +113,7 @@ FoundObject find_holder(Context& context, const std::string& name, bool is_relea
         fmt::format("IP {} is allocated in several networks ({}); choose one with --vrf", ip,
                     fmt::join(networks, ", "))));
   if (narrows_allocation(context.arguments)) return *holder;
-  if (auto checked = check_vrf_of_holder(context, ip, *holder, is_release); !checked)
-    return base::fail(checked.error());
+  TRY_VOID(check_vrf_of_holder(context, ip, *holder, is_release));
   return *holder;
 }
 
@@ -166,9 +160,8 @@ base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& c
 
 FoundObject get_object(Context& context, const std::string& path, Query query) {
   add_at(context.arguments, query);
-  const auto body = context.client.get(path, query);
-  if (!body) return base::fail(body.error());
-  return context.client.object(*body);
+  TRY(const auto body, context.client.get(path, query));
+  return context.client.object(body);
 }
 
 FoundId find_network(Context& context, const std::string& name, const std::string& vrf_option) {
@@ -193,8 +186,7 @@ FoundId find_network_in(Context& context, const std::string& name,
 }
 
 FoundId find_network_of_address(Context& context, const std::string& ip) {
-  const auto address = read_address_argument(ip);
-  if (!address) return base::fail(address.error());
+  TRY_VOID(read_address_argument(ip));
   const auto vrf = context.arguments.get("vrf");
   TRY(const VrfMatch match, find_vrf(context, ip, vrf));
   if (!match.networks.empty()) return sole_network(context, match, "vrf");
@@ -204,9 +196,8 @@ FoundId find_network_of_address(Context& context, const std::string& ip) {
 
 CommandResult add_block(Context& context, const std::string& name, Query& query) {
   if (is_network_id(name)) {
-    const auto id = find_network(context, name);
-    if (!id) return base::fail(id.error());
-    return add_block_of_network(context, *id, query);
+    TRY(const auto id, find_network(context, name));
+    return add_block_of_network(context, id, query);
   }
   query.emplace_back("within", name);
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
@@ -219,28 +210,25 @@ FoundObject find_allocation(Context& context, const std::string& name, bool is_r
   if (!allocation || !narrows_allocation(context.arguments)) return allocation;
   const std::string actual = text_of(*allocation, "network_id");
   const std::string expected = context.arguments.get("network-id").value_or(actual);
-  const auto id = find_network(context, expected);
-  if (!id) return base::fail(id.error());
-  if (*id == actual) return allocation;
+  TRY(const auto id, find_network(context, expected));
+  if (id == actual) return allocation;
   return base::fail(failed(printable(fmt::format(
       "{} is in the network {}, not in {}; check --network-id", name, actual, expected))));
 }
 
 FoundId find_allocation_id(Context& context, const std::string& name) {
   if (is_allocation_id(name) && !narrows_allocation(context.arguments)) return name;
-  const auto allocation = find_allocation(context, name);
-  if (!allocation) return base::fail(allocation.error());
-  return text_of(*allocation, "id");
+  TRY(const auto allocation, find_allocation(context, name));
+  return text_of(allocation, "id");
 }
 
 FoundId find_reservation(Context& context, const std::string& network_id, const std::string& name) {
   if (name.starts_with("res-") && name.find_first_not_of("0123456789", 4) == std::string::npos)
     return name;
-  const auto reservations =
-      get_candidates(context, "/networks/" + network_id + "/reservations", {}, std::nullopt);
-  if (!reservations) return base::fail(reservations.error());
+  TRY(const auto reservations,
+      get_candidates(context, "/networks/" + network_id + "/reservations", {}, std::nullopt));
   std::vector<std::string> ids;
-  for (const boost::json::value& reservation : *reservations)
+  for (const boost::json::value& reservation : reservations)
     if (base::lower_case(text_of(reservation.as_object(), "reason")) == base::lower_case(name))
       ids.push_back(text_of(reservation.as_object(), "id"));
   if (ids.size() == 1) return ids.front();
@@ -253,11 +241,10 @@ FoundId find_reservation(Context& context, const std::string& network_id, const 
 }
 
 FoundId find_vlan_by_name(Context& context, const std::string& name, Query query) {
-  const auto vlans = get_candidates(context, "/vlans", std::move(query), std::nullopt);
-  if (!vlans) return base::fail(vlans.error());
+  TRY(const auto vlans, get_candidates(context, "/vlans", std::move(query), std::nullopt));
   std::string id;
   std::vector<std::string> choices;
-  for (const boost::json::value& vlan : *vlans) {
+  for (const boost::json::value& vlan : vlans) {
     if (base::lower_case(text_of(vlan.as_object(), "name")) != base::lower_case(name)) continue;
     id = text_of(vlan.as_object(), "id");
     const std::string group = text_of(vlan.as_object(), "group");

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "api/filter/filter_names.hpp"
+#include "base/try.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
@@ -76,49 +77,45 @@ CommandResult print_bulk_report(Context& context, const BulkWords& words,
     print_json(context.io, answer);
     return base::Ok{};
   }
-  auto report = context.client.object(answer);
-  if (!report) return base::fail(report.error());
-  const std::string count = text_of(*report, "count");
-  const std::string revision = text_of(*report, "revision");
+  TRY(auto report, context.client.object(answer));
+  const std::string count = text_of(report, "count");
+  const std::string revision = text_of(report, "revision");
   if (context.format == OutputFormat::csv) {
-    print_rows(context, {{"Count", field("count")}, {"Revision", field("revision")}}, {*report});
+    print_rows(context, {{"Count", field("count")}, {"Revision", field("revision")}}, {report});
   } else if (count == "0") {
     context.io.out << fmt::format("No {}s match, so nothing was changed\n", words.noun);
   } else if (revision.empty()) {
     context.io.out << fmt::format("Nothing was changed; {} would be {}d\n", words.objects(count),
                                   words.verb);
-    if (!is_for_terminal(context) || !report->contains("objects"))
-      print_field(context.io, "IDs", text_of(*report, "ids"));
+    if (!is_for_terminal(context) || !report.contains("objects"))
+      print_field(context.io, "IDs", text_of(report, "ids"));
   } else {
     context.io.out << fmt::format("{} {}d successfully\n", words.objects(count), words.verb);
   }
   if (context.format == OutputFormat::table)
-    context.io.out << bulk_objects_table(context, words, *report, SIZE_MAX);
+    context.io.out << bulk_objects_table(context, words, report, SIZE_MAX);
   return base::Ok{};
 }
 
 CommandResult send_bulk(Context& context, const BulkWords& words,
                         const boost::json::object& body) {
-  auto answer = context.client.post("/bulk", body);
-  if (!answer) return base::fail(answer.error());
-  return print_bulk_report(context, words, *answer);
+  TRY(auto answer, context.client.post("/bulk", body));
+  return print_bulk_report(context, words, answer);
 }
 
 // Asks the user for confirmation and then sends the bulk change. The request includes the number of
 // objects that the user confirmed, so the change cannot affect more objects.
 CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::json::object body) {
   body["dry_run"] = true;
-  auto answer = context.client.post("/bulk", body);
-  if (!answer) return base::fail(answer.error());
-  auto report = context.client.object(*answer);
-  if (!report) return base::fail(report.error());
-  const std::string count = text_of(*report, "count");
-  if (count == "0") return print_bulk_report(context, words, *answer);
+  TRY(auto answer, context.client.post("/bulk", body));
+  TRY(auto report, context.client.object(answer));
+  const std::string count = text_of(report, "count");
+  if (count == "0") return print_bulk_report(context, words, answer);
   if (!context.io.has_user)
     return base::fail(usage(
         fmt::format("cannot ask for confirmation without a terminal; pass --yes to {} {}",
                     words.verb, words.objects(count))));
-  context.io.err << bulk_objects_table(context, words, *report, confirmed_objects_shown_max);
+  context.io.err << bulk_objects_table(context, words, report, confirmed_objects_shown_max);
   for (const std::string& warning : context.client.warnings(false))
     context.io.err << "Warning: " << printable(warning) << '\n';
   context.io.err << fmt::format("This will {} {}. Continue? [y/N] ", words.verb,
@@ -129,7 +126,7 @@ CommandResult confirm_and_send(Context& context, const BulkWords& words, boost::
   if (reply != "y" && reply != "Y" && reply != "yes")
     return base::fail(failed("nothing was changed"));
   body.erase("dry_run");
-  body["expected_count"] = (*report)["count"];
+  body["expected_count"] = report["count"];
   return send_bulk(context, words, body);
 }
 
@@ -168,7 +165,7 @@ CommandResult add_where(const Arguments& arguments, Query& query) {
 
 CommandResult put_where(const Arguments& arguments, boost::json::object& body) {
   Query filters;
-  if (auto added = add_where(arguments, filters); !added) return added;
+  TRY_VOID(add_where(arguments, filters));
   for (const char* const option : {"vrf", "from-vrf"}) {
     const auto vrf = arguments.get(option);
     if (!vrf) continue;
@@ -217,11 +214,10 @@ CommandResult change_matching(Context& context, std::string_view op, boost::json
   const Arguments& arguments = context.arguments;
   warn_of_cut_values(context);
   boost::json::object body = bulk_body(arguments, op, std::move(fields));
-  if (auto put = put_where(arguments, body); !put) return put;
+  TRY_VOID(put_where(arguments, body));
   if (const auto name = arguments.get("network-id")) {
-    auto id = find_network(context, *name);
-    if (!id) return base::fail(id.error());
-    if (!body["where"].as_object().emplace("network_id", *id).second)
+    TRY(auto id, find_network(context, *name));
+    if (!body["where"].as_object().emplace("network_id", id).second)
       return base::fail(usage("--network-id and --where network_id cannot be combined"));
   }
   return send_bulk_change(context, std::move(body));

@@ -7,6 +7,7 @@
 
 #include "base/file.hpp"
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "client/http_connection.hpp"
 #include "transfer/text/limits.hpp"
 
@@ -57,21 +58,18 @@ base::Result<client::ServerUrl, std::string> parse_source_url(std::string_view t
 base::Result<std::unique_ptr<ImportSource>, std::string> ImportSource::open(
     const client::ServerUrl& url, const Arguments& arguments, const Environment& environment,
     std::ostream& progress) {
-  auto credentials = read_source_credentials(arguments, environment);
-  if (!credentials) return base::fail(credentials.error());
+  TRY(auto credentials, read_source_credentials(arguments, environment));
   net::TlsContext::Pointer context;
   if (url.tls) {
     net::ClientTls tls;
     tls.ca_file = arguments.get("source-ca-file").value_or("");
     tls.protocol = "http/1.1";
-    auto made = net::TlsContext::client(tls);
-    if (!made) return base::fail(made.error());
-    context = *std::move(made);
+    TRY(context, net::TlsContext::client(tls));
   }
   auto connection =
       std::make_unique<client::HttpConnection>(url, context, source_timeouts, source_tls_names);
   connection->limit_response(transfer::document_bytes_max);
-  return std::make_unique<ImportSource>(url, std::move(connection), *std::move(credentials),
+  return std::make_unique<ImportSource>(url, std::move(connection), std::move(credentials),
                                         progress);
 }
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "base/try.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "client/json.hpp"
 #include "transfer/documents/netbox_reader.hpp"
@@ -27,18 +28,17 @@ class NetboxDownload {
 
   Downloaded run() {
     for (const auto& [path, kind] : imported_lists) {
-      auto records = read_list(path);
-      if (!records) return base::fail(records.error());
-      lists_.push_back({std::string(kind), records->size()});
-      for (boost::json::value& record : *records) {
+      TRY(auto records, read_list(path));
+      lists_.push_back({std::string(kind), records.size()});
+      for (boost::json::value& record : records) {
         kinds_.push_back(kind);
         for (const std::string_view time : {"created", "last_updated"})
           if (record.as_object().erase(time) > 0) findings_.ignore(std::string(time));
         records_.push_back(std::move(record));
       }
     }
-    if (auto added = add_sites_of_locations(); !added) return base::fail(added.error());
-    if (auto added = add_mac_addresses(); !added) return base::fail(added.error());
+    TRY_VOID(add_sites_of_locations());
+    TRY_VOID(add_mac_addresses());
     const auto is_label = [](std::string_view kind) {
       return transfer::is_one_of(kind, {"sites", "tenants", "roles", "tags", "VLAN groups"});
     };
@@ -89,15 +89,14 @@ class NetboxDownload {
     boost::json::array records;
     bool knows_start = true;
     for (std::uint64_t last_id = 0;;) {
-      auto page =
+      TRY(auto page,
           read_page(list, knows_start ? fmt::format("start={}", records.empty() ? 0 : last_id + 1)
-                                      : fmt::format("ordering=id&id__gt={}", last_id));
-      if (!page) return base::fail(page.error());
-      const auto count = client::whole_number_of(client::member(*page, "count"));
-      const bool is_last = page->at("next").is_null();
+                                      : fmt::format("ordering=id&id__gt={}", last_id)));
+      const auto count = client::whole_number_of(client::member(page, "count"));
+      const bool is_last = page.at("next").is_null();
       // Versions before 4.6 ignore `start`, which shows in their count.
       if (count && !is_last && std::exchange(knows_start, false)) continue;
-      boost::json::array& results = page->at("results").as_array();
+      boost::json::array& results = page.at("results").as_array();
       if (is_last ? count.value_or(0) > results.size() : results.empty())
         return incomplete("a page has fewer objects than it announces");
       const bool is_only_page = is_last && records.empty();
@@ -119,21 +118,20 @@ class NetboxDownload {
         fmt::format("{}/{}/", source_.url().prefix.ends_with("/api") ? "" : "/api", list);
     request.query = fmt::format("limit={}&{}", page_size, query);
     if (!token_.empty()) request.headers.push_back({"Authorization", "Token " + token_});
-    const auto response = source_.perform(request);
-    if (!response) return base::fail(response.error());
-    if (response->status == 404 && list == mac_list) {
+    TRY(const auto response, source_.perform(request));
+    if (response.status == 404 && list == mac_list) {
       findings_.warn(0, "MAC addresses are not imported, because that needs NetBox 4.2 or later");
       return boost::json::object{{"next", nullptr}, {"results", boost::json::array()}};
     }
-    boost::json::value page = client::parse_or_null(response->body);
+    boost::json::value page = client::parse_or_null(response.body);
     const boost::json::array* const results = client::member(page, "results").if_array();
-    if (response->status == 200 && results != nullptr && page.as_object().contains("next") &&
+    if (response.status == 200 && results != nullptr && page.as_object().contains("next") &&
         std::ranges::all_of(*results, [](const auto& record) { return id_in(record) > 0; }))
       return std::move(page.as_object());
     return base::fail(fmt::format(
         "{}. {}",
-        source_.failure(request, *response, client::view_of(client::member(page, "detail"))),
-        advice_for(response->status)));
+        source_.failure(request, response, client::view_of(client::member(page, "detail"))),
+        advice_for(response.status)));
   }
 
   std::string_view advice_for(int status) const {
@@ -151,10 +149,9 @@ class NetboxDownload {
       return client::view_of(client::member(record, "scope_type")) == "dcim.location";
     };
     if (std::ranges::none_of(records_, is_in_location)) return base::Ok{};
-    const auto locations = read_list("dcim/locations");
-    if (!locations) return base::fail(locations.error());
+    TRY(const auto locations, read_list("dcim/locations"));
     std::map<std::uint64_t, boost::json::value> sites;
-    for (const boost::json::value& location : *locations)
+    for (const boost::json::value& location : locations)
       sites.emplace(id_in(location), client::member(location, "site"));
     for (boost::json::value& record : records_) {
       if (!is_in_location(record)) continue;
@@ -181,10 +178,9 @@ class NetboxDownload {
 
   Added add_mac_addresses() {
     if (std::ranges::none_of(records_, takes_mac)) return base::Ok{};
-    const auto macs = read_list(mac_list);
-    if (!macs) return base::fail(macs.error());
+    TRY(const auto macs, read_list(mac_list));
     std::map<Interface, std::string> texts;
-    for (const boost::json::value& mac : *macs)
+    for (const boost::json::value& mac : macs)
       texts[interface_of(mac)] += client::string_of(client::member(mac, "mac_address")) + " ";
     std::set<Interface> used;
     for (boost::json::value& record : records_) {
@@ -197,8 +193,8 @@ class NetboxDownload {
       for (const auto& [key, value] : metadata) record.as_object()[key] = value;
       for (std::string& kind : ignored) findings_.ignore(std::move(kind));
     }
-    SourceList list{"MAC addresses", macs->size()};
-    for (const boost::json::value& mac : *macs)
+    SourceList list{"MAC addresses", macs.size()};
+    for (const boost::json::value& mac : macs)
       if (!used.contains(interface_of(mac))) ++list.left_out;
     if (list.left_out > 0)
       findings_.ignore("MAC address without an IP address of its own", list.left_out);

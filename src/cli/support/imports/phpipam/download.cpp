@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "base/try.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "cli/support/imports/phpipam/record.hpp"
 #include "cli/support/imports/phpipam/rows.hpp"
@@ -80,13 +81,12 @@ class Api {
     request.method = http::Method::post;
     request.path = "/user/";
     request.headers.push_back({"Authorization", "Basic " + basic});
-    const auto response = source_.perform(request);
-    if (!response) return base::fail(response.error());
-    const boost::json::value body = client::parse_or_null(response->body);
+    TRY(const auto response, source_.perform(request));
+    const boost::json::value body = client::parse_or_null(response.body);
     token_ = text_in(client::member(body, "data"), "token");
     const bool is_printable = std::ranges::all_of(token_, [](char c) { return c >= ' '; });
-    if (response->status != 200 || token_.empty() || !is_printable)
-      return base::fail(failure(request, *response, text_in(body, "message")));
+    if (response.status != 200 || token_.empty() || !is_printable)
+      return base::fail(failure(request, response, text_in(body, "message")));
     source_.add_secret(token_);
     return base::Ok{};
   }
@@ -95,17 +95,16 @@ class Api {
     http::Request request;
     request.path = std::move(path);
     request.headers.push_back({"token", token_});
-    const auto response = source_.perform(request);
-    if (!response) return base::fail(response.error());
-    boost::json::value body = client::parse_or_null(response->body);
+    TRY(const auto response, source_.perform(request));
+    boost::json::value body = client::parse_or_null(response.body);
     const std::string message = text_in(body, "message");
-    if (means_empty_list(response->status, message)) return boost::json::array();
+    if (means_empty_list(response.status, message)) return boost::json::array();
     const auto has_id = [](const boost::json::value& one) {
       return (number_in(one, "id") | number_in(one, "vlanId") | number_in(one, "vrfId")) != 0;
     };
     const boost::json::array* const data = client::member(body, "data").if_array();
-    if (response->status != 200 || data == nullptr || !std::ranges::all_of(*data, has_id))
-      return base::fail(failure(request, *response, message));
+    if (response.status != 200 || data == nullptr || !std::ranges::all_of(*data, has_id))
+      return base::fail(failure(request, response, message));
     return std::move(body.get_object()["data"].get_array());
   }
 
@@ -131,7 +130,7 @@ std::set<std::string> layout_of(const boost::json::array& subnets) {
 
 Downloaded download(ImportSource& source, transfer::Findings& findings) {
   Api api(source);
-  if (const auto signed_in = api.sign_in(); !signed_in) return base::fail(signed_in.error());
+  TRY_VOID(api.sign_in());
   Lists lists;
   for (const auto& [path, objects] : list_paths) {
     List list = api.list(path);
