@@ -93,6 +93,7 @@ api_sources = files(
   'import/import_write.cpp',
   'import/netbox_rows.cpp',
   'import/own_rows.cpp',
+  'import/row_history.cpp',
   'services/service_codec.cpp',
   'services/service_report.cpp',
   'services/service_routes.cpp',

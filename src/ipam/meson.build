@@ -35,7 +35,8 @@ ipam_sources = files(
   'rules/catalog/vlan_decisions.cpp', 'rules/networks/vrf_decisions.cpp',
   'rules/addresses/live_hosts.cpp', 'state_machine_queries.cpp',
   'undo/edited_fields.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
-  'undo/undo_ranges.cpp', 'undo/undo_references.cpp', 'estimated_records.cpp')
+  'undo/undo_ranges.cpp', 'undo/undo_references.cpp', 'estimated_records.cpp',
+  'rules/addresses/reuse.cpp', 'rules/imports/cells.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.
 ipam_variant_sources = files(
   'model/change.cpp', 'model/command.cpp', 'model/command_header.cpp',

@@ -39,7 +39,7 @@ MODULES = (
     'imports.from_netbox',
     'imports.ansible_export', 'imports.round_trips', 'imports.tables',
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
-    'imports.recorded_exports',
+    'imports.recorded_exports', 'imports.repeating',
     'imports.from_phpipam',
     'netbox.netbox', 'netbox.netbox_catalog', 'netbox.netbox_clients', 'netbox.netbox_lists',
     'netbox.netbox_ids',

@@ -91,6 +91,7 @@ constexpr std::array table{
     ProblemRow{P::too_many_grants, 409, "TOO_MANY_GRANTS", "Too many grants", C::too_many_grants},
     ProblemRow{P::unauthenticated, 401, "UNAUTHENTICATED", "No valid token", C::unauthenticated},
     ProblemRow{P::forbidden, 403, "FORBIDDEN", "Not allowed for this token", C::forbidden},
+    ProblemRow{P::import_not_clean, 409, "IMPORT_NOT_CLEAN", "A strict import found problems"},
 
     ProblemRow{P::invalid_json, 400, "INVALID_JSON", "Invalid JSON"},
     ProblemRow{P::unknown_field, 400, "UNKNOWN_FIELD", "Unknown field"},

@@ -67,6 +67,7 @@ enum class Problem : std::uint8_t {
   too_many_grants,
   unauthenticated,
   forbidden,
+  import_not_clean,
   // The request is wrong in itself.
   invalid_json,
   unknown_field,

@@ -230,6 +230,7 @@ void write_network(JsonWriter& json, const ipam::NetworkView& network) {
   write_fields(json, network);
   write_context(json, network.context);
   if (network.moved_allocations > 0) json.count("moved_allocations", network.moved_allocations);
+  if (network.is_reused) json.boolean("reused", true);
   json.end_object();
 }
 

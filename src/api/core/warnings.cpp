@@ -46,9 +46,48 @@ std::string summary_of_addresses(std::span<const std::string> texts) {
   return summary.empty() ? summary : summary + '.';
 }
 
+std::string without_addresses(const std::string& text) {
+  std::string rest;
+  for (std::string_view word : base::split(text, " ,-")) {
+    if (word.ends_with('.')) word.remove_suffix(1);
+    if (!ipam::parse_address(word.substr(0, word.find('/')))) rest.append(word) += ' ';
+  }
+  return rest;
+}
+
+std::vector<std::string> with_repeats_counted(const std::vector<std::string>& all) {
+  std::vector<std::string> texts;
+  for (const std::vector<std::size_t>& group : group_warnings(all)) {
+    texts.push_back(all[group.front()]);
+    std::vector<std::string> others;
+    for (const std::size_t index : std::span(group).subspan(1)) others.push_back(all[index]);
+    if (!others.empty())
+      texts.back() += fmt::format(" There are {} more such warnings.{}", others.size(),
+                                  summary_of_addresses(others));
+  }
+  return texts;
+}
+
 }  // namespace
 
-void add_warnings(http::Response& response, const std::vector<std::string>& texts) {
+std::vector<std::vector<std::size_t>> group_warnings(const std::vector<std::string>& texts) {
+  constexpr std::size_t separate_repeats_max = 3;
+  std::map<std::string, std::vector<std::size_t>> alike;
+  for (std::size_t i = 0; i < texts.size(); ++i) alike[without_addresses(texts[i])].push_back(i);
+  std::vector<std::vector<std::size_t>> groups;
+  for (auto& [rest, indexes] : alike) {
+    if (indexes.size() > separate_repeats_max)
+      groups.push_back(std::move(indexes));
+    else
+      for (const std::size_t index : indexes) groups.push_back({index});
+  }
+  std::ranges::sort(groups, {}, [](const auto& group) { return group.front(); });
+  return groups;
+}
+
+void add_warnings(http::Response& response, const std::vector<std::string>& warnings) {
+  if (warnings.empty()) return;
+  const std::vector<std::string> texts = with_repeats_counted(warnings);
   std::size_t bytes = 0;
   std::size_t omitted = texts.size();
   for (const std::string& text : texts) {

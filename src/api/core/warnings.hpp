@@ -16,6 +16,10 @@ void add_warning(http::Response& response, std::string_view reason, std::string_
 // Adds a Warning header (RFC 7234 §5.5) for each text. Quotes are escaped. Backslashes and
 // characters outside printable ASCII become question marks.
 // A last header counts the texts that do not fit.
-void add_warnings(http::Response& response, const std::vector<std::string>& texts);
+void add_warnings(http::Response& response, const std::vector<std::string>& warnings);
+
+// Groups the indexes of the warnings, in their order. Warnings that differ only in their addresses
+// share a group if there are more than three of them.
+std::vector<std::vector<std::size_t>> group_warnings(const std::vector<std::string>& texts);
 
 }  // namespace api

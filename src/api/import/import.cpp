@@ -80,7 +80,7 @@ std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Imported
   // The order is that of the alternatives of transfer::Object.
   constexpr std::array<Problem, std::variant_size_v<transfer::Object::Plain>> conflicts = {
       vrf_exists, network_exists, address_in_use, reservation_overlaps, vlan_exists, label_exists};
-  transfer::RepeatedRows rows(piece.on_conflict == ipam::OnConflict::fail);
+  transfer::RepeatedRows rows(piece.on_conflict == ipam::OnConflict::fail || piece.is_strict);
   rows.reserve(reader.findings().row_count());
   for (transfer::Row& row : reader.take_rows()) {
     if (row.netbox_id) {
@@ -140,6 +140,8 @@ Body import_rows(const Call& call) {
   if (!options) return Answer{options.error()};
   const auto clears_empty = call.query.boolean("clear_empty");
   if (!clears_empty) return Answer{clears_empty.error()};
+  const auto is_strict = call.query.boolean("strict");
+  if (!is_strict) return Answer{is_strict.error()};
   if (*clears_empty && *on_conflict != ipam::OnConflict::update)
     return Answer{problem(Problem::invalid_parameter, "clear_empty needs on_conflict=update")};
   if (call.request.body.size() > import_body_bytes_max)
@@ -168,6 +170,7 @@ Body import_rows(const Call& call) {
   auto piece = std::make_shared<ImportedFile>();
   piece->is_dry_run = call.is_dry_run;
   piece->clears_empty = *clears_empty;
+  piece->is_strict = *is_strict;
   piece->on_conflict = *on_conflict;
   piece->vrf = call.query.text("vrf").value_or("");
   if (auto refusal = take_file(reader, call.request.body, *piece))
@@ -186,7 +189,7 @@ Routes import_routes() {
        .access = for_allocators,
        .traits = Trait::plan_write | Trait::own_body,
        .parameters = {"format", "on_conflict", "encoding", "clear_empty", "dry_run", "column",
-                      "vrf"},
+                      "vrf", "strict"},
        .filters = {"column"},
        .group = "bulk",
        .summary = "Import networks, allocations, VLANs and other objects from a file",
@@ -194,7 +197,8 @@ Routes import_routes() {
            "text/plain text/csv application/json application/x-ndjson application/octet-stream",
        .returns = "ImportReport",
        .problems = {invalid_parameter, invalid_argument, body_too_large, network_exists,
-                    address_in_use, child_holds_allocations, network_not_found, vrf_not_found}},
+                    address_in_use, child_holds_allocations, network_not_found, vrf_not_found,
+                    import_not_clean}},
   };
 }
 

@@ -10,6 +10,7 @@
 #include "api/import/import_rows.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/rules/addresses/gateway_marks.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/marked_gateways.hpp"
 #include "transfer/rows/plan.hpp"
@@ -73,6 +74,21 @@ const ipam::Vlan* explicit_record(const ipam::StateMachine& state, const VlanRow
 std::optional<ipam::Label> explicit_record(const ipam::StateMachine& state, const LabelRow& row) {
   auto label = state.catalog().labels().find_name(row.kind, row.name);
   return label && !label->is_implicit ? label : std::nullopt;
+}
+
+// Returns the first reservation that the row overlaps. A range replaces that of a gateway.
+const ipam::Reservation* reservation_under(const ipam::StateMachine& state,
+                                           const ReservationRow& row, ipam::VrfId vrf) {
+  const ipam::Reservation* found = state.reservation_of(row.first, vrf);
+  const ipam::Network* const network = state.network_of(row.first, vrf);
+  if (network == nullptr || row.first == row.last) return found;
+  const ipam::Address from = found != nullptr ? found->first : row.first;
+  found = nullptr;
+  state.visit_reservations_in(network->id, from.value, [&](const ipam::Reservation& one) {
+    if (one.first <= row.last && !ipam::stands_for_gateway(one)) found = &one;
+    return found == nullptr && one.last < row.last;
+  });
+  return found;
 }
 
 // ---- the changes that rows would make ----
@@ -179,10 +195,14 @@ struct Describe {
   }
   bool operator()(const ReservationRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
-    const auto* const stored = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
+    const auto* const stored = vrf ? reservation_under(state, row, vrf->id) : nullptr;
     const ipam::Reservation empty{};
     const ipam::Reservation* const held = stored != nullptr ? stored : &empty;
     FieldDiffer compare(change.fields, terms);
+    if (stored != nullptr) {
+      compare.text("start", ipam::to_string(held->first), ipam::to_string(row.first));
+      compare.text("end", ipam::to_string(held->last), ipam::to_string(row.last));
+    }
     compare.text("reason", held->reason, row.reason);
     compare.tags(held->tags, row.tags);
     compare.metadata(held->metadata, row.metadata);
@@ -244,7 +264,7 @@ struct KeepValues {
   }
   ipam::FieldNames operator()(ReservationRow& row) const {
     const ipam::Vrf* const vrf = visible_vrf(state, caller, row.vrf);
-    const ipam::Reservation* const held = vrf ? state.reservation_of(row.first, vrf->id) : nullptr;
+    const ipam::Reservation* const held = vrf ? reservation_under(state, row, vrf->id) : nullptr;
     if (held == nullptr) return {};
     ipam::FieldNames kept = ipam::kept_fields(*held, derived);
     if (ipam::has_field(kept, "reason")) row.reason.clear();
@@ -285,10 +305,9 @@ void share_implied_gateways(ImportPlan& plan) {
   }
 }
 
-// Maps each router's VRF and address to its position in the file. reserve_routers() adds
-// reservations for these addresses, because the import does not set the gateway of an existing
-// network.
-using Routers = std::map<std::pair<std::string, ipam::Address>, std::uint64_t>;
+// Maps each router's VRF and address to the row of its network. reserve_routers() adds reservations
+// for these addresses, because the import does not set the gateway of an existing network.
+using Routers = std::map<std::pair<std::string, ipam::Address>, transfer::Row>;
 void reserve_routers(ImportPlan& plan, Routers routers) {
   if (routers.empty()) return;
   const auto drop_covered = [&routers](const auto* row) {
@@ -300,11 +319,18 @@ void reserve_routers(ImportPlan& plan, Routers routers) {
     drop_covered(std::get_if<AllocationRow>(&row.object));
     drop_covered(std::get_if<ReservationRow>(&row.object));
   }
-  for (const auto& [router, position] : routers)
-    plan.rows.push_back({.position = position,
-                         .object = ReservationRow{router.first, router.second, router.second,
-                                                  "router"},
+  for (const auto& [router, row] : routers) {
+    const auto& [vrf, ip] = router;
+    const ipam::Prefix& network = std::get<NetworkRow>(row.object).prefix;
+    plan.rows.push_back({.position = row.position,
+                         .object = ReservationRow{vrf, ip, ip, ipam::gateway_reason(network)},
+                         .source = row.source,
                          .derived = {"reason"}});
+    plan.warnings.push_back({row.position,
+                             fmt::format("{} already exists, so its gateway {} is only reserved",
+                                         ipam::to_string(network), ipam::to_string(ip)),
+                             row.source});
+  }
 }
 
 }  // namespace
@@ -421,7 +447,7 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
     if (router && network->prefix.contains(*router) &&
         state.network(network->prefix, vrf->id)->gateway() != router &&
         !state.allocation_of(*router, vrf->id) && state.reservation_of(*router, vrf->id) == nullptr)
-      routers.emplace(std::pair(network->vrf, *router), row.position);
+      routers.emplace(std::pair(network->vrf, *router), row);
     return true;
   });
   reserve_routers(plan, std::move(routers));
@@ -492,7 +518,7 @@ void keep_existing_tags(ImportPlan& plan, const ipam::StateMachine& state, const
     if (auto* const network = std::get_if<NetworkRow>(&row.object))
       add(state.network(network->prefix, vrf->id), network->tags);
     if (auto* const range = std::get_if<ReservationRow>(&row.object))
-      add(state.reservation_of(range->first, vrf->id), range->tags);
+      add(reservation_under(state, *range, vrf->id), range->tags);
   }
 }
 

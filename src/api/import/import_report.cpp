@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <functional>
 
 #include "api/core/render.hpp"
@@ -24,6 +25,7 @@ void write_file_messages(JsonWriter& json, std::string_view key,
   for (const transfer::ReadError& message : messages) {
     json.begin_object();
     write_file_position(json, message);
+    if (!message.reason.empty()) json.text("reason", message.reason);
     json.text("detail", message.text);
     json.end_object();
   }
@@ -156,17 +158,50 @@ std::vector<ImportChange> applied_changes(std::vector<ImportChange> changes,
   return changes;
 }
 
-void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
-                         const ImportedFile& file) {
+std::uint64_t decided_rows(const ipam::ImportReport& report) {
+  return report.created + report.updated + report.unchanged + report.skipped +
+         report.refused.size();
+}
+
+std::vector<ImportPlan::Refused> all_refused_rows(const ipam::ImportReport& report,
+                                                  const ImportedFile& file) {
   std::vector<ImportPlan::Refused> refused = file.plan.refused;
   refused.insert(refused.end(), file.plan.not_allowed.begin(), file.plan.not_allowed.end());
-  const std::uint64_t rows_decided = report.created + report.updated + report.unchanged +
-                                     report.skipped + report.refused.size();
   for (const ipam::Error& error : report.refused) {
-    refused.push_back(refused_by_command(error, rows_decided, file.plan));
+    refused.push_back(refused_by_command(error, decided_rows(report), file.plan));
     // A missing grant refuses only this row, so the others may have changed something.
     refused.back().detail = ipam::detail_for_row(error);
   }
+  return refused;
+}
+
+std::string reason_of_concern(ipam::RowConcern concern) {
+  switch (concern) {
+    case ipam::RowConcern::differs: return "VALUE_DIFFERS";
+    case ipam::RowConcern::replaces: return "HOLDER_REPLACED";
+    case ipam::RowConcern::unprotected: return "ADDRESS_UNPROTECTED";
+    case ipam::RowConcern::none: break;
+  }
+  return {};
+}
+
+std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& report,
+                                                  const ImportedFile& file) {
+  const std::vector<transfer::Row>& rows = file.plan.rows;
+  std::vector<transfer::ReadError> warnings = file.warnings;
+  warnings.insert(warnings.end(), file.plan.warnings.begin(), file.plan.warnings.end());
+  for (const ipam::RowWarning& warning : report.warnings) {
+    warnings.push_back({0, warning.detail, {}, reason_of_concern(warning.concern)});
+    if (decided_rows(report) != rows.size() || warning.row >= rows.size()) continue;
+    warnings.back().position = rows[warning.row].position;
+    warnings.back().source = rows[warning.row].source;
+  }
+  return warnings;
+}
+
+void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
+                         const ImportedFile& file) {
+  const std::vector<ImportPlan::Refused> refused = all_refused_rows(report, file);
   json.begin_object();
   json.count("created", report.created);
   json.count("updated", report.updated);
@@ -191,15 +226,7 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
     json.end_object();
   }
   json.end_array();
-  std::vector<transfer::ReadError> warnings = file.warnings;
-  warnings.insert(warnings.end(), file.plan.warnings.begin(), file.plan.warnings.end());
-  for (const ipam::RowWarning& warning : report.warnings) {
-    warnings.push_back({0, warning.detail});
-    if (rows_decided != file.plan.rows.size() || warning.row >= rows_decided) continue;
-    warnings.back().position = file.plan.rows[warning.row].position;
-    warnings.back().source = file.plan.rows[warning.row].source;
-  }
-  write_how_read(json, file, warnings);
+  write_how_read(json, file, all_row_warnings(report, file));
   if (file.is_dry_run) {
     const std::vector<ImportChange> changes = applied_changes(file.changes, report);
     write_import_changes(json, changes);
@@ -227,6 +254,20 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
   });
 }
 
+std::optional<http::Response> check_strictly(const ipam::ImportReport& report,
+                                             const ImportedFile& file) {
+  if (!file.is_strict) return std::nullopt;
+  std::vector<transfer::ReadError> errors = all_row_warnings(report, file);
+  std::erase_if(errors, [](const transfer::ReadError& one) { return one.reason.empty(); });
+  for (const ImportPlan::Refused& row : all_refused_rows(report, file))
+    errors.push_back(
+        {row.position, row.detail, row.source, std::string(row_of(row.problem).reason)});
+  if (errors.empty()) return std::nullopt;
+  base::stable_sort(errors, std::cref(file.order));
+  errors.resize(std::min(errors.size(), transfer::Findings::errors_max));
+  return problem_with_file(Problem::import_not_clean, errors, file);
+}
+
 http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& file) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
     if (!error->operation) return problem(*error);
@@ -235,6 +276,7 @@ http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& f
   }
   const auto* report = std::get_if<ipam::ImportReport>(&outcome);
   ASSERT(report);
+  if (auto refusal = check_strictly(*report, file)) return *std::move(refusal);
   std::string body;
   JsonWriter json(body);
   write_import_report(json, *report, file);

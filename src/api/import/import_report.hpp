@@ -2,6 +2,7 @@
 // file's errors. This code does no I/O.
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -19,6 +20,7 @@ struct ImportedFile {
   ipam::OnConflict on_conflict = ipam::OnConflict::fail;
   bool clears_empty = false;
   std::string vrf = {};  // This applies to rows that name no VRF. Empty means the default VRF.
+  bool is_strict = false;
   bool is_dry_run = false;
   std::vector<ImportChange> changes;  // In a dry run, this has one element for each row of `plan`.
 };
@@ -27,6 +29,10 @@ struct ImportedFile {
 // REQUIRES: `errors` is not empty.
 http::Response problem_with_file(Problem problem, const std::vector<transfer::ReadError>& errors,
                                  const ImportedFile& file);
+
+// Returns the refusal of a strict import, unless the file and the report are clean.
+std::optional<http::Response> check_strictly(const ipam::ImportReport& report,
+                                             const ImportedFile& file);
 
 http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& file);
 

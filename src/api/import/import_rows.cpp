@@ -171,6 +171,8 @@ ipam::RowTerms import_terms_of(const transfer::Row& row) {
   if (vlan != nullptr && vlan->is_name_inherited) terms.derived.emplace_back("name");
   const auto* const allocation = std::get_if<transfer::AllocationRow>(&row.object);
   if (allocation != nullptr && allocation->has_network) terms.network = allocation->network;
+  // A reader marks a fixed DHCP host in this way, because `resets` needs clear_empty in JSON.
+  if (std::erase(terms.derived, "permanent") > 0) terms.resets.emplace_back("expires_at");
   return terms;
 }
 

@@ -8,6 +8,7 @@
 #include "api/import/import_rows.hpp"
 #include "api/import/netbox_rows.hpp"
 #include "api/import/own_rows.hpp"
+#include "api/import/row_history.hpp"
 #include "api/query/first_outcome.hpp"
 
 namespace api {
@@ -41,6 +42,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
       errors.push_back({row.position, row.detail, row.source});
     return problem_with_file(file.plan.refused.front().problem, errors, file);
   }
+  if (auto refusal = check_strictly({}, file)) return refusal;
   add_missing_vrfs(file.plan, state, caller);
   if (file.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,
@@ -57,6 +59,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   if (ipam::rules_of(version).has_row_terms) terms = terms_of(file.plan, version);
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);
   command.body = command_of(file.plan, on_conflict, std::move(terms));
+  std::get<ipam::Import>(command.body).is_strict = file.is_strict;
   return std::nullopt;
 }
 
@@ -67,8 +70,12 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
   if (steps.state().has_key(write.command, version)) as_read = file.plan;
   write.early_response = prepare_import(file, steps.state(), caller, version, write.command);
-  if (!write.early_response)
-    co_await recognize_own_rows(steps, std::get<ipam::Import>(write.command.body));
+  if (!write.early_response) {
+    auto& rows = std::get<ipam::Import>(write.command.body);
+    co_await recognize_own_rows(steps, rows);
+    co_await follow_own_imports(steps, rows, write.command.actor);
+    co_await recognize_returning_hosts(steps, rows);
+  }
   const Decided* const decided = co_await propose(steps, write);
   if (decided->replayed && as_read) {
     // Prepare the rows again as for the first request, so that the report has the same positions.

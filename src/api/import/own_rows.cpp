@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "ipam/rules/imports/cells.hpp"
+
 namespace api {
 namespace {
 
@@ -104,6 +106,20 @@ ipam::VrfId vrf_at_export(const ipam::StateMachine& state, const ipam::ObjectCha
   return network != nullptr ? network->vrf : change.vrf_after;
 }
 
+// Sets RowTerms::seen if `version` is the one that the row was exported from.
+void note_seen_version(const View& view, ipam::Import& command, std::size_t row,
+                       const std::optional<ipam::PlanObject>& version) {
+  ipam::RowTerms& terms = command.terms[row];
+  if (!ipam::rules_of(view.version).imports_merge_edits || !version || !terms.stamp ||
+      command.on_conflict != ipam::OnConflict::update)
+    return;
+  const ipam::ExportStamp found = stamp_of_version(*version);
+  if (!found.is_same_object(*terms.stamp) || found.revision != terms.stamp->revision) return;
+  ipam::Cells& seen = terms.seen.emplace();
+  for (ipam::CellDifference& cell : ipam::differing_cells(*version, command.rows[row].body, terms))
+    seen.emplace(std::move(cell.name), std::move(cell.held));
+}
+
 }  // namespace
 
 Task<> recognize_own_rows(Steps& steps, ipam::Import& command) {
@@ -114,8 +130,10 @@ Task<> recognize_own_rows(Steps& steps, ipam::Import& command) {
     std::vector<std::pair<std::size_t, ipam::ExportStamp>> asked;
     for (; next < command.terms.size() && asked.size() < list_objects_max; ++next) {
       const std::optional<ipam::ExportStamp>& stamp = command.terms[next].stamp;
-      if (!stamp || !may_have_left(steps.view(), *stamp, vrf_of_row(command.rows[next].body)))
-        continue;
+      if (!stamp) continue;
+      // A current row needs it too, because a write may come before the import's log entry.
+      note_seen_version(steps.view(), command, next, steps.state().find(stamp->id));
+      if (!may_have_left(steps.view(), *stamp, vrf_of_row(command.rows[next].body))) continue;
       query.objects.emplace_back(stamp->id, stamp->revision);
       asked.emplace_back(next, *stamp);
     }
@@ -125,6 +143,7 @@ Task<> recognize_own_rows(Steps& steps, ipam::Import& command) {
       const ipam::ObjectChange& change = answer.changes.at(i);
       const auto& [row, stamp] = asked[i];
       if (!change.after || !stamp_of_version(*change.after).is_same_object(stamp)) continue;
+      note_seen_version(steps.view(), command, row, change.after);
       if (const auto* const network = std::get_if<ipam::Network>(&*change.after))
         exported[network->id] = network->vrf;
       const ipam::CommandBody& body = command.rows[row].body;

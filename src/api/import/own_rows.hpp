@@ -7,8 +7,9 @@
 
 namespace api {
 
-// Sets RowTerms::is_from_here. A row that was copied to another address or VRF does not get it, and
-// neither does a row whose write was lost in a restore. REQUIRES: `command` outlives the coroutine.
+// Sets RowTerms::seen and is_from_here. A row that was copied to another address or VRF is not from
+// here, and neither is a row whose write was lost in a restore.
+// REQUIRES: `command` outlives the coroutine.
 Task<> recognize_own_rows(Steps& steps, ipam::Import& command);
 
 }  // namespace api

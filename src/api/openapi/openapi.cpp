@@ -243,8 +243,12 @@ void write_operation(JsonWriter& json, const Route& route) {
   json.begin_object();
   write_success(json, route, route.status,
                 route.status == 204 ? "Success. The response has no body" : route.summary);
+  const auto is_reuse = [](const auto& field) { return field.name == "reuse"; };
   if (route.has(Trait::dry_run) && route.status != 200)
-    write_success(json, route, 200, "The result of a dry run. Nothing was changed");
+    write_success(json, route, 200,
+                  std::ranges::any_of(route.body, is_reuse)
+                      ? "The result of a dry run, or what reuse has found"
+                      : "The result of a dry run. Nothing was changed");
   if (route.has(Trait::if_none_match)) {
     json.key("304");
     json.raw(R"({"description":"Not modified. The object's ETag matches If-None-Match"})");

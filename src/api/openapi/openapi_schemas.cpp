@@ -22,6 +22,7 @@ const std::string allocation_schema =
 "expires_at":{"$ref":"#/components/schemas/TimeOrNull"},
 "released_at":{"$ref":"#/components/schemas/TimeOrNull"},
 "fence":{"$ref":"#/components/schemas/Count"},"mac":{"type":"string"},
+"reused":{"type":"boolean"},
 "metadata":{"type":"object","additionalProperties":{"type":"string"}})",
         ",\"", R"(":{"type":"string"})") +
     "}}";
@@ -94,7 +95,7 @@ const SchemaText schemas[] = {
 "children_count","revision"],"properties":{"revision":{"type":"integer","minimum":0},
 "vrf":{"type":"string"},"parent_id":{"type":["string","null"]},
 "children_count":{"type":"integer","minimum":0},
-"moved_allocations":{"type":"integer","minimum":1},
+"moved_allocations":{"type":"integer","minimum":1},"reused":{"type":"boolean"},
 "id":{"type":"string","pattern":"^net-[1-9][0-9]*$"},"cidr":{"type":"string"},
 "description":{"type":"string"},"tags":{"type":"array","items":{"type":"string"}},
 "created_at":{"$ref":"#/components/schemas/Time"},
@@ -171,7 +172,7 @@ const SchemaText schemas[] = {
 "columns":{"description":"The field that each column of a table was read as","type":"array",
 "items":{"type":"object","properties":{"header":{"type":"string"},"field":{"type":"string"}}}},
 "warnings":{"type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
-"source":{"type":"string"},"detail":{"type":"string"}}}},
+"source":{"type":"string"},"reason":{"type":"string"},"detail":{"type":"string"}}}},
 "rows":{"description":"In a dry run, the outcome of every row, in the order of the file",
 "type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
 "source":{"description":"The sheet that contains the row","type":"string"},

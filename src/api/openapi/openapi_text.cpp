@@ -130,6 +130,9 @@ constexpr FieldText fields[] = {
     {"subnets strategy", strategy_schema,
      "Use first for the lowest free block, or best for the smallest free block that has room. The "
      "other values apply only to addresses", R"("first")"},
+    {"reuse", flag_schema,
+     "If an allocation has this hostname, or a subnet has this description and size, return it "
+     "with status 200 and reused: true instead of creating another", "false"},
     {"unique_hostname", flag_schema,
      "Fail if another allocation in the network has this hostname, ignoring case", "false"},
     {"dry_run", flag_schema,
@@ -318,6 +321,8 @@ const FieldText parameters[] = {
     {"on_conflict", R"({"type":"string","enum":["fail","skip","update"],"default":"fail"})",
      "What to do if a record already exists. fail rejects the entire import, skip keeps the "
      "existing record, and update applies the values in the row", R"("skip")"},
+    {"strict", R"({"type":"boolean","default":false})",
+     "Import nothing if a row would be refused or would get a warning that has a reason", "true"},
     {"clear_empty", R"({"type":"boolean","default":false})",
      "With on_conflict=update, blank cells clear existing values", "true"},
     {"at", R"({"type":"string"})",

@@ -155,22 +155,15 @@ base::Result<ipam::Allocate, http::Response> HostMove::allocation_for(
 std::vector<std::string> HostMove::warnings_for(const ipam::StateMachine& state,
                                                 std::span<const ipam::Allocation> hosts) const {
   std::vector<std::string> with_rivals;
-  std::vector<std::string> with_aliases;
   for (const ipam::Allocation& host : hosts) {
     if (host.first.family == ipam::Family::ipv4 && has_mac_rival(state, host, destination))
       with_rivals.push_back(ipam::to_string(host.first));
-    if (ipam::find_value(ipam::metadata_of(host), "dns.aliases") != nullptr)
-      with_aliases.push_back(ipam::to_string(host.first));
   }
   std::vector<std::string> warnings;
   if (!with_rivals.empty())
     warnings.push_back(fmt::format(
         "The DHCP reservation of {} may pass to another allocation with the same MAC address. "
         "Release one of them or change its MAC address.", warned_hosts(with_rivals)));
-  if (!with_aliases.empty())
-    warnings.push_back(fmt::format(
-        "If another host claims a DNS alias of {}, that host takes precedence after the move. The "
-        "zone export lists such conflicts.", warned_hosts(with_aliases)));
   return warnings;
 }
 

@@ -29,7 +29,7 @@ struct HostMove {
                                                               const Caller& caller,
                                                               const ipam::Allocation& host) const;
 
-  // Returns warnings about the DHCP reservations and DNS aliases that the hosts may lose. The
+  // Returns warnings about the DHCP reservations that the hosts may lose. The
   // oldest allocation wins a contested one, and a move makes a host the newest.
   std::vector<std::string> warnings_for(const ipam::StateMachine& state,
                                         std::span<const ipam::Allocation> hosts) const;

@@ -1,6 +1,7 @@
 // POST /transactions: each operation is read by the handler of the route that does the same alone,
 // so that it has the same fields, checks and errors. References to earlier results are taken out
 // first: the handler sees a valid value in their place, and the state machine puts in the real one.
+#include "api/core/reused.hpp"
 #include "api/routes/transactions.hpp"
 
 #include <fmt/format.h>
@@ -184,6 +185,7 @@ void write(JsonWriter& json, const ipam::NetworkView& network) {
 void write(JsonWriter& json, const ipam::Allocation& allocation) {
   write_allocation(json, allocation);
 }
+void write(JsonWriter& json, const ipam::ReusedAllocation& reused) { write_reused(json, reused); }
 void write(JsonWriter& json, const ipam::ReleaseReport& report) {
   write_release_report(json, report);
 }

@@ -97,6 +97,7 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
   if (const auto last = arguments.get("range-end")) body["range_end"] = *last;
   if (arguments.has("scattered")) body["contiguous"] = false;
   if (arguments.has("unique-hostname")) body["unique_hostname"] = true;
+  if (arguments.has("reuse")) body["reuse"] = true;
   if (arguments.has("force")) body["force"] = true;
   for (const char* option : {"count", "ttl", "align"}) {
     if (const auto text = arguments.get(option)) {
@@ -144,6 +145,7 @@ CommandResult allocate(Context& context) {
   }
   const bool block = !text_of(*allocation, "end_ip").empty();
   const char* message = block ? "IP range allocated successfully" : "IP allocated successfully";
+  if (allocation->contains("reused")) message = "Existing allocation reused";
   context.io.out << result_heading(context.arguments, message) << '\n';
   print_field(context.io, block ? "IP range" : "IP", address_text(*allocation));
   print_field(context.io, "ID", text_of(*allocation, "id"));
@@ -269,6 +271,10 @@ std::vector<Command> allocation_commands() {
           "before)",
           {"first", "last", "random", "sparse", "sticky"}},
          metadata_option("custom key-value pairs to store with the allocation"),
+         {.name = "reuse",
+          .help = "return the allocation that already has this hostname, and allocate only if "
+                  "there is none",
+          .needs = "hostname"},
          {"unique-hostname", 0, "", "fail if the hostname is already used in this network"}})),
         {"ipam allocate 192.168.1.0/24", "ipam allocate -n net-1 -H web-01 -t production",
          "ipam allocate --where site=London --where role=servers -H web-02",

@@ -18,6 +18,7 @@
 #include "base/text.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/imported_file.hpp"
+#include "cli/support/imports/earlier_rows.hpp"
 #include "cli/support/imports/import_includes.hpp"
 #include "cli/support/imports/import_output.hpp"
 #include "cli/support/imports/import_source.hpp"
@@ -73,8 +74,9 @@ class Importer {
         reader_(format, std::vector<transfer::Row>().max_size(), encoding, clears_empty_),
         includes_(is_file_ ? context.arguments.positional(0) : "-", encoding),
         is_dry_run_(context.arguments.has("dry-run")),
+        is_strict_(context.arguments.has("strict")),
         on_conflict_(import_conflict_mode(context.arguments)),
-        repeated_(on_conflict_ == "fail" || !is_file_) {
+        repeated_(on_conflict_ == "fail" || is_strict_ || !is_file_) {
     context_.client.connection().set_retry_policy(import_retries);
     set_options();
   }
@@ -163,7 +165,7 @@ class Importer {
       if (auto* vlan = std::get_if<transfer::VlanRow>(&row.object)) vlan->is_implied = false;
       check_limits(row);
       const auto conflict = repeated_.add(std::move(row), false, reader_.findings());
-      if (conflict && on_conflict_ == "fail")
+      if (conflict && (on_conflict_ == "fail" || is_strict_))
         errors_.push_back({conflict->row.position, conflict->text, conflict->row.source});
       else if (conflict)
         refused.push_back({{"position", conflict->row.position}, {"reason", "REPEATED_ROW"},
@@ -183,6 +185,8 @@ class Importer {
     const transfer::Findings& findings = reader_.findings();
     const bool is_incomplete = has_too_many_errors();
     errors_.insert(errors_.end(), findings.errors().begin(), findings.errors().end());
+    for (const transfer::ReadError& warning : findings.warnings())
+      if (is_strict_ && !warning.reason.empty()) errors_.push_back(warning);
     if (errors_.empty()) return base::Ok{};
     base::stable_sort(errors_, std::cref(findings.source_order()));
     print_how_read(context_.io.err, reader_);
@@ -220,7 +224,8 @@ class Importer {
     const auto count = [](std::uint64_t number, std::string_view what) {
       return number == 0 ? "" : fmt::format(", {} {}", number, what);
     };
-    if (is_whole_ && !is_dry_run_) return ": nothing was imported";
+    if ((is_whole_ && !is_dry_run_) || (is_strict_ && totals_.rows == 0))
+      return ": nothing was imported";
     const bool is_one = totals_.created == 1;
     const char* const was = is_one ? "was" : "were";
     return fmt::format(" ({} earlier {} {} created{}, {} skipped{})", totals_.created,
@@ -242,6 +247,8 @@ class Importer {
             "a dry run can check only the first {} rows, because later rows may depend on objects "
             "that a dry run does not create{}",
             totals_.rows, so_far())));
+      if (is_strict_ && !is_whole_ && !std::exchange(is_checked_, true))
+        if (auto checked = check_batches(); !checked) return checked;
       const std::string body = next_piece(rows_max, bytes_max);
       auto answer = post(body, on_conflict_, is_dry_run_);
       if (answer && answer->status == 413 && positions_.size() > 1) {
@@ -266,6 +273,37 @@ class Importer {
     return base::Ok{};
   }
 
+  // Sends a dry run of every batch. This reads all rows into memory.
+  CommandResult check_batches() {
+    EarlierRows earlier(context_.arguments.get("vrf").value_or("default"));
+    std::size_t rows_max = piece_rows_max;
+    for (std::size_t begin = 0; has_unsent(begin);) {
+      std::set<std::size_t> batch;
+      std::size_t end = begin;
+      for (std::size_t bytes = 0;
+           batch.size() < rows_max && bytes < piece_bytes_max && has_unsent(end); ++end) {
+        earlier.add(end, unsent_[end].json, batch);
+        bytes += unsent_[end].json.size();
+      }
+      std::string body;
+      positions_.clear();
+      for (const std::size_t index : batch) {
+        body += unsent_[index].json;
+        positions_.push_back({unsent_[index].position, unsent_[index].source});
+      }
+      auto answer = post(body, on_conflict_, true);
+      if (answer && answer->status == 413 && end - begin > 1) {
+        rows_max = batch.size() / 2;
+        continue;
+      }
+      if (answer && answer->status == 409 && on_conflict_ == "fail" && is_of_an_earlier_run(body))
+        answer = post(body, "skip", true);
+      if (!answer || answer->status != 200) return take_answer(std::move(answer), body);
+      begin = end;
+    }
+    return base::Ok{};
+  }
+
   // A server of an earlier release rejects VLAN and label rows, which a dry run of one valid row
   // reveals. Returns true if such rows were removed from the current piece.
   bool skip_catalog_rows_if_unknown() {
@@ -273,7 +311,7 @@ class Importer {
       return line.json.starts_with(R"({"type":"vlan")") ||
              line.json.starts_with(R"({"type":"label")");
     };
-    if (std::ranges::none_of(unsent_, is_catalog)) return false;
+    if (is_strict_ || std::ranges::none_of(unsent_, is_catalog)) return false;
     const auto probe = post(R"({"type":"vlan","vid":"1"})", "skip", true);
     if (!probe || probe->status != 400) return false;
     add_ignored(api::catalog_rows_skipped, std::erase_if(unsent_, is_catalog));
@@ -345,7 +383,8 @@ class Importer {
       // The reader here has already reported repeated rows.
       if (text.find(transfer::earlier_row_mark) != std::string::npos) continue;
       const Place place = place_of(value.get_object());
-      reader_.findings().add_warning({place.position, std::move(text), place.source});
+      reader_.findings().add_warning(
+          {place.position, std::move(text), place.source, text_of(value.get_object(), "reason")});
     }
   }
 
@@ -353,6 +392,7 @@ class Importer {
                                                   std::string_view on_conflict, bool is_dry_run) {
     Query query{{"format", "json"}, {"on_conflict", std::string(on_conflict)}};
     if (is_dry_run) query.emplace_back("dry_run", "true");
+    if (is_strict_) query.emplace_back("strict", "true");
     if (clears_empty_ && on_conflict == "update") query.emplace_back("clear_empty", "true");
     if (const auto vrf = context_.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
     return context_.client.perform(client::with_body(
@@ -430,6 +470,14 @@ class Importer {
       if (++count <= transfer::Findings::errors_max)
         context_.io.err << import_message({place.position, with_file_row(text), place.source});
     };
+    const boost::json::array* const errors = client::member(*problem, "errors").if_array();
+    if (errors != nullptr && text_of(*problem, "reason") == "IMPORT_NOT_CLEAN") {
+      for (const boost::json::value& one : *errors)
+        if (const auto* const row = one.if_object()) print(place_of(*row), text_of(*row, "detail"));
+      error.message =
+          fmt::format("--strict found {} problem{}{}", count, count == 1 ? "" : "s", so_far());
+      return error;
+    }
     if (!print_all_refused(body, print))
       print(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     error.message =
@@ -449,7 +497,8 @@ class Importer {
     std::set<std::uint64_t> outdated;
     if (const boost::json::array* const warnings = client::member(*report, "warnings").if_array())
       for (const boost::json::value& one : *warnings)
-        if (one.is_object()) outdated.insert(number_of(one.get_object(), "position"));
+        if (one.is_object() && text_of(one.get_object(), "reason") == "VALUE_DIFFERS")
+          outdated.insert(number_of(one.get_object(), "position"));
     bool is_any = false;
     for (const std::string_view list : {"refused", "changes"}) {
       const boost::json::value* rows = report->if_contains(list);
@@ -489,6 +538,8 @@ class Importer {
   transfer::Reader reader_;
   ImportIncludes includes_;
   const bool is_dry_run_;
+  const bool is_strict_;
+  bool is_checked_ = false;  // check_batches() has run.
   const std::string on_conflict_;
   transfer::RepeatedRows repeated_;
   ImportSpool spool_{whole_rows_max, whole_bytes_max};
@@ -616,6 +667,9 @@ std::vector<Command> import_commands() {
          {"clear-empty", 0, "",
           "erase an existing value if the file has an empty value for that field; use with "
           "--on-conflict update"},
+         {"strict", 0, "",
+          "import nothing and fail if a row would be refused, would still differ afterwards, would "
+          "replace a host or would leave an address unprotected"},
          {"dry-run", 0, "",
           "show what would be imported without changing anything. A dry run checks at most 10,000 "
           "rows, and then fails if the file has more"}},

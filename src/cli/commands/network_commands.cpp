@@ -324,6 +324,7 @@ CommandResult network_carve(Context& context) {
   if (const auto strategy = context.arguments.get("strategy")) body["strategy"] = *strategy;
   for (auto& [name, value] : attributes_of(context.arguments, false)) body[name] = value;
   if (auto put = put_named_vlan(context, body); !put) return put;
+  if (context.arguments.has("reuse")) body["reuse"] = true;
   std::string path = "/networks/subnets";
   if (context.arguments.has("where")) {
     if (auto put = put_where(context.arguments, body); !put) return put;
@@ -334,10 +335,13 @@ CommandResult network_carve(Context& context) {
   }
   auto answer = context.client.post(path, with_dry_run(context.arguments, body));
   if (!answer) return base::fail(answer.error());
-  if (const auto subnets = context.client.list(*answer); subnets && !subnets->empty())
+  const char* message = "Networks added successfully";
+  if (const auto subnets = context.client.list(*answer); subnets && !subnets->empty()) {
     warn_about_other_vlan(context, subnets->front());
+    if (client::member(subnets->front(), "reused").is_bool()) message = "Existing networks reused";
+  }
   if (context.format == OutputFormat::table)
-    context.io.out << result_heading(context.arguments, "Networks added successfully") << '\n';
+    context.io.out << result_heading(context.arguments, message) << '\n';
   return print_returned_list(context, *answer, network_layout(context));
 }
 
@@ -523,6 +527,10 @@ std::vector<Command> network_commands() {
           "smallest free blocks that fit",
           {"first", "best"}},
          {"description", 'd', "TEXT", "description of the new subnets"},
+         {.name = "reuse",
+          .help = "return the subnet that already has this description and size, and create one "
+                  "only if there is none",
+          .needs = "description"},
          {"tags", 't', "A,B", "tags, separated by commas"},
          {"gateway", 0, "first|last",
           "use the first or the last usable address of each new subnet as its gateway",

@@ -2,6 +2,7 @@
 // state.db, the watch hub, the audit log. Pure.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -253,6 +254,15 @@ struct ObservationReport {
   friend bool operator==(const ObservationReport&, const ObservationReport&) = default;
 };
 
+// Allocate found this allocation instead of creating one.
+struct ReusedAllocation : Allocation {
+  friend bool operator==(const ReusedAllocation&, const ReusedAllocation&) = default;
+};
+
+// Why a warning stops a strict import. Values are written to disk: never reuse one.
+enum class RowConcern : std::uint8_t { none = 0, differs = 1, replaces = 2, unprotected = 3 };
+constexpr bool is_valid(RowConcern concern) { return concern <= RowConcern::unprotected; }
+
 // The result for the client. A command that creates or updates an object returns that object.
 // CarveNetworks, SplitNetwork and a scattered Allocate return a list. ReleaseNetwork, Import, Undo
 // and the commands for observations return a report, and a transaction returns the outcomes of its
@@ -263,9 +273,10 @@ struct RowWarning {
   std::string detail = {};
   bool is_skipped = false;     // Nothing of the row was applied.
   std::string kept_field = {};  // This field of the row was not applied.
+  RowConcern concern = RowConcern::none;
 
   static void fields(auto& it, auto visit) {
-    visit(it.row, it.detail, it.is_skipped, it.kept_field);
+    visit(it.row, it.detail, it.is_skipped, it.kept_field, base::since(6, it.concern));
   }
   friend bool operator==(const RowWarning&, const RowWarning&) = default;
 };
@@ -279,12 +290,18 @@ struct ImportReport {
   std::uint64_t unchanged = 0;
   std::vector<RowWarning> warnings = {};  // from command version 5 on
 
+  bool is_clean() const {
+    return refused.empty() && std::all_of(warnings.begin(), warnings.end(), [](const auto& one) {
+             return one.concern == RowConcern::none;
+           });
+  }
+
   friend bool operator==(const ImportReport&, const ImportReport&) = default;
 };
 using Outcome = base::LargeVariant<std::variant<
     Error, NetworkView, Allocation, std::monostate, std::vector<Allocation>, Outcomes, ImportReport,
     VrfView, std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan, Label, UndoReport,
-    ObservationReport, Grant>>;
+    ObservationReport, Grant, ReusedAllocation>>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 

@@ -269,7 +269,8 @@ bool operator==(const Transaction& a, const Transaction& b) {
 }
 
 bool operator==(const Import& a, const Import& b) {
-  return a.on_conflict == b.on_conflict && a.rows == b.rows && a.terms == b.terms;
+  return a.on_conflict == b.on_conflict && a.rows == b.rows && a.terms == b.terms &&
+         a.is_strict == b.is_strict;
 }
 
 }  // namespace ipam

@@ -52,9 +52,10 @@ struct Import {
   std::vector<Operation> rows;  // at most operations_max
   OnConflict on_conflict = OnConflict::fail;
   std::vector<RowTerms> terms = {};  // one for each row, or empty
+  bool is_strict = false;            // Nothing is imported unless ImportReport::is_clean().
 
   static void fields(auto& it, auto visit) {
-    visit(it.on_conflict, it.rows, base::since(2, it.terms));
+    visit(it.on_conflict, it.rows, base::since(2, it.terms), base::since(6, it.is_strict));
   }
   friend bool operator==(const Import& a, const Import& b);
 };

@@ -217,10 +217,11 @@ struct NetworkContext {
 struct NetworkView : Network {
   NetworkContext context;
   std::uint64_t moved_allocations = 0;  // that came from its parent with this command
+  bool is_reused = false;               // CarveNetworks found it instead of creating it.
 
   static void fields(auto& it, auto visit) {
     Network::fields(it, visit);
-    visit(it.context, base::since(2, it.moved_allocations));
+    visit(it.context, base::since(2, it.moved_allocations), base::since(6, it.is_reused));
   }
   friend bool operator==(const NetworkView&, const NetworkView&) = default;
 };

@@ -28,6 +28,7 @@ enum class Kind : std::uint8_t {
   undo_report = 17,
   observation_report = 18,
   grant = 19,
+  reused_allocation = 20,
 };
 // Comes before the kind, with the version beside it, where that is later than 1.
 constexpr std::uint8_t has_version = 128;
@@ -46,6 +47,7 @@ Kind kind_of(const Label&) { return Kind::label; }
 Kind kind_of(const UndoReport&) { return Kind::undo_report; }
 Kind kind_of(const ObservationReport&) { return Kind::observation_report; }
 Kind kind_of(const Grant&) { return Kind::grant; }
+Kind kind_of(const ReusedAllocation&) { return Kind::reused_allocation; }
 
 struct Writer {
   base::Encoder& out;
@@ -150,6 +152,7 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
     case Kind::undo_report: return read<UndoReport>(in);
     case Kind::observation_report: return read<ObservationReport>(in);
     case Kind::grant: return read<Grant>(in);
+    case Kind::reused_allocation: return read<ReusedAllocation>(in);
   }
   in.fail();
   return std::monostate();

@@ -100,5 +100,7 @@ std::size_t text_bytes(const Record& record) {
 inline constexpr std::string_view restored_action = "restored";
 // The action of the last audit entry of an undo.
 inline constexpr std::string_view undone_action = "write_undone";
+// Ends the details of an audit entry for an object that an import has updated.
+inline constexpr std::string_view imported_mark = " (imported)";
 
 }  // namespace ipam

@@ -129,6 +129,15 @@ struct Rules {
   // New subnets avoid observed hosts, and a transaction avoids the addresses that it has released.
   bool choices_avoid_live_hosts = version >= 6;
   bool alerts_name_their_vrf = version >= 6;
+  // An outdated row applies the cells that a person edited, and the audit log marks its changes.
+  bool imports_merge_edits = version >= 6;
+  // An import warns of replaced holders and of addresses that it leaves less protected.
+  bool imports_report_concerns = version >= 6;
+  bool imports_grow_pools = version >= 6;
+  bool imported_hosts_return = version >= 6;
+  // Earlier versions make an ordinary reservation, and none for a skipped network.
+  bool imported_routers_are_gateways = version >= 6;
+  bool undo_restores_group_labels = version >= 6;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

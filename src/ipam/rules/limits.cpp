@@ -112,6 +112,9 @@ std::optional<Error> check_options(const Allocate& command, const AllocateOption
     return invalid("strategy sticky needs an owner, and gives one address");
   if (options.unique_hostname && command.hostname.empty())
     return invalid("unique_hostname needs a hostname");
+  if (options.reuses && command.hostname.empty()) return invalid("reuse needs a hostname");
+  if (options.reuses && options.scattered)
+    return invalid("reuse cannot be combined with contiguous: false");
   if (options.force && !options.ip) return invalid("force needs an ip");
   if (options.overrides != Overrides() && !options.ip) return invalid("override needs an ip");
   if (options.reservation && (options.ip || options.scattered || command.count != 1))
@@ -401,6 +404,7 @@ struct BodyCheck {
   }
 
   std::optional<Error> operator()(const CarveNetworks& command) {
+    if (command.reuses && command.description.empty()) return invalid("reuse needs a description");
     if (command.count == 0 || command.count > subnets_max)
       return invalid(fmt::format("count must be from 1 to {}", subnets_max));
     if (command.where)

@@ -68,6 +68,9 @@ struct ValueOf {
     }
     return std::nullopt;
   }
+  std::optional<Value> operator()(const ReusedAllocation& reused) const {
+    return (*this)(static_cast<const Allocation&>(reused));
+  }
   std::optional<Value> operator()(const Reservation& reservation) const {
     switch (field) {
       case ResultField::id: return reservation.id;

@@ -281,6 +281,9 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
     derived = lease_fields();
   else if (!host.is_named && !host.name.empty())
     derived = {"hostname", "name"};
+  const bool is_fixed = host.kind == Host::Kind::declaration ||
+                        (host.is_named && !(host.macs.empty() && host.other_identifiers.empty()));
+  if (is_fixed && !row.expires_at) derived.emplace_back("permanent");
   if (!host.is_described && !row.description.empty()) derived.emplace_back("description");
   findings_.add(line, std::move(row), {}, std::move(derived));
 }

@@ -116,7 +116,8 @@ void Findings::note_dropped(std::uint64_t position, std::string_view place, std:
 // if other warnings have reached theirs.
 void Findings::warn_about_skipped() {
   for (SkippedAddresses::Warning& warning : std::exchange(skipped_, {}).warnings(errors_max))
-    warnings_.push_back({warning.position, std::move(warning.text), std::move(warning.source)});
+    warnings_.push_back({warning.position, std::move(warning.text), std::move(warning.source),
+                         "ADDRESS_UNPROTECTED"});
 }
 
 void Findings::set_source(std::string source) {

@@ -26,6 +26,8 @@ struct ReadError {
   // The message, which is a sentence without an initial capital or a full stop.
   std::string text;
   std::string source = {};  // The sheet or included file, like Row::source.
+  // A warning that stops a strict import has a reason, such as "ADDRESS_UNPROTECTED".
+  std::string reason = {};
 
   friend bool operator==(const ReadError&, const ReadError&) = default;
 };

@@ -167,6 +167,7 @@ void translate_windows(std::vector<Field>& fields) {
   }
   const bool has_end = filled_field(fields, "expires_at") != nullptr;
   if (!is_scope && has_end) fields.push_back(derived_field(lease_fields()));
+  if (is_reservation) fields.push_back(derived_field({"permanent"}));
 }
 
 void name_kea_column(TableColumn& column) {

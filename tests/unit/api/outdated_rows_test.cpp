@@ -144,7 +144,8 @@ TEST_CASE("outdated rows: a person's edits apply") {
   ExportingWorld world;
   CHECK(world.warnings_of(edited_file(world.file("csv"), "10:40:00", "10:35:00")) == "[]");
   CHECK(world.host("expires_at") == "2024-01-15T10:35:00Z");
-  CHECK(world.warnings_of("ip,expires_at\n10.7.0.1,2024-01-15T10:34:00Z\n") == "[]");
+  CHECK(world.warnings_of("ip,expires_at\n10.7.0.1,2024-01-15T10:34:00Z\n")
+            .find("was to end at 2024-01-15T10:35:00Z") != std::string::npos);
   CHECK(world.host("expires_at") == "2024-01-15T10:34:00Z");
   CHECK(world.warnings_of("cidr,gateway\n10.7.0.0/24,10.7.0.253\n")
             .find("replaces the gateway 10.7.0.254") != std::string::npos);
@@ -201,7 +202,7 @@ TEST_CASE("outdated rows: a file of unknown age shortens no protection") {
 }
 
 TEST_CASE("outdated rows: a DHCP configuration adds its tag and frees no router") {
-  for (const ipam::CommandVersion version : std::array<ipam::CommandVersion, 2>{4, 5}) {
+  for (const ipam::CommandVersion version : std::array<ipam::CommandVersion, 3>{4, 5, 6}) {
     ExportingWorld world;
     world.rules = world.version = version;
     CHECK(world.warnings_of(world.file()) == "[]");
@@ -219,4 +220,38 @@ TEST_CASE("an export warns that it omits running quarantines") {
   CHECK(header_of(world.perform(get("export")), "X-Ipam-Warning").empty());
   succeed(world, first_release());
   CHECK_FALSE(header_of(world.perform(get("export")), "X-Ipam-Warning").empty());
+}
+
+TEST_CASE("outdated rows: an edit is merged with a write that comes just before its log entry") {
+  ExportingWorld world;
+  world.before_proposal = [&] {
+    succeed(world, patch("allocations/alloc-1", R"({"metadata":{"rack":"7"}})"));
+  };
+  succeed(world, ExportingWorld::import_of(edited_file(world.file("csv"), "job", "build"),
+                                           "update&clear_empty=true"));
+  CHECK(world.host("hostname") == "build");
+  CHECK(world.host("metadata") == R"({"rack":"7"})");
+}
+
+TEST_CASE("outdated rows: an edit applies in a new subnet, but shortens no protection") {
+  ExportingWorld world;
+  std::string file = edited_file(world.file("csv"), "job", "build");
+  file = edited_file(edited_file(file, "10:40:00", "10:35:00"), "10.7.0.254", "10.7.0.253");
+  add_network(world, "10.7.0.0/28");
+  succeed(world, patch("networks/net-1", R"({"description":"lab"})"));
+  CHECK(world.warnings_of(file).find("expiry of 10.7.0.1") != std::string::npos);
+  CHECK(world.host("hostname") == "build");
+  CHECK(world.host("expires_at") == "2024-01-15T10:40:00Z");
+  CHECK(text_at(world.perform(get("networks/net-1")), "gateway") == "10.7.0.254");
+}
+
+TEST_CASE("outdated rows: an exported range grows twice, and a copied host gets a warning") {
+  ExportingWorld world;
+  const std::string old = world.file("csv");
+  for (const char* start : {"10.7.0.30", "10.7.0.20"}) {
+    CHECK(world.warnings_of(edited_file(old, "10.7.0.40", start)) == "[]");
+    CHECK(ipam::to_string(world.state.reservation(ipam::ReservationId(1))->first) == start);
+  }
+  CHECK(world.warnings_of(edited_file(old, "10.7.0.1,", "10.7.0.2,")).find("ipam move") !=
+        std::string::npos);
 }

@@ -182,7 +182,7 @@ TEST_CASE("a dismissed conflict or mismatch does not make the host silent") {
   }
 }
 
-TEST_CASE("a move warns about a contested DHCP reservation and about aliases") {
+TEST_CASE("a move warns about a contested DHCP reservation, but not about aliases") {
   LiveWorld world;
   for (const int host : {1, 2}) world.add_host(host, mac_member(1));
   CHECK(header_of(world.move_first(R"(,"dry_run":true)"), "Warning").empty());
@@ -191,7 +191,7 @@ TEST_CASE("a move warns about a contested DHCP reservation and about aliases") {
           std::string::npos);
   LiveWorld named;
   named.add_host(1, R"(,"metadata":{"dns.aliases":"www"})");
-  CHECK(header_of(named.move_first(), "Warning").find("alias of 10.0.1.1,") != std::string::npos);
+  CHECK(header_of(named.move_first(), "Warning").empty());
 }
 
 TEST_CASE("a host keeps its NetBox mask only within its network") {
@@ -212,4 +212,21 @@ TEST_CASE("the NetBox API creates no address in a populated range") {
     const http::Request request = post("/api/ipam/ip-addresses/", R"({"address":"10.0.1.5/24"})");
     CHECK(send(world, request).status == (is_populated ? 400 : 201));
   }
+}
+
+TEST_CASE("an allocator neither reuses a foreign host nor ends a quarantine by an import") {
+  LiveWorld world;
+  world.add_host(1, R"(,"hostname":"web")");
+  const auto reuse =
+      post("allocations", R"({"where":{"within":"10.0.0.0/16"},"hostname":"web","reuse":true})");
+  const Credentials neighbor = world.grant("two", "allocator", R"("within":"10.0.2.0/24")");
+  CHECK(world.as(neighbor, reuse).status == 403);
+  const Credentials allocator = world.grant("all", "allocator");
+  CHECK(world.as(allocator, reuse).status == 200);
+
+  succeed(world, patch("networks/net-1", R"({"quarantine_seconds":60})"));
+  succeed(world, post("allocations/alloc-1/release"));
+  const auto row = post("import", R"({"ip":"10.0.1.1","hostname":"web"})");
+  CHECK(world.as(allocator, row).status == 403);
+  succeed(world, row);
 }

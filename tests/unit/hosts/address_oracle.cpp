@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "ipam/model/addresses/mac.hpp"
+
 namespace hosts {
 namespace {
 
@@ -130,6 +132,26 @@ void follow_moved_host(const Step& step, const ipam::Allocation& moved, Claim& c
       seen != nullptr && seen->mac != 0 && unrecorded_macs(seen, moved, step.now).empty();
 }
 
+std::string identity_of(const ipam::Allocation& host) {
+  const std::string owner = host.extras.value_or_default().owner;
+  return ipam::mac_of(host).value_or(host.hostname.empty() ? "" : host.hostname + " " + owner);
+}
+
+// An import must name each host whose identity it replaces or whose lease it shortens.
+void check_imported_host(const Step& step, const ipam::Allocation& before,
+                         const ipam::Allocation& after) {
+  const auto replaces = [](const std::string& old, const std::string& now) {
+    return !old.empty() && old != now;
+  };
+  const bool is_replaced =
+      replaces(before.hostname, after.hostname) ||
+      replaces(before.extras.value_or_default().owner, after.extras.value_or_default().owner) ||
+      replaces(ipam::mac_of(before).value_or(""), ipam::mac_of(after).value_or("")) ||
+      after.expires_at.value_or(never) < before.expires_at.value_or(never);
+  if (is_replaced && !step.warnings.names(before.first))
+    throw Violation("import replaced a host silently", title_of(before));
+}
+
 }  // namespace
 
 void AddressOracle::check(const Step& step, const Lineage& lineage) {
@@ -192,7 +214,7 @@ void AddressOracle::end_host(const Step& step, const Lineage& lineage,
   leases_.erase(allocation.id);
   for (const Spot& spot : step.before.spots_of(allocation)) {
     quarantines_[spot] = {end + quarantine_ms(step, spot), host,
-                          allocation.extras.value_or_default().owner};
+                          allocation.extras.value_or_default().owner, identity_of(allocation)};
     if (is_released) observations_.erase(spot);
   }
 }
@@ -225,6 +247,7 @@ void AddressOracle::keep_host(const Step& step, const ipam::Allocation& before,
   if (step.intent.exported && !step.intent.exported->allocations.contains(after.id) &&
       (before.hostname != after.hostname || before.extras != after.extras))
     throw Violation("export changed a later holder", title_of(before));
+  if (step.intent.is_import) check_imported_host(step, before, after);
   if (after.expires_at.value_or(never) >= leases_.at(after.id)) return;
   if (is_meant(step.intent.sets_leases, before)) return;
   throw Violation(before.expires_at ? "lease shortened" : "permanent allocation got an expiry",
@@ -271,7 +294,9 @@ void AddressOracle::check_waits(const Step& step, const Claim& claim, const std:
     // If a write replaced one host with another, its undo may return the address to the first host
     // despite the quarantine.
     const bool is_swapped_back = step.intent.undoes && is_held(step.before, spot, {});
-    const bool is_own = wait->host == host || is_swapped_back ||
+    const bool returns = step.intent.is_import && !wait->identity.empty() &&
+                         wait->identity == identity_of(*step.after.protection_of(spot).holder);
+    const bool is_own = wait->host == host || is_swapped_back || returns ||
                         (!claim.owner.empty() && claim.owner == wait->owner &&
                          (is_sticky_in(step.before) || is_sticky_in(step.after)));
     if (!is_own)

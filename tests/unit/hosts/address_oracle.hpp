@@ -24,6 +24,7 @@ class AddressOracle {
     // The allocation that ended, identified by the id that it had before any undo.
     std::string host = {};
     std::string owner = {};
+    std::string identity = {};  // An import with this identity may bring the host back.
   };
   using Waits = std::map<Spot, Wait>;
 

@@ -335,7 +335,10 @@ bool Driver::exchange(const http::Request& request, const api::Caller& caller, c
   const std::shared_ptr<const Plan> before = scene_.plan;
   const json::value body = response.body.empty() ? json::value() : json::parse(response.body);
   last_warnings_ = Warnings(response, body);
-  judge(caller, intent, body, has_succeeded, std::move(recorded), last_warnings_);
+  Intent judged = intent;
+  judged.is_import = request.path.ends_with("/import") &&
+                     ipam::rules_of(server_.world().version).imports_report_concerns;
+  judge(caller, judged, body, has_succeeded, std::move(recorded), last_warnings_);
   if (!has_succeeded || intent.is_dry_run) return has_succeeded;
   std::ranges::copy(intent.sightings, std::back_inserter(scene_.sightings));
   if (!reply.has_revision) {

@@ -132,8 +132,10 @@ void add_networks(List& list) {
   list.add(R"(POST networks {"cidr":"~8/29","gateway":"~14"})");
   list.add(R"(POST networks {"cidr":"~4/30"})");
   list.add(R"(POST networks {"cidr":"~0/25","quarantine_seconds":60})");
-  list.forms("network.carve", "POST networks/{}/subnets", "@net(2)", R"("prefix_length":31)");
-  list.add(R"(POST networks/subnets {"prefix_length":31,"where":{"within":"~0/27"}})");
+  list.forms("network.carve", "POST networks/{}/subnets", "@net(2)",
+             R"("prefix_length":31,"description":"link")");
+  list.add(R"(POST networks/subnets {"prefix_length":31,"description":"link",
+      "where":{"within":"~0/27"}})");
   list.forms("network.split", "POST networks/{}/split", "@net(2)", R"("prefix_length":29)");
   list.forms("network.merge", "POST networks/merge", "", R"-("ids":["@net(2)","@net(20)"])-");
   list.add(R"-(POST networks/merge {"ids":["@net(20)","@net(2)"]})-");

@@ -193,9 +193,10 @@ class Comparison {
     }
   }
 
-  // A parent that stays in the former VRF can allocate the address again.
+  // A parent that stays in the former VRF can allocate the address again, unless it is a container.
   void check_former_vrf() const {
-    if (step_.after.network_of(spot_) == nullptr) return;
+    const ipam::Network* const parent = step_.after.network_of(spot_);
+    if (parent == nullptr || parent->status() == ipam::NetworkStatus::container) return;
     if (before_.is_observed(step_.now) && after_.seen != nullptr)
       demand_warning("observation left its VRF");
     // An undo is a request to take back what the undone write brought along.

@@ -76,6 +76,7 @@ struct Intent {
   std::optional<PastWrite> undoes = {};
   bool links_networks = false;  // True if the request may set the VLAN of an existing network.
   bool is_generated = false;    // True if another program wrote the imported file.
+  bool is_import = false;
   bool edits_vlans = false;
   bool merges_labels = false;
   bool edits_grants = false;

@@ -178,7 +178,8 @@ TEST_CASE("an import finds the network of a reservation, and changes one that is
         ImportReport{.refused = {}, .updated = 1, .unchanged = 2});
   CHECK(plan.machine.reservation(ReservationId(1))->reason == "b");
   CHECK(plan.audited() ==
-        Details{"reservation_updated: Updated the reservation of 10.0.1.10-10.0.1.20: reason"});
+        Details{"reservation_updated: Updated the reservation of 10.0.1.10-10.0.1.20: "
+                "reason (imported)"});
   // Another range over the same addresses is no update of it; nor is there a network across.
   const ImportReport report = import_rows(
       OnConflict::update, {row("10.0.1.15", "10.0.1.30", "c"), row("10.0.0.5", "10.0.1.5", "d")});

@@ -8,6 +8,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "api/core/reused.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/where.hpp"
 
@@ -28,6 +29,12 @@ http::Response render_created_allocation(const ipam::Outcome& outcome) {
     JsonWriter json(body);
     write_allocations(json, *scattered);
     return json_response(201, std::move(body));
+  }
+  if (const auto* reused = std::get_if<ipam::ReusedAllocation>(&outcome)) {
+    std::string body;
+    JsonWriter json(body);
+    write_reused(json, *reused);
+    return with_entity_tag(json_response(200, std::move(body)), reused->revision);
   }
   const auto* allocation = std::get_if<ipam::Allocation>(&outcome);
   ASSERT(allocation);
@@ -155,6 +162,7 @@ ipam::AllocateOptions read_options(Fields& fields, std::uint64_t count) {
   options.scattered = !fields.boolean("contiguous").value_or(true);
   options.strategy = read_strategy(fields);
   options.unique_hostname = fields.boolean("unique_hostname").value_or(false);
+  options.reuses = fields.boolean("reuse").value_or(false);
   options.metadata = fields.metadata("metadata");
   read_mac(fields, options.metadata);
   for (const ipam::Attribute& one : ipam::attributes)
@@ -213,6 +221,7 @@ Routes allocation_creation_routes() {
                                       "contiguous",
                                       "strategy",
                                       "unique_hostname",
+                                      "reuse",
                                       "metadata",
                                       "mac",
                                       "vrf",

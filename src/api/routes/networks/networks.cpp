@@ -93,7 +93,7 @@ http::Response render_created_networks(const ipam::Outcome& outcome) {
   std::string body;
   JsonWriter json(body);
   write_networks(json, *networks);
-  return json_response(201, std::move(body));
+  return json_response(networks->front().is_reused ? 200 : 201, std::move(body));
 }
 
 http::Response network_not_found(std::string_view id) {

@@ -98,6 +98,7 @@ Body carve_networks(const Call& call) {
   command.metadata = fields.metadata("metadata");
   command.vlan = read_vlan_link(fields, command.metadata);
   command.gateway = read_gateway_position(fields);
+  command.reuses = fields.boolean("reuse").value_or(false);
   if (fields.problem()) return Answer{*fields.problem()};
   command.prefix_length = static_cast<std::uint8_t>(*length);
   return warning_of_similar_metadata(fields,
@@ -125,27 +126,27 @@ Routes subnet_routes() {
        .access = for_editors,
        .traits = Trait::plan_write,
        .body = {required("prefix_length"), "count", "strategy", "description", "tags", "metadata",
-                "vlan", "gateway", "where"},
+                "vlan", "gateway", "where", "reuse"},
        .operation = {"network.carve", "net-1"},
        .group = "networks",
        .summary = "Create subnets in the free space of a network",
        .status = 201,
        .returns = "[]Network",
        .problems = {invalid_field, invalid_argument, network_not_found, network_not_active,
-                    network_full}},
+                    network_full, network_exists}},
       {.method = http::Method::post,
        .pattern = "/networks/subnets",
        .handler = carve_networks,
        .access = for_editors,
        .traits = Trait::plan_write,
        .body = {required("prefix_length"), "count", "strategy", "description", "tags", "metadata",
-                "vlan", "gateway", required("where")},
+                "vlan", "gateway", required("where"), "reuse"},
        .group = "networks",
        .summary = "Create subnets in the first network that matches a filter and has room",
        .status = 201,
        .returns = "[]Network",
        .problems = {invalid_field, invalid_argument, vrf_not_found, network_not_found,
-                    network_full}},
+                    network_full, network_exists}},
   };
 }
 

@@ -7,6 +7,8 @@
 #include <map>
 #include <set>
 
+#include "api/core/warnings.hpp"
+
 namespace cli {
 namespace {
 
@@ -37,29 +39,42 @@ std::string changed_fields_text(const boost::json::object& change) {
   return text;
 }
 
-// Returns the changes of a dry run, each with an added description. The description lists the
+// Returns the rows of a dry run, each with its action and a description. The description lists the
 // changed fields of an updated object, or the values of a new object.
 boost::json::array described_changes(const ImportTotals& totals) {
-  const auto key_of = [](const boost::json::object& row) {
-    return fmt::format("{} {} {}", text_of(row, "position"), text_of(row, "object"),
-                       text_of(row, "source"));
-  };
-  std::map<std::string, std::string> new_values;
-  for (const boost::json::value& row : totals.outcomes) {
-    const boost::json::object* const values = client::member(row, "values").if_object();
-    if (values == nullptr) continue;
-    std::string& text = new_values[key_of(row.as_object())];
-    for (const auto& value : *values)
-      text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", std::string_view(value.key()),
-                          client::view_of(value.value()));
+  // The first release reports only the changes.
+  boost::json::array rows = totals.outcomes.empty() ? totals.changes : totals.outcomes;
+  for (boost::json::value& value : rows) {
+    boost::json::object& row = value.as_object();
+    std::string action = text_of(row, totals.outcomes.empty() ? "action" : "outcome");
+    if (action == "unchanged") action = "keep";
+    if (action == "error") action = "refuse";
+    std::string text = action == "update" ? changed_fields_text(row) : "";
+    if (const boost::json::object* const values = client::member(row, "values").if_object())
+      for (const auto& one : *values)
+        text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", std::string_view(one.key()),
+                            client::view_of(one.value()));
+    row["action"] = action;
+    row["text"] = text;
   }
-  boost::json::array changes = totals.changes;
-  for (boost::json::value& value : changes) {
-    boost::json::object& change = value.as_object();
-    const auto found = new_values.find(key_of(change));
-    change["text"] = found != new_values.end() ? found->second : changed_fields_text(change);
+  return rows;
+}
+
+// Repeated warnings become one line, unless each names an address that needs attention.
+void print_import_warnings(std::ostream& out, const std::vector<transfer::ReadError>& warnings) {
+  std::vector<std::string> texts;
+  texts.reserve(warnings.size());
+  for (const transfer::ReadError& warning : warnings) texts.push_back(warning.text);
+  for (const std::vector<std::size_t>& group : api::group_warnings(texts)) {
+    transfer::ReadError first = warnings[group.front()];
+    if (group.size() == 1 || first.reason == "ADDRESS_UNPROTECTED") {
+      for (const std::size_t index : group) out << "warning: " << import_message(warnings[index]);
+      continue;
+    }
+    first.text += fmt::format(" (and {} more such warnings, which --output json lists)",
+                              group.size() - 1);
+    out << "warning: " << import_message(first);
   }
-  return changes;
 }
 
 // An object has arrived unless the download left it out or one of its rows was refused.
@@ -111,6 +126,7 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
   for (const transfer::ReadError& warning : reader.findings().warnings()) {
     boost::json::object entry = {{"position", warning.position}, {"detail", warning.text}};
     if (!warning.source.empty()) entry["source"] = warning.source;
+    if (!warning.reason.empty()) entry["reason"] = warning.reason;
     warnings.push_back(std::move(entry));
   }
   boost::json::object report = {{"created", totals.created},
@@ -165,8 +181,7 @@ void print_how_read(std::ostream& out, const transfer::Reader& reader) {
   for (const transfer::ColumnUse& column : reader.findings().columns())
     columns += fmt::format("{}{}={}", columns.empty() ? "" : ", ", column.header, column.field);
   if (!columns.empty()) out << "columns: " << printable(columns) << "\n";
-  for (const transfer::ReadError& warning : reader.findings().warnings())
-    out << "warning: " << import_message(warning);
+  print_import_warnings(out, reader.findings().warnings());
 }
 
 void print_import_report(Context& context, const ImportTotals& totals,
@@ -180,7 +195,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
     print_how_read(context.io.err, reader);
     return print_refused_as_csv(context, totals.refused);
   }
-  if (!totals.changes.empty())
+  if (!totals.changes.empty() || !totals.outcomes.empty())
     print_rows(context,
                {{.title = "Source", .text = field("source"), .hidden_if_empty = true},
                 {"At", field("position")},

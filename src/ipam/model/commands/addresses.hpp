@@ -32,13 +32,14 @@ struct AllocateOptions : AllocationExtras {
   Overrides overrides = {};               // with ip; `force` stands for all of them
   // The address is chosen from this reservation of the network, and not from the free addresses.
   ReservationId reservation = {};
+  bool reuses = false;  // returns the allocation that has the hostname, if there is one
 
   static void fields(auto& it, auto visit) {
     visit(it.ip, it.force, it.range_start, it.range_end, it.exclude, it.align, it.scattered,
           it.strategy, it.unique_hostname);
     AllocationExtras::fields(it, visit);
     visit(base::since(2, it.expires_at));
-    visit(base::since(4, it.overrides), base::since(4, it.reservation));
+    visit(base::since(4, it.overrides), base::since(4, it.reservation), base::since(6, it.reuses));
   }
   friend bool operator==(const AllocateOptions&, const AllocateOptions&) = default;
 };

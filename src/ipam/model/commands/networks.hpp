@@ -105,11 +105,12 @@ struct CarveNetworks {
   VlanId vlan = {};  // links the metadata to this VLAN
   std::optional<GatewayPosition> gateway = {};
   base::Boxed<NetworkSelector> where = {};  // chooses the parent, whose id is then 0
+  bool reuses = false;  // returns the subnets that have the description and length, if any do
 
   static void fields(auto& it, auto visit) {
     visit(it.parent, it.prefix_length, it.count, it.strategy, it.description, it.tags);
     visit(base::since(3, it.metadata), base::since(3, it.vlan), base::since(3, it.gateway),
-          base::since(3, it.where));
+          base::since(3, it.where), base::since(6, it.reuses));
   }
   friend bool operator==(const CarveNetworks&, const CarveNetworks&) = default;
 };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,9 @@ constexpr bool is_valid(OnConflict on_conflict) {
   return on_conflict >= OnConflict::fail && on_conflict <= OnConflict::update;
 }
 
+// The fields of an object or a row as strings, by their names (rules/imports/cells.hpp).
+using Cells = std::map<std::string, std::string>;
+
 // What a row of an import says besides the object that it creates.
 struct RowTerms {
   // The network that the row names. Its object is never put into a larger one.
@@ -40,12 +44,18 @@ struct RowTerms {
   std::optional<NetboxId> netbox_id = {};
   // The highest ID of the row's kind in the request, including rows that the command lacks.
   std::uint64_t highest_netbox_id = 0;
+  // The stamped version, reduced to the cells in which the row differs from it. If the same actor's
+  // import was the last to change a cell, it has that value. It is absent for an unknown version.
+  std::optional<Cells> seen = {};
+  // The row's host had this allocation, whose quarantine is therefore no obstacle.
+  AllocationId former_holder = {};
 
   static void fields(auto& it, auto visit) {
     visit(it.network, it.resets, base::since(4, it.derived));
     visit(base::since(5, it.is_generated), base::since(5, it.stamp),
           base::since(5, it.is_from_here));
     visit(base::since(5, it.netbox_id), base::since(5, it.highest_netbox_id));
+    visit(base::since(6, it.seen), base::since(6, it.former_holder));
   }
   friend bool operator==(const RowTerms&, const RowTerms&) = default;
 };

@@ -9,6 +9,7 @@
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/placement.hpp"
+#include "ipam/rules/addresses/reuse.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/addresses/taking.hpp"
 #include "ipam/rules/decision.hpp"
@@ -348,6 +349,8 @@ Error hostname_in_use(const NetworkState& state, std::string_view hostname,
 }
 
 Outcome Decision::decide(const Allocate& command) {
+  if (command.options && command.options->reuses)
+    if (auto found = reuse_allocation(*this, command)) return *std::move(found);
   const std::string purpose = permissions != nullptr && command.options
                                   ? editor_purpose_of_metadata(*this, {}, command.options->metadata)
                                   : std::string();

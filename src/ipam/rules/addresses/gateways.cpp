@@ -71,16 +71,36 @@ void keep_gateway(Decision& decision, VrfId vrf, const Address& gateway, const P
   CreateReservation command;
   command.network_id = home->network.id;
   command.first = command.last = gateway;
-  command.reason =
-      fmt::format("{}{}{}", gateway_reason_start, to_string(owner), gateway_reason_end);
+  command.reason = gateway_reason(owner);
   if (!decision.rules.gateways_are_reserved ||
       std::holds_alternative<Error>(decision.decide_any(command)))
     decision.warn(fmt::format(
         "The gateway {} of {} is not reserved in {}. Allocate the address to the router.",
         to_string(gateway), to_string(owner), to_string(home->network.prefix)));
+  else
+    decision.warn(fmt::format(
+        "The gateway {} of {} is now reserved in {}. Delete that reservation when the router is "
+        "gone.",
+        to_string(gateway), to_string(owner), to_string(home->network.prefix)));
 }
 
 }  // namespace
+
+std::string gateway_reason(const Prefix& owner) {
+  return fmt::format("{}{}{}", gateway_reason_start, to_string(owner), gateway_reason_end);
+}
+
+void warn_of_leftover_gateway(Decision& decision, const Network& before) {
+  const auto gateway = before.gateway();
+  if (!gateway) return;
+  const NetworkState& home = *decision.plan.network_of(before.vrf, *gateway);
+  const Reservation* const left = home.first_reservation_in(gateway->value, gateway->value);
+  if (left != nullptr && gateway_owner(decision, *left) == before.prefix)
+    decision.warn(fmt::format(
+        "The former gateway {} stays reserved in {}. Delete that reservation when the router is "
+        "gone.",
+        to_string(*gateway), to_string(home.network.prefix)));
+}
 
 void note_place(Decision& decision, const Network& network) {
   const Prefix& prefix = network.prefix;

@@ -3,6 +3,7 @@
 // Decision::finish_operation() looks at the result. This code does no I/O.
 #pragma once
 
+#include "ipam/rules/addresses/gateway_marks.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {
@@ -29,10 +30,12 @@ void keep_gateways(Decision& decision);
 bool is_gateway_around(const AddressPlan& plan, VrfId vrf, const Prefix& prefix,
                        const Address& address);
 
+// Warns if the gateway that the network has just given up still has such a reservation.
+void warn_of_leftover_gateway(Decision& decision, const Network& before);
+
 // Returns true for a reservation that keep_gateways() made. Like a gateway, it obstructs neither a
 // request for its address nor another reservation.
 bool stands_for_gateway(const Decision& decision, const Reservation& reservation);
-bool stands_for_gateway(const Reservation& reservation);
 // Deletes such reservations from the range that `wanted` is about to get.
 // REQUIRES: the range has no other reservations.
 void replace_gateway_reservations(Decision& decision, const Reservation& wanted);

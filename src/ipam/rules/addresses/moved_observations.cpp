@@ -10,12 +10,13 @@
 namespace ipam {
 namespace {
 
-// What a subnet takes to another VRF may belong to the parent that stays.
+// What a subnet takes to another VRF may belong to the parent that stays. A container has no hosts
+// of its own.
 void warn_of_departure(Decision& decision, const Network& network,
                        const std::vector<Observation>& moved) {
   const AddressPlan& plan = decision.plan;
   const NetworkState* const parent = plan.parent_of(network.vrf, network.prefix);
-  if (parent == nullptr) return;
+  if (parent == nullptr || parent->network.status() == NetworkStatus::container) return;
   std::optional<AddressRange> span;
   const auto include = [&span](const Address& first, const Address& last) {
     span = span ? AddressRange{std::min(span->first, first), std::max(span->last, last)}

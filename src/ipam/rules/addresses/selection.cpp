@@ -317,4 +317,21 @@ base::Result<const NetworkState*, Error> select_network(
                         choice.matches(), wanted)});
 }
 
+std::vector<const NetworkState*> selected_networks(Decision& decision,
+                                                   const NetworkSelector& selector) {
+  std::vector<const NetworkState*> all;
+  const VrfState* const named = selector.vrf ? decision.plan.vrf(*selector.vrf) : nullptr;
+  if (selector.vrf && named == nullptr) return all;
+  const std::function<bool(const NetworkState&)> collect = [&all](const NetworkState& state) {
+    all.push_back(&state);
+    return false;
+  };
+  const Permissions* const permissions = std::exchange(decision.permissions, nullptr);
+  NetworkChoice(decision, selector, named != nullptr ? named->vrf.id : VrfId(), Role::viewer,
+                collect)
+      .search(first_rank, std::nullopt);
+  decision.permissions = permissions;
+  return all;
+}
+
 }  // namespace ipam

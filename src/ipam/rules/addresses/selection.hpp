@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <vector>
 
 #include "base/result.hpp"
 #include "ipam/rules/decision.hpp"
@@ -16,5 +17,9 @@ namespace ipam {
 base::Result<const NetworkState*, Error> select_network(
     Decision& decision, const NetworkSelector& selector, Role role, const WantedRoom& room,
     std::string_view wanted, const std::function<bool(const NetworkState&)>& has_room);
+
+// Returns all matching networks in the caller's VRFs, whatever the caller's role in them is.
+std::vector<const NetworkState*> selected_networks(Decision& decision,
+                                                   const NetworkSelector& selector);
 
 }  // namespace ipam

@@ -7,6 +7,7 @@
 
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/access/scope.hpp"
+#include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
@@ -71,6 +72,15 @@ CreateNetwork without_shorter_period(const AddressPlan& plan, CreateNetwork row)
   return row;
 }
 
+// Returns true if all of the row's addresses are in the quarantine of its own former allocation.
+bool returns_to_own_address(const AddressPlan& plan, NetworkId network, const AddressRange& range,
+                            const RowTerms& terms) {
+  if (!terms.former_holder) return false;
+  const Quarantine* const own =
+      plan.first_quarantine_in(network, range.first.value, range.first.value);
+  return own != nullptr && own->allocation_id == terms.former_holder && range.last <= own->last;
+}
+
 Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms, RowAge age) {
   if (auto error = check_limits(body, decision.version)) return *std::move(error);
   if (const auto* network = std::get_if<CreateNetwork>(&body);
@@ -101,6 +111,8 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
       decision.plan.first_quarantine_in(state->network.id, ip.value,
                                         ip.value + (allocate.count - 1)) == nullptr)
     options.overrides = overrides_of_records;
+  options.overrides.quarantine |= returns_to_own_address(
+      decision.plan, state->network.id, {ip, {ip.family, ip.value + (allocate.count - 1)}}, terms);
   Allocate in_network = allocate;
   in_network.network = state->network.id;
   in_network.options.set(std::move(options));
@@ -110,10 +122,13 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
 // ---- a row as a change of what is there already ----
 
 // What a row holds of an object, as a change of one: a field that is as in a new object stays as it
-// is, unless the row resets it. The fields in `kept` always stay.
+// is, unless the row resets it. The fields in `kept` and `newer` always stay.
 class Given {
  public:
-  Given(const RowTerms& terms, FieldNames kept) : terms_(terms), kept_(std::move(kept)) {}
+  Given(const RowTerms& terms, FieldNames kept, const Cells& newer)
+      : terms_(terms), kept_(std::move(kept)), newer_(newer) {
+    for (const auto& cell : newer) kept_.push_back(cell.first);
+  }
 
   template <typename Value>
   std::optional<Value> field(std::string_view name, const Value& value,
@@ -121,7 +136,7 @@ class Given {
     if ((value == in_new && !resets(name)) || has_field(kept_, name)) return std::nullopt;
     return std::optional<Value>(std::in_place, value);
   }
-  std::optional<MetadataPatch> metadata(const Metadata& entries) const {
+  std::optional<MetadataPatch> metadata(const Metadata& entries, const Metadata& held) const {
     constexpr std::string_view of_entry = "metadata.";
     MetadataPatch patch{.clears = resets("metadata"), .entries = {}};
     for (const std::string& name : terms_.resets)
@@ -129,6 +144,9 @@ class Given {
     for (const auto& [key, value] : entries) patch.entries[key] = value;
     for (const std::string& name : kept_)
       if (name.starts_with(of_entry)) patch.entries.erase(name.substr(of_entry.size()));
+    if (patch.clears)
+      for (const auto& [key, value] : held)
+        if (newer_.contains(std::string(of_entry) + key)) patch.entries[key] = value;
     if (patch == MetadataPatch()) return std::nullopt;
     return patch;
   }
@@ -137,7 +155,8 @@ class Given {
   bool resets(std::string_view name) const { return has_field(terms_.resets, name); }
 
   const RowTerms& terms_;
-  const FieldNames kept_;
+  FieldNames kept_;
+  const Cells& newer_;
 };
 
 // What holds the first address of a row; false or nullptr: nothing.
@@ -158,10 +177,26 @@ const Reservation* holder_of(const AddressPlan& plan, const CreateReservation& r
   return state->first_reservation_in(row.first.value, row.first.value);
 }
 
+// Returns the reservation that a row describes with other bounds. It is the one that the row was
+// exported from, or the first DHCP pool that the row's pool overlaps.
+const Reservation* resized_by(const AddressPlan& plan, const CreateReservation& row,
+                              const RowTerms& terms) {
+  const VrfState* const vrf = plan.vrf(row.vrf);
+  const NetworkState* const state = vrf ? plan.network_of(vrf->vrf.id, row.first) : nullptr;
+  if (state == nullptr || row.last < row.first) return nullptr;
+  const Reservation* one = state->first_reservation_in(row.first.value, row.last.value);
+  while (one != nullptr && stands_for_gateway(*one) && one->last < row.last)
+    one = state->first_reservation_in(one->last.value + 1, row.last.value);
+  if (one == nullptr) return nullptr;
+  const bool is_exported = terms.stamp && terms.stamp->is_same_object(export_stamp_of(*one));
+  return is_exported || (is_dhcp_pool(*one) && has_field(row.tags, dhcp_pool_tag)) ? one : nullptr;
+}
+
 struct UpdateOf {
   const AddressPlan& plan;
   const RowTerms& terms;
   CommandVersion version;
+  const Cells& newer;  // These cells were changed after the export.
 
   bool adds_tags() const {
     return rules_of(version).imports_keep_protections && has_field(terms.derived, "tags");
@@ -169,7 +204,7 @@ struct UpdateOf {
 
   std::optional<CommandBody> operator()(const CreateVrf& row) const {
     return UpdateVrf{VrfReference(row.name), std::nullopt,
-                     Given(terms, {}).field("description", row.description)};
+                     Given(terms, {}, newer).field("description", row.description)};
   }
   std::optional<CommandBody> operator()(const CreateNetwork& row) const {
     const VrfState* const vrf = plan.vrf(row.vrf);
@@ -177,7 +212,7 @@ struct UpdateOf {
         vrf == nullptr ? nullptr : plan.network(vrf->vrf.id, row.prefix);
     if (state == nullptr) return std::nullopt;
     const NetworkExtras extras = row.extras.value_or_default();
-    const Given given(terms, kept_fields(state->network, terms.derived));
+    const Given given(terms, kept_fields(state->network, terms.derived), newer);
     UpdateNetwork update{.id = state->network.id};
     update.description = given.field("description", row.description);
     update.tags = given.field("tags", row.tags);
@@ -187,7 +222,7 @@ struct UpdateOf {
     update.gateway = given.field("gateway", extras.gateway);
     update.quarantine_seconds = given.field("quarantine_seconds", row.quarantine_seconds);
     update.threshold_percent = given.field("threshold_percent", extras.threshold_percent);
-    update.metadata = given.metadata(extras.metadata);
+    update.metadata = given.metadata(extras.metadata, metadata_of(state->network));
     update.is_pool = given.field("pool", extras.is_pool);
     update.comments = given.field("comments", extras.comments);
     return update;
@@ -199,51 +234,59 @@ struct UpdateOf {
     const bool is_same = held && held.first() == first &&
                          held.last().value - first.value == row.count - 1;
     if (!is_same) return std::nullopt;
-    const Given given(terms, kept_fields(held.unpacked(), row.options->metadata, terms.derived));
+    const Allocation host = held.unpacked();
+    const Given given(terms, kept_fields(host, row.options->metadata, terms.derived), newer);
     UpdateAllocation update{.id = held.id()};
     update.hostname = given.field("hostname", row.hostname);
     update.description = given.field("description", row.description);
     update.tags = given.field("tags", row.tags);
-    update.metadata = given.metadata(row.options->metadata);
+    update.metadata = given.metadata(row.options->metadata, metadata_of(host));
     for (const Attribute& one : attributes)
       update.attributes[one.member] = given.field(one.name, (*row.options).*one.member);
     update.expires_at = given.field("expires_at", row.options->expires_at);
     return update;
   }
-  // Where just these addresses are a reservation.
+  // A reservation can grow, but it never loses an address.
   std::optional<CommandBody> operator()(const CreateReservation& row) const {
-    const Reservation* const there = holder_of(plan, row);
-    const bool is_same =
-        there != nullptr && there->first == row.first && there->last == row.last;
-    if (!is_same) return std::nullopt;
-    const Given given(terms, kept_fields(*there, terms.derived));
+    const Reservation* const resized =
+        rules_of(version).imports_grow_pools ? resized_by(plan, row, terms) : nullptr;
+    const Reservation* const there = resized != nullptr ? resized : holder_of(plan, row);
+    if (there == nullptr) return std::nullopt;
     UpdateReservation update{.id = there->id};
+    const Address first = newer.contains("start") ? there->first : row.first;
+    const Address last = newer.contains("end") ? there->last : row.last;
+    if (first != there->first || last != there->last) {
+      if (resized == nullptr || there->first < first || last < there->last) return std::nullopt;
+      update.first = first;
+      update.last = last;
+    }
+    const Given given(terms, kept_fields(*there, terms.derived), newer);
     update.reason = given.field("reason", row.reason);
     update.tags = given.field("tags", row.tags);
     if (adds_tags()) update.tags = with_added_tags(there->tags, row.tags);
-    update.metadata = given.metadata(row.metadata);
+    update.metadata = given.metadata(row.metadata, there->metadata);
     return update;
   }
   std::optional<CommandBody> operator()(const CreateVlan& row) const {
     const Vlan* const there = plan.catalog().vlan(VlanPlace{row.group, row.vid});
     if (there == nullptr) return std::nullopt;
-    const Given given(terms, terms.derived);
+    const Given given(terms, terms.derived, newer);
     UpdateVlan update{.id = there->id};
     update.name = given.field("name", row.name);
     update.status = given.field("status", row.status, VlanStatus::active);
     update.description = given.field("description", row.description);
     update.tags = given.field("tags", row.tags);
-    update.metadata = given.metadata(row.metadata);
+    update.metadata = given.metadata(row.metadata, there->metadata);
     return update;
   }
   std::optional<CommandBody> operator()(const CreateLabel& row) const {
     const auto there = plan.catalog().labels().find_name(row.kind, row.name);
     if (!there || there->is_implicit) return std::nullopt;
-    const Given given(terms, {});
+    const Given given(terms, {}, newer);
     UpdateLabel update{.id = there->id};
     update.slug = given.field("slug", row.slug);
     update.description = given.field("description", row.description);
-    update.metadata = given.metadata(row.metadata);
+    update.metadata = given.metadata(row.metadata, there->metadata);
     return update;
   }
   template <typename Other>
@@ -277,33 +320,41 @@ struct IsThere {
 };
 
 std::optional<CommandBody> update_of(const Decision& decision, const CommandBody& row,
-                                     const RowTerms& terms) {
-  return std::visit(UpdateOf{decision.plan, terms, decision.version}, row);
+                                     const RowTerms& terms, const Cells& newer = {}) {
+  return std::visit(UpdateOf{decision.plan, terms, decision.version, newer}, row);
 }
 
-std::optional<ExportStamp> stamp_of_holder(const AddressPlan& plan, const CommandBody& row) {
+std::optional<PlanObject> object_at(const AddressPlan& plan, const CommandBody& row) {
   if (const auto* host = std::get_if<Allocate>(&row)) {
-    if (const PackedAllocation held = holder_of(plan, *host))
-      return export_stamp_of(held.unpacked());
+    if (const PackedAllocation held = holder_of(plan, *host)) return held.unpacked();
   } else if (const auto* range = std::get_if<CreateReservation>(&row)) {
-    if (const Reservation* held = holder_of(plan, *range)) return export_stamp_of(*held);
+    if (const Reservation* held = holder_of(plan, *range)) return *held;
   } else if (const auto* network = std::get_if<CreateNetwork>(&row)) {
     if (const VrfState* vrf = plan.vrf(network->vrf))
       if (const NetworkState* held = plan.network(vrf->vrf.id, network->prefix))
-        return export_stamp_of(held->network);
+        return held->network;
   } else if (const auto* vlan = std::get_if<CreateVlan>(&row)) {
-    if (const Vlan* held = plan.catalog().vlan(VlanPlace{vlan->group, vlan->vid}))
-      return export_stamp_of(*held);
+    if (const Vlan* held = plan.catalog().vlan(VlanPlace{vlan->group, vlan->vid})) return *held;
+  } else if (const auto* named = std::get_if<CreateVrf>(&row)) {
+    if (const VrfState* held = plan.vrf(VrfReference(named->name))) return held->vrf;
+  } else if (const auto* label = std::get_if<CreateLabel>(&row)) {
+    if (const auto held = plan.catalog().labels().find_name(label->kind, label->name)) return *held;
   }
   return std::nullopt;
 }
 
+// Also finds a reservation to which the row gives other bounds.
+std::optional<PlanObject> object_of_row(const Decision& decision, const CommandBody& row,
+                                        const RowTerms& terms) {
+  const auto* const range = std::get_if<CreateReservation>(&row);
+  if (range != nullptr && decision.rules.imports_grow_pools)
+    if (const Reservation* const held = resized_by(decision.plan, *range, terms)) return *held;
+  return object_at(decision.plan, row);
+}
+
 std::uint64_t number_of_holder(const AddressPlan& plan, const CommandBody& row) {
-  if (const auto* named = std::get_if<CreateVrf>(&row)) {
-    const VrfState* const vrf = plan.vrf(VrfReference(named->name));
-    return vrf != nullptr ? vrf->vrf.id.value() : 0;
-  }
-  return stamp_of_holder(plan, row).value_or(ExportStamp()).id.number;
+  const auto held = object_at(plan, row);
+  return held && !std::holds_alternative<Label>(*held) ? object_id_of(*held).number : 0;
 }
 
 // This runs before the first row, because a row can change the object of a later one.
@@ -312,9 +363,11 @@ std::vector<RowAge> ages_of_rows(const Decision& decision, const Import& command
   if (!decision.rules.imports_keep_protections) return ages;
   for (std::size_t row = 0; row < command.terms.size(); ++row) {
     const RowTerms& terms = command.terms[row];
-    ages[row] = age_of_row(
-        decision.plan, terms,
-        terms.stamp ? stamp_of_holder(decision.plan, command.rows[row].body) : std::nullopt);
+    std::optional<ExportStamp> held;
+    if (terms.stamp)
+      if (const auto object = object_of_row(decision, command.rows[row].body, terms))
+        held = std::visit([](const auto& one) { return export_stamp_of(one); }, *object);
+    ages[row] = age_of_row(decision.plan, terms, held);
   }
   return ages;
 }
@@ -364,7 +417,8 @@ bool fill_gateway(Decision& decision, const CommandBody& body, const RowTerms& t
   report.warnings.push_back(
       {static_cast<std::uint32_t>(row),
        fmt::format("{} is marked as a gateway, but {}", to_string(ip), obstacle), false,
-       "network.gateway"});
+       "network.gateway",
+       decision.rules.imports_report_concerns ? RowConcern::differs : RowConcern::none});
   return false;
 }
 
@@ -377,6 +431,98 @@ void create_referenced_labels(Decision& decision, const Import& command) {
       if (const auto label = decision.plan.catalog().labels().find_name(named->kind, named->name))
         decision.implied.create_referenced(*label);
 }
+
+// Decides one row, and counts it unless it is refused.
+struct RowImport {
+  Decision& decision;
+  const Import& command;
+  ImportReport& report;
+  std::size_t row;
+  const RowTerms& terms;
+  RowAge age;
+  const CommandBody& body = command.rows[row].body;
+  RowGuard guard{decision, report, row, age};
+
+  std::optional<Error> run() {
+    const bool merges = command.on_conflict == OnConflict::update && terms.seen &&
+                        (age == RowAge::changed || age == RowAge::renewed);
+    if ((merges || guard.is_outdated()) && command.on_conflict != OnConflict::fail &&
+        !check_limits(body, decision.version) &&
+        !check_scope(decision.plan, decision.vrfs, body, decision.version))
+      return merges ? merge() : skip_outdated();
+    Outcome outcome = decide_row(decision, body, terms, age);
+    if (auto* const error = std::get_if<Error>(&outcome)) return resolve(std::move(*error));
+    guard.review_created(body, terms);
+    fill_gateway(decision, body, terms, row, report);
+    ++report.created;
+    return std::nullopt;
+  }
+
+  std::optional<Error> skip_outdated() {
+    const bool is_same = changes_nothing(decision, body, terms);
+    if (!is_same) guard.warn_outdated(body, true);
+    ++(is_same && command.on_conflict == OnConflict::update ? report.unchanged : report.skipped);
+    return std::nullopt;
+  }
+
+  std::optional<Error> merge() {
+    const auto held = object_of_row(decision, body, terms);
+    if (!held) return skip_outdated();
+    const std::optional<Cells> newer = guard.merge(*held, body, terms);
+    if (!newer) return std::nullopt;
+    if (auto change = update_of(decision, body, terms, *newer)) return update(*std::move(change));
+    guard.withdraw_warnings();
+    return skip_outdated();
+  }
+
+  std::optional<Error> update(CommandBody change) {
+    const auto unchanged = report.unchanged;
+    const auto skipped = report.skipped;
+    std::optional<Allocation> before;
+    if (const auto* const host = std::get_if<UpdateAllocation>(&change))
+      before = decision.plan.allocation(host->id).unpacked();
+    Outcome outcome = guard.update(std::move(change));
+    if (auto* const error = std::get_if<Error>(&outcome)) {
+      guard.withdraw_warnings();
+      return std::move(*error);
+    }
+    if (report.skipped != skipped) return std::nullopt;
+    if (before && decision.rules.imports_report_concerns)
+      guard.review_updated(*before, std::get<Allocate>(body), terms);
+    if (fill_gateway(decision, body, terms, row, report))
+      report.updated += std::exchange(report.unchanged, unchanged) - unchanged;
+    return std::nullopt;
+  }
+
+  // Applies the conflict mode to a row whose object could not be created.
+  std::optional<Error> resolve(Error error) {
+    const OnConflict mode = command.on_conflict;
+    const bool updates = mode == OnConflict::update || fills_default_vrf(decision.plan, body);
+    if (auto change = updates && is_conflict(error) ? update_of(decision, body, terms)
+                                                    : std::nullopt) {
+      std::optional<Error> refusal = update(*std::move(change));
+      if (!refusal) return std::nullopt;
+      error = *std::move(refusal);
+    }
+    if (mode == OnConflict::fail) return error;
+    if (mode == OnConflict::skip && is_conflict(error) &&
+        std::visit(IsThere{decision.plan}, body)) {
+      if (decision.rules.imports_report_concerns)
+        if (const auto held = object_at(decision.plan, body))
+          guard.review_skipped(*held, body, terms, command.is_strict);
+      ++report.skipped;
+      return std::nullopt;
+    }
+    if (error.code == ErrorCode::forbidden && decision.rules.unchanged_rows_need_no_grant &&
+        changes_nothing(decision, body, terms)) {
+      ++(mode == OnConflict::update ? report.unchanged : report.skipped);
+      return std::nullopt;
+    }
+    if (error.code == ErrorCode::reservation_overlaps && decision.rules.imports_grow_pools)
+      error.detail += ": to change its range, use `ipam reservation edit`";
+    return error;
+  }
+};
 
 }  // namespace
 
@@ -404,51 +550,23 @@ Outcome Decision::decide(const Import& command) {
       return *std::move(too_much);
     }
     const RowTerms& terms = command.terms.empty() ? no_terms : command.terms[row];
-    const CommandBody& body = command.rows[row].body;
-    RowGuard guard(*this, report, row, ages[row]);
-    if (guard.is_outdated() && command.on_conflict != OnConflict::fail &&
-        !check_limits(body, version) && !check_scope(plan, vrfs, body, version)) {
-      const bool is_same = changes_nothing(*this, body, terms);
-      if (!is_same) guard.warn_outdated(body, true);
-      ++(is_same && command.on_conflict == OnConflict::update ? report.unchanged : report.skipped);
-      continue;
-    }
-    Outcome outcome = decide_row(*this, body, terms, ages[row]);
-    auto* error = std::get_if<Error>(&outcome);
-    if (error == nullptr) {
-      if (guard.is_outdated()) guard.warn_outdated(body, false);
-      fill_gateway(*this, body, terms, row, report);
-      ++report.created;
-      continue;
-    }
-    const bool updates = command.on_conflict == OnConflict::update || fills_default_vrf(plan, body);
-    if (updates && is_conflict(*error)) {
-      const auto unchanged = report.unchanged;
-      const auto skipped = report.skipped;
-      if (auto update = update_of(*this, body, terms)) outcome = guard.update(*std::move(update));
-      error = std::get_if<Error>(&outcome);
-      if (error == nullptr && report.skipped == skipped &&
-          fill_gateway(*this, body, terms, row, report))
-        report.updated += std::exchange(report.unchanged, unchanged) - unchanged;
-      if (error == nullptr) continue;
-    }
+    std::optional<Error> error = RowImport{*this, command, report, row, terms, ages[row]}.run();
+    if (!error) continue;
     error->operation = static_cast<std::uint32_t>(row);
     if (command.on_conflict == OnConflict::fail) {
       attempt.undo();
-      return outcome;
+      return *std::move(error);
     }
-    if (command.on_conflict == OnConflict::skip && is_conflict(*error) &&
-        std::visit(IsThere{plan}, body))
-      ++report.skipped;
-    else if (error->code == ErrorCode::forbidden && rules.unchanged_rows_need_no_grant &&
-             changes_nothing(*this, body, terms))
-      ++(command.on_conflict == OnConflict::update ? report.unchanged : report.skipped);
-    else
-      report.refused.push_back(std::move(*error));
+    report.refused.push_back(*std::move(error));
   }
   create_referenced_labels(*this, command);
   numbering.finish(report, number_of_holder);
-  attempt.keep();
+  if (command.is_strict && !report.is_clean()) {
+    attempt.undo();
+    plan.forget_notes();
+  } else {
+    attempt.keep();
+  }
   return report;
 }
 

@@ -2,7 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <utility>
+
+#include "base/ascii.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/mac.hpp"
+#include "ipam/rules/addresses/gateways.hpp"
+#include "ipam/rules/imports/cells.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace ipam {
@@ -15,9 +22,31 @@ std::string subject_of_row(const CommandBody& row) {
     return "the reservation " + held_range(range->first, range->last);
   if (const auto* const vlan = std::get_if<CreateVlan>(&row))
     return fmt::format("the VLAN {}", vlan->vid);
+  if (const auto* const vrf = std::get_if<CreateVrf>(&row)) return "the VRF " + vrf->name;
+  if (const auto* const label = std::get_if<CreateLabel>(&row))
+    return fmt::format("the {} {}", noun_of(label->kind), label->name);
   const auto* const host = std::get_if<Allocate>(&row);
   const auto ip = host != nullptr && host->options ? host->options->ip : std::nullopt;
   return ip ? "the allocation of " + to_string(*ip) : "the object";
+}
+
+std::string shown_cell(const std::string& value) {
+  constexpr std::size_t shown_bytes_max = 256;
+  if (value.empty()) return "the default";
+  return value.size() > shown_bytes_max ? "a long text" : fmt::format("{:?}", value);
+}
+
+std::string kept_cell_text(const CommandBody& row, const CellDifference& cell) {
+  return fmt::format("{} of {} stays {} instead of {}", cell.name, subject_of_row(row),
+                     shown_cell(cell.held), shown_cell(cell.wanted));
+}
+
+// Returns true if the cell identifies a host, and would now name another one.
+bool replaces_holder(const CellDifference& cell) {
+  if (cell.held.empty()) return false;
+  if (cell.name == "hostname") return !base::equal_ignoring_case(cell.held, cell.wanted);
+  if (cell.name != "metadata.mac") return cell.name == "owner";
+  return parse_mac(cell.held).value_or(cell.held) != parse_mac(cell.wanted).value_or(cell.wanted);
 }
 
 }  // namespace
@@ -51,11 +80,119 @@ void RowGuard::warn_outdated(const CommandBody& row, bool is_skipped) {
       age_ == RowAge::changed ? "changed" : "removed, moved or replaced",
       is_skipped ? "so the row is skipped: export again, or clear the row's revision to apply it"
                  : "and the row creates it again");
-  report_.warnings.push_back({row_, std::move(detail), is_skipped});
+  warn(is_skipped ? RowConcern::differs : RowConcern::none, std::move(detail));
+  report_.warnings.back().is_skipped = is_skipped;
+}
+
+void RowGuard::warn(RowConcern concern, std::string detail, std::string kept_field) {
+  if (!decision_.rules.imports_report_concerns) concern = RowConcern::none;
+  report_.warnings.push_back({row_, std::move(detail), false, std::move(kept_field), concern});
+}
+
+std::optional<Cells> RowGuard::merge(const PlanObject& held, const CommandBody& row,
+                                     const RowTerms& terms) {
+  const Cells seen = terms.seen.value_or(Cells());
+  const std::vector<CellDifference> cells = differing_cells(held, row, terms);
+  Cells kept;
+  for (const CellDifference& cell : cells) {
+    const auto edit = seen.find(cell.name);
+    if (edit != seen.end() && edit->second == cell.held) continue;
+    kept.emplace(cell.name, cell.held);
+    warn(RowConcern::differs,
+         kept_cell_text(row, cell) + ", because it was changed after the export" +
+             (edit != seen.end() ? ": export again, and repeat your edit" : ""),
+         cell.name);
+  }
+  if (kept.size() < cells.size()) return kept;
+  const bool is_skipped = !kept.empty() && is_outdated();
+  if (is_skipped) report_.warnings.back().is_skipped = true;
+  ++(is_skipped ? report_.skipped : report_.unchanged);
+  return std::nullopt;
+}
+
+void RowGuard::review_created(const CommandBody& row, const RowTerms& terms) {
+  if (is_outdated()) warn_outdated(row, false);
+  const auto* const host = std::get_if<Allocate>(&row);
+  if (host == nullptr || !terms.stamp || !decision_.rules.imports_report_concerns) return;
+  const AddressPlan& plan = decision_.plan;
+  const PackedAllocation original = plan.allocation(AllocationId(terms.stamp->id.number));
+  if (!original || original.first() == host->options->ip || original.hostname() != host->hostname ||
+      !export_stamp_of(original.unpacked()).is_same_object(*terms.stamp) ||
+      plan.vrf(plan.network(original.network_id())->network.vrf) != plan.vrf(host->vrf))
+    return;
+  warn(RowConcern::none,
+       fmt::format("{} is a copy of {}, which stays allocated: to change the address of a host, "
+                   "use `ipam move`",
+                   subject_of_row(row), held_range(original)));
+}
+
+void RowGuard::review_updated(const Allocation& before, const Allocate& row,
+                              const RowTerms& terms) {
+  if (age_ != RowAge::stated && age_ != RowAge::unknown) return;
+  const Allocation after = decision_.plan.allocation(before.id).unpacked();
+  bool is_other_host = false;
+  if (after != before) {
+    const std::string addresses = held_range(after.first, after.last);
+    for (const CellDifference& cell : differing_cells(before, row, terms)) {
+      if (!replaces_holder(cell)) continue;
+      is_other_host = true;
+      warn(RowConcern::replaces,
+           fmt::format("the row replaces the {} {} of {}",
+                       cell.name == "metadata.mac" ? "MAC address" : cell.name,
+                       shown_cell(cell.held), addresses));
+    }
+    if (after.expires_at && (!before.expires_at || after.expires_at < before.expires_at))
+      warn(RowConcern::replaces,
+           fmt::format("the row shortens the allocation of {}, which was {}", addresses,
+                       before.expires_at ? "to end at " + to_rfc3339(*before.expires_at)
+                                         : "permanent"));
+  }
+  warn_of_short_lease(after, row, terms, is_other_host);
+}
+
+// A row that only annotates a lease says nothing about its end.
+void RowGuard::warn_of_short_lease(const Allocation& held, const Allocate& row,
+                                   const RowTerms& terms, bool is_other_host) {
+  if (!held.expires_at) return;
+  const std::optional<TimeMs> wanted = row.options->expires_at;
+  const bool is_permanent_host =
+      is_other_host || terms.netbox_id || has_field(terms.resets, "expires_at");
+  if (wanted ? *wanted <= *held.expires_at : !is_permanent_host) return;
+  warn(RowConcern::unprotected,
+       fmt::format("{} still expires at {}, although the row has {} expiry",
+                   held_range(held.first, held.last), to_rfc3339(*held.expires_at),
+                   wanted ? "a later" : "no"));
+}
+
+void RowGuard::review_skipped(const PlanObject& held, const CommandBody& row, const RowTerms& terms,
+                              bool names_cells) {
+  const std::vector<CellDifference> cells = differing_cells(held, row, terms);
+  const auto* const network = std::get_if<Network>(&held);
+  const auto* const wanted = std::get_if<CreateNetwork>(&row);
+  const bool is_network = network != nullptr && wanted != nullptr;
+  for (const CellDifference& cell : cells) {
+    const bool is_weaker =
+        is_network && (cell.name == "quarantine_seconds"
+                           ? network->quarantine_seconds < wanted->quarantine_seconds
+                           : cell.name == "status" && hands_out_addresses(network->status()));
+    if (is_weaker || names_cells)
+      warn(is_weaker ? RowConcern::unprotected : RowConcern::differs,
+           kept_cell_text(row, cell) + ", because the row is skipped");
+    if (is_network && cell.name == "gateway")
+      if (const auto router = wanted->extras.value_or_default().gateway)
+        reserve_router(network->id, *router);
+  }
+  if (const auto* const host = std::get_if<Allocation>(&held))
+    warn_of_short_lease(*host, std::get<Allocate>(row), terms,
+                        std::ranges::any_of(cells, replaces_holder));
+  const auto* const range = std::get_if<Reservation>(&held);
+  if (range != nullptr && is_dhcp_pool(*range) &&
+      !has_field(std::get<CreateReservation>(row).tags, dhcp_pool_tag))
+    warn(RowConcern::unprotected,
+         subject_of_row(row) + " is skipped, and its addresses stay in a DHCP pool");
 }
 
 Outcome RowGuard::update(CommandBody command) {
-  const std::size_t warnings_before = report_.warnings.size();
   const std::size_t changes_before = decision_.changes.size();
   auto* const network = std::get_if<UpdateNetwork>(&command);
   std::optional<Address> router;
@@ -68,36 +205,35 @@ Outcome RowGuard::update(CommandBody command) {
     if (network != nullptr) router = limit(*network);
   }
   Outcome outcome = decision_.decide_any(command);
-  if (std::holds_alternative<Error>(outcome)) {
-    report_.warnings.resize(warnings_before);
-    return outcome;
-  }
+  if (std::holds_alternative<Error>(outcome)) return outcome;
   if (router) reserve_router(network->id, *router);
   ++(decision_.changes.size() > changes_before ? report_.updated : report_.unchanged);
   return outcome;
 }
 
 bool RowGuard::limit(UpdateAllocation& command) {
-  if (!command.expires_at || (age_ != RowAge::renewed && age_ != RowAge::unknown)) return true;
+  if (!command.expires_at || age_ == RowAge::stated || age_ == RowAge::current) return true;
   const std::optional<TimeMs> wanted = *command.expires_at;
   const Allocation held = decision_.plan.allocation(command.id).unpacked();
   if (wanted == held.expires_at) return true;
   const std::string addresses = held_range(held.first, held.last);
   if (age_ == RowAge::renewed) {
     command.expires_at.reset();
-    report_.warnings.push_back(
-        {row_, addresses + " was renewed after the export, so it keeps its expiry", false,
-         "expires_at"});
+    warn(RowConcern::differs, addresses + " was renewed after the export, so it keeps its expiry",
+         "expires_at");
     return true;
   }
   if (!wanted || (held.expires_at && *wanted > *held.expires_at)) return true;
+  if (age_ == RowAge::changed) {
+    if (keeps("expires_at", "the expiry of " + addresses)) command.expires_at.reset();
+    return true;
+  }
   // The other fields are left out too, because they may describe an earlier holder.
-  report_.warnings.push_back(
-      {row_,
+  warn(RowConcern::differs,
        fmt::format("the row is skipped, because it would end the allocation of {} earlier and the "
                    "file may be outdated: if the row is right, edit the allocation",
-                   addresses),
-       true});
+                   addresses));
+  report_.warnings.back().is_skipped = true;
   return false;
 }
 
@@ -134,13 +270,12 @@ void RowGuard::limit(UpdateReservation& command) {
 bool RowGuard::keeps(const std::string& field, const std::string& protection) {
   // The JSON exports of earlier releases look like rows that a person wrote.
   if (age_ == RowAge::stated) report_.warnings.push_back({row_, "the row replaces " + protection});
-  if (age_ != RowAge::unknown) return false;
-  report_.warnings.push_back(
-      {row_,
+  if (age_ != RowAge::unknown && age_ != RowAge::changed) return false;
+  warn(RowConcern::differs,
        fmt::format("the row does not replace {}, because the file may be outdated: if the row is "
                    "right, make that change directly",
                    protection),
-       false, field});
+       field);
   return true;
 }
 
@@ -151,12 +286,15 @@ void RowGuard::reserve_router(NetworkId id, const Address& router) {
   const Reservation* const range = state.first_reservation_in(router.value, router.value);
   if ((holder && !holder.unpacked().expires_at) || (range != nullptr && !is_dhcp_pool(*range)))
     return;
-  const Outcome outcome =
-      decision_.decide_any(CreateReservation{state.network.id, router, router, "router"});
+  const bool is_like_gateway = decision_.rules.imported_routers_are_gateways;
+  if (is_like_gateway && state.network.gateway() == router) return;
+  const Outcome outcome = decision_.decide_any(CreateReservation{
+      state.network.id, router, router,
+      is_like_gateway ? gateway_reason(plan.network(id)->network.prefix) : "router"});
   const bool is_reserved = !std::holds_alternative<Error>(outcome);
-  report_.warnings.push_back(
-      {row_, fmt::format("the row's gateway {} {}", to_string(router),
-                         is_reserved ? "is reserved instead" : "cannot be reserved")});
+  warn(is_reserved ? RowConcern::none : RowConcern::unprotected,
+       fmt::format("the row's gateway {} is not set, {}", to_string(router),
+                   is_reserved ? "but is reserved instead" : "and cannot be reserved"));
 }
 
 }  // namespace ipam

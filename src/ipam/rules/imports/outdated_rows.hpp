@@ -1,5 +1,5 @@
-// Keeps an imported row from overruling what happened after its file was written. This code does
-// no I/O.
+// Keeps an imported row from overruling what happened after its file was written, and says where
+// the result differs from the row. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -32,10 +32,25 @@ class RowGuard {
   bool is_outdated() const { return age_ == RowAge::changed || age_ == RowAge::gone; }
   // REQUIRES: is_outdated().
   void warn_outdated(const CommandBody& row, bool is_skipped);
+  // Returns the cells that the row must leave as they are in `held`, and warns of each. Returns
+  // nullopt, and counts the row, if no other cell differs. REQUIRES: terms.seen.
+  std::optional<Cells> merge(const PlanObject& held, const CommandBody& row, const RowTerms& terms);
   // Decides the update without the changes that the row must not make, and counts the row.
   Outcome update(CommandBody command);
+  // Removes the row's warnings, because it is refused.
+  void withdraw_warnings() { report_.warnings.resize(first_warning_); }
+
+  // These three report what a row has left behind. `before` is its host before the update.
+  void review_created(const CommandBody& row, const RowTerms& terms);
+  void review_updated(const Allocation& before, const Allocate& row, const RowTerms& terms);
+  // It also reserves the row's gateway. With `names_cells`, it warns of every difference.
+  void review_skipped(const PlanObject& held, const CommandBody& row, const RowTerms& terms,
+                      bool names_cells);
 
  private:
+  void warn(RowConcern concern, std::string detail, std::string kept_field = {});
+  void warn_of_short_lease(const Allocation& held, const Allocate& row, const RowTerms& terms,
+                           bool is_other_host);
   // Returns false if nothing of the row may be applied.
   bool limit(UpdateAllocation& command);
   // Returns the row's gateway if the network keeps another one.
@@ -49,6 +64,7 @@ class RowGuard {
   ImportReport& report_;
   std::uint32_t row_;
   RowAge age_;
+  std::size_t first_warning_ = report_.warnings.size();
 };
 
 }  // namespace ipam

@@ -8,6 +8,7 @@
 #include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
+#include "ipam/rules/addresses/reuse.hpp"
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
@@ -357,6 +358,8 @@ Outcome Decision::decide(const UpdateNetwork& command) {
     if (auto error = count_rewrites(networks_of(plan, place).size(), to_string(place)))
       return *std::move(error);
   }
+  if (network.gateway() != state->network.gateway())
+    warn_of_leftover_gateway(*this, state->network);
   note_change(network, state->network, counters.now, version);
   network.revision = revision;
   if (is_resized || is_moved || network.gateway() != state->network.gateway() ||
@@ -443,6 +446,8 @@ base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Ne
 }  // namespace
 
 Outcome Decision::decide(const CarveNetworks& command) {
+  if (command.reuses)
+    if (auto found = reuse_subnets(*this, command)) return *std::move(found);
   const auto chosen = parent_for(*this, command);
   if (!chosen) return chosen.error();
   const NetworkState* const parent = chosen.value();

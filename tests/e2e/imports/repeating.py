@@ -1,0 +1,175 @@
+"""Tests that imports and requests by name are safe to repeat."""
+import concurrent.futures
+import json
+import time
+
+from cli.standalone import start_server
+from harness import check, check_equal, test
+
+UPDATE = ('--on-conflict', 'update')
+MAC = '00:00:5e:00:53:01'
+
+
+class Plan:
+    """A server with the network 10.0.0.0/24."""
+
+    def __init__(self, env, **network):
+        self.env = env
+        self.server, self.client = start_server(env)
+        self.client.post('/networks', {'cidr': '10.0.0.0/24', **network})
+
+    def run(self, *words, code=0):
+        done = self.env.ipam(*words, '--server', f'http://127.0.0.1:{self.client.port}',
+                             expect=code)
+        return done.stdout + done.stderr
+
+    def load(self, text, *options, code=0):
+        with open(self.env.path('rows'), 'w', encoding='utf-8') as file:
+            file.write(text)
+        return self.run('import', self.env.path('rows'), *options, code=code)
+
+    def export(self, form='json'):
+        return self.client.get(f'/export?format={form}').body.decode()
+
+    def allocate(self, **fields):
+        return self.client.request('POST', '/allocations', {'network_id': 'net-1', **fields})
+
+    def host(self):
+        return self.client.get('/allocations/alloc-1').json()
+
+
+def check_has(text, *parts):
+    for part in parts:
+        check(part in text, f'{part!r} is missing from {text!r}')
+
+
+@test()
+def repeated_edits_of_an_export_apply(env):
+    plan = Plan(env, description='alpha')
+    exported = plan.export('csv')
+    for word in ('beta', 'gamma', 'delta'):
+        plan.load(exported.replace('alpha', word), *UPDATE, '--strict')
+        check_has(plan.export(), word)
+    plan.run('network', 'edit', 'net-1', '-d', 'direct')
+    check_has(plan.load(exported.replace('alpha', 'omega'), *UPDATE), 'stays "direct"')
+
+
+@test()
+def repeated_imports_name_replaced_hosts(env):
+    plan = Plan(env)
+    plan.allocate(hostname='database', mac=MAC)
+    plan.load(f'ip,hostname,owner,mac\n10.0.0.1,Database,ops,{MAC.upper()}\n', *UPDATE, '--strict')
+    rows = 'ip,hostname,owner,mac,tags\n10.0.0.9,,,,new\n10.0.0.1,cam,dev,00:00:5e:00:53:02,\n'
+    before = plan.export()
+    for mode in ('update', 'skip'):
+        check_has(plan.load(rows, '--on-conflict', mode, '--strict', code=1),
+                  'row 3', 'Database', 'nothing was imported')
+    refusal = plan.client.request('POST', '/import?on_conflict=skip&strict=true',
+                                  {'ip': '10.9.0.1'})
+    check_equal(refusal.json()['reason'], 'IMPORT_NOT_CLEAN', 'the reason')
+    check_equal(plan.export(), before, 'the address plan')
+    check_equal(plan.client.get('/labels').json(), [], 'the labels')
+    check_has(plan.load(rows, *UPDATE), '"Database"', '"ops"', MAC)
+
+
+@test()
+def repeated_strict_imports_check_every_batch_first(env):
+    plan = Plan(env)
+    rows = 'vrf,cidr,ip,hostname\nlab,10.1.0.0/16,,\n' + ''.join(
+        f'lab,,10.1.{number // 250}.{number % 250 + 1},h{number}\n' for number in range(10_100))
+    before = plan.export()
+    for last in ('lab,,10.9.0.1,stray\n', 'lab,,10.1.0.1,twice\n'):
+        check_has(plan.load(rows + last, *UPDATE, '--strict', code=1), 'row 10103')
+        check_equal(plan.export(), before, 'the address plan')
+    check_has(plan.load(rows, '--strict'), '10102 created')
+    check_has(plan.load(rows, '--strict'), '0 created')
+
+
+@test()
+def repeated_dhcp_imports_protect_hosts_routers_and_pools(env):
+    plan = Plan(env)
+    plan.load(f'{int(time.time()) + 3600} {MAC} 10.0.0.5 printer *\n')
+    plan.load(f'10.0.0.5 dev eth0 lladdr {MAC} REACHABLE\n', *UPDATE)
+    check(plan.host()['expires_at'], 'a neighbor table made the lease permanent')
+    config = ('subnet 10.0.0.0 netmask 255.255.255.0 {\n option routers 10.0.0.1;\n'
+              ' range 10.0.0.100 10.0.0.150;\n}\n'
+              f'host printer {{ hardware ethernet {MAC}; fixed-address 10.0.0.5; }}\n')
+    check_has(plan.load(config, '--on-conflict', 'skip'),
+              '10.0.0.5 still expires', 'gateway 10.0.0.1')
+    check_equal(plan.allocate().json()['ip'], '10.0.0.2', 'the next address')
+    check_equal(plan.allocate(ip='10.0.0.1').status, 201, 'allocating the router')
+    grown = config.replace('.100', '.90')
+    check_has(plan.load(grown, *UPDATE, '--dry-run'), 'start: 10.0.0.100 → 10.0.0.90')
+    plan.load(grown, *UPDATE, '--strict')
+    check_equal(plan.host()['expires_at'], None, 'the expiry of the fixed host')
+    check_has(plan.load(config, *UPDATE, '--dry-run', code=1),
+              'refuse  reservation', 'reservation edit')
+
+
+@test()
+def repeated_imports_return_hosts_from_quarantine(env):
+    plan = Plan(env, quarantine_seconds=3600)
+    heading = 'ip,hostname,owner,mac\n'
+    plan.load(f'{heading}10.0.0.1,a,,{MAC}\n10.0.0.2,b,ops,\n10.0.0.3,,ops,\n')
+    for number in (1, 2, 3):
+        plan.run('release', f'10.0.0.{number}')
+    for row in ('1,a,,00:00:5e:00:53:02', '1,a,,', '2,b,dev,', '2,c,ops,', '3,,ops,'):
+        check_has(plan.load(f'{heading}10.0.0.{row}\n', code=1), 'quarantine')
+    check_has(plan.load(f'{heading}10.0.0.1,renamed,,{MAC}\n10.0.0.2,b,ops,\n'), '2 created')
+
+
+@test()
+def repeated_warnings_are_counted_and_reservations_announced(env):
+    plan = Plan(env, gateway='10.0.0.1')
+    check_has(plan.run('network', 'add', '10.0.0.0/28'), '10.0.0.1 of 10.0.0.0/24 is now reserved')
+    check_has(plan.run('network', 'edit', 'net-1', '--gateway', '10.0.0.254'),
+              '10.0.0.1 stays reserved')
+    plan.load('type,range,tags\n' + ''.join(
+        f'reservation,10.0.0.{tens}0-10.0.0.{tens}5,dhcp\n' for tens in range(2, 8)))
+    exported = plan.export()
+    revision = plan.client.get('/networks/net-1/reservations').json()[0]['revision']
+    undone = plan.run('undo', str(revision))
+    check_equal(undone.count('left the DHCP pool'), 1, 'the number of warnings')
+    for output in (undone, plan.load(exported, *UPDATE)):
+        check_has(output, '5 more such warnings')
+
+
+@test()
+def repeated_allocations_reuse_one_address(env):
+    plan = Plan(env, tags=['lab'])
+    words = ('allocate', '--where', 'tag=lab', '-H', 'web', '--reuse', '-T', '600')
+    with concurrent.futures.ThreadPoolExecutor(50) as pool:
+        hosts = list(pool.map(lambda _: json.loads(plan.run(*words, '--output', 'json')),
+                              range(50)))
+    check_equal({host['id'] for host in hosts}, {'alloc-1'}, 'the allocations')
+    check_equal(sum('reused' in host for host in hosts), 49, 'the number of reuses')
+    again = {'hostname': 'WEB', 'reuse': True}
+    end = plan.host()['expires_at']
+    check_equal(plan.allocate(**again, ttl=5).json()['expires_at'], end, 'a shorter lease')
+    check(plan.allocate(**again, ttl=9000).json()['expires_at'] > end, 'it was not extended')
+    for other in ({'owner': 'dev'}, {'mac': MAC}, {'ip': '10.0.0.9'}, {'count': 2}):
+        check_equal(plan.allocate(**again, **other).status, 409, f'the status for {other}')
+    check_equal(plan.allocate(reuse=True).status, 400, 'the status without a name')
+    plan.allocate(hostname='db')
+    found = plan.allocate(hostname='db', reuse=True, ttl=5)
+    check_equal((found.status, found.json()['expires_at']), (200, None), 'a permanent host')
+    plan.allocate(hostname='web')
+    check_equal(plan.allocate(**again).status, 409, 'the status for two matches')
+
+
+@test()
+def repeated_transactions_reuse_subnets(env):
+    plan = Plan(env)
+    body = {'operations': [
+        {'op': 'network.carve', 'id': 'net-1', 'prefix_length': 26, 'description': 'app',
+         'reuse': True},
+        {'op': 'allocation.create', 'network_id': '$0.id', 'hostname': 'web', 'reuse': True},
+        {'op': 'allocation.update', 'id': '$1.id', 'description': 'front'}]}
+    for reused in (None, True):
+        (subnet,), host, _ = plan.client.request('POST', '/transactions', body).json()
+        check_equal([(one['id'], one.get('reused')) for one in (subnet, host)],
+                    [('net-2', reused), ('alloc-1', reused)], 'the results')
+    carve = ('network', 'carve', 'net-1', '-d', 'app', '--reuse')
+    check_has(plan.run(*carve, '-p', '26'), 'reused', '10.0.0.0/26')
+    check_has(plan.run(*carve, '-p', '27'), 'added')
+    check_has(plan.run(*carve, '-p', '26', '-k', '2', code=1), 'no subnet was created')
