@@ -653,3 +653,7 @@ TEST_CASE("random writes followed by their undos give the earlier address plan")
   for_each_seed(unit::is_short ? 4 : 20,
                 [](std::uint64_t seed) { CHECK(run_undo_model(seed) > 20); });
 }
+
+TEST_CASE("an undo that moves a VLAN back to its group restores the group's label") {
+  CHECK(run_undo_model(771001505) > 20);
+}

@@ -11,16 +11,25 @@
 namespace ipam {
 namespace {
 
-// Returns true if `name` is the VLAN group of a VLAN that has an inherited name and no networks.
+// Returns true if only the label of its group shows that the group is no site. A VLAN without a
+// creation time may come from command version 3, which stored the site only in the networks.
+bool needs_group_label(const Vlan& vlan, const Rules& rules) {
+  return rules.undo_restores_group_labels && has_inherited_name(vlan) && vlan.metadata.empty() &&
+         vlan.created_at != 0;
+}
+
+// Returns true if `name` is the VLAN group of a VLAN that has an inherited name, and that has no
+// networks or needs the label anyway.
 // The term index cannot answer this. For compatibility with command version 3, it lists only
 // explicit VLANs under their group.
-bool is_group_of_named_vlan(const Catalog& catalog, const LabelName& name) {
+bool is_group_of_named_vlan(const Catalog& catalog, const LabelName& name, const Rules& rules) {
   if (name.kind != LabelKind::vlan_group || name.name.empty()) return false;
   const auto& vlans = catalog.vlans_by_place();
   for (auto it = vlans.lower_bound({name.name, 0});
        it != vlans.end() && it->first.group == name.name; ++it)
     if (has_inherited_name(*it->second) && !it->second->is_grouped_by_site() &&
-        catalog.terms(Table::networks).first(Term::link(it->first)) == 0)
+        (needs_group_label(*it->second, rules) ||
+         catalog.terms(Table::networks).first(Term::link(it->first)) == 0))
       return true;
   return false;
 }
@@ -81,7 +90,7 @@ bool ImpliedRecords::is_used(const LabelName& name) const {
   if (catalog.use_count(name.kind, name.name, 0) > 0) return true;
   if (!rules_.labels_refer_to_labels || name.name.empty()) return false;
   if (catalog.label_references().first(Term::label(name.kind, name.name)) != 0) return true;
-  return is_group_of_named_vlan(catalog, name);
+  return is_group_of_named_vlan(catalog, name, rules_);
 }
 
 void ImpliedRecords::create_referenced(const Label& label) {
@@ -102,7 +111,7 @@ void ImpliedRecords::create_if_missing(const LabelName& name) {
   // name.
   if (name.name.empty() || catalog.labels().find_name(name.kind, name.name)) return;
   if (catalog.use_count(name.kind, name.name, 0) > 0 ||
-      (rules_.named_vlans_stay && is_group_of_named_vlan(catalog, name)))
+      (rules_.named_vlans_stay && is_group_of_named_vlan(catalog, name, rules_)))
     create_label(name);
 }
 
@@ -118,9 +127,9 @@ void ImpliedRecords::create_label(const LabelName& name) {
 void ImpliedRecords::create_if_missing(const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const NetworkId oldest(catalog.terms(Table::networks).first(Term::link(place)));
-  // If the VLAN exists without any network, make sure that the label of its group exists. An undo
-  // can restore a VLAN with an inherited name after that label has been deleted.
-  if (!oldest && rules_.named_vlans_stay && catalog.vlan(place) != nullptr)
+  // An undo can restore a VLAN with an inherited name after the label of its group was deleted.
+  if (const Vlan* const kept = catalog.vlan(place);
+      kept != nullptr && rules_.named_vlans_stay && (!oldest || needs_group_label(*kept, rules_)))
     create_if_missing(LabelName{LabelKind::vlan_group, place.group});
   if (!oldest) return;
   const std::string* const name =
@@ -172,6 +181,7 @@ void ImpliedRecords::keep_site(const VlanPlace& place) {
   const Catalog& catalog = plan_.catalog();
   const Vlan* const vlan = catalog.vlan(place);
   if (vlan == nullptr || !has_inherited_name(*vlan) || !vlan->metadata.empty()) return;
+  if (needs_group_label(*vlan, rules_)) return;
   if (catalog.terms(Table::networks).first(Term::link(place)) != 0) return;
   if (!catalog.labels().find_name(LabelKind::site, place.group) ||
       catalog.labels().find_name(LabelKind::vlan_group, place.group))
