@@ -135,6 +135,17 @@ def repeated_warnings_are_counted_and_reservations_announced(env):
 
 
 @test()
+def repeated_edits_of_a_range_apply_without_shrinking_it(env):
+    plan = Plan(env)
+    plan.run('reservation', 'add', 'net-1', '10.0.0.50-10.0.0.60', '-r', 'alpha')
+    exported = plan.export('csv')
+    plan.load(exported.replace('10.0.0.60', '10.0.0.65'), *UPDATE)
+    edited = exported.replace('10.0.0.60', '10.0.0.62').replace('alpha', 'beta')
+    check_has(plan.load(edited, *UPDATE), 'stays "10.0.0.65"', 'reservation edit')
+    check_has(plan.export(), '10.0.0.65', 'beta')
+
+
+@test()
 def repeated_allocations_reuse_one_address(env):
     plan = Plan(env, tags=['lab'])
     words = ('allocate', '--where', 'tag=lab', '-H', 'web', '--reuse', '-T', '600')

@@ -49,6 +49,15 @@ bool replaces_holder(const CellDifference& cell) {
   return parse_mac(cell.held).value_or(cell.held) != parse_mac(cell.wanted).value_or(cell.wanted);
 }
 
+// Returns true if the cell is a bound of a reservation, and the row moves it inwards.
+bool shrinks_reservation(const PlanObject& held, const CommandBody& row, const std::string& cell) {
+  const auto* const range = std::get_if<Reservation>(&held);
+  const auto* const wanted = std::get_if<CreateReservation>(&row);
+  if (range == nullptr || wanted == nullptr) return false;
+  return (cell == "start" && range->first < wanted->first) ||
+         (cell == "end" && wanted->last < range->last);
+}
+
 }  // namespace
 
 RowAge age_of_row(const AddressPlan& plan, const RowTerms& terms,
@@ -96,12 +105,17 @@ std::optional<Cells> RowGuard::merge(const PlanObject& held, const CommandBody& 
   Cells kept;
   for (const CellDifference& cell : cells) {
     const auto edit = seen.find(cell.name);
-    if (edit != seen.end() && edit->second == cell.held) continue;
+    std::string cause = ", because it was changed after the export";
+    if (edit != seen.end()) {
+      if (shrinks_reservation(held, row, cell.name))
+        cause = ": to shrink it, use `ipam reservation edit`";
+      else if (edit->second != cell.held)
+        cause += ": export again, and repeat your edit";
+      else
+        continue;
+    }
     kept.emplace(cell.name, cell.held);
-    warn(RowConcern::differs,
-         kept_cell_text(row, cell) + ", because it was changed after the export" +
-             (edit != seen.end() ? ": export again, and repeat your edit" : ""),
-         cell.name);
+    warn(RowConcern::differs, kept_cell_text(row, cell) + cause, cell.name);
   }
   if (kept.size() < cells.size()) return kept;
   const bool is_skipped = !kept.empty() && is_outdated();
