@@ -146,6 +146,16 @@ def repeated_edits_of_a_range_apply_without_shrinking_it(env):
 
 
 @test()
+def repeated_imports_warn_if_an_exported_permanent_host_expires(env):
+    plan = Plan(env)
+    plan.allocate(hostname='web', ttl=3600)
+    row = json.dumps({'type': 'allocation', 'ip': '10.0.0.1', 'hostname': 'web',
+                      'revision': 'alloc-9@5/1700000000000'})
+    for mode in ('update', 'skip'):
+        check_has(plan.load(row, '--on-conflict', mode, '--strict', code=1), 'still expires')
+
+
+@test()
 def repeated_allocations_reuse_one_address(env):
     plan = Plan(env, tags=['lab'])
     words = ('allocate', '--where', 'tag=lab', '-H', 'web', '--reuse', '-T', '600')

@@ -169,8 +169,9 @@ void RowGuard::warn_of_short_lease(const Allocation& held, const Allocate& row,
                                    const RowTerms& terms, bool is_other_host) {
   if (!held.expires_at) return;
   const std::optional<TimeMs> wanted = row.options->expires_at;
+  const bool is_foreign_export = terms.netbox_id || (terms.stamp && age_ == RowAge::unknown);
   const bool is_permanent_host =
-      is_other_host || terms.netbox_id || has_field(terms.resets, "expires_at");
+      is_other_host || is_foreign_export || has_field(terms.resets, "expires_at");
   if (wanted ? *wanted <= *held.expires_at : !is_permanent_host) return;
   warn(RowConcern::unprotected,
        fmt::format("{} still expires at {}, although the row has {} expiry",
