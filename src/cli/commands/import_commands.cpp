@@ -474,8 +474,9 @@ class Importer {
     if (errors != nullptr && text_of(*problem, "reason") == "IMPORT_NOT_CLEAN") {
       for (const boost::json::value& one : *errors)
         if (const auto* const row = one.if_object()) print(place_of(*row), text_of(*row, "detail"));
-      error.message =
-          fmt::format("--strict found {} problem{}{}", count, count == 1 ? "" : "s", so_far());
+      error.message = fmt::format("--strict found {}{} problem{}{}",
+                                  count >= transfer::Findings::errors_max ? "at least " : "", count,
+                                  count == 1 ? "" : "s", so_far());
       return error;
     }
     if (!print_all_refused(body, print))

@@ -156,6 +156,16 @@ def repeated_imports_warn_if_an_exported_permanent_host_expires(env):
 
 
 @test()
+def repeated_replacements_are_all_named(env):
+    plan = Plan(env)
+    rows = 'ip,owner\n' + ''.join(f'10.0.0.{number},ops\n' for number in range(1, 121))
+    plan.load(rows)
+    rows = rows.replace('ops', 'dev')
+    check_has(plan.load(rows, *UPDATE, '--strict', code=1), 'at least 100 problems')
+    check_equal(plan.load(rows, *UPDATE).count('the owner "ops"'), 120, 'the number of warnings')
+
+
+@test()
 def repeated_allocations_reuse_one_address(env):
     plan = Plan(env, tags=['lab'])
     words = ('allocate', '--where', 'tag=lab', '-H', 'web', '--reuse', '-T', '600')

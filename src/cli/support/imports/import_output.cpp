@@ -67,7 +67,8 @@ void print_import_warnings(std::ostream& out, const std::vector<transfer::ReadEr
   for (const transfer::ReadError& warning : warnings) texts.push_back(warning.text);
   for (const std::vector<std::size_t>& group : api::group_warnings(texts)) {
     transfer::ReadError first = warnings[group.front()];
-    if (group.size() == 1 || first.reason == "ADDRESS_UNPROTECTED") {
+    if (group.size() == 1 || first.reason == "ADDRESS_UNPROTECTED" ||
+        first.reason == "HOLDER_REPLACED") {
       for (const std::size_t index : group) out << "warning: " << import_message(warnings[index]);
       continue;
     }
