@@ -113,7 +113,7 @@ TEST_CASE("a DHCP host takes boot settings from its allocation and then from its
 
 TEST_CASE("an invalid DHCP setting is named once, and its value never reaches the file") {
   const std::vector<std::pair<std::string, std::string>> invalid = {
-      {"dns", "10.0.0.53,10.0.1.53"},
+      {"dns", "10.0.0.53,ns.example.com"},
       {"ntp", "2001:db8::1"},
       {"domain", R"(a\"b)"},
       {"lease", "59"},

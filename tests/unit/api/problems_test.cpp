@@ -10,14 +10,15 @@ using namespace api_test;
 
 namespace {
 
-void check_shape(const http::Response& response, const ProblemRow& row, std::string_view detail) {
+void check_shape(const http::Response& response, const ProblemRow& row, std::string_view detail,
+                 const std::string& more_keys = {}) {
   CAPTURE(row.reason);
   CHECK(response.status == row.status);
   CHECK(response.content_type == "application/problem+json");
   const boost::json::value body = parsed(response);
   std::string keys;
   for (const auto& member : body.as_object()) keys += std::string(member.key()) + ",";
-  CHECK(keys == "type,title,status,detail,error,code,reason,");
+  CHECK(keys == "type,title,status,detail,error,code,reason," + more_keys);
   CHECK(text_at(response, "type") == type_of(row));
   CHECK(text_at(response, "title") == row.title);
   CHECK(text_at(response, "status") == std::to_string(row.status));
@@ -75,7 +76,8 @@ TEST_CASE("every error of the state machine has the status that errors.hpp names
                         Case{ipam::ErrorCode::stale_fence, 409, "STALE_FENCE"},
                         Case{ipam::ErrorCode::invalid_argument, 400, "INVALID_ARGUMENT"}}) {
     const http::Response response = problem(ipam::Error{c.code, "why"});
-    check_shape(response, row_of(problem_of(c.code)), "why");
+    check_shape(response, row_of(problem_of(c.code)), "why",
+                c.code == ipam::ErrorCode::stale_fence ? "summary," : "");
     CHECK(response.status == c.status);
     CHECK(text_at(response, "reason") == c.reason);
   }

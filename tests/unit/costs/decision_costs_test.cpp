@@ -55,14 +55,15 @@ TEST_CASE("the operations of a transaction pass each full network only once") {
   }
 }
 
-TEST_CASE("a transaction goes back to a network in which it has released an address") {
+TEST_CASE("a transaction goes back to an address that it has released only if no other is free") {
   CountingWorld world;
   world.add_networks(2, R"("tags":["x"])", 30);
-  world.must(transaction_of(5, [](int i) {
+  world.must(transaction_of(6, [](int i) {
     return i == 3 ? R"("op":"allocation.release","id":"$0.id")"
                   : R"("op":"allocation.create","where":{"tag":"x"})";
   }));
-  CHECK(world.state.allocation(ipam::AllocationId(4)).value().network_id == ipam::NetworkId(1));
+  CHECK(world.state.allocation(ipam::AllocationId(4)).value().network_id == ipam::NetworkId(2));
+  CHECK(world.state.allocation(ipam::AllocationId(5)).value().network_id == ipam::NetworkId(1));
 }
 
 TEST_CASE("the ordered search chooses the same networks as the search of command version 3") {
