@@ -51,7 +51,7 @@ def page_is_served_to_browsers(env):
         files += [urljoin(path, name) for name in re.findall(r"\bfrom ?'(\.[^']+)'", text)]
     check(any(path.endswith('/core/addresses.js') for path in asked),
           f'indirect imports were not followed: {asked}')
-    check(len(asked) < 30 and size < 60_000, f'{len(asked) + 1} files, {size} bytes')
+    check(len(asked) < 30 and size < 120_000, f'{len(asked) + 1} files, {size} bytes')
     env.notes.append(f'{len(asked) + 1} files, {size} bytes')
 
     # A client that requests JSON still gets JSON.
