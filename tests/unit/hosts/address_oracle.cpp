@@ -75,7 +75,7 @@ void check_withheld(const Step& step, const Claim& claim, const Spot& spot) {
   const ipam::Reservation* const reserved = step.after.reservation_of(spot);
   const ipam::Reservation* const earlier = step.before.reservation_of(spot);
   if (!claim.overrides.reservation && reserved && earlier && reserved->id == earlier->id &&
-      !(claim.overrides.gateway && stands_for_gateway(*earlier)))
+      !(claim.overrides.gateway && replaces_a_gateway(*earlier)))
     throw Violation("reserved address allocated", describe(spot));
   const ipam::Network* const home = step.before.network_of(spot);
   if (!claim.overrides.gateway && home != nullptr && home->gateway() == spot.address &&

@@ -221,7 +221,7 @@ class GrantJudge {
 
   void changed(const ipam::Reservation* old, const ipam::Reservation* now) {
     // Reserving a gateway is an operation of its own, which any of the grants may cover.
-    if (old == nullptr && stands_for_gateway(*now) &&
+    if (old == nullptr && replaces_a_gateway(*now) &&
         std::ranges::any_of(rights_, in_home(old, now, true)))
       return;
     demand("uncovered reservation changed", ipam::to_string((old != nullptr ? old : now)->id),

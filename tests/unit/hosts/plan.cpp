@@ -86,7 +86,7 @@ Protection Plan::protection_of(const Spot& spot) const {
     protection.period_seconds = home->quarantine_seconds;
   }
   if (const ipam::Reservation* const range = reservation_of(spot)) {
-    (stands_for_gateway(*range) ? protection.is_gateway : protection.is_reserved) = true;
+    (replaces_a_gateway(*range) ? protection.is_gateway : protection.is_reserved) = true;
     protection.is_pooled = has_tag(range->tags, "dhcp");
   }
   protection.has_router =
@@ -126,7 +126,7 @@ std::vector<Spot> Plan::spots_between(ipam::VrfId vrf, ipam::Address first, ipam
   return spots;
 }
 
-bool stands_for_gateway(const ipam::Reservation& reservation) {
+bool replaces_a_gateway(const ipam::Reservation& reservation) {
   return reservation.first == reservation.last && reservation.reason.starts_with("Gateway of ") &&
          reservation.tags.empty() && reservation.metadata.empty();
 }

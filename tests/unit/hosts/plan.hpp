@@ -87,7 +87,7 @@ const typename Map::mapped_type* lookup(const Map& map, const typename Map::key_
 }
 
 // Returns true if the server made the reservation for a router that is not the network's gateway.
-bool stands_for_gateway(const ipam::Reservation& reservation);
+bool replaces_a_gateway(const ipam::Reservation& reservation);
 // Returns the MAC addresses that were seen recently, apart from the one recorded for the host.
 std::set<ipam::MacNumber> unrecorded_macs(const ipam::Observation* seen,
                                           const ipam::Allocation& host, ipam::TimeMs now);

@@ -72,7 +72,7 @@ bool was_requested(const Step& step, const Spot& spot, Kind kind) {
            strength(*undone->before, spot.address, kind);
   }
   const ipam::Reservation* const range = step.before.reservation_of(spot);
-  const bool is_reserved_gateway = kind == Kind::gateway && range && stands_for_gateway(*range);
+  const bool is_reserved_gateway = kind == Kind::gateway && range && replaces_a_gateway(*range);
   return std::ranges::any_of(step.intent.frees, [&](const Freeing& freeing) {
     return (freeing.kind == kind || (is_reserved_gateway && freeing.kind == Kind::reservation)) &&
            freeing.covers(step.before, spot);
@@ -149,7 +149,7 @@ class Comparison {
 
   void check_gateway() const {
     const ipam::Reservation* const range = step_.before.reservation_of(spot_);
-    const bool is_automatic = range != nullptr && stands_for_gateway(*range);
+    const bool is_automatic = range != nullptr && replaces_a_gateway(*range);
     if (is_automatic && later_ != spot_ && protects_router(step_.after.protection_of(spot_)))
       return;
     if (!protects_router(after_))
@@ -276,7 +276,7 @@ class Comparison {
 // Returns true if the request was aimed at the automatic reservation of this gateway.
 bool frees_reserved_gateway(const Step& step, const Spot& spot) {
   const ipam::Reservation* const range = step.before.reservation_of(spot);
-  if (range == nullptr || !stands_for_gateway(*range)) return false;
+  if (range == nullptr || !replaces_a_gateway(*range)) return false;
   if (step.intent.undoes)
     return step.before.networks == step.after.networks && was_requested(step, spot, Kind::gateway);
   return !step.intent.deleted_networks.contains(range->network_id) &&
