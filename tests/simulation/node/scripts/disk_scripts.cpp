@@ -20,8 +20,11 @@ void lost_vote(ScriptedRun& run) {
   run.recover();
 }
 
+// Further variants repeat the calls, because chance decides which unsynced writes survive a cut.
+constexpr std::uint64_t calls_of_a_write = 32;
+
 void cut_power_at_call_of_variant(ScriptedRun& run, SimulatedNode& node) {
-  node.disk().lose_power_at(1 + run.variant());
+  node.disk().lose_power_at(1 + run.variant() % calls_of_a_write);
   run.reaches(2 * second, [&] { return !node.running(); });
   node.disk().cancel_power_cut();
   run.recover();
@@ -136,7 +139,7 @@ void flipped_bit(ScriptedRun& run) {
 
 std::vector<NodeScript> disk_scripts() {
   return {{"lost_vote", lost_vote, 6},
-          {"power_cut_in_write", power_cut_in_write, 32, 1},
+          {"power_cut_in_write", power_cut_in_write, 8 * calls_of_a_write, 1},
           {"power_cut_in_truncation", power_cut_in_truncation, 16, 3, send_entries_singly},
           {"damage_after_failed_truncation", damage_after_failed_truncation, 6},
           {"conflict_during_write", conflict_during_write},
