@@ -53,7 +53,8 @@ READS = {
 OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore', 'allocate',
           'undo', 'adopt', 'scan', 'cni gc', 'backup verify', 'cluster add-node',
           'cluster set-address', 'cluster remove-node', 'cluster transfer-leader',
-          'cluster snapshot', 'cluster invite', 'completion', 'man', 'version', 'help', 'demo', 'notify'}
+          'cluster snapshot', 'cluster invite', 'completion', 'man', 'version', 'help', 'demo',
+          'notify'}
 WRITING_WORDS = {'add', 'edit', 'delete', 'carve', 'split', 'merge', 'rename', 'release', 'renew',
                  'import', 'forget', 'apply', 'create', 'revoke', 'sync', 'move'}
 # These commands respond without a leader even if --stale is missing.
