@@ -59,6 +59,8 @@ TEST_CASE("a transaction goes back to an address that it has released only if no
   CountingWorld world;
   world.add_networks(2, R"("tags":["x"])", 30);
   world.must(transaction_of(6, [](int i) {
+    // Without different hostnames, the release would count as the end of a move.
+    if (i == 0) return R"("op":"allocation.create","where":{"tag":"x"},"hostname":"old")";
     return i == 3 ? R"("op":"allocation.release","id":"$0.id")"
                   : R"("op":"allocation.create","where":{"tag":"x"})";
   }));
