@@ -44,6 +44,9 @@ case $profile in
   all)
     packages+=(postgresql wrk buildah podman-compose runc debootstrap iptables)
     [ "$system" != "debian 12" ] || packages+=(golang-github-containernetworking-plugin-dnsname)
+    # A domain controller for Active Directory, and the tools that its guides use.
+    packages+=(samba samba-ad-dc samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind
+      krb5-user ldap-utils)
     ;&
   ci)
     packages+=(clang-19 clang-tidy-19 libclang-rt-19-dev llvm-19 shellcheck flake8 mypy git

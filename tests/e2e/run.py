@@ -49,7 +49,7 @@ MODULES = (
     'network_services.cni', 'network_services.cni_gc', 'network_services.cni_podman',
     'network_services.dhcp_settings',
     'network_services.dhcp', 'network_services.dns_faults', 'network_services.dns_guide',
-    'network_services.dns_names',
+    'network_services.dns_kerberos', 'network_services.dns_names',
     'network_services.dns_sync', 'network_services.scanning',
     'network_services.service_status',
     'network_services.notify_delivery', 'network_services.notify_failures',

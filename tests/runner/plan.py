@@ -199,6 +199,8 @@ PARTS = {
                                    f'python3 tests/style/alone.py --share {share}/3', cores=CORES)]
        for share in (1, 2, 3)},
     'library': [end_to_end('library', '--selection compiling', SERVER_BUILD)],
+    'active-directory': [end_to_end('active directory', '--selection active-directory',
+                                    SERVER_BUILD, jobs=CORES)],
     'package': [end_to_end('optimized', f'--selection package --binary build-optimized/{BINARY}',
                            OPTIMIZED_BUILD)],
     'image': [Check('container image', 'scripts/check-image.sh', cores=CORES)],

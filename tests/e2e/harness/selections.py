@@ -67,13 +67,14 @@ def uses(test: Test, name: str) -> bool:
 
 
 SELECTIONS: dict[str, Callable[[Test], bool]] = {
-    # Together, the first five selections contain every test.
-    'ci': lambda test: not any(SELECTIONS[name](test)
-                               for name in ('alone', 'released', 'benchmarks', 'compiling')),
+    # Together, the first six selections contain every test.
+    'ci': lambda test: not any(SELECTIONS[name](test) for name in (
+        'alone', 'released', 'benchmarks', 'compiling', 'active-directory')),
     'alone': lambda test: test.alone,
     'released': lambda test: uses(test, 'released_program'),
     'benchmarks': lambda test: uses(test, 'BENCH'),
     'compiling': lambda test: test.name == 'counter_is_a_project_of_its_own',
+    'active-directory': lambda test: uses(test, 'DomainController'),
     'short': lambda test: test.name in SHORT,
     # libfaketime crashes at its start, when the allocator of AddressSanitizer reads the clock.
     'sanitized': lambda test: test.name in SHORT and not uses(test, 'FAKETIME'),
