@@ -7,6 +7,23 @@
 #include "raft/core/node.hpp"
 
 namespace raft {
+namespace {
+
+// Returns true if this data directory voted in the last joint configuration up to `commit`. A
+// leader commits its own removal, so after a restart only its log shows that it was a member.
+bool was_outgoing_voter(const Log& log, Index commit, NodeId id, std::uint64_t incarnation) {
+  for (Index index = commit; index >= log.first_index(); index = index - 1) {
+    if (log.at(index).kind != EntryKind::configuration) continue;
+    const auto configuration = decode_configuration(*log.at(index).data);
+    ASSERT(configuration);
+    if (!configuration->joint) continue;
+    const auto self = configuration->members.find(id);
+    return self != configuration->members.end() && self->second.incarnation == incarnation;
+  }
+  return false;
+}
+
+}  // namespace
 
 void RaftCore::reset_election_timer() {
   election_elapsed_ticks_ = 0;
@@ -265,9 +282,14 @@ void RaftCore::handle(NodeId from, const TimeoutNow&) {
 // One that was added by an entry that was never committed was not removed: that entry went with the
 // leader that had it, and the node waits to be added.
 void RaftCore::handle(NodeId, const NotMember& message) {
-  const bool was_member =
-      membership_.at(commit_).contains(id()) && membership_.current().contains(id());
-  if (was_member && !up_to_date(membership_.current_position(), message.as_of)) removed_ = true;
+  const bool was_member = membership_.at(commit_).contains(id());
+  const LogPosition& known = membership_.current_position();
+  if (membership_.current().contains(id())) {
+    if (was_member && !up_to_date(known, message.as_of)) removed_ = true;
+  } else if (up_to_date(message.as_of, known)) {
+    if (was_member || was_outgoing_voter(log_, commit_, id(), options_.process.incarnation))
+      removed_ = true;
+  }
 }
 
 void RaftCore::become_follower(Term term, NodeId leader) {

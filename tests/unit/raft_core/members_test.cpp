@@ -223,3 +223,22 @@ TEST_CASE("who hears that it is no member waits to be added, unless it knows tha
   node.receive(2, 2, told);
   CHECK(node.removed);
 }
+
+TEST_CASE("a leader that restarts after removing itself stops when the others confirm that") {
+  const auto stops = [](std::uint64_t commit, std::uint64_t as_of, bool is_same_directory) {
+    Configuration joint = without_voter(voters(3), NodeId(1));
+    if (!is_same_directory) joint.members.at(NodeId(1)).incarnation = 99;
+    DurableState durable = with_log(3, {1});
+    for (const Configuration& configuration : {joint, leave_joint(joint)})
+      durable.entries.push_back({Index(durable.entries.size() + 1), Term(1),
+                                 EntryKind::configuration, base::share(encode(configuration))});
+    durable.hard_state.commit = Index(commit);
+    Node node(1, std::move(durable));
+    node.receive(2, 1, NotMember{{Index(as_of), Term(1)}});
+    return node.removed;
+  };
+  CHECK(stops(2, 3, true));
+  CHECK(stops(3, 3, true));
+  CHECK_FALSE(stops(2, 1, true));   // The sender knows less than this node.
+  CHECK_FALSE(stops(3, 3, false));  // A new node with the same ID is catching up.
+}
