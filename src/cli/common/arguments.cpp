@@ -150,6 +150,9 @@ std::optional<UsageError> check_positionals(const CommandSpec& spec,
                                             const std::vector<std::string>& given) {
   const bool repeats = !spec.positionals.empty() && spec.positionals.back().repeats;
   if (given.size() > spec.positionals.size() && !repeats) {
+    if (given[spec.positionals.size()].starts_with("ipam_invitation_"))
+      return UsageError{"an invitation is secret, so pass it in a file with --invitation FILE, or "
+                        "on standard input with --invitation -"};
     return UsageError{fmt::format("unexpected argument '{}' for 'ipam {}'{}",
                                   given[spec.positionals.size()], spec.words, see_help(spec))};
   }

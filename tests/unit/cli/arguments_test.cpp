@@ -72,6 +72,7 @@ TEST_CASE("wrong usage is named") {
   CHECK(error_of({"1", "-k", "1", "--count", "2"}) == "--count is given twice");
   CHECK(error_of({}) == "'ipam allocate' needs IP" + see);
   CHECK(error_of({""}) == "IP must not be empty");
+  CHECK(error_of({"1", "ipam_invitation_1.KEYS"}).find("KEYS") == std::string::npos);
   CHECK(error_of({"1", "2"}) == "unexpected argument '2' for 'ipam allocate'" + see);
 }
 
