@@ -12,6 +12,7 @@
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/shell_quoting.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/new_file.hpp"
 #include "server/config/secret.hpp"
@@ -170,7 +171,7 @@ base::Result<base::Ok, CommandError> prepare_directory(const std::string& direct
     const std::string start =
         fs::exists(config, error)
             ? fmt::format("start it with `ipam server --cluster --config {}` and its usual "
-                          "authentication and TLS options, or ", quote_for_shell(config))
+                          "authentication and TLS options, or ", cli::shell_word(config.string()))
             : "";
     return base::fail(failed(fmt::format("{} already holds data ({}): {}choose another --data-dir",
                                          directory, name, start)));

@@ -18,6 +18,7 @@
 #include "app/recovery/start_advice.hpp"
 #include "base/try.hpp"
 #include "cli/common/draft_file.hpp"
+#include "cli/common/shell_quoting.hpp"
 #include "client/json.hpp"
 #include "net/authority.hpp"
 #include "net/loopback.hpp"
@@ -186,7 +187,7 @@ void describe_invitation(const Invitation& invitation, bool was_member, const st
       invitation.config.node_id, invitation.config.raft_addr,
       was_member ? "is already a member" : "was added, and will vote when it has caught up",
       file == "-" ? "" : " in " + file, fmt::join(names, ", "),
-      quote_for_shell(std::filesystem::path(file).filename()));
+      cli::shell_word(std::filesystem::path(file).filename().string()));
 }
 
 cli::CommandResult check_invite(const cli::Arguments& arguments) {

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "cli/common/help_text.hpp"
+#include "cli/common/shell_quoting.hpp"
 
 namespace cli {
 
@@ -33,13 +34,6 @@ std::string values_of(const CommandSpec& spec) {
   if (spec.positionals.empty()) return std::string(nothing_mark);
   const PositionalSpec& first = spec.positionals.front();
   return values_of(first.name, first.choices);
-}
-
-// A word in single quotes of a POSIX shell and of zsh.
-std::string shell_quoted(std::string_view text) {
-  std::string out = "'";
-  for (const char c : text) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return out + "'";
 }
 
 // fish has no '\'' but escapes within single quotes.

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 
-#include "client/endpoint.hpp"
+#include "cli/common/shell_quoting.hpp"
 #include "server/datadir/machine_servers.hpp"
 
 namespace server {
@@ -41,7 +41,7 @@ std::string start_advice(const std::optional<ClusterConfig>& cluster, const std:
                        needs_auth ? "Keep IPAM_AUTH=required in the service's settings.\n" : "",
                        unit->name);
   std::string start = fmt::format("\nStart it with:\n  ipam server {} {}{}\n",
-                                  cluster ? "--cluster --config" : "--db", quote_for_shell(path),
+                                  cluster ? "--cluster --config" : "--db", cli::shell_word(path),
                                   needs_auth ? " --auth required" : "");
   if (cluster && cluster->has_authority()) return start;
   std::string text =
@@ -78,14 +78,7 @@ std::string growth_advice(const ClusterConfig& cluster, const std::string& direc
 
 std::string node_selector(const ClusterConfig& cluster, const std::string& directory) {
   if (unit_of_directory(cluster.node_id, directory)) return {};
-  return " --cluster --db " + quote_for_shell(directory);
-}
-
-std::string quote_for_shell(const std::string& word) {
-  if (client::percent_encode(word, "/:,@=+") == word && !word.starts_with('~')) return word;
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return quoted + "'";
+  return " --cluster --db " + cli::shell_word(directory);
 }
 
 }  // namespace server

@@ -25,7 +25,4 @@ std::string growth_advice(const ClusterConfig& cluster, const std::string& direc
 // Returns the options with which a command finds this node, each after a space.
 std::string node_selector(const ClusterConfig& cluster, const std::string& directory);
 
-// Quotes the word only if a shell would otherwise change it.
-std::string quote_for_shell(const std::string& word);
-
 }  // namespace server

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/try.hpp"
+#include "cli/common/shell_quoting.hpp"
 #include "cli/support/service_options.hpp"
 #include "ipam/model/records/audit_actions.hpp"
 #include "syncer/follow/stop_signals.hpp"
@@ -80,13 +81,6 @@ cli::CommandSpec notify_spec() {
        "ipam notify --state mail.state --format text -- mail -s ipam noc@example.com"}};
 }
 
-std::string shell_word(const std::string& text) {
-  if (client::percent_encode(text, "/:,@=+") == text) return text;
-  std::string word = "'";
-  for (const char c : as_one_line(text)) word += c == '\'' ? "'\\''" : std::string(1, c);
-  return word + "'";
-}
-
 // Returns the current command-line options, for error messages that suggest a command to run.
 // Secret values are replaced with placeholders, so the suggested command fails until the operator
 // fills them in. If such an option were omitted, the command could print the waiting events instead
@@ -100,7 +94,7 @@ std::string repeated_options(const cli::Arguments& arguments) {
     words.push_back("--" + option.name);
     const bool is_secret = option.name == "url" || option.name == "token";
     if (!option.value_name.empty())
-      words.push_back(is_secret ? option.value_name : shell_word(*value));
+      words.push_back(is_secret ? option.value_name : cli::shell_word(as_one_line(*value)));
   }
   if (!arguments.positionals().empty()) words.emplace_back("-- PROGRAM...");
   return fmt::to_string(fmt::join(words, " "));
