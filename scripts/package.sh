@@ -115,7 +115,7 @@ Installed-Size: $(du -sk --exclude=DEBIAN "$tree" | cut -f1)
 Depends: $depends
 Static-Built-Using: $built_using
 Recommends: ca-certificates
-Suggests: nginx | haproxy, prometheus
+Suggests: libgssapi-krb5-2, nginx | haproxy, prometheus
 Section: net
 Priority: optional
 Description: IP address manager, standalone or as a Raft cluster

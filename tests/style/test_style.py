@@ -77,7 +77,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/scan/(?:lookups|packets|ptr_messages|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'
                   r'src/syncer/dhcp/(?:kea_commands|kea_config|reload_timing)\.|'
-                  r'src/syncer/dns/(?!api_source|command|dns_connection|runner)|'
+                  r'src/syncer/dns/(?!api_source|command|dns_connection|gssapi|kerberos|runner)|'
                   r'src/syncer/follow/(?:backoff|refusal|required_fields|service_schedule)\.|'
                   r'src/syncer/notify/(?:batch|events|options|webhook)\.|'
                   r'raft/transport/(?:address|codec|frame|handshake|introduction|refusal)\.|'

@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <variant>
 
 #include "base/file.hpp"
 #include "base/try.hpp"
 #include "cli/support/service_options.hpp"
 #include "ipam/model/address.hpp"
+#include "syncer/dns/kerberos.hpp"
+#include "syncer/dns/keytab.hpp"
 #include "syncer/dns/runner.hpp"
 #include "transfer/export/zone.hpp"
 #include "transfer/export/zone_record.hpp"
@@ -21,12 +24,23 @@ constexpr std::uint64_t ttl_seconds_max = 0x7fff'ffff;  // RFC 2181 §8
 // refresh the zone's bookmark record, which should not become much older than one day.
 constexpr std::uint64_t interval_seconds_max = 86'400;
 
-base::Result<Key, cli::CommandError> read_key_file(const std::string& file) {
+base::Result<Credentials, std::string> credentials_of(std::string_view text,
+                                                      std::string_view host) {
+  if (is_keytab(text)) {
+    TRY(auto kerberos, Kerberos::open(text, host));
+    return Credentials(std::move(kerberos));
+  }
+  TRY(auto key, parse_key_file(text));
+  return Credentials(std::move(key));
+}
+
+base::Result<Credentials, cli::CommandError> read_key_file(const std::string& file,
+                                                           std::string_view host) {
   const auto text = base::read_file(file, key_file_bytes_max);
   if (!text)
     return base::fail(cli::usage(fmt::format("cannot read the key file {}: {}. Check --key-file",
                                              file, text.error().message())));
-  auto key = parse_key_file(*text);
+  auto key = credentials_of(*text, host);
   if (!key)
     return base::fail(cli::usage(fmt::format("cannot use the key file {}: {}", file, key.error())));
   return *std::move(key);
@@ -68,15 +82,15 @@ base::Result<Options, cli::CommandError> read_sync_options(const cli::Arguments&
   return options;
 }
 
-// Reads all settings except the TSIG key, because the key file may be a pipe that can be read only
-// once.
+// Reads all settings except the key, because its file may be a pipe that can be read only once.
 base::Result<Configuration, cli::CommandError> read_configuration(const cli::Arguments& arguments) {
   TRY(auto options, read_sync_options(arguments));
   const auto server_text = arguments.get("dns-server");
   if (!server_text)
     return base::fail(cli::usage("--dns-server is required; give the primary server of the zones"));
   if (!arguments.has("key-file"))
-    return base::fail(cli::usage("--key-file is required; create a key with `tsig-keygen ipam`"));
+    return base::fail(cli::usage("--key-file is required; create a key with `tsig-keygen ipam`, "
+                                 "or give a Kerberos keytab"));
   const auto server = parse_dns_server(*server_text);
   if (!server)
     return base::fail(cli::usage(fmt::format("--dns-server must be HOST or HOST:PORT, but '{}' {}",
@@ -114,7 +128,10 @@ void warn_if_single(cli::Io& io, const std::string& zone) {
 
 cli::CommandResult perform_dns_sync(cli::Context& context) {
   Configuration configuration = *read_configuration(context.arguments);
-  TRY(configuration.key, read_key_file(context.arguments.get("key-file").value_or("")));
+  TRY(configuration.credentials,
+      read_key_file(context.arguments.get("key-file").value_or(""), configuration.dns_server.host));
+  if (!std::holds_alternative<Key>(configuration.credentials))
+    configuration.options.adapt_to_active_directory();
   for (const std::string& zone : configuration.options.zones) warn_if_single(context.io, zone);
   return run(context, configuration);
 }
@@ -130,10 +147,12 @@ cli::CommandSpec dns_sync_spec() {
       {{.name = "ZONE",
         .help = "an existing forward or reverse zone, such as example.com or 10.in-addr.arpa",
         .repeats = true}},
-      {{"dns-server", 0, "HOST[:PORT]", "primary DNS server of the zones (required)"},
+      {{"dns-server", 0, "HOST[:PORT]",
+        "primary DNS server of the zones (required). With a keytab, give the full hostname of one "
+        "domain controller"},
        {"key-file", 0, "FILE",
-        "file with the TSIG key, either in the format of tsig-keygen or as the single line "
-        "hmac-sha256:NAME:SECRET (required)"},
+        "Kerberos keytab, or file with a TSIG key in the format of tsig-keygen or as the single "
+        "line hmac-sha256:NAME:SECRET (required)"},
        {"vrf", 0, "VRF", "VRF whose allocations are published in DNS", {}, "default"},
        {"domain", 0, "NAME",
         "domain to append to hostnames that contain no dot (default: the first forward zone that "

@@ -8,8 +8,11 @@
 
 #include <array>
 #include <memory>
+#include <utility>
 
 #include "base/assert.hpp"
+#include "base/try.hpp"
+#include "syncer/dns/wire.hpp"
 
 namespace syncer::dns {
 namespace {
@@ -19,9 +22,16 @@ using Field = std::unique_ptr<ldns_rdf, void (*)(ldns_rdf*)>;
 
 constexpr std::chrono::seconds dns_connect_timeout(3);
 constexpr std::chrono::seconds dns_silence_timeout(15);
+// A domain controller writes each name to its directory, which is much slower than a journal.
+constexpr std::chrono::seconds controller_silence_timeout(60);
 // A connection that has been idle for longer than this is not reused, because a firewall may have
 // dropped its state.
 constexpr std::chrono::seconds dns_idle_max(5);
+// These limits end an unsigned transfer that never completes.
+constexpr std::size_t unsigned_records_max = 5'000'000;
+constexpr std::chrono::minutes unsigned_duration_max(30);
+// A refusal is not blamed on a Kerberos key that is younger than this.
+constexpr std::chrono::seconds fresh_key_age_max(5);
 
 ldns_rr_type wire_type(Type type) { return static_cast<ldns_rr_type>(type_number(type)); }
 
@@ -102,24 +112,30 @@ Packet request_packet(const Request& request) {
 
 // ---- responses ----
 
-// Describes a TSIG error code (RFC 8945 §3).
-std::string tsig_problem(unsigned error) {
-  constexpr unsigned bad_signature = 16;
-  constexpr unsigned bad_key = 17;
-  constexpr unsigned bad_time = 18;
-  if (error == bad_signature)
-    return "TSIG error BADSIG. Check that the server has the secret that is in --key-file";
+// Returns the remedy for a TSIG error, or for an invalid signature if `error` is 0.
+std::string_view signature_remedy(unsigned error, bool uses_kerberos) {
+  if (error == bad_time) return "Synchronize the clocks of this machine and the DNS server";
+  if (uses_kerberos)
+    return "Check that --dns-server leads to a single domain controller, and that the zone allows "
+           "secure updates";
+  if (error == bad_signature) return "Check that the server has the secret that is in --key-file";
   if (error == bad_key)
-    return "TSIG error BADKEY. Check that the server knows the key's name and algorithm, and that "
-           "it allows the key to transfer and update the zone";
-  if (error == bad_time)
-    return "TSIG error BADTIME. Synchronize the clocks of this machine and the DNS server";
-  return fmt::format("TSIG error {}", error);
+    return "Check that the server knows the key's name and algorithm, and that it allows the key "
+           "to transfer and update the zone";
+  return "Check that the server has the zone and the key that is in --key-file";
 }
 
-std::string rcode_name(ldns_pkt_rcode rcode) {
-  const ldns_lookup_table* const known = ldns_lookup_by_id(ldns_rcodes, rcode);
-  return known != nullptr ? known->name : fmt::format("RCODE {}", static_cast<int>(rcode));
+std::string_view refusal_remedy(Request::Kind kind, bool uses_kerberos) {
+  if (!uses_kerberos)
+    return "Check that the server is the primary of this zone, and that it allows the key to "
+           "transfer, update and query the zone";
+  if (kind != Request::Kind::transfer)
+    return "Check that the domain controller has this zone, and that the zone allows secure "
+           "updates";
+  return "Check that the zone exists, and allow transfers to this machine's address. On Windows, "
+         "use the zone's Zone Transfers tab. With Samba, set `dns zone transfer clients allow` in "
+         "smb.conf and restart BIND. Samba's internal DNS server is not supported, because it "
+         "cannot transfer zones";
 }
 
 std::string_view request_name(Request::Kind kind) {
@@ -127,9 +143,9 @@ std::string_view request_name(Request::Kind kind) {
   return kind == Request::Kind::update ? "update" : "query for the bookmark";
 }
 
-// Converts the RCODE of a correctly signed response to an error. Returns nullopt if the RCODE means
-// success.
-std::optional<Response> refusal_of(Request::Kind kind, ldns_pkt_rcode rcode, std::string returned) {
+// Converts the RCODE of an acceptable response to an error. Returns nullopt if it means success.
+std::optional<Response> refusal_of(Request::Kind kind, unsigned rcode, std::string returned,
+                                   std::string_view remedy) {
   if (rcode == LDNS_RCODE_NOERROR || (kind == Request::Kind::query && rcode == LDNS_RCODE_NXDOMAIN))
     return std::nullopt;
   if (kind == Request::Kind::update) {
@@ -141,37 +157,69 @@ std::optional<Response> refusal_of(Request::Kind kind, ldns_pkt_rcode rcode, std
                       returned + ", because another writer changed the zone first. The update was "
                                  "not applied, and the next comparison will retry it"};
   }
-  return Response{Response::Kind::failed,
-                  returned + ". Check that the server is the primary of this zone, and that it "
-                             "allows the key to transfer, update and query the zone"};
+  return Response{Response::Kind::failed, fmt::format("{}. {}", returned, remedy)};
 }
 
 }  // namespace
 
+DnsConnection::DnsConnection(client::Endpoint server, const Credentials& credentials)
+    : server_(std::move(server)) {
+  if (const Key* const key = std::get_if<Key>(&credentials))
+    signer_ = std::make_unique<HmacSigner>(*key);
+  else
+    kerberos_ = std::get<std::unique_ptr<Kerberos>>(credentials).get();
+}
+
 void DnsConnection::start(const Request& request) {
   kind_ = request.kind;
   response_ = {};
-  input_.clear();
-  is_complete_ = false;
+  is_complete_ = has_resent_ = false;
   soa_count_ = 0;
+  may_renegotiate_ = kerberos_ != nullptr;
   const Packet packet = request_packet(request);
-  const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
-  const auto message =
-      packet ? sign_message(packet.get(), key_, static_cast<std::uint64_t>(now)) : std::nullopt;
-  if (!message)
+  auto wire = packet ? serialize(packet.get()) : std::nullopt;
+  if (!wire)
     return fail("the request does not fit into a DNS message, because the zone's name is too long "
                 "or one name has thousands of records. Reduce those records manually");
   id_ = ldns_pkt_id(packet.get());
-  chain_ = SignatureChain(message->mac);
-  const std::string& wire = message->wire;
-  output_ = {static_cast<char>(wire.size() >> 8), static_cast<char>(wire.size())};
-  output_ += wire;
+  request_ = *std::move(wire);
+  started_at_ = std::chrono::steady_clock::now();
+  if (kerberos_ != nullptr && kind_ != Request::Kind::query) renew_key_if_due();
   if (std::chrono::steady_clock::now() - active_at_ > dns_idle_max) channel_.reset();
   send();
 }
 
+// A key is replaced after three quarters of its lifetime. If no tickets can be obtained then, it
+// stays in use until it expires.
+void DnsConnection::renew_key_if_due() {
+  const auto age = started_at_ - negotiated_at_;
+  if (age >= key_lifetime_) signer_.reset();
+  if (!signer_ || age < key_lifetime_ * 3 / 4 || std::exchange(has_tried_renewal_, true)) return;
+  if (auto negotiation = kerberos_->negotiate()) negotiation_ = *std::move(negotiation);
+}
+
+// Returns the request, or a query of the negotiation that must precede it. A repeated request gets
+// a new signature, because Kerberos rejects replays.
+base::Result<std::string, std::string> DnsConnection::next_message() {
+  if (!signer_ && !negotiation_) {
+    TRY(negotiation_, kerberos_->negotiate());
+  }
+  const auto now = static_cast<std::uint64_t>(
+      std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()));
+  if (negotiation_) return negotiation_->query(id_, now);
+  if (!is_signed()) return request_;
+  TRY(SignedMessage message, sign_message(request_, *signer_, now));
+  request_mac_ = std::move(message.mac);
+  chain_ = SignatureChain(request_mac_);
+  return std::move(message.wire);
+}
+
 void DnsConnection::send() {
-  may_resend_ = channel_.has_value();
+  is_send_due_ = false;
+  input_.clear();
+  const auto message = next_message();
+  if (!message) return fail(message.error());
+  may_resend_ = channel_.has_value() && !has_resent_;
   if (!channel_) {
     auto channel = client::Channel::open(server_, nullptr, dns_connect_timeout);
     if (!channel)
@@ -182,7 +230,8 @@ void DnsConnection::send() {
     channel_.emplace(*std::move(channel));
   }
   active_at_ = std::chrono::steady_clock::now();
-  if (const auto reason = channel_->send(output_, dns_connect_timeout)) fail_transport(*reason);
+  if (const auto reason = channel_->send(with_length(*message), dns_connect_timeout))
+    fail_transport(*reason);
 }
 
 // Handles a transport error. If the connection was reused, the request is sent again on a new
@@ -190,13 +239,20 @@ void DnsConnection::send() {
 // the previous bookmark record keeps it from being applied twice.
 void DnsConnection::fail_transport(const std::string& reason) {
   channel_.reset();
-  if (may_resend_) return send();
+  const std::string_view name = negotiation_ ? "Kerberos negotiation" : request_name(kind_);
+  negotiation_.reset();
+  if (may_resend_) {
+    has_resent_ = true;
+    return send();
+  }
   fail(fmt::format("the DNS server {} did not complete the {}: {}. Check the server's log",
-                   client::to_string(server_), request_name(kind_), reason));
+                   client::to_string(server_), name, reason));
 }
 
 void DnsConnection::fail(std::string error, Response::Kind kind) {
   if (kind == Response::Kind::failed) channel_.reset();
+  negotiation_.reset();
+  if (kerberos_ != nullptr && is_signed() && kind == Response::Kind::failed) signer_.reset();
   response_ = {kind, std::move(error)};
   is_complete_ = true;
 }
@@ -204,6 +260,7 @@ void DnsConnection::fail(std::string error, Response::Kind kind) {
 std::optional<Response> DnsConnection::poll(std::chrono::milliseconds patience) {
   using std::chrono::steady_clock;
   const Time deadline = steady_clock::now() + patience;
+  const auto silence_max = kerberos_ != nullptr ? controller_silence_timeout : dns_silence_timeout;
   std::array<char, LDNS_MAX_PACKETLEN> bytes;
   while (!is_complete_) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
@@ -213,12 +270,17 @@ std::optional<Response> DnsConnection::poll(std::chrono::milliseconds patience) 
       active_at_ = steady_clock::now();
       input_.append(bytes.data(), *received);
       take_buffered();
+      if (is_send_due_) send();
     } else if (received || received.error() != "timed out") {
       fail_transport(received ? "the connection was closed" : received.error());
-    } else if (steady_clock::now() - active_at_ > dns_silence_timeout) {
+    } else if (steady_clock::now() - active_at_ > silence_max) {
       may_resend_ = false;
       fail_transport("timed out");
     }
+    if (!is_complete_ && !is_signed() &&
+        (response_.records.size() > unsigned_records_max ||
+         active_at_ - started_at_ > unsigned_duration_max))
+      fail_transport("the response does not end");
     if (!is_complete_ && steady_clock::now() >= deadline) return std::nullopt;
   }
   return std::move(response_);
@@ -226,13 +288,13 @@ std::optional<Response> DnsConnection::poll(std::chrono::milliseconds patience) 
 
 void DnsConnection::take_buffered() {
   std::string_view rest = input_;
-  while (!is_complete_ && rest.size() >= 2) {
+  while (!is_complete_ && !is_send_due_ && rest.size() >= 2) {
     const std::size_t size = ldns_read_uint16(rest.data());
     if (rest.size() < 2 + size) break;
     take_message(rest.substr(2, size));
     rest.remove_prefix(2 + size);
   }
-  if (is_complete_ && !rest.empty()) channel_.reset();
+  if ((is_complete_ || is_send_due_) && !rest.empty()) channel_.reset();
   input_.erase(0, input_.size() - rest.size());
 }
 
@@ -241,26 +303,54 @@ void DnsConnection::take_message(std::string_view wire) {
   if (!message || message->id != id_)
     return fail(fmt::format("{} did not send a valid DNS response. Check --dns-server",
                             client::to_string(server_)));
-  const auto rcode = static_cast<ldns_pkt_rcode>(message->rcode);
+  if (negotiation_) return take_negotiation(wire, *message);
+  const unsigned rcode = message->rcode;
+  const unsigned error = message->signature && is_signed() ? message->signature->error : 0;
+  // Windows is reported to copy the request's signature into some responses. Such a response proves
+  // nothing, and a refusal of this kind can also mean that the server has lost the key.
+  const bool uses_kerberos = kerberos_ != nullptr;
+  response_.is_unproven = uses_kerberos && is_signed() && message->signature &&
+                          message->signature->mac == request_mac_;
+  const bool doubts_key = response_.is_unproven && rcode != LDNS_RCODE_NOERROR &&
+                          started_at_ - negotiated_at_ > fresh_key_age_max;
+  if ((error == bad_key || doubts_key) && std::exchange(may_renegotiate_, false)) {
+    signer_.reset();
+    is_send_due_ = true;
+    return;
+  }
   const std::string returned =
       fmt::format("the DNS server returned {} for the {}", rcode_name(rcode), request_name(kind_));
-  if (message->signature && message->signature->error != 0)
-    return fail(fmt::format("{}, with {}", returned, tsig_problem(message->signature->error)));
+  if (error != 0)
+    return fail(fmt::format("{}, with TSIG error {}. {}", returned, rcode_name(error),
+                            signature_remedy(error, uses_kerberos)));
   // A transfer begins and ends with the SOA record (RFC 5936 §2.2).
   soa_count_ += message->soa_count;
   const bool is_last =
       kind_ != Request::Kind::transfer || soa_count_ >= 2 || rcode != LDNS_RCODE_NOERROR;
-  if (!chain_.take(wire, message->signature, key_) || (is_last && !chain_.is_verified()))
-    return fail(returned + ", without a valid TSIG signature. Check that the server has the zone "
-                           "and the key that is in --key-file");
-  if (auto refusal = refusal_of(kind_, rcode, returned))
+  if (is_signed() && !response_.is_unproven &&
+      (!chain_.take(wire, message->signature, *signer_) || (is_last && !chain_.is_verified())))
+    return fail(fmt::format("{}, without a valid TSIG signature. {}", returned,
+                            signature_remedy(0, uses_kerberos)));
+  const std::string_view remedy = refusal_remedy(kind_, uses_kerberos);
+  if (auto refusal = refusal_of(kind_, rcode, returned, remedy))
     return fail(std::move(refusal->error), refusal->kind);
   if (kind_ == Request::Kind::transfer && soa_count_ == 0)
-    return fail("the zone transfer does not begin with an SOA record. Check that the server is the "
-                "primary of this zone");
+    return fail(fmt::format("the zone transfer does not begin with an SOA record. {}", remedy));
   if (kind_ != Request::Kind::update)
     for (Record& record : message->answers) response_.records.push_back(std::move(record));
   is_complete_ = is_last;
+}
+
+void DnsConnection::take_negotiation(std::string_view wire, const ParsedResponse& message) {
+  auto signer = negotiation_->take(wire, message);
+  if (!signer) return fail(std::move(signer.error()));
+  is_send_due_ = true;
+  if (*signer == nullptr) return;
+  signer_ = *std::move(signer);
+  negotiated_at_ = active_at_;
+  key_lifetime_ = std::chrono::seconds(negotiation_->lifetime_seconds());
+  has_tried_renewal_ = false;
+  negotiation_.reset();
 }
 
 }  // namespace syncer::dns

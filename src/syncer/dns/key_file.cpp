@@ -84,7 +84,8 @@ base::Result<Key, std::string> parse_key_file(std::string_view text) {
   if (tokens) key = tokens->size() == 1 ? key_of_line(tokens->front()) : key_of_statement(*tokens);
   if (!key)
     return base::fail(std::string("it must contain exactly one key, either as `tsig-keygen NAME` "
-                                  "prints it or as one line hmac-sha256:NAME:SECRET"));
+                                  "prints it or as one line hmac-sha256:NAME:SECRET, or it must be "
+                                  "a Kerberos keytab"));
   key->algorithm = base::lower_case(key->algorithm);
   if (key->algorithm != "hmac-sha256" && key->algorithm != "hmac-sha512")
     return base::fail(std::string("the algorithm must be hmac-sha256 or hmac-sha512; create a key "

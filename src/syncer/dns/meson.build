@@ -1,6 +1,7 @@
 syncer_dns_sources = files('bookmark.cpp', 'key_file.cpp', 'plan.cpp', 'plan_json.cpp', 'zone.cpp',
   'zone_sync.cpp', 'synchronizer.cpp', 'report.cpp', 'api_source.cpp', 'dns_connection.cpp',
-  'runner.cpp', 'command.cpp', 'scope.cpp', 'signed_message.cpp')
+  'runner.cpp', 'command.cpp', 'scope.cpp', 'signed_message.cpp', 'wire.cpp', 'keytab.cpp',
+  'key_negotiation.cpp', 'gssapi.cpp', 'kerberos.cpp')
 syncer_dns = declare_dependency(dependencies: [syncer_follow, metrics],
   link_with: static_library('syncer_dns', syncer_dns_sources,
     dependencies: [usual, syncer_follow, metrics]))

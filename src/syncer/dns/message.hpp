@@ -63,12 +63,14 @@ struct Response {
   enum class Kind : std::uint8_t {
     ok,
     prerequisite_failed,
-    rejected,  // The server returned REFUSED or SERVFAIL with a valid signature.
+    rejected,  // The server returned REFUSED or SERVFAIL with an acceptable signature.
     failed,    // Any other failure. It is unknown whether an update was applied.
   };
   Kind kind = Kind::ok;
   std::string error = {};
   std::vector<Record> records = {};
+  // True if the response to an update only repeats the signature of the request.
+  bool is_unproven = false;
 };
 
 }  // namespace syncer::dns

@@ -29,6 +29,17 @@ struct Options {
   // The maximum number of RRsets in one update message. The server writes its journal once for each
   // message, so large messages make a pass faster.
   std::size_t message_rrsets_max = 500;
+  // The limit on simultaneous connections to the DNS server. BIND allows ten concurrent zone
+  // transfers by default, and the secondary servers need some of them.
+  std::size_t connections_max = 4;
+  // If true, the owned records are added again on each day, so that they are not scavenged.
+  bool refreshes_daily = false;
+
+  void adapt_to_active_directory() {
+    message_rrsets_max = 49;  // With the bookmark, an update has at most 50 names.
+    connections_max = 1;
+    refreshes_daily = true;
+  }
 };
 
 // One row of the report, which describes one DNS record. `action` is "add", "delete", "adopt",

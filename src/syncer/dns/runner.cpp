@@ -25,9 +25,6 @@ namespace {
 // another connection.
 constexpr std::chrono::milliseconds foreground_patience(200);
 constexpr std::chrono::milliseconds background_patience(5);
-// The limit on simultaneous connections to the DNS server. BIND allows ten concurrent zone
-// transfers by default, and the secondary servers need some of them.
-constexpr std::size_t dns_connections_max = 4;
 // A status report includes at most this many error messages.
 constexpr std::size_t recent_errors_max = 10;
 constexpr std::int64_t wait_max_ms = 60'000;
@@ -77,7 +74,7 @@ class Runner {
         if (report_.has_rows()) report_.print();
         print_summaries();
         write_metrics();
-        if (has_unreported_error_ || is_idle()) report_status();
+        if (has_unreported_error_ || is_idle() || may_be_refreshing()) report_status();
         if (const auto revision = synchronizer_.take_stream_start()) follower_.follow(*revision);
       }
       wait();
@@ -94,7 +91,8 @@ class Runner {
 
  private:
   struct Slot {
-    Slot(const client::Endpoint& server, const Key& key) : connection(server, key) {}
+    Slot(const client::Endpoint& server, const Credentials& credentials)
+        : connection(server, credentials) {}
     DnsConnection connection;
     std::optional<std::size_t> zone;  // The index of the zone whose request is in flight, if any.
   };
@@ -112,13 +110,13 @@ class Runner {
   void exchange() {
     for (Slot& slot : slots_)
       if (slot.zone) collect(slot, background_patience);
-    if (in_flight() == dns_connections_max) return;
+    if (in_flight() == configuration_.options.connections_max) return;
     const auto task = synchronizer_.next(read_clocks());
     if (!task) return;
     const auto idle = std::ranges::find_if(slots_, [](const Slot& slot) { return !slot.zone; });
     Slot& slot = idle != slots_.end()
                      ? *idle
-                     : slots_.emplace_back(configuration_.dns_server, configuration_.key);
+                     : slots_.emplace_back(configuration_.dns_server, configuration_.credentials);
     slot.zone = task->zone;
     slot.connection.start(task->request);
     synchronizer_.work_ahead(task->zone);
@@ -163,6 +161,11 @@ class Runner {
 
   bool is_idle() const {
     return in_flight() == 0 && synchronizer_.due_ms() > read_clocks().steady_ms;
+  }
+
+  bool may_be_refreshing() const {
+    return configuration_.options.refreshes_daily &&
+           std::ranges::all_of(synchronizer_.statuses(), &ZoneStatus::is_in_sync);
   }
 
   void report_status() {

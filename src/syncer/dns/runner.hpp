@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cli/commands.hpp"
-#include "syncer/dns/key_file.hpp"
+#include "syncer/dns/dns_connection.hpp"
 #include "syncer/dns/options.hpp"
 
 namespace syncer::dns {
@@ -13,7 +13,7 @@ namespace syncer::dns {
 struct Configuration {
   Options options;
   client::Endpoint dns_server;
-  Key key;
+  Credentials credentials;
   std::string vrf;
   std::string domain;        // The default domain for hostnames, or empty.
   std::string metrics_file;  // Empty if no metrics are written.

@@ -14,23 +14,14 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "base/try.hpp"
 #include "ipam/model/address.hpp"
+#include "syncer/dns/wire.hpp"
 
 namespace syncer::dns {
 namespace {
 
-// The permitted clock difference, as RFC 8945 §10 recommends.
-constexpr std::uint16_t tsig_fudge_seconds = 300;
-// The maximum size of a message before it is signed. This leaves room for the signature within the
-// 65,535 bytes of a TCP message.
-constexpr std::size_t unsigned_bytes_max = 64'000;
 constexpr std::size_t additional_count_offset = 10;
-
-std::string big_endian(std::uint64_t value, int bytes) {
-  std::string text;
-  for (int i = bytes - 1; i >= 0; --i) text += static_cast<char>(value >> (8 * i));
-  return text;
-}
 
 std::string unsigned_wire(const ldns_pkt* packet, bool compresses) {
   const std::unique_ptr<ldns_buffer, void (*)(ldns_buffer*)> buffer(
@@ -43,82 +34,6 @@ std::string unsigned_wire(const ldns_pkt* packet, bool compresses) {
   return {reinterpret_cast<const char*>(ldns_buffer_begin(buffer.get())),
           ldns_buffer_position(buffer.get())};
 }
-
-// Converts the text to the wire format of this field type. Returns an empty string if the text is
-// invalid.
-std::string parsed_field(ldns_rdf_type type, const std::string& text) {
-  const std::unique_ptr<ldns_rdf, void (*)(ldns_rdf*)> field(
-      ldns_rdf_new_frm_str(type, text.c_str()), ldns_rdf_deep_free);
-  if (!field) return {};
-  return {reinterpret_cast<const char*>(ldns_rdf_data(field.get())), ldns_rdf_size(field.get())};
-}
-
-std::string tsig_mac(const Key& key, const std::string& text) {
-  const std::string secret = parsed_field(LDNS_RDF_TYPE_B64, key.secret);
-  std::array<unsigned char, EVP_MAX_MD_SIZE> mac{};
-  unsigned size = 0;
-  const unsigned char* const result =
-      HMAC(key.algorithm == "hmac-sha512" ? EVP_sha512() : EVP_sha256(), secret.data(),
-           static_cast<int>(secret.size()), reinterpret_cast<const unsigned char*>(text.data()),
-           text.size(), mac.data(), &size);
-  ASSERT(result != nullptr);
-  return {reinterpret_cast<const char*>(mac.data()), size};
-}
-
-// Reads the fields of a message. After an error, every field is empty and is_valid() is false.
-class WireReader {
- public:
-  WireReader(std::string_view message, std::size_t position)
-      : message_(message), position_(position) {}
-
-  bool is_valid() const { return is_valid_; }
-  std::size_t position() const { return position_; }
-
-  std::string_view bytes(std::size_t count) {
-    is_valid_ = is_valid_ && count <= message_.size() - position_;
-    if (!is_valid_) return {};
-    position_ += count;
-    return message_.substr(position_ - count, count);
-  }
-
-  std::uint32_t number(std::size_t size) {
-    std::uint32_t value = 0;
-    for (const char byte : bytes(size)) value = value << 8 | static_cast<unsigned char>(byte);
-    return value;
-  }
-
-  // Reads a domain name. Unusual bytes are escaped as \DDD, so that the name has no spaces and its
-  // dots always separate labels.
-  std::string name() {
-    ldns_rdf* parsed = nullptr;
-    const auto* const data = reinterpret_cast<const std::uint8_t*>(message_.data());
-    is_valid_ = is_valid_ &&
-                ldns_wire2dname(&parsed, data, message_.size(), &position_) == LDNS_STATUS_OK &&
-                position_ <= message_.size();
-    const std::unique_ptr<ldns_rdf, void (*)(ldns_rdf*)> field(parsed, ldns_rdf_deep_free);
-    if (!is_valid_) return {};
-    std::string_view labels(reinterpret_cast<const char*>(ldns_rdf_data(parsed)),
-                            ldns_rdf_size(parsed));
-    std::string text;
-    while (!labels.empty() && labels.front() != 0) {
-      const std::string_view label = labels.substr(1, static_cast<unsigned char>(labels.front()));
-      if (!text.empty()) text += '.';
-      for (const char c : label) {
-        if (c > ' ' && c <= '~' && c != '.' && c != '\\')
-          text += c;
-        else
-          text += fmt::format("\\{:03}", static_cast<unsigned>(static_cast<unsigned char>(c)));
-      }
-      labels.remove_prefix(label.size() + 1);
-    }
-    return text;
-  }
-
- private:
-  std::string_view message_;
-  std::size_t position_;
-  bool is_valid_ = true;
-};
 
 Type type_of_number(std::uint32_t number) {
   for (int type = 0; type < static_cast<int>(Type::other); ++type)
@@ -153,7 +68,7 @@ std::optional<Signature> decode_signature(std::string_view wire, std::size_t off
   data.name();
   const std::string_view timers = data.bytes(timers_bytes);
   const std::size_t mac_start = data.position();
-  const std::size_t mac_bytes = data.bytes(data.number(2)).size();
+  const std::size_t mac_bytes = data.counted_bytes().size();
   const std::string_view original_id = data.bytes(2);
   const std::size_t trailer_start = data.position();
   const unsigned error = data.number(2);
@@ -162,27 +77,80 @@ std::optional<Signature> decode_signature(std::string_view wire, std::size_t off
                    original_id, wire.substr(trailer_start), error};
 }
 
+// Decodes a TKEY record (RFC 2930 §2), whose RDATA extends from `start` to the end of `wire`.
+std::optional<KeyRecord> decode_key(const std::string& name, std::string_view wire,
+                                    std::size_t start) {
+  WireReader data(wire, start);
+  KeyRecord key{name, base::lower_case(data.name())};
+  const std::uint32_t inception = data.number(4);
+  key.lifetime_seconds = data.number(4) - inception;
+  key.mode = data.number(2);
+  key.error = data.number(2);
+  key.token = data.counted_bytes();
+  data.counted_bytes();
+  if (!data.is_valid() || data.position() != wire.size()) return std::nullopt;
+  return key;
+}
+
 }  // namespace
 
-std::optional<SignedMessage> sign_message(const ldns_pkt* packet, const Key& key,
-                                          std::uint64_t unix_seconds) {
+HmacSigner::HmacSigner(const Key& key) : Signer(key.name, key.algorithm) {
+  const std::unique_ptr<ldns_rdf, void (*)(ldns_rdf*)> field(
+      ldns_rdf_new_frm_str(LDNS_RDF_TYPE_B64, key.secret.c_str()), ldns_rdf_deep_free);
+  if (field)
+    secret_.assign(reinterpret_cast<const char*>(ldns_rdf_data(field.get())),
+                   ldns_rdf_size(field.get()));
+}
+
+base::Result<std::string, std::string> HmacSigner::sign(std::string_view text) {
+  std::array<unsigned char, EVP_MAX_MD_SIZE> mac{};
+  unsigned size = 0;
+  const unsigned char* const result =
+      HMAC(algorithm() == "hmac-sha512" ? EVP_sha512() : EVP_sha256(), secret_.data(),
+           static_cast<int>(secret_.size()), reinterpret_cast<const unsigned char*>(text.data()),
+           text.size(), mac.data(), &size);
+  ASSERT(result != nullptr);
+  return std::string(reinterpret_cast<const char*>(mac.data()), size);
+}
+
+bool HmacSigner::verify(std::string_view text, std::string_view mac) {
+  const std::string expected = *sign(text);
+  return mac.size() == expected.size() &&
+         CRYPTO_memcmp(mac.data(), expected.data(), mac.size()) == 0;
+}
+
+std::optional<std::string> serialize(const ldns_pkt* packet) {
   std::string wire = unsigned_wire(packet, false);
   if (wire.size() > unsigned_bytes_max) wire = unsigned_wire(packet, true);
   if (wire.size() > unsigned_bytes_max) return std::nullopt;
-  // RFC 8945 §4.2 defines the fields of the TSIG record, and §4.3.3 says which of them are signed.
-  const std::string name = parsed_field(LDNS_RDF_TYPE_DNAME, base::lower_case(key.name));
+  return wire;
+}
+
+// RFC 8945 §4.2 defines the fields of the TSIG record, and §4.3.3 says which of them are signed.
+base::Result<SignedMessage, std::string> sign_message(std::string wire, Signer& signer,
+                                                      std::uint64_t unix_seconds) {
+  const std::string name = wire_name(signer.name());
   const std::string class_and_ttl = big_endian(LDNS_RR_CLASS_ANY, 2) + big_endian(0, 4);
-  const std::string algorithm_and_time = parsed_field(LDNS_RDF_TYPE_DNAME, key.algorithm) +
+  const std::string algorithm_and_time = wire_name(signer.algorithm()) +
                                          big_endian(unix_seconds, 6) +
                                          big_endian(tsig_fudge_seconds, 2);
   const std::string no_error = big_endian(0, 4);
-  std::string mac = tsig_mac(key, wire + name + class_and_ttl + algorithm_and_time + no_error);
-  mac.insert(0, big_endian(mac.size(), 2));
-  const std::string data = algorithm_and_time + mac + big_endian(ldns_pkt_id(packet), 2) + no_error;
+  TRY(std::string mac, signer.sign(wire + name + class_and_ttl + algorithm_and_time + no_error));
+  mac = with_length(mac);
+  const std::string id = wire.substr(0, 2);
   wire.replace(additional_count_offset, 2, big_endian(1, 2));
-  wire += name + big_endian(LDNS_RR_TYPE_TSIG, 2) + class_and_ttl + big_endian(data.size(), 2);
-  wire += data;
+  wire += name + big_endian(LDNS_RR_TYPE_TSIG, 2) + class_and_ttl;
+  wire += with_length(algorithm_and_time + mac + id + no_error);
   return SignedMessage{std::move(wire), std::move(mac)};
+}
+
+std::string rcode_name(unsigned rcode) {
+  constexpr std::array<const char*, 6> extended = {"BADSIG",  "BADKEY",  "BADTIME",
+                                                   "BADMODE", "BADNAME", "BADALG"};
+  if (rcode >= bad_signature && rcode - bad_signature < extended.size())
+    return extended.at(rcode - bad_signature);
+  const ldns_lookup_table* const known = ldns_lookup_by_id(ldns_rcodes, static_cast<int>(rcode));
+  return known != nullptr ? known->name : fmt::format("RCODE {}", rcode);
 }
 
 std::optional<ParsedResponse> parse_response(std::string_view wire) {
@@ -206,7 +174,7 @@ std::optional<ParsedResponse> parse_response(std::string_view wire) {
     const std::uint32_t type = reader.number(2);
     reader.bytes(2);
     record.ttl = reader.number(4);
-    const std::size_t size = reader.bytes(reader.number(2)).size();
+    const std::size_t size = reader.counted_bytes().size();
     if (!reader.is_valid()) return std::nullopt;
     const std::string_view so_far = wire.substr(0, reader.position());
     if (type == LDNS_RR_TYPE_TSIG && i + 1 == records && i >= answers + authorities) {
@@ -214,6 +182,10 @@ std::optional<ParsedResponse> parse_response(std::string_view wire) {
       if (!response.signature) return std::nullopt;
     }
     if (i >= answers || type == LDNS_RR_TYPE_RRSIG || type == LDNS_RR_TYPE_NSEC) continue;
+    if (type == LDNS_RR_TYPE_TKEY) {
+      if (response.key) return std::nullopt;
+      response.key = decode_key(record.name, so_far, so_far.size() - size);
+    }
     if (type == LDNS_RR_TYPE_SOA) ++response.soa_count;
     record.type = type_of_number(type);
     decode_value(record, WireReader(so_far, so_far.size() - size), size);
@@ -224,7 +196,7 @@ std::optional<ParsedResponse> parse_response(std::string_view wire) {
 }
 
 bool SignatureChain::take(std::string_view wire, const std::optional<Signature>& signature,
-                          const Key& key) {
+                          Signer& signer) {
   if (!signature) {
     covered_ += wire;
     return !is_first_ && ++unsigned_count_ <= unsigned_messages_max;
@@ -236,16 +208,13 @@ bool SignatureChain::take(std::string_view wire, const std::optional<Signature>&
   covered_.replace(start, 2, signature->original_id);
   covered_.replace(start + additional_count_offset, 2, big_endian(additional - 1, 2));
   if (is_first_) {
-    covered_ += parsed_field(LDNS_RDF_TYPE_DNAME, base::lower_case(key.name));
+    covered_ += wire_name(signer.name());
     covered_ += big_endian(LDNS_RR_CLASS_ANY, 2) + big_endian(0, 4);
-    covered_ += parsed_field(LDNS_RDF_TYPE_DNAME, key.algorithm);
+    covered_ += wire_name(signer.algorithm());
   }
   covered_ += signature->timers;
   if (is_first_) covered_ += signature->trailer;
-  const std::string expected = tsig_mac(key, covered_);
-  const std::string_view mac = signature->mac.substr(2);
-  if (mac.size() != expected.size() || CRYPTO_memcmp(mac.data(), expected.data(), mac.size()) != 0)
-    return false;
+  if (!signer.verify(covered_, signature->mac.substr(2))) return false;
   covered_ = signature->mac;
   is_first_ = false;
   unsigned_count_ = 0;

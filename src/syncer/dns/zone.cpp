@@ -446,37 +446,71 @@ RRsetChange Zone::unchanged(std::string_view line, std::uint32_t ttl) const {
   return change;
 }
 
-Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
-  Batch batch;
-  std::map<std::string_view, std::size_t> positions;
-  std::size_t bytes = 0;
-  const auto take = [&](std::string_view line, std::vector<std::string> RRsetChange::*list) {
-    if (batch.records == records_max) return false;
-    const auto [position, is_new] = positions.try_emplace(rrset_in(line), batch.changes.size());
+// Fills a batch up to the limits of one message.
+class Zone::Packer {
+ public:
+  Packer(const Zone& zone, Batch& batch, std::size_t records_max, const Options& options)
+      : zone_(zone), batch_(batch), records_max_(records_max), options_(options) {}
+
+  // Appends the record to a list of its RRset's change. Returns false if the batch is full.
+  bool take(std::string_view line, std::vector<std::string> RRsetChange::*list) {
+    if (batch_.records == records_max_) return false;
+    std::vector<RRsetChange>& changes = batch_.changes;
+    const auto [position, is_new] = positions_.try_emplace(rrset_in(line), changes.size());
     if (is_new) {
-      const RRsetChange& fresh = batch.changes.emplace_back(unchanged(line, options.ttl_seconds));
-      bytes += (fresh.before.empty() && !fresh.is_name_unused ? 3 : 1) * wire_bytes(fresh, "");
-      for (const std::string& value : fresh.before) bytes += wire_bytes(fresh, value);
+      const RRsetChange& fresh = changes.emplace_back(zone_.unchanged(line, options_.ttl_seconds));
+      bytes_ += (fresh.before.empty() && !fresh.is_name_unused ? 3 : 1) * wire_bytes(fresh, "");
+      for (const std::string& value : fresh.before) bytes_ += wire_bytes(fresh, value);
     }
-    RRsetChange& change = batch.changes[position->second];
-    bytes += wire_bytes(change, value_in(line));
-    // Stop if the batch is full. The byte limit does not apply to a batch with a single RRset,
-    // because one RRset always fits into a message with name compression.
-    if (batch.changes.size() > options.message_rrsets_max ||
-        (bytes > batch_bytes_max && batch.changes.size() > 1)) {
-      if (is_new) batch.changes.pop_back();
+    RRsetChange& change = changes[position->second];
+    bytes_ += wire_bytes(change, value_in(line));
+    // The byte limit does not apply to a batch with a single RRset, because one RRset always fits
+    // into a message with name compression.
+    if (changes.size() > options_.message_rrsets_max ||
+        (bytes_ > batch_bytes_max && changes.size() > 1)) {
+      if (is_new) changes.pop_back();
       return false;
     }
-    const auto spelling = spellings_.find(line);
-    (change.*list).emplace_back(spelling != spellings_.end() ? spelling->second : value_in(line));
-    ++batch.records;
+    const auto spelling = zone_.spellings_.find(line);
+    (change.*list)
+        .emplace_back(spelling != zone_.spellings_.end() ? spelling->second : value_in(line));
+    ++batch_.records;
     return true;
-  };
+  }
+
+ private:
+  const Zone& zone_;
+  Batch& batch_;
+  const std::size_t records_max_;
+  const Options& options_;
+  std::map<std::string_view, std::size_t> positions_;
+  std::size_t bytes_ = 0;
+};
+
+Batch Zone::next_batch(std::size_t records_max, const Options& options) const {
+  Batch batch;
+  Packer packer(*this, batch, records_max, options);
   for (const std::string_view line : deletions_)
-    if (!take(line, &RRsetChange::deletions)) return batch;
+    if (!packer.take(line, &RRsetChange::deletions)) return batch;
   batch.moves_revision = true;
   for (const std::string_view line : additions_)
-    if (!take(line, &RRsetChange::additions)) break;
+    if (!packer.take(line, &RRsetChange::additions)) break;
+  return batch;
+}
+
+Batch Zone::next_refresh(std::string_view position, std::size_t records_max,
+                         const Options& options) const {
+  Batch batch;
+  Packer packer(*this, batch, records_max, options);
+  for (auto next = records_.upper_bound(position); next != records_.end(); ++next) {
+    const auto& [line, state] = *next;
+    const std::string_view name = name_in(line);
+    if (!state.is_counted || state.verdict != Verdict::none) continue;
+    if (is_delegated(name) || scope_.is_covered(name)) continue;
+    if (!packer.take(line, &RRsetChange::additions)) break;
+    batch.changes.back().ttl = state.ttl;
+    batch.refreshes_until = line;
+  }
   return batch;
 }
 

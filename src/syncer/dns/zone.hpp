@@ -36,6 +36,8 @@ struct Batch {
   // True if this message advances the revision in the zone's bookmark. That happens once no
   // deletions remain to be sent.
   bool moves_revision = false;
+  // If it is set, the batch only adds present records again, and this is the position of the last.
+  std::optional<std::string> refreshes_until = {};
 };
 
 // Says whether a host may use its name. An alias takes the highest value among its hosts.
@@ -74,6 +76,10 @@ class Zone {
   // included only if no deletions remain for a later message.
   // REQUIRES: imply() and withdraw() are not called until the batch is accepted or abandoned.
   Batch next_batch(std::size_t records_max, const Options& options) const;
+  // Returns a batch that adds the owned records after `position` again, with their present TTLs.
+  // The first position is the empty string. The batch is empty if no record remains.
+  Batch next_refresh(std::string_view position, std::size_t records_max,
+                     const Options& options) const;
   void accept(const Batch& batch);
   // Undoes accept(). REQUIRES: the batch has only additions, and owns_exactly_implied() was true
   // before accept().
@@ -113,6 +119,8 @@ class Zone {
   std::size_t guarded_deletions() const { return guarded_deletions_; }
 
  private:
+  class Packer;
+
   enum class Verdict : std::uint8_t {
     none,
     add,

@@ -62,7 +62,7 @@ std::optional<Request> ZoneSync::next(const Plan& plan, Now now) {
 void ZoneSync::work_ahead() {
   if (in_flight_ != Request::Kind::update || !zone_ || ahead_ || batch_.records == 0) return;
   // Work ahead only if Zone::retract() can undo the batch in flight.
-  if (zone_->guarded_deletions() > 0) return;
+  if (zone_->guarded_deletions() > 0 || batch_.refreshes_until) return;
   if (records_max_ < batch_records_max || !zone_->owns_exactly_implied()) return;
   zone_->accept(batch_);
   ahead_ = zone_->next_batch(records_max_, options_);
@@ -72,7 +72,7 @@ bool ZoneSync::take(const Response& response, Now now) {
   ASSERT(in_flight_.has_value());
   const Request::Kind kind = *std::exchange(in_flight_, std::nullopt);
   if (response.kind == Response::Kind::ok) {
-    if (kind == Request::Kind::update) take_accepted(now);
+    if (kind == Request::Kind::update) take_accepted(response, now);
     if (kind == Request::Kind::query) take_served(response.records, now);
     return kind == Request::Kind::transfer;
   }
@@ -335,9 +335,12 @@ std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
   std::optional<Batch> prepared = std::exchange(ahead_, {});
   if (!check_guard(now)) return std::nullopt;
   if (!needs_bookmark_ && !zone_->has_changes() && zone_->owns_exactly_implied() &&
-      now.wall_ms - bookmark_->time_ms < bookmark_age_max_ms) {
-    succeed(now);
-    return std::nullopt;
+      now.wall_ms - bookmark_->time_ms < bookmark_age_max_ms && !begins_refresh(now.wall_ms)) {
+    prepared = next_refresh();
+    // A refresh can take long, so a service does not let its status and comparisons wait for it.
+    if (!prepared || (options_.mode == Mode::follow && !refresh_->is_failing)) succeed(now);
+    if (!prepared) return std::nullopt;
+    is_passing_ = true;
   }
   const std::size_t records_max = std::exchange(is_probe_due_, false) ? 0 : records_max_;
   batch_ = prepared ? *std::move(prepared) : zone_->next_batch(records_max, options_);
@@ -353,7 +356,33 @@ std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
   return request;
 }
 
-void ZoneSync::take_accepted(Now now) {
+// The process that writes a zone's first bookmark of a day (in UTC) refreshes the records. This
+// needs no local state, so it also works with --once. The bookmark's age would not do, because a
+// busy zone always has a recent one.
+bool ZoneSync::begins_refresh(std::int64_t wall_ms) const {
+  constexpr std::int64_t day_ms = 86'400'000;
+  return options_.refreshes_daily && bookmark_ && wall_ms / day_ms > bookmark_->time_ms / day_ms;
+}
+
+std::optional<Batch> ZoneSync::next_refresh() {
+  if (!refresh_) return std::nullopt;
+  Batch batch = zone_->next_refresh(refresh_->position, refresh_->records_max, options_);
+  if (batch.records > 0) return batch;
+  refresh_.reset();
+  return std::nullopt;
+}
+
+// A refused batch is halved, so that only the refused records are left out.
+void ZoneSync::take_refresh(bool is_accepted) {
+  const Batch batch = std::exchange(batch_, {});  // It changes nothing, so it is not reported.
+  if (is_accepted || batch.records == 1) refresh_->position = *batch.refreshes_until;
+  refresh_->records_max = is_accepted ? 2 * batch.records : (batch.records + 1) / 2;
+}
+
+void ZoneSync::take_accepted(const Response& response, Now now) {
+  if (response.is_unproven) unproven_rows_.emplace();
+  if (batch_.refreshes_until) take_refresh(true);
+  if (!refresh_ && begins_refresh(sent_.time_ms)) refresh_ = Refresh{"", batch_records_max};
   for (const RRsetChange& change : batch_.changes)
     for (const std::string& value : change.deletions)
       report({"delete", {change.name, change.type, value}});
@@ -375,9 +404,10 @@ void ZoneSync::take_accepted(Now now) {
 // and after this search, a test update changes only the bookmark. If the server accepts the test
 // update, the TSIG key and the zone are fine, and individual records are the cause.
 void ZoneSync::take_rejected(const Response& response, Now now) {
+  if (batch_.refreshes_until) return take_refresh(false);
   if (batch_.records == 0)
-    return fail(response.error + ". Check the server's log, and check that the key may update A, "
-                                 "AAAA, CNAME, PTR and TXT records in the zone", now);
+    return fail(response.error + ". Check the server's log, and check that the key or account may "
+                                 "update A, AAAA, CNAME, PTR and TXT records in the zone", now);
   needs_bookmark_ = true;
   records_max_ = (batch_.records + 1) / 2;
   is_probe_due_ = !std::exchange(is_probed_, true);
@@ -406,6 +436,14 @@ void ZoneSync::take_served(const std::vector<Record>& records, Now now) {
     return;
   }
   awaited_since_ms_.reset();
+  if (const auto rows = std::exchange(unproven_rows_, {})) {
+    if (!is_served)
+      return fail("the DNS server confirmed an update without its own signature, but does not "
+                  "serve it. Check the server's log, and check that the account may update TXT "
+                  "records in the zone", now);
+    for (const Row& row : *rows) report(row);
+  }
+  if (refresh_ && is_served) refresh_->is_failing = false;
   if (!is_served && was_unserved_)
     return fail(fmt::format("the DNS server accepted two updates, but served neither within {} "
                             "seconds. Check that --dns-server is the primary, and check its log",
@@ -420,6 +458,7 @@ void ZoneSync::take_served(const std::vector<Record>& records, Now now) {
 // ---- results ----
 
 void ZoneSync::report(const Row& row) {
+  if (unproven_rows_) return unproven_rows_->push_back(row);
   if (summary_ && row.action == "add") ++summary_->added;
   if (summary_ && row.action == "delete") ++summary_->deleted;
   if (summary_ && row.action == "adopt") ++summary_->adopted;
@@ -456,6 +495,8 @@ void ZoneSync::fail(const std::string& message, Now now) {
   invalidate();
   ++generation_;
   awaited_since_ms_.reset();
+  unproven_rows_.reset();
+  if (refresh_) refresh_->is_failing = true;
   status_.is_in_sync = false;
   has_result_ = true;
   due_ms_ = now.steady_ms + backoff_.next().count();

@@ -91,7 +91,10 @@ class ZoneSync {
   void preview(const Plan& plan, Now now);
   bool check_guard(Now now);
   std::optional<Request> next_update(const Plan& plan, Now now);
-  void take_accepted(Now now);
+  bool begins_refresh(std::int64_t wall_ms) const;
+  std::optional<Batch> next_refresh();
+  void take_refresh(bool is_accepted);
+  void take_accepted(const Response& response, Now now);
   void take_rejected(const Response& response, Now now);
   void take_served(const std::vector<Record>& records, Now now);
   void report(const Row& row);
@@ -144,6 +147,16 @@ class ZoneSync {
   // that the server serves the update.
   std::optional<std::int64_t> awaited_since_ms_;
   bool was_unserved_ = false;
+  // The rows of an update whose response was unproven. They are reported once it is served.
+  std::optional<std::vector<Row>> unproven_rows_;
+
+  // The progress of the daily refresh, which continues after a failure or a comparison.
+  struct Refresh {
+    std::string position;
+    std::size_t records_max = 0;
+    bool is_failing = false;
+  };
+  std::optional<Refresh> refresh_;
 };
 
 }  // namespace syncer::dns

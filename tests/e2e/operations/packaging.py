@@ -64,6 +64,7 @@ def debian_package(env):
                             check=True).stdout
     check(f'\nVersion: {version.split()[1]}\n' in fields, fields)
     check(re.search(r'\nDepends: .*libc6 \(>= 2\.34\)', fields), fields)
+    check_equal(re.findall(r'(\w+): .*libgssapi-krb5-2', fields), ['Suggests'], 'use of Kerberos')
 
     plugin = env.run([os.path.join(tree, 'usr/lib/cni/ipam-cni')])
     check('CNI IPAM plugin' in plugin.stderr, plugin.stderr)

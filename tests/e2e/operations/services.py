@@ -94,7 +94,7 @@ class Unit:
 class Machine:
     """A Debian machine on which the ipam package and BIND are installed."""
 
-    def __init__(self, env, *programs):
+    def __init__(self, env, *programs, starts_bind=True):
         need_programs(env, 'named', 'rndc', 'dig', 'setpriv', *programs)
         need_root()
         self.env, self.services = env, {}
@@ -110,11 +110,13 @@ class Machine:
         shutil.copytree(os.path.join(ROOT, 'examples/dns-dhcp'),
                         '/usr/share/doc/ipam/examples/dns-dhcp', dirs_exist_ok=True)
         os.makedirs('/etc/ipam', exist_ok=True)
+        env.variables['HOME'] = env.directory
+        if not starts_bind:
+            return
         for name, text in (('named.conf.options', BIND_OPTIONS), ('named.conf.local', '')):
             with open(f'/etc/bind/{name}', 'w', encoding='ascii') as file:
                 file.write(text)
         env.run(['rndc-confgen', '-a', '-u', 'bind'])
-        env.variables['HOME'] = env.directory
         named = env.start('named', ['named', '-g', '-u', 'bind'])
         wait_until('BIND is running', lambda: ' running\n' in named.log())
 

@@ -53,7 +53,7 @@ class TransferSigner {
 };
 
 bool is_verified_transfer(const std::vector<std::string>& messages) {
-  const Key key = *parse_key_file("hmac-sha256:ipam:c2VjcmV0");
+  HmacSigner key(*parse_key_file("hmac-sha256:ipam:c2VjcmV0"));
   SignatureChain chain("request");
   for (const std::string& wire : messages)
     if (!chain.take(wire, parse_response(wire).value().signature, key)) return false;

@@ -1,0 +1,234 @@
+#include "syncer/dns/kerberos.hpp"
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <random>
+#include <utility>
+
+#include "base/ascii.hpp"
+#include "base/try.hpp"
+#include "ipam/model/address.hpp"
+
+namespace syncer::dns {
+namespace {
+
+constexpr const char* ticket_cache = "MEMORY:ipam";
+// The result of a request for tickets is reused for this long, so that not every zone repeats it.
+constexpr std::chrono::seconds ticket_request_pause(10);
+// Each use of an outdated key counts toward the lockout of the account. This pause begins with the
+// second failure, and it is longer than the 30 minutes for which a domain counts them by default.
+constexpr std::chrono::hours wrong_key_pause(1);
+// RFC 3645 §3.1.1 also names delegation, which would let the server act as our account, and
+// sequencing, which nsupdate omits because of Windows.
+constexpr gss::Word required_flags = gss::mutual_flag | gss::replay_flag | gss::integrity_flag;
+
+// The numbers below 128 are those of RFC 4120 §7.5.9, and the others belong to MIT Kerberos.
+constexpr gss::Word first_kerberos_code = 0x96c7'3a00;
+
+bool is_wrong_key(gss::Word minor) {
+  switch (minor - first_kerberos_code) {
+    case 14:   // KDC_ERR_ETYPE_NOSUPP
+    case 24:   // KDC_ERR_PREAUTH_FAILED
+    case 31:   // KRB_AP_ERR_BAD_INTEGRITY
+    case 181:  // KRB5_KT_NOTFOUND
+    case 210:  // KRB5_PREAUTH_FAILED
+      return true;
+    default: return false;
+  }
+}
+
+std::string_view kerberos_remedy(gss::Word minor) {
+  if (is_wrong_key(minor))
+    return "The keytab does not have the account's current key. Export a new keytab, and restart "
+           "this process";
+  switch (minor - first_kerberos_code) {
+    case 6:   // KDC_ERR_C_PRINCIPAL_UNKNOWN
+    case 18:  // KDC_ERR_CLIENT_REVOKED
+      return "Check that the account exists, and that it is neither disabled nor locked";
+    case 7:  // KDC_ERR_S_PRINCIPAL_UNKNOWN
+      return "Set --dns-server to the full hostname of one domain controller, not to an alias or "
+             "the name of the domain";
+    case 11:   // KDC_ERR_NEVER_VALID
+    case 32:   // KRB_AP_ERR_TKT_EXPIRED
+    case 33:   // KRB_AP_ERR_TKT_NYV
+    case 37:   // KRB_AP_ERR_SKEW
+    case 148:  // KRB5_KDCREP_SKEW
+      return "Synchronize the clocks of this machine and the domain controller";
+    case 23:  // KDC_ERR_KEY_EXPIRED
+      return "Give the account a password that does not expire, export a new keytab, and restart "
+             "this process";
+    case 154:  // KRB5_REALM_UNKNOWN
+    case 156:  // KRB5_KDC_UNREACH
+    case 220:  // KRB5_REALM_CANT_RESOLVE
+      return "Check that this machine resolves the domain's SRV records or has the realm in "
+             "/etc/krb5.conf, and that it reaches port 88 of a domain controller";
+    default: return "Run the command with KRB5_TRACE=/dev/stderr to see the step that fails";
+  }
+}
+
+// The name must be unique among all clients of the server (RFC 3645 §3.1.2).
+std::string random_key_name() {
+  std::random_device random;
+  return fmt::format("{:08x}{:08x}{:08x}{:08x}.ipam", random(), random(), random(), random());
+}
+
+gss::Buffer buffer_of(std::string_view bytes) { return {bytes.size(), bytes.data()}; }
+
+}  // namespace
+
+class Kerberos::Context final : public SecurityContext {
+ public:
+  Context(const Kerberos& owner, const gss::Oid& mechanism)
+      : SecurityContext(random_key_name()),
+        owner_(owner),
+        library_(owner.library_),
+        mechanism_(&mechanism) {}
+
+  ~Context() override {
+    if (context_ != nullptr) library_.delete_sec_context(&minor_, &context_, nullptr);
+    library_.release_cred(&minor_, &credential_);
+    library_.release_name(&minor_, &account_);
+    library_.release_name(&minor_, &service_);
+  }
+
+  base::Result<Step, std::string> step(std::string_view token) override {
+    if (credential_ == nullptr) TRY_VOID(acquire());
+    const gss::Buffer input = buffer_of(token);
+    gss::Buffer output;
+    gss::Word granted = 0;
+    gss::Word lifetime = 0;
+    const gss::Word major = library_.init_sec_context(
+        &minor_, credential_, &context_, service_, mechanism_, required_flags, 0, nullptr, &input,
+        nullptr, &output, &granted, &lifetime);
+    Step result{take_buffer(output), major == gss::complete, lifetime};
+    if (major != gss::continue_needed) TRY_VOID(check(major));
+    if (result.is_established && (granted & required_flags) != required_flags)
+      return base::fail(std::string(
+          "the DNS server does not offer mutual authentication, replay detection and integrity. "
+          "Check that --dns-server is a domain controller"));
+    return result;
+  }
+
+  base::Result<std::string, std::string> sign(std::string_view text) override {
+    const gss::Buffer input = buffer_of(text);
+    gss::Buffer mic;
+    TRY_VOID(check(library_.get_mic(&minor_, context_, 0, &input, &mic)));
+    return take_buffer(mic);
+  }
+
+  bool verify(std::string_view text, std::string_view mac) override {
+    const gss::Buffer input = buffer_of(text);
+    const gss::Buffer mic = buffer_of(mac);
+    return library_.verify_mic(&minor_, context_, &input, &mic, nullptr) == gss::complete;
+  }
+
+  bool has_wrong_key() const { return is_wrong_key(minor_); }
+
+ private:
+  using Outcome = base::Result<base::Ok, std::string>;
+
+  // The library uses a complete principal as it is, so DNS cannot redirect it to another service.
+  Outcome import_name(const Principal& principal, gss::Handle& handle) {
+    const std::string text = principal.text();
+    const gss::Buffer input = buffer_of(text);
+    return check(library_.import_name(&minor_, &input, &gss::principal_name, &handle));
+  }
+
+  Outcome acquire() {
+    TRY_VOID(import_name(owner_.account_, account_));
+    TRY_VOID(import_name(owner_.service_, service_));
+    const std::string keytab = fmt::format("FILE:/proc/self/fd/{}", owner_.keytab_.get());
+    const std::array<gss::Setting, 2> settings = {
+        {{"client_keytab", keytab.c_str()}, {"ccache", ticket_cache}}};
+    const gss::Store store{settings.size(), settings.data()};
+    const gss::OidSet mechanisms{1, mechanism_};
+    TRY_VOID(check(library_.acquire_cred_from(&minor_, account_, 0, &mechanisms, gss::initiate,
+                                              &store, &credential_, nullptr, nullptr)));
+    if (mechanism_ != &gss::spnego) return base::Ok{};
+    // SPNEGO must not fall back to another installed mechanism, such as NTLM.
+    const gss::OidSet offered{1, &gss::kerberos};
+    return check(library_.set_neg_mechs(&minor_, credential_, &offered));
+  }
+
+  Outcome check(gss::Word major) const {
+    if (major == gss::complete) return base::Ok{};
+    gss::Word ignored = 0;
+    gss::Word more = 0;
+    gss::Buffer text;
+    library_.display_status(&ignored, minor_ != 0 ? minor_ : major,
+                            minor_ != 0 ? gss::minor_code : gss::major_code, nullptr, &more, &text);
+    return base::fail(fmt::format("Kerberos cannot authenticate {} to {}: {}. {}",
+                                  owner_.account_.text(), owner_.service_.name, take_buffer(text),
+                                  kerberos_remedy(minor_)));
+  }
+
+  std::string take_buffer(gss::Buffer& buffer) const {
+    std::string bytes(buffer.data, buffer.data + buffer.size);
+    gss::Word ignored = 0;
+    library_.release_buffer(&ignored, &buffer);
+    return bytes;
+  }
+
+  const Kerberos& owner_;
+  const gss::Library& library_;
+  const gss::Oid* const mechanism_;
+  gss::Word minor_ = 0;  // This is the detailed status of the last call.
+  gss::Handle account_ = nullptr;
+  gss::Handle service_ = nullptr;
+  gss::Handle credential_ = nullptr;
+  gss::Handle context_ = nullptr;
+};
+
+base::Result<std::unique_ptr<Kerberos>, std::string> Kerberos::open(std::string_view keytab,
+                                                                    std::string_view host) {
+  auto kerberos = std::make_unique<Kerberos>();
+  TRY(kerberos->account_, principal_in_keytab(keytab));
+  const std::string& realm = kerberos->account_.realm;
+  if (ipam::parse_address(host))
+    return base::fail(fmt::format("Kerberos does not work with an IP address. Set --dns-server to "
+                                  "the full hostname of one domain controller, such as dc1.{}",
+                                  base::lower_case(realm)));
+  if (host.ends_with('.')) host.remove_suffix(1);
+  kerberos->service_ = {"DNS/" + base::lower_case(host), realm};
+  TRY(kerberos->library_, gss::load_library());
+  kerberos->keytab_ = base::FileDescriptor(::memfd_create("keytab", MFD_CLOEXEC));
+  if (!kerberos->keytab_.is_open() ||
+      ::write(kerberos->keytab_.get(), keytab.data(), keytab.size()) != std::ssize(keytab))
+    return base::fail(fmt::format("it cannot be copied into memory: {}", std::strerror(errno)));
+  return kerberos;
+}
+
+base::Result<KeyNegotiation, std::string> Kerberos::negotiate() {
+  if (std::chrono::steady_clock::now() >= next_request_at_) request_tickets();
+  if (!error_.empty()) return base::fail(error_);
+  return KeyNegotiation::begin(std::make_unique<Context>(*this, gss::spnego));
+}
+
+// SPNEGO hides the error codes of Kerberos, so a context without it fills the ticket cache.
+void Kerberos::request_tickets() {
+  forget_tickets();
+  Context context(*this, gss::kerberos);
+  const auto step = context.step({});
+  error_ = step ? "" : step.error();
+  wrong_key_count_ = !step && context.has_wrong_key() ? wrong_key_count_ + 1 : 0;
+  next_request_at_ = std::chrono::steady_clock::now() +
+                     (wrong_key_count_ > 1 ? wrong_key_pause : ticket_request_pause);
+}
+
+// An earlier ticket may be about to expire, or may predate a change of the account's groups or of
+// the server's key.
+void Kerberos::forget_tickets() const {
+  gss::Handle context = nullptr;
+  gss::Handle cache = nullptr;
+  if (library_.krb5_init_context(&context) != 0) return;
+  if (library_.krb5_cc_resolve(context, ticket_cache, &cache) == 0)
+    library_.krb5_cc_destroy(context, cache);
+  library_.krb5_free_context(context);
+}
+
+}  // namespace syncer::dns
