@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "base/fields.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/model.hpp"
 
@@ -39,10 +40,15 @@ struct Observation {
   Day mac_seen = 0;
   MacNumber other_mac = 0;
   Day other_mac_seen = 0;
+  // The number of days by which partial sightings have moved `last_seen` past last_scanned().
+  Day partial_days = 0;
+
+  // Returns the last day on which a complete scan saw the address, or 0 if none did.
+  constexpr Day last_scanned() const { return last_seen - partial_days; }
 
   static void fields(auto& it, auto visit) {
     visit(it.vrf, it.address, it.first_seen, it.last_seen, it.hostname, it.mac, it.mac_seen,
-          it.other_mac, it.other_mac_seen);
+          it.other_mac, it.other_mac_seen, base::since(6, it.partial_days));
   }
   friend bool operator==(const Observation&, const Observation&) = default;
 };
@@ -65,8 +71,12 @@ struct Sighting {
   Day day = 0;
   MacNumber mac = 0;
   std::string hostname = {};
+  // The source may have missed other hosts of the network, so their absence means nothing.
+  bool is_partial = false;
 
-  static void fields(auto& it, auto visit) { visit(it.address, it.day, it.mac, it.hostname); }
+  static void fields(auto& it, auto visit) {
+    visit(it.address, it.day, it.mac, it.hostname, base::since(6, it.is_partial));
+  }
   friend bool operator==(const Sighting&, const Sighting&) = default;
 };
 
