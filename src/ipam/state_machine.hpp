@@ -22,6 +22,7 @@ class Permissions;  // permissions.hpp
 struct PartUse;  // occupancy.hpp
 class RecentChanges;  // recent_changes.hpp
 class Superseded;  // superseded.hpp
+class TextIndex;  // text_index.hpp
 
 class StateMachine {
  public:
@@ -177,6 +178,8 @@ class StateMachine {
   // The old versions of objects that a PinnedView reads.
   const std::shared_ptr<Superseded>& superseded() const;
   const std::shared_ptr<RecentChanges>& recent_changes() const;
+  // Reads build this index, and no decision may depend on it.
+  TextIndex& text_index() const;
   // Returns the work that all commands so far have counted against change_steps_max.
   std::uint64_t steps() const;
 

@@ -29,6 +29,8 @@ struct Call {
   // call_handler() sets the following members.
   Fields* body = nullptr;
   bool is_dry_run = false;  // Only a handler whose response differs in a dry run needs this.
+  // This is set for a read whose filter can name custom fields. It is valid only in the handler.
+  const ipam::Catalog* catalog = nullptr;
 
   // The fields of the body. If the body is invalid, they are empty and already have a problem.
   Fields& fields() const { return *body; }

@@ -35,6 +35,8 @@
 
 namespace ipam {
 
+class TextIndex;
+
 // Allocations by the hash of their hostname in lower case.
 using HostnameIndex = std::set<std::pair<std::uint64_t, AllocationId>>;
 
@@ -258,6 +260,7 @@ class AddressPlan {
   // Each change first saves here what open views still need to see.
   const std::shared_ptr<Superseded>& superseded() const { return superseded_; }
   const std::shared_ptr<RecentChanges>& recent_changes() const { return recent_changes_; }
+  TextIndex& text_index();  // The first call creates it.
 
   // Of the changes that follow, for NetworkState::placed_at.
   void set_revision(Revision revision) { revision_ = revision; }
@@ -324,6 +327,7 @@ class AddressPlan {
   std::shared_ptr<Superseded> superseded_ = std::make_shared<Superseded>();
   std::shared_ptr<RecentChanges> recent_changes_ = std::make_shared<RecentChanges>();
   std::map<std::uint64_t, OrderedNetworks> ordered_;  // The key is the hash of a term.
+  std::shared_ptr<TextIndex> text_index_;
   std::uint64_t steps_ = 0;
   Revision revision_{UINT64_MAX};  // while the plan is loaded: later than any
 };

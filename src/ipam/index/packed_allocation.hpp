@@ -11,6 +11,8 @@
 
 namespace ipam {
 
+class StoredTexts;
+
 // A handle of one: as small as a pointer, copied freely, valid while the table has the allocation
 // and does not replace it. None converts to false.
 //
@@ -29,6 +31,9 @@ class PackedAllocation {
   AllocationId id() const;
   NetworkId network_id() const;
   std::string_view hostname() const;
+  // Finds the strings without copying them. Returns false if there is too much text for `texts`.
+  bool read_texts(StoredTexts& texts) const;
+  const char* data() const { return bytes_; }
   void unpack(Allocation& allocation) const;  // all of it
   Allocation unpacked() const {
     Allocation allocation;
