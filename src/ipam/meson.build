@@ -36,7 +36,9 @@ ipam_sources = files(
   'rules/addresses/live_hosts.cpp', 'state_machine_queries.cpp',
   'undo/edited_fields.cpp', 'undo/undo_decisions.cpp', 'undo/undo_networks.cpp',
   'undo/undo_ranges.cpp', 'undo/undo_references.cpp', 'estimated_records.cpp',
-  'rules/addresses/reuse.cpp', 'rules/imports/cells.cpp')
+  'rules/addresses/reuse.cpp', 'rules/imports/cells.cpp',
+  'model/catalog/field_values.cpp', 'rules/fields/definitions.cpp',
+  'rules/fields/written_values.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.
 ipam_variant_sources = files(
   'model/change.cpp', 'model/command.cpp', 'model/command_header.cpp',

@@ -17,6 +17,7 @@
 #include "ipam/rules/access/scope.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/precondition.hpp"
 #include "ipam/state_machine_implementation.hpp"
@@ -71,7 +72,7 @@ std::optional<Error> check_if_match(Decision& decision, const Command& command) 
 
 Outcome decided(Decision& decision, const Command& command) {
   const auto mismatch = check_if_match(decision, command);
-  Outcome outcome = mismatch ? Outcome(*mismatch) : decision.decide_any(command.body);
+  Outcome outcome = mismatch ? Outcome(*mismatch) : decide_with_fields(decision, command.body);
   if (mismatch) return outcome;
   if (std::holds_alternative<Error>(outcome))
     decision.notes = {};

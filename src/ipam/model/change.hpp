@@ -197,7 +197,7 @@ using Change = base::LargeVariant<std::variant<
     QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut, LastHeldForgotten,
     ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut, TokenRevoked, VlanPut,
     VlanDeleted, LabelPut, LabelDeleted, ObservationPut, ObservationsDeleted, KeyStored, KeyRemoved,
-    ClockOffsetPut, GrantPut, GrantDeleted>>;
+    ClockOffsetPut, GrantPut, GrantDeleted, RecordPut<CustomField>, RecordDeleted<CustomField>>>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -274,9 +274,11 @@ struct RowWarning {
   bool is_skipped = false;     // Nothing of the row was applied.
   std::string kept_field = {};  // This field of the row was not applied.
   RowConcern concern = RowConcern::none;
+  std::string invalid_field = {};  // The row's object does not fit the custom field with this key.
 
   static void fields(auto& it, auto visit) {
-    visit(it.row, it.detail, it.is_skipped, it.kept_field, base::since(6, it.concern));
+    visit(it.row, it.detail, it.is_skipped, it.kept_field, base::since(6, it.concern),
+          base::since(6, it.invalid_field));
   }
   friend bool operator==(const RowWarning&, const RowWarning&) = default;
 };
@@ -301,7 +303,7 @@ struct ImportReport {
 using Outcome = base::LargeVariant<std::variant<
     Error, NetworkView, Allocation, std::monostate, std::vector<Allocation>, Outcomes, ImportReport,
     VrfView, std::vector<NetworkView>, Reservation, Token, ReleaseReport, Vlan, Label, UndoReport,
-    ObservationReport, Grant, ReusedAllocation>>;
+    ObservationReport, Grant, ReusedAllocation, CustomField>>;
 struct Outcomes {
   std::vector<Outcome> of_operations;  // in order; no Error, no Outcomes
 

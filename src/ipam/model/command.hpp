@@ -43,9 +43,9 @@ struct Transaction {
   friend bool operator==(const Transaction& a, const Transaction& b);
 };
 
-// Lists objects that must exist. A row is a CreateVrf, CreateLabel, CreateVlan, CreateNetwork,
-// CreateReservation or Allocate without references. An allocation or reservation with network 0
-// goes into the most specific network of its VRF that contains its first address.
+// Lists objects that must exist. A row is a CreateVrf, CreateCustomField, CreateLabel, CreateVlan,
+// CreateNetwork, CreateReservation or Allocate without references. An allocation or reservation
+// with network 0 goes into the most specific network of its VRF that contains its first address.
 struct Import {
   static constexpr CommandTraits traits{.since = 1, .permission = Permission::any_writer,
                                         .in_transaction = false, .cost = CommandCost::estimated};
@@ -68,7 +68,8 @@ using CommandBody = base::LargeVariant<std::variant<
     CreateToken, RevokeToken, TouchTokens, AdvanceClock, ReleaseNetwork, StepClock, RecordRefusal,
     CreateVlan, UpdateVlan, DeleteVlan, CreateLabel, UpdateLabel, DeleteLabel, Undo, Observe,
     ForgetObservations, CutAudit, SaveRecords, CreateGrant, DeleteGrant, SignIn,
-    CreatePersonalToken, RevokeOwnToken, RevokePerson, RequireAuthentication>>;
+    CreatePersonalToken, RevokeOwnToken, RevokePerson, RequireAuthentication, CreateCustomField,
+    UpdateCustomField, DeleteCustomField>>;
 
 const CommandTraits& traits_of(const CommandBody& body);
 

@@ -59,8 +59,12 @@ enum class ErrorCode : std::uint8_t {
   grant_not_found = 45,           // 404
   grant_exists = 46,              // 409
   too_many_grants = 47,           // 409
+  invalid_field = 48,             // 400 It concerns a custom field's value or definition.
+  custom_field_not_found = 49,    // 404
+  custom_field_exists = 50,       // 409
+  too_many_custom_fields = 51,    // 409
 };
-inline constexpr ErrorCode error_code_last = ErrorCode::too_many_grants;
+inline constexpr ErrorCode error_code_last = ErrorCode::too_many_custom_fields;
 constexpr bool is_valid(ErrorCode code) {
   return code >= ErrorCode::network_not_found && code <= error_code_last;
 }
@@ -72,11 +76,13 @@ struct Error {
   std::string detail;
   std::optional<std::uint32_t> operation = {};  // of the transaction, counted from 0, that failed
   Revision current = {};  // of the object, where a precondition failed
+  std::string field = {};  // An invalid_field names the field of the request here.
 
   // Whether there is an operation is said before (outcome_codec.cpp).
   static void fields(auto& it, auto visit) {
     visit(it.code);
     if (it.code == ErrorCode::precondition_failed) visit(it.current);
+    if (it.code == ErrorCode::invalid_field) visit(it.field);
     visit(it.detail);
   }
   friend bool operator==(const Error&, const Error&) = default;

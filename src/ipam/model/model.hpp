@@ -28,6 +28,7 @@ using TokenId = base::Strong<struct TokenIdTag>;            // shown as token-N
 using VlanId = base::Strong<struct VlanIdTag>;              // shown as vlan-N
 using LabelId = base::Strong<struct LabelIdTag>;            // shown as label-N
 using GrantId = base::Strong<struct GrantIdTag>;            // shown as grant-N
+using CustomFieldId = base::Strong<struct CustomFieldIdTag>;  // shown as field-N
 // The index of the log entry that made a change: one number orders everything.
 using Revision = base::Strong<struct RevisionTag>;
 
@@ -459,6 +460,7 @@ struct Counters {
   TimeMs set_back = 0;
   // A server has required authentication on this data. Nothing clears this.
   bool requires_authentication = false;
+  std::uint64_t next_custom_field = 1;
 
   friend bool operator==(const Counters&, const Counters&) = default;
 };
@@ -477,6 +479,7 @@ constexpr IdKind id_kind(TokenId) { return {"token-", &Counters::next_token}; }
 constexpr IdKind id_kind(VlanId) { return {"vlan-", &Counters::next_vlan}; }
 constexpr IdKind id_kind(LabelId) { return {"label-", &Counters::next_label}; }
 constexpr IdKind id_kind(GrantId) { return {"grant-", &Counters::next_grant}; }
+constexpr IdKind id_kind(CustomFieldId) { return {"field-", &Counters::next_custom_field}; }
 
 template <class Id>
 concept PrefixedId = requires(Id id) { id_kind(id); };

@@ -29,6 +29,7 @@ enum class Kind : std::uint8_t {
   observation_report = 18,
   grant = 19,
   reused_allocation = 20,
+  custom_field = 21,
 };
 // Comes before the kind, with the version beside it, where that is later than 1.
 constexpr std::uint8_t has_version = 128;
@@ -48,6 +49,7 @@ Kind kind_of(const UndoReport&) { return Kind::undo_report; }
 Kind kind_of(const ObservationReport&) { return Kind::observation_report; }
 Kind kind_of(const Grant&) { return Kind::grant; }
 Kind kind_of(const ReusedAllocation&) { return Kind::reused_allocation; }
+Kind kind_of(const CustomField&) { return Kind::custom_field; }
 
 struct Writer {
   base::Encoder& out;
@@ -153,6 +155,7 @@ Outcome read_outcome(base::Decoder& in, bool in_transaction) {
     case Kind::observation_report: return read<ObservationReport>(in);
     case Kind::grant: return read<Grant>(in);
     case Kind::reused_allocation: return read<ReusedAllocation>(in);
+    case Kind::custom_field: return read<CustomField>(in);
   }
   in.fail();
   return std::monostate();

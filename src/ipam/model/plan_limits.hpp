@@ -57,6 +57,10 @@ inline constexpr std::size_t metadata_value_bytes_max = 256;
 inline constexpr std::size_t label_name_bytes_max = metadata_value_bytes_max;
 inline constexpr std::size_t vlan_name_bytes_max = metadata_value_bytes_max;
 inline constexpr std::size_t slug_bytes_max = 100;  // as in NetBox
+// An object with a value for every custom field still has room for the keys that ipam maintains.
+inline constexpr std::size_t custom_fields_per_kind_max = 24;
+inline constexpr std::size_t field_choices_max = 256;
+inline constexpr std::size_t field_label_bytes_max = 128;
 // The maximum number of VID ranges in one request for the next free VID.
 inline constexpr std::size_t vid_ranges_max = 64;
 // The maximum number of addresses or ranges that one request may exclude.

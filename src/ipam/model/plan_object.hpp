@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "base/large_variant.hpp"
+#include "ipam/model/catalog/custom_field.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/model.hpp"
@@ -23,7 +24,7 @@ namespace ipam {
 
 // The kinds of records that belong to no VRF and hold no addresses. They share the code for
 // storage, changes and routes. Add a new kind at the end.
-using CatalogKinds = KindList<Vlan, Label>;
+using CatalogKinds = KindList<Vlan, Label, CustomField>;
 // All records that have a history and can be undone.
 using PlanKinds = CatalogKinds::After<Vrf, Network, Allocation, Reservation>;
 using PlanObject = base::LargeVariant<PlanKinds::Variant<std::type_identity_t>>;
@@ -38,7 +39,9 @@ using RecordOf = decltype(PlanKinds::record_of(std::declval<Id>()));
 
 // Each value is the kind's index in PlanObject plus one. The values are written to the log, so a
 // value must never be reused.
-enum class ObjectKind : std::uint8_t { vrf = 1, network, allocation, reservation, vlan, label };
+enum class ObjectKind : std::uint8_t {
+  vrf = 1, network, allocation, reservation, vlan, label, custom_field
+};
 constexpr bool is_valid(ObjectKind kind) {
   return kind >= ObjectKind::vrf &&
          static_cast<std::size_t>(kind) <= std::variant_size_v<PlanObject::Plain>;

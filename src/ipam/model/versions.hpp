@@ -126,6 +126,7 @@ struct Rules {
   bool reservations_change_vrfs = version >= 5;
 
   // Version 6.
+  bool has_custom_fields = version >= 6;
   // New subnets avoid observed hosts, and a transaction avoids the addresses that it has released.
   bool choices_avoid_live_hosts = version >= 6;
   bool alerts_name_their_vrf = version >= 6;

@@ -141,6 +141,9 @@ struct Decision {
   Outcome decide(const CreateLabel& command);
   Outcome decide(const UpdateLabel& command);
   Outcome decide(const DeleteLabel& command);
+  Outcome decide(const CreateCustomField& command);
+  Outcome decide(const UpdateCustomField& command);
+  Outcome decide(const DeleteCustomField& command);
   Outcome decide(const Undo& command);
   Outcome decide(const Observe& command);
   Outcome decide(const ForgetObservations& command);

@@ -6,6 +6,7 @@
 #include <bit>
 
 #include "base/mutant.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/records/kinds.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/precondition.hpp"
@@ -162,13 +163,15 @@ std::optional<Error> check_value(const Field& field, const Value& value) {
     if (value <= field.max) return std::nullopt;
     return invalid(fmt::format("{} must be at most {}", field.name, field.max));
   } else if constexpr (std::is_same_v<Value, Tags>) {
-    return check_tags(value);
+    if (field.max == 0) return check_tags(value);
+    if (value.size() <= field.max) return std::nullopt;
+    return invalid(fmt::format("{} must have at most {} elements", field.name, field.max));
   } else if constexpr (std::is_same_v<Value, Metadata>) {
     return check_metadata(value);
   } else if constexpr (std::is_same_v<Value, MetadataPatch>) {
     return check_patch(value);
   } else {
-    static_assert(std::is_enum_v<Value> || std::is_same_v<Value, Address>);
+    static_assert(std::is_enum_v<Value> || base::OneOf<Value, Address, bool>);
     return std::nullopt;  // Decoding accepts only valid ones.
   }
 }
@@ -516,6 +519,12 @@ struct BodyCheck {
     if (auto error = check_vid(one.vid)) return error;
     return (*this)(command_that_creates(one));
   }
+  std::optional<Error> check_earlier(const CustomField& one) {
+    if (!rules_of(version).has_custom_fields) return invalid("there are no custom fields yet");
+    if (auto error = (*this)(command_that_creates(one))) return error;
+    CustomField copy = one;
+    return normalize_definition(copy);
+  }
   std::optional<Error> check_earlier(const Label& one) {
     if (one.slug.empty()) return invalid("slug must not be empty");
     return (*this)(command_that_creates(one));
@@ -560,6 +569,7 @@ struct BodyCheck {
       const auto* vlan = std::get_if<CreateVlan>(&row.body);
       const bool is_row = std::holds_alternative<CreateVrf>(row.body) ||
                           std::holds_alternative<CreateLabel>(row.body) ||
+                          std::holds_alternative<CreateCustomField>(row.body) ||
                           (vlan != nullptr && vlan->vid != 0) ||
                           std::holds_alternative<CreateNetwork>(row.body) ||
                           std::holds_alternative<CreateReservation>(row.body) ||

@@ -11,6 +11,7 @@
 #include "ipam/rules/addresses/moved_observations.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/precondition.hpp"
 
@@ -166,7 +167,7 @@ std::optional<Error> resolve(CommandBody& body, const std::vector<Reference>& re
 }
 
 Outcome decide_operation(Decision& decision, const Operation& operation,
-                         const std::vector<Outcome>& outcomes) {
+                         const std::vector<Outcome>& outcomes, bool is_move) {
   const auto decide = [&](const CommandBody& body) -> Outcome {
     if (auto error = check_limits(body, decision.version)) return *std::move(error);
     if (operation.if_revision) {
@@ -175,7 +176,7 @@ Outcome decide_operation(Decision& decision, const Operation& operation,
       if (!error) error = check_precondition(decision.plan, body, {{*operation.if_revision}});
       if (error) return *std::move(error);
     }
-    return decision.decide_any(body);
+    return is_move ? decision.decide_any(body) : decide_with_fields(decision, body);
   };
   if (operation.references.empty()) return decide(operation.body);
   CommandBody body = operation.body;
@@ -187,14 +188,14 @@ Outcome decide_operation(Decision& decision, const Operation& operation,
 // Decides an operation again that found no room outside the addresses which the transaction has
 // released. Programs replace a host in a full network in this way, so only a move is refused.
 Outcome decide_with_vacated(Decision& decision, const Operation& operation,
-                            const std::vector<Outcome>& outcomes, Error full) {
+                            const std::vector<Outcome>& outcomes, bool is_move, Error full) {
   if (decision.vacated->has_moved_host()) {
     full.detail += "; the addresses that hosts leave in this write are not used again";
     return full;
   }
   Vacated* const vacated = std::exchange(decision.vacated, nullptr);
   decision.earlier_choices->clear();
-  Outcome outcome = decide_operation(decision, operation, outcomes);
+  Outcome outcome = decide_operation(decision, operation, outcomes, is_move);
   decision.vacated = vacated;
   if (const auto* const one = std::get_if<Allocation>(&outcome)) vacated->note_taken(*one);
   else vacated->forget_remainders();
@@ -272,17 +273,20 @@ Outcome Decision::decide(const Transaction& command) {
   if (rules.choices_avoid_live_hosts && std::ranges::any_of(command.operations, may_choose))
     vacated = &released;
   std::vector<Observation> left_behind;
+  const std::vector<bool> host_moves = find_host_moves(plan, command);
   for (const Operation& operation : command.operations) {
     if (!keeps_earlier_choices(operation.body)) choices.clear();
     if (const std::size_t next = outcomes.of_operations.size() + 1;
         next < command.operations.size() && left_behind.empty())
       left_behind = observations_of_move(*this, operation.body, command.operations[next].body);
     auto too_much = check_cost();
-    Outcome outcome = too_much ? Outcome(*std::move(too_much))
-                               : decide_operation(*this, operation, outcomes.of_operations);
+    const bool is_move = host_moves[outcomes.of_operations.size()];
+    Outcome outcome = too_much
+                          ? Outcome(*std::move(too_much))
+                          : decide_operation(*this, operation, outcomes.of_operations, is_move);
     if (const auto* const full = std::get_if<Error>(&outcome);
         full != nullptr && full->code == ErrorCode::network_full && !released.empty())
-      outcome = decide_with_vacated(*this, operation, outcomes.of_operations, *full);
+      outcome = decide_with_vacated(*this, operation, outcomes.of_operations, is_move, *full);
     if (!changes_only_allocations(operation.body)) released.forget_remainders();
     if (auto* error = std::get_if<Error>(&outcome)) {
       error->operation = static_cast<std::uint32_t>(outcomes.of_operations.size());

@@ -7,8 +7,10 @@
 
 #include <algorithm>
 
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
+#include "ipam/rules/fields/definitions.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/records/record_rules.hpp"
 #include "ipam/undo/edited_fields.hpp"
@@ -246,6 +248,14 @@ bool Undoing::make_room_for_record(Label& label) {
   if (other)
     conflict(label, "cannot have its name and slug back, because of " + to_string(other->id));
   return !other;
+}
+
+template <>
+bool Undoing::make_room_for_record(CustomField& field) {
+  auto error = normalize_definition(field);
+  if (!error) error = check_room_for_field(plan_.catalog(), field);
+  if (error) conflict(field, "cannot be restored, because " + error->detail);
+  return !error;
 }
 
 template <CatalogRecord Record>

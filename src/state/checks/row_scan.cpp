@@ -72,7 +72,8 @@ std::size_t reported_count(std::string_view table, const Row& row) {
   const bool is_later = table == "catalog_meta" || table == "old_vlans" || table == "old_labels" ||
                         table == "old_reservations" || table.starts_with("audit_") ||
                         table == "grant_meta" || table == "clock_meta" || table == "auth_meta" ||
-                        table == "token_creators" || table == "row_counts";
+                        table == "token_creators" || table == "row_counts" ||
+                        table == "field_meta";
   return is_later ? 0 : 1;
 }
 

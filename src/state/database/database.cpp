@@ -509,12 +509,12 @@ void Database::commit() {
   flush();
   if (keys_) keys_->flush();
   if (audit_) audit_->flush();
+  if (catalog_) catalog_->write_meta(counters_);
   if (row_counts_) row_counts_->flush();
   if (NODE_MUTANT(position_in_own_transaction)) {
     commit_.run();
     begin_.run();
   }
-  if (catalog_) catalog_->write_meta(counters_);
   if (grants_) grants_->write_meta(counters_);
   update_meta_.run(position_.index, position_.term, sqlite::Blob{position_.configuration},
                    counters_.next_network, counters_.next_allocation, counters_.next_audit,

@@ -24,6 +24,12 @@ void CatalogTables::read_meta(ipam::Counters& counters) {
   counters.next_vlan = next_vlan_ = row.number(1);
   counters.next_label = next_label_ = row.number(2);
   history_begins_ = ipam::Revision(row.number(3));
+  next_custom_field_ = 1;
+  if (!table<ipam::CustomField>()) return;
+  sqlite::Statement fields = connection_.prepare("SELECT * FROM field_meta");
+  if (!fields.step()) return;
+  check_row("field_meta", fields, 2);
+  counters.next_custom_field = next_custom_field_ = fields.number(1);
 }
 
 void CatalogTables::begin_history(ipam::Revision last, const ipam::Counters& counters) {
@@ -34,6 +40,11 @@ void CatalogTables::begin_history(ipam::Revision last, const ipam::Counters& cou
 }
 
 void CatalogTables::write_meta(const ipam::Counters& counters) {
+  if (counters.next_custom_field != next_custom_field_ && table<ipam::CustomField>()) {
+    next_custom_field_ = counters.next_custom_field;
+    sqlite::Statement put = connection_.prepare("INSERT OR REPLACE INTO field_meta VALUES(?,?,?)");
+    put_row(put, "field_meta", std::uint64_t{1}, next_custom_field_);
+  }
   if (counters.next_vlan == next_vlan_ && counters.next_label == next_label_) return;
   next_vlan_ = counters.next_vlan;
   next_label_ = counters.next_label;

@@ -1,5 +1,6 @@
 // Manages the tables that format 9 adds: VLANs and labels with their history, the history of
 // reservations, and `catalog_meta`. `catalog_meta` holds the id counters of VLANs and labels.
+// Format 17 adds custom fields, whose counter is in `field_meta` once it has changed.
 // Database owns this object.
 #pragma once
 
@@ -20,7 +21,7 @@ class CatalogTables {
   // migration.
   void open(std::int32_t format);
 
-  // Reads the counters of VLANs and labels into `counters`. Throws Damage.
+  // Reads the counters of the records into `counters`. Throws Damage.
   void read_meta(ipam::Counters& counters);
   // Records the revision at which the history of reservations begins. Call this after the migration
   // to format 9. `last` is the last revision before the migration.
@@ -48,6 +49,7 @@ class CatalogTables {
   sqlite::Statement put_meta_;
   ipam::Revision history_begins_;
   std::uint64_t next_vlan_ = 0, next_label_ = 0;  // the values stored in `catalog_meta`
+  std::uint64_t next_custom_field_ = 1;
 };
 
 }  // namespace state

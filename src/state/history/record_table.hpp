@@ -1,4 +1,4 @@
-// The table and the history table for one type of CatalogRecord (VLANs or labels). CatalogTables
+// The table and the history table for one type of CatalogRecord (such as VLANs). CatalogTables
 // owns one RecordTable for each type that the file's format supports. Used on the state.db thread.
 #pragma once
 

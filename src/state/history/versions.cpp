@@ -275,5 +275,6 @@ template class Versions<ipam::Allocation>;
 template class Versions<ipam::Reservation>;
 template class Versions<ipam::Vlan>;
 template class Versions<ipam::Label>;
+template class Versions<ipam::CustomField>;
 
 }  // namespace state

@@ -93,8 +93,27 @@ constexpr std::array<Migration, 9> migration_table = {{
   CREATE TABLE auth_meta(id INTEGER PRIMARY KEY CHECK(id = 1), crc INTEGER NOT NULL);
   CREATE TABLE token_creators(token_id INTEGER PRIMARY KEY, name TEXT NOT NULL,
                               crc INTEGER NOT NULL);)"},
-    // Format 17 adds the table of row_counts.hpp.
+    // Format 17 adds the table of row_counts.hpp, and custom fields (catalog_tables.hpp).
     {6, R"(
+  CREATE TABLE custom_fields(id INTEGER PRIMARY KEY, field_key TEXT NOT NULL,
+                             kinds TEXT NOT NULL, type INTEGER NOT NULL,
+                             choices TEXT NOT NULL, required INTEGER NOT NULL,
+                             default_value TEXT NOT NULL, label TEXT NOT NULL,
+                             description TEXT NOT NULL, has_column INTEGER NOT NULL,
+                             revision INTEGER NOT NULL, created_at INTEGER NOT NULL,
+                             updated_at INTEGER NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE old_custom_fields(id INTEGER NOT NULL, field_key TEXT NOT NULL,
+                                 kinds TEXT NOT NULL, type INTEGER NOT NULL,
+                                 choices TEXT NOT NULL, required INTEGER NOT NULL,
+                                 default_value TEXT NOT NULL, label TEXT NOT NULL,
+                                 description TEXT NOT NULL, has_column INTEGER NOT NULL,
+                                 revision INTEGER NOT NULL, created_at INTEGER NOT NULL,
+                                 updated_at INTEGER NOT NULL, crc INTEGER NOT NULL,
+                                 until INTEGER NOT NULL, version_crc INTEGER NOT NULL,
+                                 PRIMARY KEY(id, until)) WITHOUT ROWID;
+  CREATE INDEX old_custom_fields_by_until ON old_custom_fields(until);
+  CREATE TABLE field_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_field INTEGER NOT NULL,
+                          crc INTEGER NOT NULL);
   CREATE TABLE row_counts(name TEXT PRIMARY KEY, count INTEGER NOT NULL,
                           crc INTEGER NOT NULL) WITHOUT ROWID;)"},
 }};

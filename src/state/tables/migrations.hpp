@@ -24,10 +24,11 @@ inline constexpr std::int32_t format_with_clock = 15;         // the table `cloc
 inline constexpr std::int32_t format_with_access = 16;        // `auth_meta` and `token_creators`
 inline constexpr std::int32_t format_with_row_counts = 17;    // row_counts.hpp
 
-// Returns the first format that has the table for VLANs or for labels. The argument's type selects
+// Returns the first format that has the table for a kind of record. The argument's type selects
 // the table, and its value is unused.
 constexpr std::int32_t format_with_table(ipam::VlanId) { return format_with_catalog; }
 constexpr std::int32_t format_with_table(ipam::LabelId) { return format_with_catalog; }
+constexpr std::int32_t format_with_table(ipam::CustomFieldId) { return format_with_row_counts; }
 
 struct Migration {
   ipam::CommandVersion command_version = 0;

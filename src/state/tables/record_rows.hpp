@@ -1,5 +1,5 @@
-// Converts between a CatalogRecord (a VLAN or a label) and its database row. The tables are named
-// `vlans` and `labels`. A row has one column for each field in Record::fields(), in that order, and
+// Converts between a CatalogRecord and its database row. The table has the name of the kind's
+// collection. A row has one column for each field in Record::fields(), in that order, and
 // then the checksum. Ids, numbers, enums and flags are INTEGER columns. Strings are TEXT columns.
 // Tags and metadata are stored as JSON in TEXT columns. The schemas are in migrations.cpp.
 //

@@ -17,6 +17,7 @@ namespace {
 // Allocations come first, because they have no triggers.
 constexpr auto counted_tables = std::to_array<std::string_view>(
     {"allocations", "vrfs", "networks", "quarantines", "last_held", "reservations", "vlans",
+     "custom_fields", "field_meta",
      "labels", "observations", "tokens", "token_groups", "token_owners", "token_creators", "grants",
      "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta"});
 

@@ -44,7 +44,9 @@ typename Field::Value read_field(Fields& fields, const Field& field) {
       fields.refuse(field.name, fmt::format("{} is required and must not be empty", field.name));
     return text;
   } else if constexpr (std::is_same_v<Value, ipam::Tags>) {
-    return fields.tags(field.name);
+    return field.max == 0 ? fields.tags(field.name) : fields.texts(field.name, field.max);
+  } else if constexpr (std::is_same_v<Value, bool>) {
+    return fields.boolean(field.name).value_or(false);
   } else if constexpr (std::is_same_v<Value, ipam::Metadata>) {
     return fields.metadata(field.name);
   } else if constexpr (std::is_enum_v<Value>) {
@@ -70,7 +72,7 @@ void read_update(Fields& fields, Update& command) {
   ipam::RecordKind<typename Update::Record>::for_each_field([&]<class Field>(const Field& field) {
     if constexpr (Field::is_editable) {
       if (!fields.given(field.name)) return;
-      if (std::is_integral_v<typename Field::Value> && !fields.has(field.name))
+      if (std::is_same_v<typename Field::Value, std::uint32_t> && !fields.has(field.name))
         fields.refuse(field.name, fmt::format("{} must not be null", field.name));
       if constexpr (std::is_same_v<typename Field::Value, ipam::Metadata>)
         command.*field.in_update = fields.metadata_patch(field.name);

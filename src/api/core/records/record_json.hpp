@@ -22,6 +22,8 @@ void write_table_fields(JsonWriter& json, const Record& record) {
     const Value& value = record.*field.member;
     if constexpr (std::is_same_v<Value, std::string>)
       json.text(field.name, value);
+    else if constexpr (std::is_same_v<Value, bool>)
+      json.boolean(field.name, value);
     else if constexpr (std::is_enum_v<Value>)
       json.text(field.name, to_string(value));
     else if constexpr (std::is_same_v<Value, ipam::Address>)

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "base/assert.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/model/history.hpp"
 
@@ -205,6 +206,32 @@ Label Catalog::remove(LabelId id) {
     if (label_references_.remove(Term::label(other.kind, other.name), id.value()))
       unreferenced_.push_back(std::move(other));
   return label;
+}
+
+const CustomField* Catalog::custom_field(ObjectKind kind, std::string_view key) const {
+  for (const CustomField* const field : custom_fields(kind))
+    if (field->key == key) return field;
+  return nullptr;
+}
+
+void Catalog::add(CustomField field) {
+  add<CustomField>(std::move(field));
+  index_custom_fields();
+}
+
+CustomField Catalog::remove(CustomFieldId id) {
+  CustomField field = remove<CustomFieldId>(id);
+  index_custom_fields();
+  return field;
+}
+
+void Catalog::index_custom_fields() {
+  for (const ObjectKind kind : kinds_with_fields) {
+    auto& of_kind = fields_by_kind_.at(static_cast<std::size_t>(kind) - 1);
+    of_kind.clear();
+    for (const auto& [id, field] : custom_fields())
+      if (applies_to(field, kind)) of_kind.push_back(&field);
+  }
 }
 
 }  // namespace ipam

@@ -73,6 +73,14 @@ class Catalog {
   // vid_max.
   std::uint32_t next_free_vid(const std::string& group, std::uint32_t from) const;
   const LabelTable& labels() const { return labels_; }
+  const RecordMap<CustomField>& custom_fields() const {
+    return std::get<RecordMap<CustomField>>(records_);
+  }
+  // Returns the fields of one kind of object in the order of their creation.
+  std::span<const CustomField* const> custom_fields(ObjectKind kind) const {
+    return fields_by_kind_.at(static_cast<std::size_t>(kind) - 1);
+  }
+  const CustomField* custom_field(ObjectKind kind, std::string_view key) const;  // or nullptr
 
   // Returns the index of one table's tags and documented metadata keys. Networks are also indexed
   // by Term::link, and allocations by their owner. A VLAN in a VLAN group is indexed by the group's
@@ -145,6 +153,8 @@ class Catalog {
   // REQUIRES: no label has this id, and no label of the same kind has this name or slug.
   void add(const Label& label);
   Label remove(LabelId id);
+  void add(CustomField field);
+  CustomField remove(CustomFieldId id);
 
   // touched() returns the label names and VLAN places (group and VID) whose use has changed, in the
   // order of the changes. Their implicit records may have to be created or deleted.
@@ -178,6 +188,7 @@ class Catalog {
   using Update = bool (TermIndex::*)(Term, std::uint64_t);
   template <class Object>
   void update_terms(const Object& object, Update update);
+  void index_custom_fields();
 
   // The map for labels stays empty, because `labels_` stores them.
   CatalogKinds::Tuple<RecordMap> records_;
@@ -186,6 +197,8 @@ class Catalog {
   std::map<VlanPlace, std::uint64_t> used_vids_;
   KeyCounts metadata_keys_;
   LabelTable labels_;
+  std::array<std::vector<const CustomField*>, std::variant_size_v<PlanObject::Plain>>
+      fields_by_kind_;
   std::array<TermIndex, tables.size()> terms_;
   TermIndex label_references_;
   mutable HostnameLookup hostnames_;

@@ -1,6 +1,7 @@
-// The commands for VLANs and labels.
+// The commands for VLANs, labels and custom fields.
 #pragma once
 
+#include "ipam/model/catalog/custom_field.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/commands/traits.hpp"
@@ -112,6 +113,61 @@ struct DeleteLabel {
 
   static void fields(auto& it, auto visit) { visit(it.id); }
   friend bool operator==(const DeleteLabel&, const DeleteLabel&) = default;
+};
+
+// As a row of an import, it extends the field that has its key and one of its kinds.
+struct CreateCustomField {
+  static constexpr CommandTraits traits{.since = 6, .permission = Permission::plan_editor,
+                                        .in_transaction = true, .cost = CommandCost::one_record};
+  using Record = CustomField;
+  std::string key = {};
+  std::vector<std::string> kinds = {};
+  FieldType type = FieldType::text;
+  std::vector<std::string> choices = {};
+  bool is_required = false;
+  std::string default_value = {};
+  std::string label = {};
+  std::string description = {};
+  bool has_column = false;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.key, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
+          it.description, it.has_column);
+  }
+  friend bool operator==(const CreateCustomField&, const CreateCustomField&) = default;
+};
+
+// Absent members stay unchanged.
+struct UpdateCustomField {
+  static constexpr CommandTraits traits{.since = 6, .permission = Permission::plan_editor,
+                                        .in_transaction = true, .cost = CommandCost::one_record};
+  using Record = CustomField;
+  CustomFieldId id;
+  std::optional<std::vector<std::string>> kinds = {};
+  std::optional<FieldType> type = {};
+  std::optional<std::vector<std::string>> choices = {};
+  std::optional<bool> is_required = {};
+  std::optional<std::string> default_value = {};
+  std::optional<std::string> label = {};
+  std::optional<std::string> description = {};
+  std::optional<bool> has_column = {};
+
+  static void fields(auto& it, auto visit) {
+    visit(it.id, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
+          it.description, it.has_column);
+  }
+  friend bool operator==(const UpdateCustomField&, const UpdateCustomField&) = default;
+};
+
+// The objects keep their values.
+struct DeleteCustomField {
+  static constexpr CommandTraits traits{.since = 6, .permission = Permission::plan_editor,
+                                        .in_transaction = true, .cost = CommandCost::one_record};
+  using Record = CustomField;
+  CustomFieldId id;
+
+  static void fields(auto& it, auto visit) { visit(it.id); }
+  friend bool operator==(const DeleteCustomField&, const DeleteCustomField&) = default;
 };
 
 }  // namespace ipam

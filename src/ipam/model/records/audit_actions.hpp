@@ -16,7 +16,8 @@ inline constexpr std::string_view conflict_action = "conflict_found";
 // The list is in alphabetical order. Never remove an action, because old logs still contain it.
 inline constexpr auto audit_actions = std::to_array<std::string_view>({
     "allocation_updated",  "allocations_moved",   "audit_cut",           "clock_advanced",
-    "clock_set_back",      "conflict_found",      "gap_begin",           "gap_end",
+    "clock_set_back",      "conflict_found",      "custom_field_created",
+    "custom_field_deleted", "custom_field_updated", "gap_begin",           "gap_end",
     "grace_period",        "grant_created",       "grant_deleted",       "ip_allocated",
     "ip_expired",          "ip_released",         "ip_renewed",          "label_created",
     "label_deleted",       "label_updated",       "leader_elected",      "network_created",

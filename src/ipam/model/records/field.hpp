@@ -16,9 +16,9 @@ using Tags = std::vector<std::string>;
 
 enum class Presence : std::uint8_t { optional, required };
 
-// Describes one field of `Record`. `Type` is std::string, Tags, Metadata, Address, std::uint32_t or
-// an enum. An enum must number its values from 1, and must have the functions is_valid() and
-// to_string().
+// Describes one field of `Record`. `Type` is std::string, Tags, Metadata, Address, std::uint32_t,
+// bool or an enum. An enum must number its values from 1, and must have the functions is_valid()
+// and to_string().
 template <class Type, class Record, class Create, class UpdateMember>
 struct RecordField {
   using Value = Type;
@@ -33,7 +33,8 @@ struct RecordField {
   UpdateMember in_update;
   // The help text, written as a noun phrase in lower case.
   std::string_view help;
-  // The maximum size of a string in bytes, or the maximum value of a number.
+  // The maximum size of a string in bytes, the maximum value of a number, or the maximum length of
+  // a list. A list without a maximum holds tags.
   std::size_t max = 0;
   // A required field must be given at creation, and a required string is never empty.
   Presence presence = Presence::optional;

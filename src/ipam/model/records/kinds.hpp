@@ -6,7 +6,7 @@
 //
 //   name          the word in JSON, audit actions, watch events and CLI commands
 //   noun          the word in messages
-//   collection    the table in state.db, and the part of the path in the API
+//   collection    the table in state.db, and with hyphens the part of the path in the API
 //   not_found     the error for an unknown id
 //   title()       what users call one record
 //
@@ -16,6 +16,7 @@
 // and are stored in optional extras. attributes.hpp lists the free-text fields of an allocation.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -140,6 +141,47 @@ struct RecordKind<Label> {
                       "custom key-value pairs to store with the label"});
   }
 };
+
+template <>
+struct RecordKind<CustomField> {
+  static constexpr std::string_view name = "custom_field", noun = "custom field",
+                                    collection = "custom_fields";
+  static constexpr ErrorCode not_found = ErrorCode::custom_field_not_found;
+  using Create = CreateCustomField;
+  using Update = UpdateCustomField;
+  using Delete = DeleteCustomField;
+
+  static std::string title(const CustomField& field) { return "field " + field.key; }
+  static void for_each_field(auto visit) {
+    using It = CustomField;
+    visit(RecordField{"key", &It::key, &Create::key, nullptr, "metadata key that holds the values",
+                      metadata_key_bytes_max, Presence::required});
+    visit(RecordField{"kinds", &It::kinds, &Create::kinds, &Update::kinds,
+                      "kinds of objects that have the field", 4U, Presence::required});
+    visit(RecordField{"type", &It::type, &Create::type, &Update::type, "type of the values"});
+    visit(RecordField{"choices", &It::choices, &Create::choices, &Update::choices,
+                      "allowed values if the type is choice", field_choices_max});
+    visit(RecordField{"required", &It::is_required, &Create::is_required, &Update::is_required,
+                      "flag that makes new objects need a value"});
+    visit(RecordField{"default", &It::default_value, &Create::default_value, &Update::default_value,
+                      "value for new objects that omit the key", metadata_value_bytes_max});
+    visit(RecordField{"label", &It::label, &Create::label, &Update::label,
+                      "title that forms and tables show instead of the key",
+                      field_label_bytes_max});
+    visit(RecordField{"description", &It::description, &Create::description, &Update::description,
+                      "description of the field", description_bytes_max});
+    visit(RecordField{"column", &It::has_column, &Create::has_column, &Update::has_column,
+                      "flag that gives the field a column in tables"});
+  }
+};
+
+// Returns the part of the path in the API, such as "custom-fields".
+template <class Record>
+std::string collection_in_path() {
+  std::string segment(RecordKind<Record>::collection);
+  std::ranges::replace(segment, '_', '-');
+  return segment;
+}
 
 // Satisfied by the record types whose RecordKind has a table of fields.
 template <class Record>

@@ -10,10 +10,6 @@
 namespace ipam {
 namespace {
 
-// The reason marks the reservation, so the mark survives an export and needs no stored field.
-constexpr std::string_view gateway_reason_start = "Gateway of ";
-constexpr std::string_view gateway_reason_end = " (reserved automatically)";
-
 // Returns the prefix of the network for whose gateway the reservation stands, if it does.
 std::optional<Prefix> gateway_owner(const Decision& decision, const Reservation& reservation) {
   if (!stands_for_gateway(decision, reservation)) return std::nullopt;
@@ -85,10 +81,6 @@ void keep_gateway(Decision& decision, VrfId vrf, const Address& gateway, const P
 }
 
 }  // namespace
-
-std::string gateway_reason(const Prefix& owner) {
-  return fmt::format("{}{}{}", gateway_reason_start, to_string(owner), gateway_reason_end);
-}
 
 void warn_of_leftover_gateway(Decision& decision, const Network& before) {
   const auto gateway = before.gateway();
@@ -181,12 +173,6 @@ bool is_gateway_around(const AddressPlan& plan, VrfId vrf, const Prefix& prefix,
 
 bool stands_for_gateway(const Decision& decision, const Reservation& reservation) {
   return decision.rules.gateways_are_reserved && stands_for_gateway(reservation);
-}
-
-bool stands_for_gateway(const Reservation& reservation) {
-  return reservation.first == reservation.last && reservation.tags.empty() &&
-         reservation.metadata.empty() && reservation.reason.starts_with(gateway_reason_start) &&
-         reservation.reason.ends_with(gateway_reason_end);
 }
 
 void replace_gateway_reservations(Decision& decision, const Reservation& wanted) {

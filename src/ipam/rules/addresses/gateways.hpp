@@ -3,7 +3,7 @@
 // Decision::finish_operation() looks at the result. This code does no I/O.
 #pragma once
 
-#include "ipam/rules/addresses/gateway_marks.hpp"
+#include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/rules/decision.hpp"
 
 namespace ipam {

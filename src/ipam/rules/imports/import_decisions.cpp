@@ -10,6 +10,8 @@
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/fields/definitions.hpp"
+#include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/marked_gateways.hpp"
 #include "ipam/rules/imports/netbox_numbering.hpp"
@@ -524,6 +526,29 @@ struct RowImport {
   }
 };
 
+// Decides a row together with the rules of custom fields, which never refuse it.
+std::optional<Error> import_row(Decision& decision, const Import& command, ImportReport& report,
+                                std::size_t row, const RowTerms& terms, RowAge age) {
+  const CommandBody& body = command.rows[row].body;
+  const Catalog& catalog = decision.plan.catalog();
+  if (std::holds_alternative<CreateCustomField>(body)) {
+    import_definition(decision, command, row, report);
+    return std::nullopt;
+  }
+  if (catalog.custom_fields().empty() || !decision.rules.has_custom_fields ||
+      check_limits(body, decision.version))
+    return RowImport{decision, command, report, row, terms, age}.run();
+  std::optional<PlanObject> held = object_of_row(decision, body, terms);
+  const std::optional<CommandBody> normal = normalized_row(catalog, body, held);
+  const std::uint64_t created = report.created;
+  RowImport one{decision, command, report, row, terms, age, normal ? *normal : body};
+  if (auto error = one.run()) return error;
+  if (report.created > created) held.reset();
+  if (const auto written = object_of_row(decision, body, terms))
+    warn_of_row_values(decision.plan, held, *written, row, report);
+  return std::nullopt;
+}
+
 }  // namespace
 
 Error named_network_not_found(const Prefix& network, const Address& address) {
@@ -550,7 +575,7 @@ Outcome Decision::decide(const Import& command) {
       return *std::move(too_much);
     }
     const RowTerms& terms = command.terms.empty() ? no_terms : command.terms[row];
-    std::optional<Error> error = RowImport{*this, command, report, row, terms, ages[row]}.run();
+    std::optional<Error> error = import_row(*this, command, report, row, terms, ages[row]);
     if (!error) continue;
     error->operation = static_cast<std::uint32_t>(row);
     if (command.on_conflict == OnConflict::fail) {

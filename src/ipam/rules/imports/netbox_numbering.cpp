@@ -14,6 +14,7 @@ ObjectKind kind_created_by(const CommandBody& row) {
   if (std::holds_alternative<CreateNetwork>(row)) return ObjectKind::network;
   if (std::holds_alternative<CreateReservation>(row)) return ObjectKind::reservation;
   if (std::holds_alternative<CreateVlan>(row)) return ObjectKind::vlan;
+  if (std::holds_alternative<CreateCustomField>(row)) return ObjectKind::custom_field;
   return std::holds_alternative<CreateVrf>(row) ? ObjectKind::vrf : ObjectKind::label;
 }
 
@@ -84,6 +85,7 @@ void NetboxNumbering::note_used_ids() {
 void NetboxNumbering::begin_row(std::size_t row) {
   note_used_ids();
   for (auto& [kind, sequence] : sequences_) {
+    if (kind == ObjectKind::custom_field) continue;  // The NetBox API does not show these ids.
     const std::uint64_t wanted = id_of(row).wanted();
     const bool keeps_id =
         kind == kind_created_by(command_.rows[row].body) && wanted >= sequence.next;

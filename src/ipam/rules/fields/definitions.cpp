@@ -1,0 +1,128 @@
+#include "ipam/rules/fields/definitions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "ipam/model/catalog/field_values.hpp"
+#include "ipam/rules/limits.hpp"
+#include "ipam/rules/records/record_rules.hpp"
+
+namespace ipam {
+namespace {
+
+std::optional<Error> prepare_definition(Decision& decision, CustomField& field) {
+  decision.plan.note_steps(field.choices.size() + decision.plan.catalog().custom_fields().size());
+  if (auto error = normalize_definition(field)) return error;
+  return check_room_for_field(decision.plan.catalog(), field);
+}
+
+const CustomField* field_extended_by(const Catalog& catalog, const CreateCustomField& row) {
+  for (const auto& [id, field] : catalog.custom_fields())
+    if (field.key == row.key &&
+        std::ranges::find_first_of(field.kinds, row.kinds) != field.kinds.end())
+      return &field;
+  return nullptr;
+}
+
+Outcome extend_field(Decision& decision, const CustomField& field, const CreateCustomField& row,
+                     bool updates) {
+  if (field.type != row.type)
+    return Error{ErrorCode::custom_field_exists,
+                 fmt::format("it already exists with the type {}", to_string(field.type))};
+  UpdateCustomField update{.id = field.id, .kinds = field.kinds, .choices = field.choices};
+  for (const ObjectKind kind : kinds_with_fields)
+    if (std::ranges::count(row.kinds, to_string(kind)) > 0 &&
+        decision.plan.catalog().custom_field(kind, row.key) == nullptr)
+      update.kinds->emplace_back(to_string(kind));
+  for (const std::string& choice : row.choices)
+    if (!normalized_value(field, choice)) update.choices->push_back(choice);
+  if (updates) {
+    if (row.is_required) update.is_required = true;
+    if (row.has_column) update.has_column = true;
+    if (!row.default_value.empty()) update.default_value = row.default_value;
+    if (!row.label.empty()) update.label = row.label;
+    if (!row.description.empty()) update.description = row.description;
+  }
+  // A row that changes nothing needs no permission.
+  CustomField extended = field;
+  if (!apply_update(extended, update) && extended == field) return field;
+  return decision.decide_any(update);
+}
+
+}  // namespace
+
+std::optional<Error> check_room_for_field(const Catalog& catalog, const CustomField& field) {
+  for (const ObjectKind kind : kinds_with_fields) {
+    if (!applies_to(field, kind)) continue;
+    const CustomField* const holder = catalog.custom_field(kind, field.key);
+    if (holder != nullptr && holder->id != field.id)
+      return Error{ErrorCode::custom_field_exists,
+                   fmt::format("the {} field \"{}\" already exists as {}; edit that field instead",
+                               to_string(kind), field.key, to_string(holder->id))};
+    if (holder == nullptr && catalog.custom_fields(kind).size() >= custom_fields_per_kind_max)
+      return Error{ErrorCode::too_many_custom_fields,
+                   fmt::format("there can be at most {} {} fields; delete one first",
+                               custom_fields_per_kind_max, to_string(kind))};
+  }
+  return std::nullopt;
+}
+
+void import_definition(Decision& decision, const Import& command, std::size_t row,
+                       ImportReport& report) {
+  const CommandBody& body = command.rows[row].body;
+  const auto& wanted = std::get<CreateCustomField>(body);
+  const bool updates = command.on_conflict == OnConflict::update;
+  const std::size_t changes_before = decision.changes.size();
+  const CustomField* const existing = field_extended_by(decision.plan.catalog(), wanted);
+  const bool is_new = existing == nullptr;
+  decision.plan.note_steps(wanted.choices.size());
+  const auto beyond_limits = check_limits(body, decision.version);
+  const Outcome outcome = beyond_limits ? Outcome(*beyond_limits)
+                          : is_new      ? decision.decide_any(body)
+                                        : extend_field(decision, *existing, wanted, updates);
+  if (const auto* const error = std::get_if<Error>(&outcome)) {
+    report.warnings.push_back(
+        {static_cast<std::uint32_t>(row),
+         fmt::format("the field \"{:.64}\" is skipped: {}", wanted.key, error->detail), true});
+    ++report.skipped;
+  } else if (decision.changes.size() > changes_before) {
+    ++(is_new ? report.created : report.updated);
+  } else {
+    ++(updates ? report.unchanged : report.skipped);
+  }
+}
+
+Outcome Decision::decide(const CreateCustomField& command) {
+  CustomField field = record_from(command);
+  if (auto error = prepare_definition(*this, field)) return *std::move(error);
+  field.id = implied.next_id<CustomField>();
+  field = put_record(*this, std::move(field));
+  audit("custom_field_created", to_string(field.id), "Created " + display_name(field));
+  return field;
+}
+
+Outcome Decision::decide(const UpdateCustomField& command) {
+  const std::optional<CustomField> before = plan.catalog().find(command.id);
+  if (!before) return record_not_found(command.id);
+  CustomField after = *before;
+  if (command.type.value_or(after.type) != FieldType::choice) after.choices.clear();
+  if (auto error = apply_update(after, command)) return *std::move(error);
+  if (auto error = prepare_definition(*this, after)) return *std::move(error);
+  if (after == *before) return after;
+  after = put_record(*this, std::move(after));
+  audit("custom_field_updated", to_string(after.id),
+        fmt::format("Updated {}: {}", display_name(after), changed_fields(*before, after)));
+  return after;
+}
+
+Outcome Decision::decide(const DeleteCustomField& command) {
+  const std::optional<CustomField> field = plan.catalog().find(command.id);
+  if (!field) return record_not_found(command.id);
+  delete_record(*this, command.id);
+  audit("custom_field_deleted", to_string(command.id), "Deleted " + display_name(*field));
+  return std::monostate();
+}
+
+}  // namespace ipam

@@ -1,0 +1,273 @@
+#include "ipam/rules/fields/written_values.hpp"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "ipam/model/catalog/field_values.hpp"
+
+namespace ipam {
+namespace {
+
+// A subnet can get its parent's site and tenant, and the three keys that link it to a VLAN.
+constexpr std::size_t derived_entries_max = 5;
+constexpr std::size_t row_value_warnings_max = 2 * operations_max;
+
+template <class Object>
+concept HasCustomFields = base::OneOf<Object, Network, Allocation, Reservation, Vlan>;
+
+// ---- before the decision ----
+
+// The metadata that a command writes. The id has the number 0 if the object is new.
+struct GivenValues {
+  ObjectId id;
+  const Metadata* entries = nullptr;
+  const MetadataPatch* patch = nullptr;
+  std::size_t entries_max = metadata_entries_max;
+
+  const std::string* find(const std::string& key) const {
+    if (entries != nullptr)
+      if (const auto it = entries->find(key); it != entries->end()) return &it->second;
+    if (patch != nullptr)
+      if (const auto it = patch->entries.find(key); it != patch->entries.end() && it->second)
+        return &*it->second;
+    return nullptr;
+  }
+};
+
+template <class Body>
+concept EditsValues =
+    base::OneOf<Body, UpdateNetwork, UpdateAllocation, UpdateReservation, UpdateVlan>;
+
+// For any other command, the result has a kind without fields.
+GivenValues values_given_in(const CommandBody& body) {
+  const auto read = []<class Body>([[maybe_unused]] const Body& it) -> GivenValues {
+    [[maybe_unused]] constexpr std::size_t fewer = metadata_entries_max - derived_entries_max;
+    if constexpr (EditsValues<Body>)
+      return {object_id_of(it.id), nullptr, it.metadata ? &*it.metadata : nullptr};
+    else if constexpr (base::OneOf<Body, Allocate>)
+      return {{ObjectKind::allocation}, it.options ? &it.options->metadata : nullptr};
+    else if constexpr (base::OneOf<Body, CreateNetwork>)
+      return {{ObjectKind::network}, it.extras ? &it.extras->metadata : nullptr, nullptr,
+              it.vlan ? fewer : metadata_entries_max};
+    else if constexpr (base::OneOf<Body, CarveNetworks>)
+      return {{ObjectKind::network}, &it.metadata, nullptr, fewer};
+    else if constexpr (base::OneOf<Body, CreateReservation, CreateVlan>)
+      return {{object_kind<typename Body::Record>()}, &it.metadata};
+    else
+      return {};
+  };
+  return std::visit(read, body);
+}
+
+CommandBody with_corrections(CommandBody body, const MetadataPatch& corrections) {
+  const auto correct_box = [&corrections](auto& box) {
+    auto contents = box.value_or_default();
+    contents.metadata = patched(std::move(contents.metadata), corrections);
+    box.set(std::move(contents));
+  };
+  const auto correct = [&]<class Body>([[maybe_unused]] Body& it) {
+    if constexpr (EditsValues<Body>) {
+      if (!it.metadata) return;
+      for (const auto& [key, value] : corrections.entries) it.metadata->entries[key] = value;
+    } else if constexpr (base::OneOf<Body, Allocate>) {
+      correct_box(it.options);
+    } else if constexpr (base::OneOf<Body, CreateNetwork>) {
+      correct_box(it.extras);
+    } else if constexpr (base::OneOf<Body, CarveNetworks, CreateReservation, CreateVlan>) {
+      it.metadata = patched(std::move(it.metadata), corrections);
+    }
+  };
+  std::visit(correct, body);
+  return body;
+}
+
+std::string_view held_value(const CustomField& field, const std::optional<PlanObject>& held) {
+  const auto read = [&]<class Object>([[maybe_unused]] const Object& object) {
+    if constexpr (HasCustomFields<Object>)
+      return value_of_field(field, object);
+    else
+      return std::string_view();
+  };
+  return held ? std::visit(read, *held) : std::string_view();
+}
+
+struct ValueReview {
+  MetadataPatch corrections;
+  bool is_doubtful = false;  // Only the resulting object can show whether the write is valid.
+};
+
+ValueReview review_values(const Catalog& catalog, const GivenValues& given,
+                          const std::optional<PlanObject>& held, bool adds_defaults) {
+  ValueReview review;
+  auto& corrected = review.corrections.entries;
+  std::size_t size = given.entries != nullptr ? given.entries->size() : 0;
+  for (const CustomField* const field : catalog.custom_fields(given.id.kind)) {
+    const std::string* const value = given.find(field->key);
+    const bool has_default = adds_defaults && !field->default_value.empty();
+    if (value == nullptr && has_default && size < given.entries_max) {
+      corrected[field->key] = field->default_value;
+      ++size;
+    } else if (value == nullptr || value->empty()) {
+      if (has_default) corrected[field->key] = std::nullopt;
+      review.is_doubtful |= field->is_required;
+    } else if (is_normal_value(*field, *value)) {
+      review.is_doubtful |= field->is_required && is_built_in_key(field->key);
+    } else if (*value != held_value(*field, held)) {
+      if (auto normal = normalized_value(*field, *value)) corrected[field->key] = std::move(normal);
+      review.is_doubtful = true;
+    }
+  }
+  return review;
+}
+
+// ---- after the decision ----
+
+// Returns how the write has broken the field's rules, or an empty string.
+template <class Object>
+std::string broken_rule(const AddressPlan& plan, const CustomField& field,
+                        const std::optional<PlanObject>& held, const Object& written) {
+  const std::string_view value = value_of_field(field, written);
+  if (held && value == held_value(field, held)) return "";
+  if (!is_normal_value(field, value))
+    return fmt::format(R"(the field "{}" must be {}, not "{:.100}")", field.key,
+                       allowed_values(field), value);
+  const Network* network = nullptr;
+  if constexpr (requires { written.network_id; })
+    network = &plan.network(written.network_id)->network;
+  if (!lacks_value(field, written, network)) return "";
+  return fmt::format("the field \"{}\" is required{}", field.key,
+                     field.type == FieldType::text ? "" : " and must be " + allowed_values(field));
+}
+
+std::string name_in_request(const CustomField& field, ObjectKind kind) {
+  if (field.key == "description") return kind == ObjectKind::reservation ? "reason" : field.key;
+  return field.key == "hostname" || field.key == "owner" ? field.key : "metadata." + field.key;
+}
+
+// Clients adopt a host by allocating its observed address with its observed MAC address.
+bool is_adoption(const AddressPlan& plan, const CommandBody& body, const Allocation& host) {
+  const auto* const command = std::get_if<Allocate>(&body);
+  if (command == nullptr || !command->options || !command->options->ip || command->count != 1)
+    return false;
+  const VrfId vrf = plan.network(host.network_id)->network.vrf;
+  const PackedObservation seen = plan.observations().find(vrf, host.first);
+  return seen && seen.unpacked(vrf).mac == planned_mac_of(host);
+}
+
+// Checks the outcome of a command. A reused object was not written, and all objects of a list have
+// the same values.
+struct WrittenObjectCheck {
+  const AddressPlan& plan;
+  const CommandBody& body;
+  const std::optional<PlanObject>& held;
+
+  template <class Object>
+  std::optional<Error> operator()([[maybe_unused]] const Object& written) const {
+    if constexpr (HasCustomFields<Object>) {
+      for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>())) {
+        const std::string broken = broken_rule(plan, *field, held, written);
+        if (broken.empty()) continue;
+        if constexpr (base::OneOf<Object, Allocation>)
+          if (value_of_field(*field, written).empty() && is_adoption(plan, body, written)) continue;
+        return Error{.code = ErrorCode::invalid_field,
+                     .detail = "nothing was changed, because " + broken,
+                     .field = name_in_request(*field, object_kind<Object>())};
+      }
+    }
+    return std::nullopt;
+  }
+  std::optional<Error> operator()(const NetworkView& view) const {
+    return view.is_reused ? std::nullopt : (*this)(static_cast<const Network&>(view));
+  }
+  template <class Object>
+  std::optional<Error> operator()(const std::vector<Object>& list) const {
+    return list.empty() ? std::nullopt : (*this)(list.front());
+  }
+};
+
+Outcome decide_and_check(Decision& decision, const CommandBody& body,
+                         const std::optional<PlanObject>& held) {
+  Attempt attempt(decision);
+  Outcome outcome = decision.decide_any(body);
+  if (auto error = std::visit(WrittenObjectCheck{decision.plan, body, held}, outcome)) {
+    attempt.undo();
+    outcome = *std::move(error);
+  } else {
+    attempt.keep();
+  }
+  return outcome;
+}
+
+bool copies_released_host(const AddressPlan& plan, const Allocate& copy, const Operation& other) {
+  const auto* const release = std::get_if<Release>(&other.body);
+  if (release == nullptr || !other.references.empty() || !plan.allocation(release->id))
+    return false;
+  if (copy.options && copy.options->scattered) return false;
+  const Allocation host = plan.allocation(release->id).unpacked();
+  Allocation moved;
+  moved.hostname = copy.hostname;
+  moved.description = copy.description;
+  if (copy.options) moved.extras.set(*copy.options);
+  for (const CustomField* const field : plan.catalog().custom_fields(ObjectKind::allocation))
+    if (value_of_field(*field, host) != value_of_field(*field, moved)) return false;
+  return host.hostname == moved.hostname && planned_mac_of(host) == planned_mac_of(moved);
+}
+
+}  // namespace
+
+Outcome decide_with_fields(Decision& decision, const CommandBody& body) {
+  const Catalog& catalog = decision.plan.catalog();
+  if (catalog.custom_fields().empty() || !decision.rules.has_custom_fields)
+    return decision.decide_any(body);
+  const GivenValues given = values_given_in(body);
+  if (catalog.custom_fields(given.id.kind).empty()) return decision.decide_any(body);
+  const bool is_new = given.id.number == 0;
+  const std::optional<PlanObject> held = is_new ? std::nullopt : decision.plan.find(given.id);
+  const ValueReview review = review_values(catalog, given, held, is_new);
+  const auto decide = [&](const CommandBody& one) {
+    return review.is_doubtful ? decide_and_check(decision, one, held) : decision.decide_any(one);
+  };
+  if (review.corrections.entries.empty()) return decide(body);
+  return decide(with_corrections(body, review.corrections));
+}
+
+std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& transaction) {
+  const std::vector<Operation>& all = transaction.operations;
+  std::vector<bool> moves(all.size());
+  if (plan.catalog().custom_fields(ObjectKind::allocation).empty()) return moves;
+  for (std::size_t first = 0; first + 1 < all.size(); ++first) {
+    const bool allocates_first = std::holds_alternative<Allocate>(all[first].body);
+    const std::size_t at = allocates_first ? first : first + 1;
+    const auto* const copy = std::get_if<Allocate>(&all[at].body);
+    moves[at] = copy != nullptr &&
+                copies_released_host(plan, *copy, all[allocates_first ? first + 1 : first]);
+    if (moves[at]) ++first;  // A release belongs to only one move.
+  }
+  return moves;
+}
+
+std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandBody& row,
+                                          const std::optional<PlanObject>& held) {
+  const ValueReview review = review_values(catalog, values_given_in(row), held, false);
+  if (review.corrections.entries.empty()) return std::nullopt;
+  return with_corrections(row, review.corrections);
+}
+
+void warn_of_row_values(const AddressPlan& plan, const std::optional<PlanObject>& held,
+                        const PlanObject& written, std::size_t row, ImportReport& report) {
+  if (report.warnings.size() >= row_value_warnings_max) return;
+  const auto warn = [&]<class Object>([[maybe_unused]] const Object& object) {
+    if constexpr (HasCustomFields<Object>)
+      for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>()))
+        if (const std::string broken = broken_rule(plan, *field, held, object); !broken.empty())
+          report.warnings.push_back({.row = static_cast<std::uint32_t>(row),
+                                     .detail = "the row is imported, although " + broken,
+                                     .invalid_field = field->key});
+  };
+  std::visit(warn, written);
+}
+
+}  // namespace ipam

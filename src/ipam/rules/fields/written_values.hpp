@@ -1,0 +1,31 @@
+// Applies the custom fields to what a client writes. The rules surround the client's own commands,
+// so the commands that ipam decides as a side effect are never checked. This code does no I/O.
+//
+// Values are normalized before the decision, and the resulting object is checked after it. The
+// check therefore follows the permissions, and sees what the object has inherited.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "ipam/rules/decision.hpp"
+
+namespace ipam {
+
+// Decides a client's command, or an operation of its transaction.
+Outcome decide_with_fields(Decision& decision, const CommandBody& body);
+
+// Marks each Allocate that copies the host which the operation before or after it releases. Such a
+// move is not checked. Call this before the first operation.
+std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& transaction);
+
+// Returns a copy of an imported row with normalized values, or nullopt if it needs none. `held` is
+// the row's object before the import, if it exists.
+std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandBody& row,
+                                          const std::optional<PlanObject>& held);
+// Warns of the invalid or missing values that the row has caused in `written`.
+void warn_of_row_values(const AddressPlan& plan, const std::optional<PlanObject>& held,
+                        const PlanObject& written, std::size_t row, ImportReport& report);
+
+}  // namespace ipam
