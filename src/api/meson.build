@@ -53,6 +53,7 @@ api_sources = files(
   'catalog/catalog_json.cpp',
   'catalog/catalog_reads.cpp',
   'catalog/catalog_view.cpp',
+  'catalog/custom_fields.cpp',
   'catalog/few_records.cpp',
   'catalog/label_merge.cpp',
   'catalog/labels.cpp',

@@ -72,13 +72,15 @@ class ChangeModel {
   void note(const ipam::NetworkPut& change) { put(change.network); }
   void note(const ipam::AllocationPut& change) { put(change.allocation); }
   void note(const ipam::ReservationPut& change) { put(change.reservation); }
-  void note(const ipam::VlanPut& change) { put(change.record); }
-  void note(const ipam::LabelPut& change) { put(change.record); }
+  template <class Record>
+  void note(const ipam::RecordPut<Record>& change) { put(change.record); }
   void note(const ipam::VrfDeleted& change) { remove(Kind::vrf, change.id); }
   void note(const ipam::NetworkDeleted& change) { remove(Kind::network, change.id); }
   void note(const ipam::ReservationDeleted& change) { remove(Kind::reservation, change.id); }
-  void note(const ipam::VlanDeleted& change) { remove(Kind::vlan, change.id); }
-  void note(const ipam::LabelDeleted& change) { remove(Kind::label, change.id); }
+  template <class Record>
+  void note(const ipam::RecordDeleted<Record>& change) {
+    remove(ipam::object_kind<Record>(), change.id);
+  }
   void note(const ipam::AuditAppended& change) {
     const ipam::AuditEntry& entry = change.entry;
     if (entry.action != ipam::restored_action) return;

@@ -47,6 +47,7 @@ struct History {
   ObjectHistory<ipam::Reservation> reservations;
   ObjectHistory<ipam::Vlan> vlans;
   ObjectHistory<ipam::Label> labels;
+  ObjectHistory<ipam::CustomField> custom_fields;
 
   void take(ipam::Revision revision, const std::vector<ipam::Change>& changes) {
     for (const ipam::Change& change : changes) {
@@ -72,6 +73,10 @@ struct History {
         labels.put(revision, put->record);
       if (const auto* gone = std::get_if<ipam::LabelDeleted>(&change))
         labels.remove(revision, gone->id);
+      if (const auto* put = std::get_if<ipam::RecordPut<ipam::CustomField>>(&change))
+        custom_fields.put(revision, put->record);
+      if (const auto* gone = std::get_if<ipam::RecordDeleted<ipam::CustomField>>(&change))
+        custom_fields.remove(revision, gone->id);
     }
   }
 };

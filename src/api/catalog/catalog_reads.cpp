@@ -297,12 +297,8 @@ Body get_one(const Call& call, decltype(Record::id) id, http::Response not_found
 }  // namespace
 
 Body list_records_of(const Call& call, ipam::ObjectKind kind) {
-  std::optional<Body> body;
-  ipam::CatalogKinds::for_each([&]<class Record>() {
-    if (kind == ipam::object_kind<Record>()) body.emplace(list_of<Record>(call));
-  });
-  ASSERT(body);
-  return *std::move(body);
+  ASSERT(kind == ipam::ObjectKind::vlan || kind == ipam::ObjectKind::label);
+  return kind == ipam::ObjectKind::vlan ? list_of<ipam::Vlan>(call) : list_of<ipam::Label>(call);
 }
 
 Body get_record(const Call& call, const ipam::ObjectId& id, const http::Response& not_found) {

@@ -7,8 +7,8 @@
 
 namespace api {
 
-// Lists the records of one kind. VLANs are sorted by group and VID, and other records by id.
-// REQUIRES: the kind is one of the CatalogKinds.
+// Lists the records of one kind. VLANs are sorted by group and VID, and labels by id.
+// REQUIRES: the kind is one of these two.
 Body list_records_of(const Call& call, ipam::ObjectKind kind);
 Body get_record(const Call& call, const ipam::ObjectId& id, const http::Response& not_found);
 

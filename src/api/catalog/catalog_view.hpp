@@ -32,11 +32,9 @@ class CatalogView {
   // `plan` has none. It is needed to find the objects that use the record.
   std::optional<std::string> show(const ipam::Vlan& vlan, const ipam::Vlan* now);
   std::optional<std::string> show(const ipam::Label& label, const ipam::Label* now);
-  // Shows a record that is neither a VLAN nor a label. Networks do not refer to such records, so a
-  // VRF-limited caller sees none of them.
-  template <ipam::CatalogRecord Record>
-  std::optional<std::string> show(const Record& record, const Record*) {
-    if (caller_.is_limited() || !filter_.admits(record)) return std::nullopt;
+  // Every caller sees every custom field, because the fields apply to all VRFs.
+  static std::optional<std::string> show(const ipam::CustomField& record,
+                                         const ipam::CustomField*) {
     std::string text;
     JsonWriter json(text);
     write_record(json, record);

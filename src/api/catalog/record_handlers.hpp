@@ -31,7 +31,8 @@ http::Response render_written(const ipam::Outcome& outcome) {
   write_record(json, *record);
   if (std::is_same_v<Command, typename Kind::Update>)
     return with_entity_tag(json_response(200, std::move(body)), record->revision);
-  std::string path = fmt::format("/api/v1/{}/{}", Kind::collection, ipam::to_string(record->id));
+  std::string path =
+      fmt::format("/api/v1/{}/{}", ipam::collection_in_path<Record>(), ipam::to_string(record->id));
   return with_entity_tag(created(path, std::move(body)), record->revision);
 }
 

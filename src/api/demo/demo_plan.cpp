@@ -69,6 +69,28 @@ json::object demo_container(std::string_view cidr, std::string_view description)
           {"status", "container"}};
 }
 
+// The sample plan leaves these definitions out, because they would restrict a team's real data.
+std::vector<DemoRequest> demo_fields() {
+  return {{"/custom-fields",
+           {{"key", "environment"},
+            {"label", "Environment"},
+            {"kinds", json::array{"network", "allocation"}},
+            {"choices", json::array{"prod", "staging", "test"}},
+            {"column", true}}},
+          {"/custom-fields",
+           {{"key", "warranty"},
+            {"label", "Warranty ends"},
+            {"description", "The last day of hardware support"},
+            {"kinds", json::array(1, json::value("allocation"))},
+            {"type", "date"},
+            {"column", true}}}};
+}
+
+json::object demo_field_values(int number) {
+  return {{"environment", number % 7 == 5 ? "test" : number % 7 == 3 ? "staging" : "prod"},
+          {"warranty", fmt::format("{}-{:02}-30", 2027 + (number % 3), 3 + (number % 10))}};
+}
+
 DemoRequest company_networks() {
   return demo_transaction({
       demo_container("10.0.0.0/8", "Company"),
@@ -86,6 +108,7 @@ DemoRequest company_networks() {
       json::object{{"op", "network.create"},
                    {"cidr", "10.10.0.0/22"},
                    {"vrf", "lab"},
+                   {"metadata", {{"environment", "test"}}},
                    {"description", "Lab network that overlaps London"}},
   });
 }
@@ -110,6 +133,7 @@ DemoRequest site_networks(const DemoSite& site) {
                          {"description", vlan.description},
                          {"vlan", fmt::format("${}.id", operations.size() - 1)},
                          {"metadata", {{"site", site.name}, {"role", vlan.name}}}};
+    network["metadata"].as_object()["environment"] = "prod";
     operations.push_back(network);
     network["cidr"] = prefix + ".0/24";
     network["gateway"] = prefix + ".1";
@@ -142,6 +166,7 @@ DemoRequest vlan_hosts(const DemoSite& site, const DemoVlan& vlan, json::array& 
         {"hostname",
          fmt::format("{}-{:02}.{}.example.com", vlan.host_kinds[i % 4], (i / 4) + 1, site.code)},
         {"owner", vlan.owner},
+        {"metadata", demo_field_values(i)},
         {"mac", mac}};
     operations.push_back(allocation);
     if (i % 17 != 16) seen.push_back({{"ip", ip}, {"mac", mac}});
@@ -214,7 +239,8 @@ Routes sample_plan_routes() {
 }
 
 std::vector<DemoRequest> demo_requests() {
-  std::vector<DemoRequest> requests{company_networks()};
+  std::vector<DemoRequest> requests = demo_fields();
+  requests.push_back(company_networks());
   json::array seen;
   for (const DemoSite& site : demo_sites) {
     requests.push_back(site_networks(site));

@@ -64,6 +64,8 @@ class FieldValues {
       if (!value.empty()) values_.emplace(name, json_array(value));
     } else if constexpr (std::is_same_v<Value, ipam::Metadata>) {
       add_metadata(value);
+    } else if constexpr (std::is_same_v<Value, bool>) {
+      add_flag(name, value);
     } else if constexpr (std::is_integral_v<Value>) {
       add_number(name, value);
     } else {

@@ -32,10 +32,10 @@ std::string operation_id(const Route& route) {
 }
 
 // The order of the tags, which are the groups of the routes.
-std::vector<std::string_view> route_groups() {
-  std::vector<std::string_view> groups = {"vrfs", "reservations", "observations", "networks"};
+std::vector<std::string> route_groups() {
+  std::vector<std::string> groups = {"vrfs", "reservations", "observations", "networks"};
   ipam::CatalogKinds::for_each(
-      [&groups]<class Record>() { groups.push_back(ipam::RecordKind<Record>::collection); });
+      [&groups]<class Record>() { groups.push_back(ipam::collection_in_path<Record>()); });
   groups.insert(groups.end(), {"allocations", "search", "bulk", "changes", "tokens", "grants",
                                "sign-in", "services", "cluster", "server"});
   return groups;
@@ -289,7 +289,7 @@ std::string openapi_document(std::string_view prefix) {
   json.raw(fmt::format(R"([{{"url":"{}/api/v1"}}])", prefix));
   json.key("tags");
   json.begin_array();
-  for (const std::string_view group : route_groups())
+  for (const std::string& group : route_groups())
     json.raw(fmt::format(R"({{"name":"{}"}})", group));
   json.end_array();
   write_paths(json);

@@ -19,7 +19,7 @@ namespace {
 namespace json = boost::json;
 
 // Explicit names for the routes that would get misleading names from the rules in readable_name().
-constexpr std::array<std::pair<std::string_view, std::string_view>, 29> irregular_names{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 30> irregular_names{{
     {"DELETE /people/tokens", "revokeTokensOfPerson"},
     {"DELETE /whoami/tokens/{id}", "revokePersonalToken"},
     {"GET /people/tokens", "listTokensOfPerson"},
@@ -37,6 +37,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 29> irregula
     {"POST /labels/{id}/merge", "mergeLabel"},
     {"GET /addresses/{id}", "getAddress"},
     {"GET /audit/verify", "verifyAuditLog"},
+    {"GET /custom-fields/{id}/invalid", "countInvalidObjects"},
     {"GET /export", "exportFile"},
     {"GET /networks/{id}/free", "listFreeBlocks"},
     {"GET /openapi.json", "getOpenApi"},

@@ -9,6 +9,7 @@
 
 #include "api/openapi/openapi_text.hpp"
 #include "base/assert.hpp"
+#include "base/text.hpp"
 #include "ipam/model/records/kinds.hpp"
 
 namespace api {
@@ -23,7 +24,10 @@ std::string with_capital(std::string_view words) {
 
 template <class Record>
 std::string schema_name() {
-  return with_capital(ipam::RecordKind<Record>::name);
+  std::string name;
+  for (const std::string_view word : base::split(ipam::RecordKind<Record>::name, "_"))
+    name += with_capital(word);
+  return name;
 }
 
 std::string json_strings(const auto& names) {
@@ -61,6 +65,8 @@ FieldDescription field_of_table(const Field& field) {
             ? fmt::format(R"({{"type":"string","enum":[{}]}})", json_strings(names))
             : fmt::format(R"({{"type":["string","null"],"enum":[{},null]}})", json_strings(names));
     text.example = fmt::format(R"("{}")", names.front());
+  } else if constexpr (std::is_same_v<Value, bool>) {
+    text = {R"({"type":["boolean","null"]})", text.description, "false"};
   } else if constexpr (std::is_integral_v<Value>) {
     text.schema =
         fmt::format(R"({{"type":["integer","null"],"minimum":1,"maximum":{}}})", field.max);
@@ -123,6 +129,8 @@ std::string response_schema_of(const Field& field) {
   else if constexpr (std::is_enum_v<Value>)
     return fmt::format(R"({{"type":"string","enum":[{}]}})",
                        json_strings(ipam::value_names<Value>()));
+  else if constexpr (std::is_same_v<Value, bool>)
+    return R"({"type":"boolean"})";
   else if constexpr (std::is_integral_v<Value>)
     return fmt::format(R"({{"type":"integer","minimum":1,"maximum":{}}})", field.max);
   else

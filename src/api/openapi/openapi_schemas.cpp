@@ -247,6 +247,10 @@ const SchemaText schemas[] = {
 "items":{"type":"object","required":["name"],"properties":{"id":{"type":"string"},
 "title":{"type":"string"},"name":{"type":"string"},"new_id":{"type":"string"},
 "new_ip":{"type":"string"}}}}}})"},
+    {"InvalidObjects", R"({"type":"object","required":["filter","total","counts"],"properties":{
+"filter":{"type":"string","description":"The filter that lists the objects"},
+"total":{"type":"integer"},"counts":{"type":"object","additionalProperties":{"type":"integer"},
+"description":"The number of objects for each kind that has the field"}}})"},
     {"LabelMerge", R"({"type":"object",
 "description":"Only a dry run has the counts","required":["label","warnings"],"properties":{
 "label":{"$ref":"#/components/schemas/Label"},"networks":{"type":"integer"},

@@ -38,6 +38,9 @@ std::vector<ipam::VrfId> places_of(const std::vector<ipam::Change>& changes,
     const ipam::Change& change = changes[i];
     if (const auto* put = std::get_if<ipam::VrfPut>(&change)) places[i] = put->vrf.id;
     if (const auto* gone = std::get_if<ipam::VrfDeleted>(&change)) places[i] = gone->id;
+    if (std::holds_alternative<ipam::RecordPut<ipam::CustomField>>(change) ||
+        std::holds_alternative<ipam::RecordDeleted<ipam::CustomField>>(change))
+      places[i] = every_vrf;
     const ipam::NetworkId id = network_of(change);
     if (!id) continue;
     if (const auto* gone = std::get_if<ipam::NetworkDeleted>(&change)) earlier[id] = gone->left;

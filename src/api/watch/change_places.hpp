@@ -16,6 +16,12 @@ struct Viewer {
   bool accepts_stale = false;  // The watch stays open on a node that is not ready.
 };
 
+// The place of a change that every watcher sees. It sorts after all real VRFs.
+inline constexpr ipam::VrfId every_vrf{UINT64_MAX};
+inline bool sees_place(const Caller& caller, ipam::VrfId place) {
+  return place == every_vrf || caller.may_see(place);
+}
+
 // Returns the id of the network that the change affects, directly or through one of its addresses.
 // Returns an empty id if there is none.
 ipam::NetworkId network_of(const ipam::Change& change);

@@ -69,7 +69,7 @@ class TouchedWatches::Watcher : public http::BodySource {
   const std::string& client() const { return viewer_.client; }
 
   void add(ipam::Revision revision, const Touched& touched) {
-    if (!viewer_.caller.may_see(touched.place) && !viewer_.caller.may_see(touched.left)) return;
+    if (!sees_place(viewer_.caller, touched.place) && !viewer_.caller.may_see(touched.left)) return;
     revision_ = revision;
     is_plan_ = is_plan_ || touched.is_plan;
     if (!is_more_ && touched.network) networks_.insert(touched.network);

@@ -157,7 +157,7 @@ std::string event_text(ipam::Revision revision, const std::vector<ipam::Change>&
   };
   for (std::size_t i = 0; i < changes.size(); ++i) {
     if (is_of_implicit_record(changes[i])) continue;
-    if (caller.may_see(places[i])) std::visit(write_one, changes[i]);
+    if (sees_place(caller, places[i])) std::visit(write_one, changes[i]);
     else if (caller.may_see(vrf_left_by(changes[i])))
       write_one(ipam::NetworkDeleted{network_of(changes[i])});
   }

@@ -126,6 +126,8 @@ WatchRing::Found WatchRing::after(ipam::Revision revision, const Caller& caller)
     Event& event = *it;
     revision = event.revision;
     std::ranges::set_intersection(event.vrfs(), caller.vrfs, std::back_inserter(seen));
+    if (event.changes && caller.is_limited() && std::ranges::binary_search(event.vrfs(), every_vrf))
+      seen.push_back(every_vrf);
     if (!event.changes || (caller.is_limited() && seen.empty())) continue;
     for (const auto& [vrfs, text] : event.texts)
       if (vrfs == seen) return {revision, text};

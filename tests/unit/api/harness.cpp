@@ -247,5 +247,8 @@ ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Vlan>& query) {
 ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Label>& query) {
   return piece(history_.labels, query);
 }
+ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::CustomField>& query) {
+  return piece(history_.custom_fields, query);
+}
 
 }  // namespace api_test

@@ -178,6 +178,7 @@ class World {
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Reservation>& query);
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vlan>& query);
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Label>& query);
+  ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::CustomField>& query);
 
   int secrets_ = 0;
   ipam::Revision revision_;

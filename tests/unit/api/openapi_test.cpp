@@ -42,6 +42,7 @@ std::string target_of(std::string_view pattern) {
                                     : pattern.starts_with("/vrfs")        ? "vrf-2"
                                     : pattern.starts_with("/vlans")       ? "vlan-1"
                                     : pattern.starts_with("/labels")      ? "label-1"
+                                    : pattern.starts_with("/custom")      ? "field-1"
                                     : pattern.starts_with("/tokens")      ? "token-1"
                                     : pattern.starts_with("/grants")      ? "grant-1"
                                     : pattern.starts_with("/allocations") ? "alloc-1"
@@ -75,6 +76,7 @@ void fill_for_each_route(World& world) {
       {"vlans", R"({"vid":120})"},
       {"labels", R"({"kind":"site","name":"London"})"},
       {"labels", R"({"kind":"site","name":"Londres"})"},
+      {"custom-fields", R"({"key":"environment","kinds":["network"]})"},
       {"tokens", R"({"name":"ci","role":"viewer"})"},
       {"grants", R"({"group":"lab","role":"viewer"})"},
   };

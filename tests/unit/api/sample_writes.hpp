@@ -49,6 +49,9 @@ inline const std::map<std::string, SampleWrite>& sample_writes() {
       {"PATCH /labels/{id}", {"labels/label-2", R"({"name":"Leeds"})"}},
       {"DELETE /labels/{id}", {"labels/label-2"}},
       {"POST /labels/{id}/merge", {"labels/label-3/merge", R"({"into":"label-2"})", false}},
+      {"POST /custom-fields", {"custom-fields", R"({"key":"rack","kinds":["network"]})"}},
+      {"PATCH /custom-fields/{id}", {"custom-fields/field-1", R"({"type":"date"})"}},
+      {"DELETE /custom-fields/{id}", {"custom-fields/field-1"}},
       {"POST /allocations", {"allocations", R"({"network_id":"10.0.1.0/24"})"}},
       {"PATCH /allocations/{id}", {"allocations/alloc-1", R"({"mac":"00:1c:c4:78:ec:46"})"}},
       {"POST /allocations/{id}/renew", {"allocations/alloc-1/renew", R"({"ttl":900})"}},
@@ -83,6 +86,7 @@ inline void fill_for_sample_writes(World& world) {
            post("observations", R"({"hosts":[{"ip":"10.0.1.5"}]})"),
            post("grants", R"({"group":"*","role":"viewer"})"),
            post("labels", R"({"kind":"site","name":"Londres"})"),
+           post("custom-fields", R"({"key":"note","kinds":["network","allocation"]})"),
        })
     REQUIRE(world.perform(creation).status < 300);
 }
@@ -97,7 +101,7 @@ inline std::string everything_in(World& world) {
   std::string text;
   for (const char* list : {"vrfs", "networks", "stats", "allocations", "vlans", "labels", "tokens",
                            "grants", "networks/net-1/reservations", "networks/net-1/observations",
-                           "people/tokens?user=alice"})
+                           "people/tokens?user=alice", "custom-fields"})
     text += world.perform(get(list)).body;
   return text;
 }

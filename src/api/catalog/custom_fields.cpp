@@ -1,0 +1,269 @@
+// Turns the requests below /custom-fields into commands and queries.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/catalog/record_handlers.hpp"
+#include "api/core/route_table.hpp"
+#include "api/core/steps/write.hpp"
+#include "api/core/warnings.hpp"
+#include "api/filter/filter_syntax.hpp"
+#include "api/query/point_in_time.hpp"
+#include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/catalog/field_values.hpp"
+
+namespace api {
+namespace {
+
+// ---- the objects that do not fit ----
+
+// Counts the objects of one kind. It reads the current state, because a pinned view can fail, and
+// that would hide the success of the write that came before.
+struct MisfitCount {
+  const ipam::CustomField& field;
+  const Caller& caller;
+  ipam::ObjectKind kind;
+  std::uint64_t next = 1;  // It is 0 after the last object.
+  std::uint64_t count = 0;
+
+  void step(const ipam::StateMachine& state) {
+    using enum ipam::ObjectKind;
+    const std::uint64_t from = std::exchange(next, 0);
+    const bool is_used = kind == vlan || state.catalog().metadata_keys().contains(field.key);
+    if (!field.is_required && (field.type == ipam::FieldType::text || !is_used)) return;
+    std::size_t visits = 0;
+    const auto take = [&](const auto& object) {
+      if (visits++ == list_visits_max) next = object.id.value();
+      else if (this->is_counted(state, object)) ++count;
+      return next == 0;
+    };
+    if (kind == network) state.visit_networks(ipam::NetworkId(from), take);
+    if (kind == allocation) state.visit_allocations(ipam::AllocationId(from), take);
+    if (kind == reservation) state.visit_reservations(ipam::ReservationId(from), take);
+    if (kind == vlan) state.catalog().visit(ipam::VlanId(from), take);
+  }
+
+  bool is_counted(const ipam::StateMachine&, const ipam::Network& network) const {
+    return caller.may_see(network.vrf) && !ipam::fits_field(field, network, nullptr);
+  }
+  bool is_counted(const ipam::StateMachine& state, const ipam::Vlan& vlan) const {
+    return !ipam::fits_field(field, vlan, nullptr) &&
+           (!caller.is_limited() ||
+            state.catalog().network_count(ipam::Term::link(vlan.place()), caller.vrfs) > 0);
+  }
+  bool is_counted(const ipam::StateMachine& state, const auto& range) const {
+    const ipam::Network* const network = caller.network(state, range.network_id);
+    return network != nullptr && !ipam::fits_field(field, range, network);
+  }
+};
+
+struct Misfits {
+  std::map<ipam::ObjectKind, std::uint64_t> counts;
+  std::uint64_t total = 0;
+  std::string filter;
+};
+
+Task<Misfits> count_misfits(Steps& steps, const ipam::CustomField& field, const Caller& caller) {
+  Misfits misfits;
+  misfits.filter = filter_text_of({{"invalid", "=", field.key}});
+  for (const ipam::ObjectKind kind : ipam::kinds_with_fields) {
+    if (!applies_to(field, kind)) continue;
+    MisfitCount of_kind{field, caller, kind};
+    while (of_kind.next != 0) {
+      co_await steps.yield();
+      of_kind.step(steps.state());
+    }
+    misfits.counts[kind] = of_kind.count;
+    misfits.total += of_kind.count;
+  }
+  co_return misfits;
+}
+
+std::string misfit_warning(const ipam::CustomField& field, const Misfits& misfits) {
+  std::string objects;
+  std::uint64_t left = misfits.total;
+  for (const auto& [kind, count] : misfits.counts) {
+    if (count == 0) continue;
+    left -= count;
+    if (!objects.empty()) objects += left == 0 ? " and " : ", ";
+    const std::string_view noun = kind == ipam::ObjectKind::vlan ? "VLAN" : to_string(kind);
+    objects += fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+  }
+  const bool is_one = misfits.total == 1;
+  return fmt::format("{} {} not fit the field {}. The filter {} lists {}.", objects,
+                     is_one ? "does" : "do", field.key, misfits.filter, is_one ? "it" : "them");
+}
+
+Task<http::Response> read_misfits(Steps& steps, const std::string& id, const Caller& caller) {
+  const std::optional<ipam::CustomField> field = steps.state().catalog().find(
+      ipam::parse_id<ipam::CustomFieldId>(id).value_or(ipam::CustomFieldId()));
+  if (!field) co_return no_such_record<ipam::CustomField>(id);
+  const Misfits misfits = co_await count_misfits(steps, *field, caller);
+  http::Response response = list_head(steps.view().applied);
+  JsonWriter json(response.body);
+  json.begin_object();
+  json.text("filter", misfits.filter);
+  json.count("total", misfits.total);
+  json.key("counts");
+  json.begin_object();
+  for (const auto& [kind, count] : misfits.counts) json.count(to_string(kind), count);
+  json.end_object();
+  json.end_object();
+  co_return response;
+}
+
+Body get_misfits(const Call& call) {
+  return Run{call.consistency, [id = std::string(call.id), caller = call.caller](Steps& steps) {
+               return read_misfits(steps, id, caller);
+             }};
+}
+
+// ---- definitions ----
+
+Task<http::Response> write_definition(Steps& steps, Write& write, bool may_demand_value) {
+  http::Response response = co_await propose_and_render(steps, write);
+  const auto* const field = std::get_if<ipam::CustomField>(&steps.decided()->outcome);
+  if (field == nullptr) co_return response;
+  const Caller of_all_vrfs;
+  const Misfits misfits = co_await count_misfits(steps, *field, of_all_vrfs);
+  if (misfits.total > 0) add_warning(response, "INVALID_OBJECTS", misfit_warning(*field, misfits));
+  if (may_demand_value && field->is_required && field->default_value.empty())
+    add_warning(response, "REQUIRED_WITHOUT_DEFAULT",
+                fmt::format("The field {} is required and has no default, so scripts that create "
+                            "these objects must now supply a value.", field->key));
+  co_return response;
+}
+
+template <Body (*read_command)(const Call&)>
+Body define_field(const Call& call) {
+  Fields& fields = call.fields();
+  const boost::json::array* const choices = fields.array("choices");
+  if (choices != nullptr && !choices->empty() && !fields.has("type"))
+    fields.members()["type"] = "choice";
+  const bool may_demand = fields.has("required") || fields.has("kinds") || fields.given("default");
+  Body body = read_command(call);
+  if (auto* const write = std::get_if<Write>(&body))
+    write->run = [may_demand](Steps& steps, Write& running) {
+      return write_definition(steps, running, may_demand);
+    };
+  return body;
+}
+
+Task<http::Response> read_definitions(Steps& steps, const Query& query,
+                                      std::optional<Moment> moment) {
+  std::string body;
+  JsonWriter json(body);
+  const auto add = [&](const ipam::CustomField& field) {
+    const std::string* const kind = query.find("for");
+    if (query.text("key").value_or(field.key) == field.key &&
+        (kind == nullptr || std::ranges::count(field.kinds, *kind) > 0))
+      write_record(json, field);
+  };
+  json.begin_array();
+  const PointInTime when = co_await revision_at(steps, moment);
+  if (when.revision == steps.view().applied) {
+    for (const auto& entry : steps.state().catalog().custom_fields()) add(entry.second);
+  } else {
+    ipam::AtQuery<ipam::CustomField> past{.at = when.revision, .visits_max = list_visits_max};
+    while (past.from < past.to) {
+      const auto piece = co_await steps.ask<ipam::PieceAt<ipam::CustomField>>(past);
+      co_await require_history(steps, when.revision, piece.oldest);
+      std::ranges::for_each(piece.objects, add);
+      past.from = piece.next;
+    }
+  }
+  json.end_array();
+  http::Response response = list_head(when.revision);
+  response.body = std::move(body);
+  co_return response;
+}
+
+Body list_definitions(const Call& call) {
+  const std::string* const name = call.query.find("for");
+  const auto is_named = [name](ipam::ObjectKind kind) { return to_string(kind) == *name; };
+  if (name != nullptr && std::ranges::none_of(ipam::kinds_with_fields, is_named))
+    return Answer{invalid_parameter(
+        "for", "for must be network, allocation, reservation or vlan, not " + quoted(*name))};
+  const auto moment = read_moment(call.query);
+  if (!moment) return Answer{moment.error()};
+  return Run{call.consistency, [query = Query(call.query), at = *moment](Steps& steps) {
+               return read_definitions(steps, query, at);
+             }};
+}
+
+}  // namespace
+
+Routes custom_field_routes() {
+  using enum Problem;
+  return {
+      {.method = http::Method::get,
+       .pattern = "/custom-fields",
+       .handler = list_definitions,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .parameters = {"key", "for", "at"},
+       .group = "custom-fields",
+       .summary = "List custom fields in the order of their creation",
+       .returns = "[]CustomField",
+       .problems = {invalid_parameter, revision_compacted}},
+      {.method = http::Method::post,
+       .pattern = "/custom-fields",
+       .handler = define_field<create_record<ipam::CustomField>>,
+       .access = for_editors_of_all_vrfs,
+       .traits = Trait::plan_write,
+       .body = create_body<ipam::CustomField>(),
+       .operation = {"custom_field.create"},
+       .group = "custom-fields",
+       .summary = "Define a custom field",
+       .status = 201,
+       .returns = "CustomField",
+       .problems = {invalid_field, custom_field_exists, too_many_custom_fields}},
+      {.method = http::Method::get,
+       .pattern = "/custom-fields/{id}",
+       .handler = show_record<ipam::CustomField>,
+       .access = for_viewers,
+       .traits = Trait::reads_data | Trait::if_match,
+       .parameters = {"at"},
+       .group = "custom-fields",
+       .summary = "Get a custom field",
+       .returns = "CustomField",
+       .problems = {custom_field_not_found, invalid_parameter, revision_compacted}},
+      {.method = http::Method::get,
+       .pattern = "/custom-fields/{id}/invalid",
+       .handler = get_misfits,
+       .access = for_viewers,
+       .traits = Trait::reads_data,
+       .group = "custom-fields",
+       .summary = "Count the objects that do not fit a custom field",
+       .returns = "InvalidObjects",
+       .problems = {custom_field_not_found}},
+      {.method = http::Method::patch,
+       .pattern = "/custom-fields/{id}",
+       .handler = define_field<update_record<ipam::CustomField>>,
+       .access = for_editors_of_all_vrfs,
+       .traits = Trait::plan_write | Trait::if_match,
+       .body = update_body<ipam::CustomField>("description"),
+       .operation = {"custom_field.update", "field-1"},
+       .group = "custom-fields",
+       .summary = "Update a custom field (JSON merge patch)",
+       .returns = "CustomField",
+       .problems = {invalid_field, custom_field_not_found, custom_field_exists,
+                    too_many_custom_fields}},
+      {.method = http::Method::delete_,
+       .pattern = "/custom-fields/{id}",
+       .handler = delete_record<ipam::CustomField>,
+       .access = for_editors_of_all_vrfs,
+       .traits = Trait::plan_write | Trait::if_match,
+       .operation = {"custom_field.delete", "field-1"},
+       .group = "custom-fields",
+       .summary = "Delete a custom field and keep its values",
+       .status = 204,
+       .problems = {custom_field_not_found}},
+  };
+}
+
+}  // namespace api
