@@ -54,6 +54,7 @@ std::vector<Command> vrf_commands();
 std::vector<Command> network_commands();
 std::vector<Command> vlan_commands();
 std::vector<Command> label_commands();
+std::vector<Command> field_commands();
 std::vector<Command> site_commands();
 std::vector<Command> allocation_commands();
 std::vector<Command> lease_commands();

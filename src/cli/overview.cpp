@@ -32,6 +32,7 @@ constexpr OverviewRow overview_groups[] = {
     {"vrf", "Manage VRFs, which are separate address spaces"},
     {"site", "Manage sites"},
     {"label", "Manage tenants, roles, VLAN groups and tags"},
+    {"field", "Define custom fields, such as an environment or a warranty date"},
     {"observation", "Compare discovered hosts with the allocations"},
     {"token", "Manage API tokens"},
     {"grant", "Give roles to groups of users"},

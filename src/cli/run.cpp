@@ -106,7 +106,7 @@ CommandTable make_table(const Hooks& hooks) {
        {vrf_commands(), network_commands(), utilization_commands(), plan_commands(),
         vlan_commands(), label_commands(), site_commands(), allocation_commands(),
         lease_commands(), reservation_commands(), search_commands(), report_commands(),
-        history_commands(), observation_commands(), adopt_commands(),
+        history_commands(), observation_commands(), adopt_commands(), field_commands(),
         transaction_commands(), import_commands(), export_commands(), backup_commands(),
         cluster_commands(), watch_commands(), token_commands(), grant_commands(),
         service_commands()})

@@ -105,8 +105,7 @@ CommandResult print_json_object(Context& context, const std::string& response) {
   return base::Ok{};
 }
 
-CommandResult print_all_fields(Context& context, const std::string& response) {
-  TRY(const auto object, context.client.object(response));
+CommandResult print_all_fields(Context& context, const boost::json::object& object) {
   context.io.out << render_fields(IdNames(context).with_names(object));
   return base::Ok{};
 }

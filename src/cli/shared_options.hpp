@@ -34,6 +34,6 @@ std::vector<std::string> names_in(const Arguments& arguments, const std::string&
 CommandResult print_json_object(Context& context, const std::string& response);
 
 // Prints every field of the object in a response.
-CommandResult print_all_fields(Context& context, const std::string& response);
+CommandResult print_all_fields(Context& context, const boost::json::object& object);
 
 }  // namespace cli

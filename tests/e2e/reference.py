@@ -191,7 +191,7 @@ def example_of(schema):
 EXAMPLE_IDS = {'/networks/': 'net-1', '/allocations/': 'alloc-1', '/vrfs/': 'red', '/tokens/': 'ci',
                '/vlans/': 'vlan-1', '/labels/': 'label-1', '/revisions/': '8',
                '/cluster/nodes/': '4', '/addresses/': '192.168.1.1', '/services/': 'dns-ns1',
-               '/grants/': 'grant-1', '/whoami/tokens/': 'laptop'}
+               '/grants/': 'grant-1', '/whoami/tokens/': 'laptop', '/custom-fields/': 'field-1'}
 # Of bodies that are not JSON, which have no examples in the document.
 EXAMPLE_TEXTS = {'text/plain': '10.9.0.0/16', 'text/csv': 'cidr,description'}
 # Where a request says something only with a parameter that is not required by itself.
@@ -363,7 +363,8 @@ the routes list only the other statuses.
     for method, path, operation in operations(document):
         subjects.setdefault(operation['tags'][0], []).append((method, path, operation))
     for subject, routes in subjects.items():
-        title = {'vrfs': 'VRFs', 'vlans': 'VLANs'}.get(subject, subject.capitalize())
+        title = {'vrfs': 'VRFs', 'vlans': 'VLANs', 'custom-fields': 'Custom fields'}.get(
+            subject, subject.capitalize())
         page = f'api/{subject.replace(" ", "-")}.md'
         index += f'\n### [{title}]({page})\n\n' + table(('route', 'role', 'description'), [
             (f'[{code(f"{method.upper()} {path}")}](#{anchor_of(f"{method} {path}")})',

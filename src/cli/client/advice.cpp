@@ -6,6 +6,8 @@
 #include <array>
 #include <cstddef>
 
+#include "cli/common/shell_quoting.hpp"
+
 namespace cli {
 
 namespace {
@@ -53,6 +55,7 @@ constexpr std::array field_options{
 // The options whose name is not simply the JSON field name with dashes in place of underscores.
 constexpr std::array renamed_options{
     Translation{"expires_at", "expires"},
+    Translation{"kinds", "for"},
     Translation{"quarantine_seconds", "quarantine"},
     Translation{"reservation_id", "reservation"},
     Translation{"threshold_percent", "threshold"},
@@ -164,6 +167,9 @@ std::string in_cli_terms(const client::Problem& problem,
   if (reason == "OUTCOME_UNKNOWN" && !problem.summary.empty())
     return problem.summary + "; check `ipam audit` before you try again, because repeating an "
                              "allocation can allocate a second address";
+  if (reason == "INVALID_FIELD" && problem.field.starts_with("metadata."))
+    return fmt::format("{} (use --metadata {})", detail,
+                       shell_word(problem.field.substr(problem.field.find('.') + 1) + "=VALUE"));
   const bool is_invalid =
       reason == "INVALID_ARGUMENT" || reason == "INVALID_FIELD" || reason == "INVALID_PARAMETER";
   if (is_invalid || !problem.field.empty()) name_option(detail, problem.field, is_given);

@@ -5,6 +5,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/where_option.hpp"
@@ -219,6 +220,7 @@ CommandResult list_allocations(Context& context) {
       limited_list(context.arguments, has_subnets ? "/addresses" : "/allocations", query);
   ListLayout layout{allocation_columns(), "No allocations found"};
   if (has_subnets) layout.columns = address_list_columns();
+  layout = with_field_columns(context, "allocation", std::move(layout));
   if (has_subnets || network_id.empty()) return print_list(context, request, layout);
   return print_own_list(context, network_id, request, std::move(layout));
 }

@@ -9,6 +9,7 @@
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
@@ -163,7 +164,10 @@ CommandResult show(Context& context) {
   add_at(context.arguments, query);
   auto answer = context.client.get("/allocations/" + *id, query);
   if (!answer) return base::fail(answer.error());
-  if (is_for_terminal(context)) return print_all_fields(context, *answer);
+  if (is_for_terminal(context)) {
+    TRY(const auto host, context.client.object(*answer));
+    return print_all_fields(context, with_field_labels(context, "allocation", host));
+  }
   return print_allocation(context, *answer);
 }
 

@@ -7,6 +7,7 @@
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/records.hpp"
@@ -229,10 +230,10 @@ CommandResult network_add(Context& context) {
   return print_network(context, *answer, "Network added successfully");
 }
 
-ListLayout network_layout(const Context& context) {
+ListLayout network_layout(Context& context) {
   ListLayout layout = is_for_terminal(context) ? network_overview() : ListLayout{network_columns()};
   layout.if_empty = "No networks found";
-  return layout;
+  return with_field_columns(context, "network", std::move(layout));
 }
 
 CommandResult network_list(Context& context) {
@@ -418,7 +419,8 @@ CommandResult network_show(Context& context) {
     if (!stats) return base::fail(stats.error());
     (*network)["utilization"] = used_share(*stats);
   }
-  context.io.out << render_fields(IdNames(context).with_names(with_netmask(*network)));
+  context.io.out << render_fields(
+      with_field_labels(context, "network", IdNames(context).with_names(with_netmask(*network))));
   return base::Ok{};
 }
 

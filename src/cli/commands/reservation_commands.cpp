@@ -2,6 +2,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/record_options.hpp"
 #include "cli/support/records.hpp"
@@ -115,7 +116,8 @@ CommandResult reservation_list(Context& context) {
   Query query;
   add_at(context.arguments, query);
   if (auto added = add_where(context.arguments, query); !added) return added;
-  return print_list(context, {*path, query}, {reservation_columns(), "No reservations found"});
+  const ListLayout layout{reservation_columns(), "No reservations found"};
+  return print_list(context, {*path, query}, with_field_columns(context, "reservation", layout));
 }
 
 CommandResult check_reservation_edit(const Arguments& arguments) {

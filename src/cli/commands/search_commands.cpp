@@ -9,6 +9,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
+#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/where_option.hpp"
 
@@ -30,6 +31,9 @@ void print_address_with_periods(Context& context, boost::json::object address,
   if (const auto* network = address.if_contains("network"); network && network->is_object())
     address["network"] = fmt::format("{} ({})", text_of(network->as_object(), "cidr"),
                                      text_of(network->as_object(), "id"));
+  for (const char* const kind : {"allocation", "reservation"})
+    if (auto* const holder = address.if_contains(kind); holder != nullptr && holder->is_object())
+      *holder = with_field_labels(context, kind, holder->get_object());
   context.io.out << render_fields(IdNames(context).with_names(address));
   if (holders.empty()) return;
   const auto until = [](const boost::json::object& holder) {

@@ -8,6 +8,7 @@
 #include "base/try.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/dry_run.hpp"
+#include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/place_options.hpp"
 #include "cli/support/record_options.hpp"
@@ -190,7 +191,7 @@ CommandResult vlan_list(Context& context) {
   add_place_filters(context.arguments, query);
   TRY_VOID(add_where(context.arguments, query));
   return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)),
-                    {vlan_columns(), "No VLANs found"});
+                    with_field_columns(context, "vlan", {vlan_columns(), "No VLANs found"}));
 }
 
 CommandResult vlan_show(Context& context) {

@@ -195,10 +195,13 @@ void append_address_key(std::string& key, const ipam::Address& address) {
   append_big_endian(key, static_cast<std::uint64_t>(address.value));
 }
 
-RowOrder::RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names) {
+RowOrder::RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names,
+                   const ChoiceOrders& choices) {
   for (const std::string& name : names) {
     const bool is_descending = name.starts_with('-');
     terms_.push_back({column_named(columns, name.substr(is_descending ? 1 : 0)), is_descending});
+    const auto defined = choices.find(base::lower_case(terms_.back().column.title));
+    if (defined != choices.end()) terms_.back().choices = defined->second;
   }
 }
 
@@ -207,7 +210,10 @@ std::string RowOrder::key_of(const boost::json::object& row) const {
   for (const Term& term : terms_) {
     const std::size_t kind_at = key.size();
     key.push_back(0);
-    const CellKind kind = append_cell_key(key, term.column.text(row));
+    std::string text = term.column.text(row);
+    if (const auto choice = std::ranges::find(term.choices, text); choice != term.choices.end())
+      text = std::to_string(choice - term.choices.begin());
+    const CellKind kind = append_cell_key(key, text);
     key[kind_at] = static_cast<char>(kind);
     if (!term.is_descending) continue;
     for (std::size_t i = kind_at + 1; i < key.size(); ++i) key[i] = static_cast<char>(~key[i]);

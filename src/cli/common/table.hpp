@@ -2,6 +2,7 @@
 // can be a column title, a JSON field or a metadata key. This code does no I/O.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,12 +16,16 @@ namespace cli {
 // defines. A name of the form metadata.KEY always means a metadata key.
 Column column_named(const std::vector<Column>& columns, const std::string& name);
 
+// The choices of custom fields in their defined order, by the names of their columns in lower case.
+using ChoiceOrders = std::map<std::string, std::vector<std::string>>;
+
 // The row order that --sort requests. Rows are compared by each named column in turn. A name that
 // starts with "-" sorts in descending order. Addresses, numbers and times are compared by value.
 // Empty cells come last.
 class RowOrder {
  public:
-  RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names);
+  RowOrder(const std::vector<Column>& columns, const std::vector<std::string>& names,
+           const ChoiceOrders& choices = {});
   bool is_empty() const { return terms_.empty(); }
   // Returns the row's sort key. Comparing these keys byte by byte gives the requested order.
   std::string key_of(const boost::json::object& row) const;
@@ -29,6 +34,7 @@ class RowOrder {
   struct Term {
     Column column;
     bool is_descending = false;
+    std::vector<std::string> choices = {};
   };
   std::vector<Term> terms_;
 };

@@ -40,7 +40,7 @@ ListPrinter::ListPrinter(Context& context, const ListLayout& layout)
       known_columns_(context.format == OutputFormat::json ? std::vector<Column>()
                                                           : columns_with_names(layout.columns)),
       columns_(chosen_columns(known_columns_, chosen_names_)),
-      order_(known_columns_, sort_names(context, layout)),
+      order_(known_columns_, sort_names(context, layout), layout.choices),
       limit_(is_arranged(context.arguments) ? limit_or(context.arguments, UINT64_MAX) : UINT64_MAX),
       output_(context.io.out) {
   for (const char* option : {"sort", "columns"}) {

@@ -24,6 +24,7 @@ struct ListLayout {
   std::vector<std::string> order = {};  // Default sort columns, applied after those of --sort.
   // If set, this is called for each parsed row.
   std::function<void(boost::json::object&)> prepare = {};
+  ChoiceOrders choices = {};  // Unlike the other members, this also applies to JSON.
 };
 
 class ListPrinter {

@@ -259,6 +259,8 @@ def random_requests_find_no_500(env):
         """A network, an allocation, a reservation and a VRF that nothing else uses; they are the
         newest ones."""
         fresh = sum(sent for sent, _ in counts.values())
+        for field in client.get('/custom-fields').json():  # It may be required.
+            client.delete(f'/custom-fields/{field["id"]}')
         for path, body in (('/vrfs', {'name': f'empty-{fresh}'}), ('/vrfs', {'name': f'fresh-{fresh}'}),
                            ('/vlans', {'group': f'fresh-{fresh}'}),
                            ('/labels', {'kind': 'role', 'name': f'fresh-{fresh}'}),
@@ -271,6 +273,8 @@ def random_requests_find_no_500(env):
             answer = client.post(path, body)
             requests.known.learn(path, answer)
         network = answer.json()['id']
+        answer = client.post('/custom-fields', {'key': f'fresh-{fresh}', 'kinds': ['vlan']})
+        requests.known.learn('/custom-fields', answer)
         answer = client.request('PUT', '/services/fresh', {'kind': 'dns', 'state': 'ok'})
         requests.known.learn('/services', answer)
         answer = client.post('/allocations', {'network_id': network, 'ttl': 600})

@@ -25,6 +25,8 @@ READS = {
     'vlan free': ('', '120'),
     'label list': ('', 'Lyon'),
     'label show': ('site Lyon', 'Lyon'),
+    'field list': ('', 'warranty'),
+    'field show': ('warranty', 'date'),
     'site show': ('Lyon', '10.77.1.0/24'),
     'totals': ('', 'Lyon'),
     'list': ('--limit 5', 'mail'),
@@ -69,7 +71,8 @@ def fill(env, *target):
     for line in ('network add 10.77.0.0/16',
                  'network add 10.77.1.0/24 --metadata site=Lyon,vlan=120',
                  'allocate -c 10.77.1.0/24 -H mail', 'reservation add 10.77.1.0/24 10.77.1.200',
-                 'token create robot --role viewer', 'grant add operators --role editor'):
+                 'token create robot --role viewer', 'grant add operators --role editor',
+                 'field add warranty --for allocation --type date'):
         env.ipam(*line.split(), *target)
 
 

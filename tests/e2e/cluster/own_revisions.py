@@ -87,6 +87,7 @@ class Walk:
             'vlans': {'vid': number, 'name': name}, 'labels': {'kind': 'site', 'name': name},
             'tokens': {'name': name, 'role': 'viewer'}, 'vrfs': {'name': name},
             'grants': {'group': name, 'role': 'viewer'},
+            'custom-fields': {'key': name, 'kinds': ['vlan']},
             **{kind: {'name': name, 'slug': name} for kind in LABEL_KINDS}}[collection]
 
     def requests(self, method, pattern):

@@ -164,6 +164,7 @@ def prepare(env):
     client.post('/tokens', {'name': 'ci', 'role': 'viewer'})
     client.post('/grants', {'group': 'staff', 'role': 'viewer'})
     client.post('/labels', {'kind': 'role', 'name': 'hosts'})
+    client.post('/custom-fields', {'key': 'environment', 'kinds': ['network']})
     client.expect(200, 'PUT', '/services/dns-ns1', {'kind': 'dns', 'state': 'ok'})
     client.close()
 

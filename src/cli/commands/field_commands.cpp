@@ -1,0 +1,189 @@
+// ipam field add, list, show, edit and delete.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text.hpp"
+#include "base/try.hpp"
+#include "cli/lists/list.hpp"
+#include "cli/support/dry_run.hpp"
+#include "cli/support/record_options.hpp"
+#include "cli/support/records.hpp"
+
+namespace cli {
+namespace {
+
+// Reads the value of --choices, in which \, is a comma inside a choice.
+boost::json::array read_choices(std::string_view text) {
+  boost::json::array choices;
+  while (!text.empty()) {
+    std::string choice(base::take_until(text, ','));
+    while (choice.ends_with('\\') && !text.empty()) {
+      choice.back() = ',';
+      choice += base::take_until(text, ',');
+    }
+    if (!base::trim(choice).empty()) choices.emplace_back(base::trim(choice));
+  }
+  return choices;
+}
+
+std::string choices_as_option(const boost::json::object& definition) {
+  std::string text;
+  for (const auto& choice : client::elements_of(client::member(definition, "choices"))) {
+    if (!text.empty()) text += ',';
+    for (const char c : client::string_of(choice)) text.append(c == ',' ? "\\" : "") += c;
+  }
+  return text;
+}
+
+RecordLayout definition_layout() {
+  return {"field",
+          {{"ID", field("id")},
+           {"Key", field("key")},
+           {"Label", field("label"), Shown::always, true, false, true},
+           {"For", field("kinds")},
+           {"Type", field("type")},
+           {"Choices", choices_as_option, Shown::always, true, false, true},
+           {"Required", field("required")},
+           {"Default", field("default"), Shown::always, true, false, true},
+           {"Column", field("column"), Shown::csv_only},
+           {"Description", field("description"), Shown::csv_only},
+           {"Revision", field("revision"), Shown::csv_only}}};
+}
+
+RecordPath definition_path(Context& context) {
+  const std::string& name = context.arguments.positional(0);
+  if (ipam::parse_id<ipam::CustomFieldId>(name)) return "/custom-fields/" + name;
+  Query query{{"key", name}};
+  add_at(context.arguments, query);
+  TRY(const auto body, context.client.get("/custom-fields", query));
+  TRY(const auto found, context.client.list(body));
+  if (found.size() == 1) return "/custom-fields/" + text_of(found.front().as_object(), "id");
+  if (found.empty())
+    return base::fail(failed(fmt::format("field not found: {}; see `ipam field list`", name)));
+  std::vector<std::string> ids;
+  for (const boost::json::value& one : found)
+    ids.push_back(text_of(one.as_object(), "id") + " (" + text_of(one.as_object(), "kinds") + ")");
+  return base::fail(failed(
+      fmt::format("several fields have the key {}; use {}", name, fmt::join(ids, " or "))));
+}
+
+boost::json::object definition_body(const Arguments& arguments) {
+  boost::json::object body;
+  if (const auto kinds = arguments.get("for")) body["kinds"] = json_list(*kinds);
+  if (const auto choices = arguments.get("choices")) body["choices"] = read_choices(*choices);
+  for (const char* const name : {"type", "default", "label", "description"})
+    if (const auto text = arguments.get(name)) body[name] = *text;
+  for (const auto& [on, off] : {std::pair{"required", "optional"}, {"column", "no-column"}})
+    if (arguments.has(on) || arguments.has(off)) body[on] = arguments.has(on);
+  return body;
+}
+
+CommandResult check_field_add(const Arguments& arguments) {
+  if (arguments.has("for")) return base::Ok{};
+  return base::fail(usage("say which objects have the field, as in --for network,allocation"));
+}
+
+CommandResult field_add(Context& context) {
+  boost::json::object body = definition_body(context.arguments);
+  body["key"] = context.arguments.positional(0);
+  return add_record(context, definition_layout(), std::string("/custom-fields"), body);
+}
+
+CommandResult field_list(Context& context) {
+  Query query;
+  if (const auto kind = context.arguments.get("for")) query.emplace_back("for", *kind);
+  add_at(context.arguments, query);
+  return print_list(context, {"/custom-fields", query},
+                    {definition_layout().columns, "No custom fields found"});
+}
+
+CommandResult field_show(Context& context) {
+  TRY(const auto path, definition_path(context));
+  TRY_VOID(show_record(context, definition_layout(), path));
+  if (context.format != OutputFormat::table || context.arguments.has("at")) return base::Ok{};
+  TRY(const auto body, context.client.get_after_work(path + "/invalid"));
+  TRY(const auto misfits, context.client.object(body));
+  std::string text = text_of(misfits, "total");
+  if (text != "0") text += fmt::format(" (filter: {})", text_of(misfits, "filter"));
+  print_field(context.io, "Objects that do not fit", text);
+  return base::Ok{};
+}
+
+CommandResult check_field_edit(const Arguments& arguments) {
+  for (const auto& [on, off] : {std::pair{"required", "optional"}, {"column", "no-column"}})
+    if (arguments.has(on) && arguments.has(off))
+      return base::fail(usage(fmt::format("--{} cannot be combined with --{}", on, off)));
+  if (!definition_body(arguments).empty()) return base::Ok{};
+  return base::fail(usage("'ipam field edit' needs something to change, such as --label"));
+}
+
+CommandResult field_edit(Context& context) {
+  return edit_record(context, definition_layout(), definition_path(context),
+                     definition_body(context.arguments));
+}
+
+CommandResult field_delete(Context& context) {
+  return delete_record(context, definition_layout(), definition_path(context));
+}
+
+std::vector<OptionSpec> definition_options(bool edits) {
+  std::vector<OptionSpec> options = with_field_options<ipam::CustomField>(
+      {{"for", 0, "A,B",
+        "kinds of objects that have the field: network, allocation, reservation or vlan"},
+       {"choices", 0, "A,B",
+        "all allowed values, which imply --type choice. Write a comma inside a value as \\,"}},
+      {"type", "default", "label", "description"});
+  options.push_back({"required", 0, "", "refuse new objects that have no value"});
+  if (edits) options.push_back({"optional", 0, "", "accept new objects that have no value"});
+  options.push_back({"column", 0, "", "show the field as a column in tables"});
+  if (edits) options.push_back({"no-column", 0, "", "remove the field's column from tables"});
+  return with_dry_run_option(std::move(options));
+}
+
+}  // namespace
+
+std::vector<Command> field_commands() {
+  const PositionalSpec named{"FIELD", "the field's key, or its id, such as field-1"};
+  return {
+      {{"field add",
+        "Define a custom field. It gives a metadata key a type, and changes no stored value.",
+        {{"KEY", "the metadata key that holds the values"}},
+        definition_options(false),
+        {"ipam field add environment --for network,allocation --choices prod,test",
+         "ipam field add warranty --for allocation --type date --column"}},
+       check_field_add,
+       field_add},
+      {{"field list",
+        "List custom fields.",
+        {},
+        {{"for", 0, "KIND", "list only the fields of this kind of object",
+          {"network", "allocation", "reservation", "vlan"}},
+         at_option()},
+        {"ipam field list --for allocation"}},
+       nullptr,
+       field_list},
+      {{"field show",
+        "Show a custom field. It also counts the objects that do not fit the field.",
+        {named},
+        {at_option()},
+        {"ipam field show environment"}},
+       nullptr,
+       field_show},
+      {{"field edit",
+        "Edit a custom field. To remove its default, label or description, give an empty value.",
+        {named},
+        definition_options(true),
+        {"ipam field edit environment --choices prod,staging,test"}},
+       check_field_edit,
+       field_edit},
+      {{"field delete",
+        "Delete a custom field. Its values remain as ordinary metadata.",
+        {named},
+        with_dry_run_option({}),
+        {"ipam field delete environment"}},
+       nullptr,
+       field_delete},
+  };
+}
+
+}  // namespace cli
