@@ -99,7 +99,7 @@ portable = get_option('portable') and not meson.is_subproject()
 # If one static library is missing, all are shared. In a mixture, a shared library would bring a
 # second copy of libstdc++ or OpenSSL into the process.
 foreach name : ['stdc++', 'sqlite3', 'ssl', 'crypto', 'boost_json', 'boost_program_options',
-    'freexl', 'minizip', 'z', 'expat', 'ldns']
+    'freexl', 'minizip', 'z', 'expat', 'ldns', 'lber']
   if portable and not cpp.find_library(name, static: true, required: false).found()
     message('note: lib@0@.a is missing, so the binary uses shared libraries'.format(name))
     portable = false
@@ -173,6 +173,9 @@ foreach name : ['freexl', 'minizip', 'zlib', 'expat']
   file_libraries += dependency(name, static: portable)
 endforeach
 file_libraries += [cpp.find_library('ldns', static: portable, has_headers: 'ldns/ldns.h'), openssl]
+
+# liblber encodes the messages of LDAP. A static libldap would also need GnuTLS and Cyrus SASL.
+lber = cpp.find_library('lber', static: portable, has_headers: 'lber.h')
 
 # The binary's malloc. What the io thread allocates the databases' threads free: glibc's is slow at
 # that. Sanitizers bring their own.

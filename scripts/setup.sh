@@ -46,7 +46,7 @@ case $profile in
     [ "$system" != "debian 12" ] || packages+=(golang-github-containernetworking-plugin-dnsname)
     # A domain controller for Active Directory, and the tools that its guides use.
     packages+=(samba samba-ad-dc samba-ad-provision samba-dsdb-modules samba-vfs-modules winbind
-      krb5-user ldap-utils)
+      krb5-user)
     ;&
   ci)
     packages+=(clang-19 clang-tidy-19 libclang-rt-19-dev llvm-19 shellcheck flake8 mypy git
@@ -55,7 +55,7 @@ case $profile in
       pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
       containernetworking-plugins podman crun libreoffice-calc valgrind)
     # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
-    packages+=(slapd liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl
+    packages+=(slapd ldap-utils liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl
       libcrypt-openssl-bignum-perl libio-socket-timeout-perl libunicode-string-perl
       libgd-securityimage-perl libimage-magick-perl libmime-tools-perl libstring-random-perl
       libcookie-baker-perl libio-string-perl libconvert-base32-perl libio-socket-ssl-perl)
@@ -68,7 +68,7 @@ case $profile in
     packages+=(g++ meson ninja-build pkg-config ccache mold libasio-dev "libboost$boost-dev"
       "libboost-json$boost-dev" "libboost-program-options$boost-dev" libsqlite3-dev libssl-dev
       libgoogle-perftools-dev zlib1g-dev libexpat1-dev libfreexl-dev libldns-dev libminizip-dev
-      libfmt-dev doctest-dev curl python3)
+      libldap-dev libfmt-dev doctest-dev curl python3)
     # The static OpenSSL of Debian 13 refers to this library.
     [ "$system" != "debian 13" ] || packages+=(libzstd-dev)
     ;;

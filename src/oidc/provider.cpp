@@ -6,12 +6,12 @@
 #include <array>
 #include <stdexcept>
 
-#include "base/file.hpp"
 #include "base/try.hpp"
 #include "net/base64.hpp"
 #include "oidc/cached.hpp"
 #include "oidc/claims.hpp"
 #include "oidc/code_flow.hpp"
+#include "oidc/secret_file.hpp"
 #include "oidc/signature.hpp"
 #include "oidc/transport.hpp"
 
@@ -20,7 +20,6 @@ namespace oidc {
 namespace {
 
 constexpr std::chrono::minutes document_lifetime{60};
-constexpr std::size_t client_secret_bytes_max = 4096;
 constexpr std::size_t code_bytes_max = 8192;
 // RFC 7636 §4.1 sets these limits for the length of a PKCE code verifier.
 constexpr std::size_t verifier_bytes_min = 43;
@@ -32,20 +31,6 @@ std::string random_url_text() {
   if (RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) != 1)
     throw std::runtime_error("OpenSSL cannot generate random bytes");
   return net::encode_base64url({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-}
-
-Outcome<std::string> read_client_secret(const std::string& file) {
-  auto secret = base::read_file(file, client_secret_bytes_max);
-  if (!secret)
-    return provider_failed(
-        fmt::format("cannot read the client secret in {} (--oidc-secret-file): {}", file,
-                    secret.error().message()));
-  if (secret->ends_with('\n')) secret->pop_back();
-  if (secret->ends_with('\r')) secret->pop_back();
-  if (secret->empty())
-    return provider_failed(
-        fmt::format("the client secret in {} (--oidc-secret-file) is empty", file));
-  return std::move(*secret);
 }
 
 std::int64_t unix_seconds_now() {
@@ -113,9 +98,10 @@ class Provider::Flow {
 
   Outcome<Tokens> exchange(const Discovery& discovery, const std::string& code,
                            const std::string& verifier, Secrets& secrets, Deadline deadline) {
-    const auto secret = read_client_secret(settings_.secret_file);
+    const auto secret =
+        read_secret_file("the client secret", settings_.secret_file, "--oidc-secret-file");
     if (!secret)
-      return base::fail(Failure{.detail = secret.error().detail, .is_about_client_secret = true});
+      return base::fail(Failure{.detail = secret.error(), .is_about_client_secret = true});
     const auto request = token_request(settings_, discovery, {code, verifier, *secret}, secrets);
     TRY(const auto response, fetch(discovery.token, request, Resource::tokens, secrets, deadline));
     return read_tokens(response, discovery.token, secrets);

@@ -18,6 +18,7 @@ fuzzers = [
   ['node_report', [server_report]],
   ['event_stream', [client]],
   ['oidc_response', [oidc]],
+  ['ldap_response', [ldap]],
   ['dns_sync', [syncer_dns]],
   ['notify', [syncer_notify]],
   ['scan_reply', [scan_core]],

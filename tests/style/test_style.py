@@ -33,6 +33,7 @@ LAYERS = {
     'src/page': {'http'},
     'src/client': {'api', 'ipam', 'http', 'net', 'boost/json'},
     'src/oidc': {'client', 'http', 'net', 'ipam', 'boost/json', 'openssl'},
+    'src/ldap': {'client', 'net', 'oidc'},
     'src/cli': {'client', 'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
     'src/syncer/follow': {'syncer/follow', 'cli/client', 'cli/common', 'api/services', 'client',
@@ -43,7 +44,7 @@ LAYERS = {
     'src/cni': {'cli', 'client', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',
                    'state', 'raft/core', 'raft/node', 'raft/storage', 'raft/transport', 'asio',
-                   'boost/json', 'openssl', 'client', 'oidc'},
+                   'boost/json', 'openssl', 'client', 'oidc', 'ldap'},
     # None: everything. It wires all the others.
     'src/app': None,
     'src/precompiled': None,
@@ -72,7 +73,8 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/netbox/|'
                   r'src/client/(?:attempts|endpoint|event_stream|json|problem|proxy|request|resend)\.|'
                   r'src/server/status/(?:cluster_judge|node_report)\.|'
-                  r'src/oidc/(?!cached|provider|transport)|'
+                  r'src/oidc/(?!cached|provider|secret_file|transport)|'
+                  r'src/ldap/(?!directory)|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'
                   r'src/scan/(?:lookups|packets|ptr_messages|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'

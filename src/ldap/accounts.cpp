@@ -1,0 +1,298 @@
+#include "ldap/accounts.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <set>
+#include <span>
+
+#include "base/ascii.hpp"
+#include "base/text.hpp"
+#include "base/try.hpp"
+
+namespace ldap {
+namespace {
+
+constexpr std::string_view active_directory_capability = "1.2.840.113556.1.4.800";
+// Groups and computers also have a sAMAccountName, but another sAMAccountType.
+constexpr std::string_view user_account_type = "805306368";
+constexpr std::uint32_t disabled_account_flag = 2;
+constexpr const char* no_attributes = "1.1";  // RFC 4511 §4.5.1.8
+// By default, Active Directory returns at most 1,000 entries for one search.
+constexpr std::size_t values_per_search = 500;
+
+// Active Directory puts these codes into the diagnostic message of a refused bind.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 9> bind_causes{{
+    {"data 52e,", "the password is wrong"},
+    {"data 52f,", "the account is restricted, for example by the group Protected Users"},
+    {"data 530,", "the account may not sign in at this time"},
+    {"data 531,", "the account may sign in only at certain computers"},
+    {"data 532,", "the password has expired"},
+    {"data 533,", "the account is disabled"},
+    {"data 701,", "the account has expired"},
+    {"data 773,", "the password must be changed"},
+    {"data 775,", "the account is locked"},
+}};
+
+std::string why_bind_was_refused(const Connection& connection, const Reply& reply) {
+  for (const auto& [code, cause] : bind_causes)
+    if (reply.diagnostic.find(code) != std::string::npos) return std::string(cause);
+  return fmt::format("the password is wrong, or the account is locked or disabled ({})",
+                     connection.describe(reply));
+}
+
+// Directories differ in the code that they return for a locked or disabled account.
+bool is_about_account(ResultCode code) {
+  using enum ResultCode;
+  return code == invalid_credentials || code == inappropriate_authentication ||
+         code == constraint_violation || code == unwilling_to_perform || code == no_such_object ||
+         code == insufficient_access_rights || code == invalid_dn_syntax;
+}
+
+std::string_view search_remedy(ResultCode code) {
+  using enum ResultCode;
+  switch (code) {
+    case referral:
+    case no_such_object:
+    case invalid_dn_syntax:
+    case insufficient_access_rights:
+      return "Check that --ldap-base exists on this server, and that the service account may "
+             "read it";
+    case time_limit_exceeded:
+    case size_limit_exceeded:
+    case admin_limit_exceeded:
+      return "Raise the directory's size limit or time limit for the service account";
+    default: return "Check the directory's log";
+  }
+}
+
+base::Failure<Failure> step_failed(std::string_view step, std::string_view cause) {
+  return directory_failed(fmt::format("cannot {}: {}", step, cause));
+}
+
+base::Failure<Failure> attribute_missing(std::string_view step, std::string_view attribute) {
+  return step_failed(step, fmt::format("the directory returned no usable {}. Let the service "
+                                       "account read that attribute",
+                                       attribute));
+}
+
+// Returns the GUID as the tools of Active Directory print it, or an empty string if it is invalid.
+std::string guid_text(std::string_view bytes) {
+  if (bytes.size() != 16) return {};
+  std::string text;
+  for (const int index : {3, 2, 1, 0, -1, 5, 4, -1, 7, 6, -1, 8, 9, -1, 10, 11, 12, 13, 14, 15})
+    text += index < 0 ? "-" : fmt::format("{:02x}", static_cast<std::uint8_t>(bytes[index]));
+  return text;
+}
+
+// The last four bytes of a SID identify the account within its domain.
+std::string domain_of(const std::string& sid) {
+  return sid.size() > 4 ? sid.substr(0, sid.size() - 4) : "";
+}
+
+// Chooses the same name whichever one was typed, so that the audit log has one name for a person.
+std::string main_name(const std::string& dn, const std::vector<std::string>& names) {
+  const std::string lower_dn = base::lower_case(dn);
+  for (const std::string& name : names)
+    if (lower_dn.starts_with("uid=" + base::lower_case(name) + ",")) return name;
+  return names.empty() ? "" : *std::ranges::min_element(names);
+}
+
+}  // namespace
+
+Outcome<base::Ok> AccountLookup::find(std::string_view typed_name) {
+  TRY_VOID(bind_as_service());
+  TRY_VOID(identify_server());
+  std::string_view name = base::trim(typed_name);
+  if (person_.is_in_active_directory && name.find('\\') != std::string_view::npos)
+    base::take_until(name, '\\');
+  if (name.empty()) return refused("the name is empty");
+  TRY(const Entry entry, only_entry_named({std::string(name)}));
+  TRY_VOID(adopt(entry));
+  // Otherwise, a second uid could claim the name and the POSIX groups of another person.
+  if (account_names_.size() > 1) TRY_VOID(only_entry_named(account_names_));
+  return base::Ok{};
+}
+
+Outcome<Entry> AccountLookup::only_entry_named(const Names& names) {
+  Names keys{"uid"};
+  Names wanted{"uid", "entryUUID", "pwdReset"};
+  Filter filter = any_equal(keys, names);
+  if (person_.is_in_active_directory) {
+    keys = {"sAMAccountName", "userPrincipalName"};
+    wanted = {"sAMAccountName", "objectGUID", "userAccountControl"};
+    filter = and_equal(any_equal(keys, names), "sAMAccountType", user_account_type);
+  }
+  const Search request{settings_.search_base, Search::Scope::subtree, filter, wanted, 2};
+  TRY(const auto entries, search("search for the user", request));
+  if (entries.empty())
+    return refused(fmt::format("no user below {} has this name as {}. Check the name, --ldap-base, "
+                               "and that the service account may read the entry",
+                               settings_.search_base, fmt::join(keys, " or ")));
+  if (entries.size() > 1)
+    return refused(fmt::format("{} and {} share a name. Rename one of them", entries[0].dn,
+                               entries[1].dn));
+  return entries.front();
+}
+
+Outcome<base::Ok> AccountLookup::verify(std::string_view password) {
+  TRY(const Reply reply, bind("check the password", person_.dn, password));
+  const bool is_accepted = reply.code == ResultCode::success;
+  if (is_accepted && !has_temporary_password_) return bind_as_service();
+  return refused(
+      fmt::format("{} was refused, because {}", person_.dn,
+                  is_accepted ? person_.obstacle : why_bind_was_refused(connection_, reply)));
+}
+
+Outcome<Person> AccountLookup::read_person() {
+  TRY(person_.groups, person_.is_in_active_directory ? active_directory_groups() : nested_groups());
+  return person_;
+}
+
+Outcome<base::Ok> AccountLookup::bind_as_service() {
+  const std::string_view step = "bind as the service account";
+  TRY(const Reply reply, bind(step, settings_.bind_dn, service_password_));
+  if (reply.code == ResultCode::success) return base::Ok{};
+  // A restricted or empty replica responds in this way, and the next server may work.
+  if (reply.code == ResultCode::unwilling_to_perform || reply.code == ResultCode::no_such_object)
+    return step_failed(step, connection_.describe(reply) + ". Check --ldap-bind-dn");
+  return base::fail(Failure{
+      Failure::Kind::service_password,
+      fmt::format("cannot {}: {}. Check --ldap-bind-dn and --ldap-password-file", step,
+                  reply.code == ResultCode::invalid_dn_syntax
+                      ? "its name is not a distinguished name"
+                      : why_bind_was_refused(connection_, reply))});
+}
+
+// Only a server other than Active Directory can hide its root entry.
+Outcome<base::Ok> AccountLookup::identify_server() {
+  const std::string_view step = "read the root entry";
+  const auto reply = connection_.search(
+      {"", Search::Scope::entry, any_entry(), {"supportedCapabilities", "defaultNamingContext"}});
+  if (!reply) return step_failed(step, reply.error());
+  if (reply->code != ResultCode::success && reply->code != ResultCode::no_such_object &&
+      reply->code != ResultCode::insufficient_access_rights)
+    return step_failed(step, connection_.describe(*reply));
+  const Entry root = reply->entries.empty() ? Entry() : reply->entries.front();
+  person_.is_in_active_directory =
+      std::ranges::count(root.values("supportedCapabilities"), active_directory_capability) > 0;
+  // A domain's groups have unique names, and are often outside the unit that contains the people.
+  if (person_.is_in_active_directory) group_base_ = root.value("defaultNamingContext");
+  if (group_base_.empty()) group_base_ = settings_.search_base;
+  return base::Ok{};
+}
+
+Outcome<base::Ok> AccountLookup::adopt(const Entry& entry) {
+  const std::string_view step = "read the user's entry";
+  const bool is_domain = person_.is_in_active_directory;
+  const char* const name_key = is_domain ? "sAMAccountName" : "uid";
+  const char* const subject_key = is_domain ? "objectGUID" : "entryUUID";
+  account_names_ = entry.values(name_key);
+  person_.dn = entry.dn;
+  person_.name = main_name(entry.dn, account_names_);
+  person_.subject = is_domain ? guid_text(entry.value(subject_key))
+                              : base::lower_case(entry.value(subject_key));
+  if (person_.dn.empty()) return step_failed(step, "it has no distinguished name");
+  if (person_.name.empty()) return attribute_missing(step, name_key);
+  if (person_.subject.empty()) return attribute_missing(step, subject_key);
+  // OpenLDAP accepts a bind with such a password, so that the person can change it.
+  has_temporary_password_ = base::equal_ignoring_case(entry.value("pwdReset"), "TRUE");
+  if (has_temporary_password_) person_.obstacle = "the password must be changed";
+  const auto flags = base::parse_integer<std::uint32_t>(entry.value("userAccountControl"));
+  if ((flags.value_or(0) & disabled_account_flag) != 0)
+    person_.obstacle = "the account is disabled";
+  return base::Ok{};
+}
+
+// memberOf lacks nested groups, and the matching rule for chains lacks the primary group.
+Outcome<AccountLookup::Names> AccountLookup::active_directory_groups() {
+  const std::string_view step = "read the groups";
+  const Search request{person_.dn, Search::Scope::entry, any_entry(), {"tokenGroups", "objectSid"}};
+  TRY(const auto entries, search(step, request));
+  Names sids = entries.empty() ? Names() : entries.front().values("tokenGroups");
+  if (sids.empty())  // Every user has at least a primary group.
+    return step_failed(step, "the directory returned no tokenGroups. Add the service account to "
+                             "the Windows Authorization Access Group");
+  const std::string domain = domain_of(entries.front().value("objectSid"));
+  if (domain.empty()) return attribute_missing(step, "objectSid");
+  TRY(const auto groups, groups_with({"objectSid"}, sids));
+  std::set<std::string> names;
+  for (const Entry& group : groups) {
+    names.insert(group.value("sAMAccountName"));
+    std::erase(sids, group.value("objectSid"));
+  }
+  if (names.contains("")) return attribute_missing(step, "sAMAccountName");
+  // The SIDs of other domains, including those from a migration, have no group here.
+  if (const auto hidden = std::ranges::count(sids, domain, domain_of); hidden > 0)
+    return step_failed(step, fmt::format("the service account cannot see {} of them. Let it read "
+                                         "all groups of the domain",
+                                         hidden));
+  return Names(names.begin(), names.end());
+}
+
+// A group is named by its DN, because whoever may create a group anywhere could repeat a cn.
+Outcome<AccountLookup::Names> AccountLookup::nested_groups() {
+  std::set<std::string> names;
+  Names level;
+  const auto add = [&names, &level](const std::vector<Entry>& groups) {
+    for (const Entry& group : groups)
+      if (names.insert(group.dn).second) level.push_back(group.dn);
+  };
+  TRY(const auto posix_groups, groups_with({"memberUid"}, account_names_));
+  add(posix_groups);
+  level.push_back(person_.dn);
+  for (std::size_t depth = 0; !level.empty(); ++depth) {
+    if (depth > group_levels_max)
+      return step_failed("read the groups",
+                         fmt::format("they are nested more than {} levels deep", group_levels_max));
+    TRY(const auto groups, groups_with({"member", "uniqueMember"}, std::exchange(level, {})));
+    add(groups);
+  }
+  return Names(names.begin(), names.end());
+}
+
+Outcome<std::vector<Entry>> AccountLookup::groups_with(const Names& attributes,
+                                                       const Names& values) {
+  std::vector<Entry> groups;
+  for (std::size_t first = 0; first < values.size(); first += values_per_search) {
+    const std::size_t count = std::min(values_per_search, values.size() - first);
+    Search request{group_base_, Search::Scope::subtree,
+                   any_equal(attributes, std::span(values).subspan(first, count)), {no_attributes}};
+    if (person_.is_in_active_directory) {
+      request.filter = and_equal(request.filter, "objectClass", "group");
+      request.attributes = {"sAMAccountName", "objectSid"};
+    }
+    TRY(const auto entries, search("read the groups", request));
+    groups.insert(groups.end(), entries.begin(), entries.end());
+  }
+  return groups;
+}
+
+// Returns a reply only if it is a verdict on the account.
+Outcome<Reply> AccountLookup::bind(std::string_view step, std::string_view dn,
+                                   std::string_view password) {
+  auto reply = connection_.bind(dn, password);
+  if (!reply) return step_failed(step, reply.error());
+  if (reply->code == ResultCode::success) return *std::move(reply);
+  if (reply->diagnostic.find("80090346") != std::string::npos)
+    return step_failed(step, "the server requires channel binding (error 80090346), which a simple "
+                             "bind cannot provide. Check its policy LdapEnforceChannelBinding, or "
+                             "sign in with OpenID Connect");
+  if (!is_about_account(reply->code)) return step_failed(step, connection_.describe(*reply));
+  return *std::move(reply);
+}
+
+// An incomplete result is an error, unless it has as many entries as the request asked for.
+Outcome<std::vector<Entry>> AccountLookup::search(std::string_view step, const Search& request) {
+  auto reply = connection_.search(request);
+  if (!reply) return step_failed(step, reply.error());
+  const bool is_full = request.entries_max > 0 && std::ssize(reply->entries) >= request.entries_max;
+  if (reply->code == ResultCode::success || is_full) return std::move(reply->entries);
+  return step_failed(
+      step, fmt::format("{}. {}", connection_.describe(*reply), search_remedy(reply->code)));
+}
+
+}  // namespace ldap

@@ -1,0 +1,61 @@
+// The steps of a sign-in at one server. This is the only code that knows the attributes of Active
+// Directory and of other directories. All I/O goes through the Connection.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.hpp"
+#include "ldap/connection.hpp"
+#include "ldap/messages.hpp"
+#include "ldap/outcome.hpp"
+#include "ldap/settings.hpp"
+
+namespace ldap {
+
+// Outside Active Directory, each level of nested groups needs a search.
+inline constexpr std::size_t group_levels_max = 32;
+
+class AccountLookup {
+ public:
+  // REQUIRES: the references outlive this object, and the password is not empty.
+  AccountLookup(Connection& connection, const Settings& settings, std::string service_password)
+      : connection_(connection),
+        settings_(settings),
+        service_password_(std::move(service_password)) {}
+
+  // Binds as the service account, and finds the only entry with this name.
+  Outcome<base::Ok> find(std::string_view typed_name);
+  // Binds as that entry, and then as the service account again.
+  // REQUIRES: find() has succeeded, and the password is not empty.
+  Outcome<base::Ok> verify(std::string_view password);
+  // Returns the person with all groups. REQUIRES: find() has succeeded.
+  Outcome<Person> read_person();
+
+ private:
+  using Names = std::vector<std::string>;
+
+  Outcome<base::Ok> bind_as_service();
+  Outcome<base::Ok> identify_server();
+  Outcome<Entry> only_entry_named(const Names& names);
+  Outcome<base::Ok> adopt(const Entry& entry);
+  Outcome<Names> active_directory_groups();
+  Outcome<Names> nested_groups();
+  Outcome<std::vector<Entry>> groups_with(const Names& attributes, const Names& values);
+  // These functions put `step`, such as "read the groups", into their errors.
+  Outcome<Reply> bind(std::string_view step, std::string_view dn, std::string_view password);
+  Outcome<std::vector<Entry>> search(std::string_view step, const Search& request);
+
+  Connection& connection_;
+  const Settings& settings_;
+  const std::string service_password_;
+  std::string group_base_;
+  Person person_;
+  Names account_names_;  // An entry can have several values of uid.
+  bool has_temporary_password_ = false;
+};
+
+}  // namespace ldap

@@ -1,0 +1,62 @@
+// Sends one LDAP request at a time, and collects its responses. One thread uses a Connection for
+// one sign-in. All I/O goes through a Wire.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.hpp"
+#include "ldap/messages.hpp"
+#include "oidc/secrets.hpp"
+
+namespace ldap {
+
+// This limit applies to all responses of a connection together.
+inline constexpr std::size_t received_bytes_max = 4 << 20;
+
+class Wire {
+ public:
+  virtual ~Wire() = default;
+  // Returns the reason if it could not send all bytes.
+  virtual std::optional<std::string> send(std::string_view bytes) = 0;
+  // Returns an empty string at the end of the stream.
+  virtual base::Result<std::string, std::string> receive() = 0;
+};
+
+struct Reply {
+  ResultCode code = ResultCode::success;
+  std::string diagnostic = {};  // Only Connection::describe() may put this into a message.
+  std::vector<Entry> entries = {};
+};
+
+// After an error, the connection must be closed.
+class Connection {
+ public:
+  // REQUIRES: `wire` outlives this object.
+  explicit Connection(Wire& wire) : wire_(wire) {}
+
+  // REQUIRES: neither argument is empty, because a server may report success for such a bind
+  // without checking anything (RFC 4513 §5.1.2).
+  base::Result<Reply, std::string> bind(std::string_view dn, std::string_view password);
+  // References to other servers are ignored, because no password may be sent to those.
+  base::Result<Reply, std::string> search(const Search& search);
+  void unbind();
+
+  // Returns the code and the server's explanation, unless that repeats a password.
+  std::string describe(const Reply& reply) const;
+
+ private:
+  base::Result<Reply, std::string> exchange(std::string_view request, Message::Kind last_kind);
+  base::Result<Message, std::string> next_message();
+
+  Wire& wire_;
+  oidc::Secrets secrets_;
+  std::string received_;
+  std::size_t decoded_bytes_ = 0;
+  int last_id_ = 0;
+};
+
+}  // namespace ldap

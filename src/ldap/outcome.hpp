@@ -1,0 +1,45 @@
+// The results of a sign-in at a directory.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/result.hpp"
+
+namespace ldap {
+
+struct Person {
+  std::string dn = {};
+  std::string subject = {};              // It stays the same if the entry is renamed.
+  std::string name = {};                 // It has the directory's spelling.
+  std::vector<std::string> groups = {};  // These are the sorted names that grants must use.
+  // Says why the person cannot sign in, if the entry shows a cause.
+  std::string obstacle = {};
+  bool is_in_active_directory = false;
+};
+
+struct Failure {
+  enum class Kind : std::uint8_t {
+    directory_failed,  // The server is down, slow or untrusted, or its response is unusable.
+    service_password,  // The service account's password is unreadable or was refused.
+    refused,           // The person may not sign in. Only operators may see the detail.
+  };
+  Kind kind = Kind::directory_failed;
+  std::string detail;  // It contains neither a password nor the name that was typed.
+  bool is_after_password = false;  // The person's password may have reached the directory.
+};
+
+template <class T>
+using Outcome = base::Result<T, Failure>;
+
+inline base::Failure<Failure> directory_failed(std::string detail) {
+  return {{Failure::Kind::directory_failed, std::move(detail)}};
+}
+
+inline base::Failure<Failure> refused(std::string detail) {
+  return {{Failure::Kind::refused, std::move(detail)}};
+}
+
+}  // namespace ldap

@@ -1,0 +1,17 @@
+// Reads the secret with which ipam authenticates to an identity provider or a directory.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.hpp"
+
+namespace oidc {
+
+// Returns the content of the file without its final line break. The result is never empty. An error
+// names the secret as `what`, and the `option` that gave the file.
+base::Result<std::string, std::string> read_secret_file(std::string_view what,
+                                                        const std::string& file,
+                                                        std::string_view option);
+
+}  // namespace oidc

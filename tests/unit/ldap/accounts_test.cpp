@@ -1,0 +1,129 @@
+// These responses are imitated, because OpenLDAP and Samba do not send most of them.
+#include <doctest/doctest.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "ldap/directory.hpp"
+#include "scripted_sign_in.hpp"
+
+namespace {
+
+using ldap_test::sign_in;
+using Kind = ldap::Failure::Kind;
+using namespace std::string_literals;
+
+// Every length has four bytes, which BER allows.
+std::string tagged(int tag, const std::string& content) {
+  std::string bytes{static_cast<char>(tag), '\x84'};
+  for (const unsigned shift : {24U, 16U, 8U, 0U})
+    bytes += static_cast<char>(content.size() >> shift);
+  return bytes + content;
+}
+
+std::string message(char id, int tag, const std::string& content) {
+  return tagged(0x30, tagged(2, {id}) + tagged(tag, content));
+}
+
+std::string result(char code, const std::string& diagnostic = "") {
+  return tagged(10, {code}) + tagged(4, "") + tagged(4, diagnostic);
+}
+
+std::string bound(char id, char code = 0, const std::string& diagnostic = "") {
+  return message(id, 0x61, result(code, diagnostic));
+}
+
+std::string found(char id, const std::string& dn, const std::map<std::string, std::string>& values,
+                  char code = 0) {
+  std::string list;
+  for (const auto& [name, value] : values)
+    list += tagged(0x30, tagged(4, name) + tagged(0x31, tagged(4, value)));
+  return message(id, 0x64, tagged(4, dn) + tagged(0x30, list)) +
+         message(id, 0x73, tagged(4, "ldap://other.test")) + message(id, 0x65, result(code));
+}
+
+// Returns a domain controller's responses to a sign-in, with another response to one request.
+std::string responses(int replaced_id = 0, const std::string& replacement = "") {
+  std::map<int, std::string> by_id{
+      {1, bound(1)},
+      {2, found(2, "", {{"supportedCapabilities", "1.2.840.113556.1.4.800"}})},
+      {3, found(3, "cn=a", {{"SAMACCOUNTNAME", "Alice"}, {"objectGUID", "0123456789abcdef"}})},
+      {4, bound(4)},
+      {5, bound(5)},
+      {6, found(6, "cn=a", {{"tokenGroups", "ours0513"}, {"objectSid", "ours1000"}})},
+      {7, found(7, "cn=g", {{"sAMAccountName", "netops"}, {"objectSid", "ours0513"}})}};
+  by_id[replaced_id] = replacement;
+  std::string bytes;
+  for (const auto& entry : by_id) bytes += entry.second;
+  return bytes;
+}
+
+void check_failure(const std::string& bytes, const std::string& text,
+                   Kind kind = Kind::directory_failed) {
+  CAPTURE(text);
+  const auto person = sign_in(bytes);
+  REQUIRE_FALSE(person.ok());
+  CHECK(person.error().kind == kind);
+  CHECK_MESSAGE(person.error().detail.find(text) != std::string::npos, person.error().detail);
+}
+
+}  // namespace
+
+TEST_CASE("responses can arrive in pieces of any size, but all of them must arrive") {
+  const std::string bytes = responses();
+  for (std::size_t size = 1; size < bytes.size(); ++size) {
+    const auto person = sign_in(bytes, size);
+    REQUIRE(person.ok());
+    CHECK(person->name == "Alice");
+    CHECK(person->subject == "33323130-3534-3736-3839-616263646566");
+    CHECK(person->groups == std::vector<std::string>{"netops"});
+    check_failure(bytes.substr(0, size), "closed the connection");
+  }
+}
+
+TEST_CASE("only a well-formed success of the bind itself accepts a password") {
+  const std::string texts = tagged(4, "") + tagged(4, "");
+  for (const std::string& code : {tagged(10, ""), tagged(4, "\0"s), tagged(10, "\1\0\0\0\0"s)})
+    check_failure(responses(4, message(4, 0x61, code + texts)), "not valid LDAP");
+  check_failure(responses(4, "\x30\x80"), "not valid LDAP");
+  check_failure(responses(4, bound(1)), "does not belong");
+  check_failure(responses(4, message(4, 0x65, result(0))), "does not belong");
+  check_failure(responses(4, message(0, 0x78, result(0))), "ended the connection");
+  for (char code = 1; code < 127; ++code) CHECK_FALSE(sign_in(responses(4, bound(4, code))).ok());
+  CHECK(sign_in(responses(4, message(4, 0x61, result(0) + tagged(0x87, "more")))).ok());
+}
+
+TEST_CASE("a failed bind is blamed on the person, the service account or the server") {
+  check_failure(responses(4, bound(4, 49, "data 532, v1")), "password has expired", Kind::refused);
+  check_failure(responses(4, bound(4, 49, "not correct horse")), "omitted", Kind::refused);
+  check_failure(responses(4, bound(4, 51)), "LDAP result 51");
+  check_failure(responses(1, bound(1, 53)), "LDAP result 53");
+  check_failure(responses(5, bound(5, 49)), "--ldap-password-file", Kind::service_password);
+  check_failure(responses(1, bound(1, 49, "80090346: LdapErr")), "channel binding");
+}
+
+TEST_CASE("an incomplete entry or incomplete groups fail the sign-in") {
+  check_failure(responses(3, found(3, "", {})), "no distinguished name");
+  check_failure(responses(3, found(3, "cn=a", {}, 4)), "size limit");
+  check_failure(responses(3, found(3, "cn=a", {{"sAMAccountName", "a"}})), "objectGUID");
+  check_failure(responses(6, found(6, "cn=a", {{"tokenGroups;range=0-0", "s"}})), "tokenGroups");
+  check_failure(responses(7, found(7, "cn=g", {})), "sAMAccountName");
+  check_failure(responses(7, found(7, "cn=g", {{"sAMAccountName", "g"}}, 3)), "time limit");
+  check_failure(responses(7, message(7, 0x65, result(0))), "cannot see 1 of them");
+  const std::string foreign =
+      found(6, "cn=a", {{"tokenGroups", "else0513"}, {"objectSid", "ours1000"}});
+  CHECK(sign_in(responses(6, foreign)).ok());
+}
+
+TEST_CASE("the responses of a connection have a size limit") {
+  check_failure("\x30\x84\x7f\xff\xff\xff", "exceed 4 MiB");
+  const std::string half = message(2, 0x73, std::string(ldap::received_bytes_max / 2, 'x'));
+  check_failure(responses(2, half + half), "exceed 4 MiB");
+}
+
+TEST_CASE("an empty password is refused before anything is read or sent") {
+  ldap::Settings settings;
+  settings.servers.emplace_back();
+  CHECK(ldap::Directory(settings).sign_in("alice", "", {}).error().kind == Kind::refused);
+}
