@@ -16,6 +16,7 @@ libraries=(
   'libgcc|libgcc-*-dev|GNU GPL 3 with the GCC Runtime Library Exception'
   'libstdc++|libstdc++-*-dev|GNU GPL 3 with the GCC Runtime Library Exception'
   'minizip|libminizip-dev|zlib License'
+  'OpenLDAP|libldap-dev|OpenLDAP Public License 2.8'
   'OpenSSL|libssl-dev|Apache License 2.0'
   'SQLite|libsqlite3-dev|public domain'
   'tcmalloc|libgoogle-perftools-dev|BSD 3-Clause License'

@@ -239,5 +239,5 @@ tests:
           - exp_labels: {severity: warning, job: ipam, instance: a}
             exp_annotations:
               summary: "Sign-ins at a failed because of the client secret"
-              description: "The secret may have expired. Find the cause in the node's log, and replace the secret as docs/run/sign-in.md describes."
+              description: "The secret or the directory's service password may have expired. Find the cause in the node's log, and replace the file as docs/run/sign-in.md or docs/run/directory.md describes."
       - {eval_time: 70m, alertname: IpamClientSecretFails}

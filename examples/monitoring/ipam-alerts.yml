@@ -272,7 +272,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Sign-ins at {{ $labels.instance }} failed because of the client secret"
-          description: "The secret may have expired. Find the cause in the node's log, and replace the secret as docs/run/sign-in.md describes."
+          description: "The secret or the directory's service password may have expired. Find the cause in the node's log, and replace the file as docs/run/sign-in.md or docs/run/directory.md describes."
 
       - alert: IpamErrors
         expr: sum by (instance) (rate(ipam_http_requests_total{status=~"5.."}[5m])) > 1

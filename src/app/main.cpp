@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "app/check_directory.hpp"
 #include "app/cluster_commands.hpp"
 #include "app/commit.hpp"
 #include "app/demo/demo_command.hpp"
@@ -62,6 +63,9 @@ int run_server(const std::vector<std::string>& args, const cli::Environment& env
     std::cout << server::explain_config(*options, *options->explain);
     return 0;
   }
+  if (options->checked_user)
+    return static_cast<int>(
+        server::check_directory(options->ldap, *options->checked_user, std::cout, std::cerr));
   return server::serve(*options);
 }
 

@@ -17,7 +17,7 @@ endif
 
 app_sources = files(
   'recovery/backup_facts.cpp', 'cluster_commands.cpp', 'embedded.cpp', 'explain.cpp',
-  'recovery/forced_recovery.cpp',
+  'recovery/forced_recovery.cpp', 'check_directory.cpp',
   'recovery/recover_command.cpp', 'recovery/restore_command.cpp', 'recovery/restore_source.cpp',
   'unmade_database.cpp', 'invitation_commands.cpp', 'node_directory.cpp',
   'recovery/restored_access.cpp', 'recovery/start_advice.cpp', 'demo/demo_command.cpp')
@@ -35,9 +35,11 @@ if fmt_version > 0
     fmt_version % 100)}
 endif
 found_by_name = {'Expat': 'expat', 'FreeXL': 'freexl', 'ldns': 'ldns', 'minizip': 'minizip',
-  'zlib': 'zlib'} + (allocator.found() ? {'tcmalloc': 'libtcmalloc_minimal'} : {})
+  'OpenLDAP': 'lber', 'zlib': 'zlib'}
+found_by_name += allocator.found() ? {'tcmalloc': 'libtcmalloc_minimal'} : {}
 foreach name, module : found_by_name
-  library_versions += {name: dependency(module, required: false).version()}
+  # Debian appends its own revision to some versions, as in 2.5.13+dfsg-5.
+  library_versions += {name: dependency(module, required: false).version().split('+')[0]}
 endforeach
 if portable and not is_clang
   library_versions += {'libstdc++': cpp.version(), 'libgcc': cpp.version()}

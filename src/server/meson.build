@@ -24,7 +24,7 @@ server_report = declare_dependency(dependencies: base,
 server_config_sources = files(
   'config/cluster_config.cpp', 'config/cluster_secret.cpp',
   'config/ignored_variables.cpp', 'config/new_file.cpp', 'config/oidc_settings.cpp',
-  'config/options.cpp', 'config/invitation.cpp',
+  'config/options.cpp', 'config/invitation.cpp', 'config/ldap_settings.cpp',
   'config/proxy_settings.cpp', 'config/secret.cpp', 'config/settings.cpp',
   'config/shared_settings.cpp')
 server_config_lib = static_library('server_config', server_config_sources,
@@ -44,7 +44,7 @@ server_node_lib = static_library('server_node', server_node_sources,
 server_node = declare_dependency(link_with: server_node_lib,
   dependencies: [base, ipam, state, raft_driver, raft_storage])
 
-server = declare_dependency(link_with: server_lib,
+server = declare_dependency(link_with: [server_lib, ldap_lib],
   dependencies: [base, ipam, state, http, api, server_node, raft_node, netbox, cli, server_config,
     server_report])
 

@@ -39,6 +39,17 @@ constexpr std::chrono::milliseconds drain_deadline{10000};
 // that have not completed the handshake, and for the databases.
 constexpr std::size_t reserved_descriptors = 256;
 
+api::SessionRules session_rules(const ServerOptions& options) {
+  const bool has_directory = options.ldap.is_on();
+  if (!has_directory && options.oidc.issuer.empty()) return {};
+  return {.origin = options.public_origin,
+          .is_https = options.is_public_url_https,
+          .session_seconds = options.session_seconds,
+          .personal_token_seconds = options.personal_token_seconds,
+          .issuer = has_directory ? options.ldap.issuer() : options.oidc.issuer,
+          .password_url = has_directory ? options.oidc.redirect_uri : ""};
+}
+
 InstanceOptions instance_options(const ServerOptions& options) {
   InstanceOptions out;
   out.election_timeout = std::chrono::milliseconds(options.election_timeout_ms);
@@ -151,12 +162,8 @@ class Process {
     instance_options_.gate.sign_in.proxy = options_.sign_in;
     instance_options_.gate.sign_in.origins = options_.cors_origins;
     instance_options_.gate.provider = options_.oidc;
-    if (!options_.oidc.issuer.empty())
-      instance_options_.gate.sign_in.sessions = {options_.public_origin,
-                                                 options_.is_public_url_https,
-                                                 options_.session_seconds,
-                                                 options_.personal_token_seconds,
-                                                 options_.oidc.issuer};
+    instance_options_.gate.directory = options_.ldap;
+    instance_options_.gate.sign_in.sessions = session_rules(options_);
     const std::string secret = new_secret();
     instance_options_.gate.sign_in.local_hash = base::sha256(secret);
     instance_options_.on_auth_decided = [this, secret](bool is_required) {
@@ -299,14 +306,18 @@ class Process {
 
   // These files are read at each sign-in, so the server can start without them.
   void warn_of_unreadable_sign_in_files() {
-    for (const auto& [option, file] : {std::pair("--oidc-secret-file", options_.oidc.secret_file),
-                                       std::pair("--oidc-ca-file", options_.oidc.ca_file)}) {
+    for (const auto& [option, file] :
+         {std::pair("--oidc-secret-file", options_.oidc.secret_file),
+          std::pair("--oidc-ca-file", options_.oidc.ca_file),
+          std::pair("--ldap-password-file", options_.ldap.password_file),
+          std::pair("--ldap-ca-file", options_.ldap.ca_file)}) {
       if (file.empty() || ::access(file.c_str(), R_OK) == 0) continue;
       const std::error_code error(errno, std::generic_category());
       logger_.warning("server",
                       "cannot read {} ({}): {}. Nobody can sign in until the server's account can "
-                      "read this file (docs/run/sign-in.md)",
-                      file, option, error.message());
+                      "read this file (docs/run/{}.md)",
+                      file, option, error.message(),
+                      options_.ldap.is_on() ? "directory" : "sign-in");
     }
   }
 

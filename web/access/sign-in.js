@@ -1,8 +1,8 @@
-// Signs the user in at an OpenID provider. While the user is at the provider, sessionStorage keeps
-// the OAuth state, the PKCE verifier and the current link. The session is a cookie that scripts
-// cannot read.
+// Signs the user in with a token, with a directory password or at an OpenID provider. While the
+// user is at the provider, sessionStorage keeps the OAuth state, the PKCE verifier and the current
+// link. The session is a cookie that scripts cannot read.
 import {Refusal, commandLine, postOnce, readOnce, setToken, token} from '../core/api.js';
-import {fill, logo, make, say} from '../core/elements.js';
+import {fill, logo, make, say, sentence} from '../core/elements.js';
 
 /**
  * @typedef {{state: string, verifier: string, link: string, isExtraTab: boolean}} Attempt
@@ -133,7 +133,7 @@ function formFor(submit, act, text, ...fields) {
       await act();
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      fill(problem, error.message);
+      fill(problem, sentence(error.message));
     } finally {
       submit.disabled = false;
     }
@@ -149,14 +149,44 @@ function tokenForm(isFirst, done) {
       isFirst ? 'Sign in' : 'Sign in with a token'),
   () => tryToken(secret.value.trim(), keep.checked).then(done), '',
   make('label', {class: 'secret'}, make('b', {}, 'Token'), secret),
-  make('p', {id: 'token-help', class: 'quiet small'}, 'An administrator can create one with ',
-      make('code', {}, commandLine('token create NAME --role ROLE')), '.'),
+  make('p', {id: 'token-help', class: 'quiet small'}, 'An administrator can create one: ',
+      make('code', {}, commandLine('token create NAME --role ROLE'))),
   make('label', {class: 'line'}, keep, 'Stay signed in on this browser'));
 }
 
 /**
+ * Returns the form for a directory password, or a link to it. The form appears only at the public
+ * URL, which the server requires to have HTTPS or a loopback address.
+ * @param {string} publicUrl
+ * @param {() => void} done
+ */
+function passwordForm(publicUrl, done) {
+  if (new URL(publicUrl).origin !== location.origin)
+    return make('p', {}, 'To sign in with your password, open ',
+        make('a', {href: publicUrl + location.hash}, publicUrl), '.');
+  const user = make('input', {name: 'user', required: true, autofocus: true,
+    autocomplete: 'username', autocapitalize: 'none'});
+  user.spellcheck = false;
+  const password = make('input', {name: 'password', type: 'password', required: true,
+    autocomplete: 'current-password'});
+  const send = async () => {
+    const body = {user: user.value, password: password.value};
+    // Each wrong password counts toward a lockout, so neither a retry nor a key may repeat it.
+    password.value = '';
+    password.focus();
+    const {warnings} = await postOnce('sign-in/password', body);
+    otherTabs.postMessage('signed in');
+    done();
+    if (warnings.length > 0) say(`You are signed in. ${warnings.join(' ')}`);
+  };
+  return formFor(make('button', {class: 'do first'}, 'Sign in'), send, '',
+      make('label', {class: 'secret'}, make('b', {}, 'User name'), user),
+      make('label', {class: 'secret'}, make('b', {}, 'Password'), password));
+}
+
+/**
  * Shows the sign-in page. The page is a dialog that covers the window, so an open form below it
- * keeps its contents. Resolves with true if the user signs in with a token or in another tab, and
+ * keeps its contents. Resolves with true if the user signs in here or in another tab, and
  * with false if the user closes the dialog.
  * @param {Refusal} refusal the response that requires the sign-in
  * @returns {Promise<boolean>}
@@ -174,13 +204,15 @@ export function signIn(refusal) {
       () => (hasForm ? startInNewTab() : start(window)), failure);
   const another = company && isAccountRefused && !hasForm && formFor(
       make('button', {class: 'do'}, 'Use another account'), () => start(window, true), '');
+  const publicUrl = refusal.problem.password_sign_in_url;
+  const account = publicUrl ? passwordForm(publicUrl, () => dialog.close('session')) : company;
   [failure, isAccountRefused] = ['', false];
   const dialog = make('dialog', {class: 'sign-in', 'aria-label': 'Sign in'},
       make('div', {class: 'card'}, logo(), make('h1', {}, 'Sign in to ipam'),
           cause && make('p', {class: 'notice warn'}, [cause, kept].filter(Boolean).join(' ')),
-          company, another,
-          company && make('p', {class: 'or quiet small'}, 'or use an access token'),
-          tokenForm(!hasProvider, () => dialog.close('token')),
+          account, another,
+          account && make('p', {class: 'or quiet small'}, 'or use an access token'),
+          tokenForm(!account, () => dialog.close('token')),
           hasContent &&
             make('button', {class: 'plain', onclick: () => dialog.close('')}, 'Cancel')));
   otherTabs.onmessage = () => dialog.close('session');

@@ -4,11 +4,12 @@
 
 namespace api {
 
-bool FailedAttempts::are_too_many(const std::string& source, std::int64_t now) {
+bool FailedAttempts::are_too_many(const std::string& source, std::int64_t now,
+                                  std::uint64_t in_flight) {
   forget(now);
   const auto it = counts_.find(source);
-  if (it != counts_.end()) return it->second >= attempts_max;
-  return counts_.size() >= attempt_addresses_max && of_others_ >= attempts_max;
+  if (it != counts_.end()) return it->second + in_flight >= attempts_max;
+  return (counts_.size() >= attempt_addresses_max ? of_others_ : 0) + in_flight >= attempts_max;
 }
 
 void FailedAttempts::note(const std::string& source, std::int64_t now) {

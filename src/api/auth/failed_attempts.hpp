@@ -1,6 +1,7 @@
 // How many wrong tokens came from where: beyond a few a minute they are refused without being
 // looked up on other nodes. A secret has 256 bits, so nobody guesses one: this bounds what trying
 // costs. Who comes with one that the node knows is never held up. Pure; bounded.
+// A second instance counts wrong directory passwords.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,8 @@ inline constexpr std::size_t attempt_addresses_max = 4096;
 class FailedAttempts {
  public:
   // `source` is Peer::source. Times are milliseconds of a clock that never goes back.
-  bool are_too_many(const std::string& source, std::int64_t now);
+  // The source's attempts `in_flight` count as failed.
+  bool are_too_many(const std::string& source, std::int64_t now, std::uint64_t in_flight = 0);
   void note(const std::string& source, std::int64_t now);
 
  private:

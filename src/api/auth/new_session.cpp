@@ -35,13 +35,17 @@ std::string first_quoted_names(const std::vector<std::string>& names, std::size_
 }
 
 std::string explain_groups(const VerifiedPerson& person) {
+  const std::string groups = first_quoted_names(person.groups, groups_in_sign_in_refusal_max);
+  if (person.is_from_directory)
+    return fmt::format("The groups are: {}. An admin can give one of them a grant, with the name "
+                       "that `ipam server --check-directory` prints. Then sign in again",
+                       groups);
   std::string advice = fmt::format("{}", fmt::join(person.group_problems, " "));
   if (advice.empty())
     advice = "An admin can give one of the groups a grant, or check --oidc-groups-claim.";
   return fmt::format(
       "The provider sent these claims: {}. The groups are: {}. {} Then sign in again",
-      first_quoted_names(person.claim_names, claims_in_sign_in_refusal_max),
-      first_quoted_names(person.groups, groups_in_sign_in_refusal_max), advice);
+      first_quoted_names(person.claim_names, claims_in_sign_in_refusal_max), groups, advice);
 }
 
 std::string why_no_session(const VerifiedPerson& person) {
@@ -74,12 +78,14 @@ std::vector<std::string> session_warnings(const VerifiedPerson& person,
   return {text};
 }
 
-std::string why_name_is_taken(const ipam::Token& namesake) {
+std::string why_name_is_taken(const VerifiedPerson& person, const ipam::Token& namesake) {
   return fmt::format(
       "{} cannot sign in, because an ordinary token has this name in the audit log. An admin can "
-      "run `ipam token revoke {}`, and a personal token can then replace it. If the token must "
-      "stay, choose another claim with --oidc-name-claim",
-      quoted(namesake.name), ipam::to_string(namesake.id));
+      "run `ipam token revoke {}`, and a personal token can then replace it{}",
+      quoted(namesake.name), ipam::to_string(namesake.id),
+      person.is_from_directory
+          ? ""
+          : ". If the token must stay, choose another claim with --oidc-name-claim");
 }
 
 std::optional<std::string> check_verified_person(const VerifiedPerson& person,
@@ -88,7 +94,8 @@ std::optional<std::string> check_verified_person(const VerifiedPerson& person,
                                                  const ipam::ExpiryClock& clock) {
   if (auto complaint = check_person_name("the user name from the provider", person.name))
     return complaint;
-  if (namesake != nullptr && !clock.has_expired(*namesake)) return why_name_is_taken(*namesake);
+  if (namesake != nullptr && !clock.has_expired(*namesake))
+    return why_name_is_taken(person, *namesake);
   if (granted_groups > ipam::person_groups_max)
     return fmt::format("{} cannot sign in, because more than {} of their groups have a grant",
                        quoted(person.name), ipam::person_groups_max);
@@ -121,8 +128,9 @@ Body new_session(const SessionRules& rules, const VerifiedPerson& person,
   const ipam::Token* const namesake = state.token(ipam::TokenReference(person.name));
   const auto complaint = check_verified_person(person, groups.size(), namesake, clock);
   // Command version 4 also refuses the name of an expired token.
-  const std::string cause = namesake != nullptr && !groups.empty() ? why_name_is_taken(*namesake)
-                                                                   : why_no_session(person);
+  const std::string cause = namesake != nullptr && !groups.empty()
+                                ? why_name_is_taken(person, *namesake)
+                                : why_no_session(person);
   // Send the SignIn command even if the person's name is invalid. The command also updates the
   // person's tokens, which must lose any group that the person has left.
   if (groups.size() > ipam::person_groups_max) groups.resize(ipam::person_groups_max);

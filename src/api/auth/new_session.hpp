@@ -19,6 +19,7 @@ struct VerifiedPerson {
   std::vector<std::string> claim_names = {};
   // Sentences that explain why the identity provider's claims lack some groups.
   std::vector<std::string> group_problems = {};
+  bool is_from_directory = false;  // An LDAP directory has no claims.
 };
 
 // Returns an IssueToken, or an Answer if the person's name or subject cannot be stored.

@@ -18,6 +18,8 @@ struct SessionRules {
   // The maximum lifetime of a personal token. The value 0 forbids personal tokens.
   std::uint64_t personal_token_seconds = 0;
   std::string issuer = {};  // Sessions and personal tokens from any other issuer are refused.
+  // This is --public-url if people sign in with a directory password, and otherwise empty.
+  std::string password_url = {};
 
   bool is_on() const { return !origin.empty(); }
 };

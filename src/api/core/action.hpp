@@ -77,11 +77,15 @@ struct IssueToken {
   // Returns the command with the hash of the secret in it.
   ipam::Command command_for(std::string_view secret) const;
 };
-// One step of signing in, for which the shell calls the identity provider. Without a code, it asks
-// for the URL at which the person signs in.
+// One step of signing in, for which the shell calls the identity provider or the directory.
 struct AskProvider {
+  // `start` asks for the URL at which the person signs in.
+  enum class Step : std::uint8_t { start, code, password };
+  Step step = Step::start;
   std::string code = {};
   std::string verifier = {};
+  std::string user = {};
+  std::string password = {};
 };
 struct Read {
   Consistency consistency = Consistency::linearizable;

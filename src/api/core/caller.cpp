@@ -69,7 +69,8 @@ http::Response denied(Denial denial) {
     case Denial::other_issuer:
       return problem(Problem::unauthenticated,
                      "this session or personal token comes from an identity provider that is not "
-                     "this server's --oidc-issuer; sign in again, or use another token");
+                     "this server's --oidc-issuer or --ldap-base; sign in again, or use another "
+                     "token");
     case Denial::revoked_token: return problem(Problem::unauthenticated, "the token was revoked");
     case Denial::changed_grants:
       return problem(Problem::forbidden,

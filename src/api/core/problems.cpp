@@ -128,7 +128,7 @@ constexpr std::array table{
     ProblemRow{P::sign_in_off, 404, "SIGN_IN_OFF", "Sign-in is not configured"},
     ProblemRow{P::provider_failed, 502, "PROVIDER_FAILED", "The identity provider failed"},
 
-    ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many invalid tokens"},
+    ProblemRow{P::too_many_attempts, 429, "TOO_MANY_ATTEMPTS", "Too many failed attempts"},
     ProblemRow{P::too_many_requests, 429, "TOO_MANY_REQUESTS", "Too many requests"},
 
     ProblemRow{P::bad_request, 400, "BAD_REQUEST", "Bad request"},
@@ -393,7 +393,7 @@ http::Response problem_overloaded() {
 http::Response problem_sign_in_off() {
   return problem(P::sign_in_off,
                  "this server has no identity provider. Use a token, or ask an administrator to "
-                 "start the server with --oidc-issuer");
+                 "start the server with --oidc-issuer or --ldap-url");
 }
 
 http::Response problem_too_new() {

@@ -25,6 +25,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 30> irregula
     {"GET /people/tokens", "listTokensOfPerson"},
     {"GET /whoami/tokens", "listPersonalTokens"},
     {"POST /sign-in", "signIn"},
+    {"POST /sign-in/password", "signInWithPassword"},
     {"POST /sign-in/start", "startSignIn"},
     {"POST /sign-out", "signOut"},
     {"POST /whoami/tokens", "createPersonalToken"},

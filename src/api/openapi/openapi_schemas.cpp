@@ -418,6 +418,7 @@ const SchemaText schemas[] = {
 "fields":{"type":"array","items":{"type":"string"}}}}},
 "current_etag":{"type":"string"},"count":{"type":"integer","minimum":0},
 "conflicts":{"type":"array","items":{"type":"string"}},"sign_in":{"type":"boolean"},
+"password_sign_in_url":{"type":"string"},
 "position":{"type":"integer","minimum":0},"source":{"type":"string"},"format":{"type":"string"},
 "columns":{"type":"array","items":{"type":"object"}},
 "warnings":{"type":"array","items":{"type":"object"}},

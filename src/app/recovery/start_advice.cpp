@@ -49,8 +49,8 @@ std::string start_advice(const std::optional<ClusterConfig>& cluster, const std:
       "service. Otherwise, add those that you use to the command below.\n"
       "  Listening address:    --host\n";
   if (!is_secured && lacks("auth")) text += "  Tokens:               --auth\n";
-  if (lacks("oidc_issuer") && lacks("proxy_sign_in") && lacks("proxy_groups"))
-    text += "  Sign-in:              --public-url, --oidc-*, --proxy-*\n";
+  if (lacks("oidc_issuer") && lacks("ldap_url") && lacks("proxy_sign_in") && lacks("proxy_groups"))
+    text += "  Sign-in:              --public-url, --oidc-*, --ldap-*, --proxy-*\n";
   if (lacks("tls_cert")) text += "  TLS for clients:      --tls-cert, --tls-key\n";
   if (lacks("tls_client_ca")) text += "  Client certificates:  --tls-client-ca\n";
   if (cluster && lacks("peer_auth"))

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/try.hpp"
 #include "client/endpoint.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/ignored_variables.hpp"
+#include "server/config/ldap_settings.hpp"
 #include "server/config/oidc_settings.hpp"
 #include "server/config/proxy_settings.hpp"
 #include "server/config/settings.hpp"
@@ -240,6 +242,10 @@ cli::CommandSpec server_spec() {
       {"explain-config", 0, "",
        "print the value of every setting and where the value came from (option, environment, file "
        "or default), then exit without starting the server"});
+  spec.options.push_back(
+      {"check-directory", 0, "USER",
+       "look this user up on every server of --ldap-url, and print the user's entry and groups or "
+       "the step that failed, then exit without starting the server"});
   spec.examples = {"ipam server", "ipam server --port 9000 --db /var/lib/ipam",
                    "ipam server --cluster --config node1-data/cluster.json --port 8081",
                    "ipam server --port 9000 --explain-config"};
@@ -260,6 +266,9 @@ base::Result<ServerOptions, CommandError> parse_server_options(
     if (!format) return base::fail(format.error());
     options.explain = *format;
   }
+  options.checked_user = arguments->get("check-directory");
+  if (options.checked_user && options.explain)
+    return base::fail(usage("--check-directory cannot be combined with --explain-config"));
   // Options before the file: wrong usage is reported even where the file is broken too.
   if (auto done = read_each(*arguments, environment, options); !done)
     return base::fail(done.error());
@@ -273,6 +282,7 @@ base::Result<ServerOptions, CommandError> parse_server_options(
   if (auto done = check_heartbeat(options); !done) return base::fail(done.error());
   if (auto done = check_tls(options); !done) return base::fail(done.error());
   if (auto done = complete_proxy_settings(options); !done) return base::fail(done.error());
+  TRY_VOID(check_ldap_settings(options));
   if (auto done = check_oidc_settings(options); !done) return base::fail(done.error());
   options.unused_options = arguments->unread_options();
   return options;

@@ -16,6 +16,7 @@
 #include "cli/common/output.hpp"
 #include "http/limits.hpp"
 #include "ipam/model/model.hpp"
+#include "ldap/settings.hpp"
 #include "oidc/settings.hpp"
 #include "server/config/cluster_config.hpp"
 
@@ -31,6 +32,7 @@ struct Origin {
 struct ServerOptions {
   bool help = false;  // --help: nothing else is read then
   std::optional<cli::OutputFormat> explain;  // --explain-config: print the settings, start nothing
+  std::optional<std::string> checked_user;   // With --check-directory, no server starts either.
   std::string host = "0.0.0.0";
   std::uint16_t port = 8080;  // 0: any that is free
   // The directory that holds raft.db and state.db.
@@ -44,6 +46,7 @@ struct ServerOptions {
   oidc::Settings oidc;        // Its `redirect_uri` is --public-url, exactly as it was given.
   std::string public_origin;  // The origin of --public-url, as a browser sends it.
   bool is_public_url_https = false;
+  ldap::Settings ldap;
   std::uint64_t session_seconds = std::uint64_t{12} * 3600;
   std::uint64_t personal_token_seconds = std::uint64_t{30} * 86400;  // 0 forbids personal tokens.
   std::vector<std::string> cors_origins;

@@ -12,6 +12,7 @@
 #include "client/endpoint.hpp"
 #include "ipam/model/address.hpp"
 #include "server/config/cluster_config.hpp"
+#include "server/config/ldap_settings.hpp"
 #include "server/config/oidc_settings.hpp"
 #include "server/config/options.hpp"
 #include "server/config/proxy_settings.hpp"
@@ -295,6 +296,32 @@ std::vector<Setting> make_settings() {
                "claim 'email', each user's verified email address also counts as a group, so you "
                "can give a role to one person",
        .access_group = "OIDC"},
+      {.option = "ldap-url", .value_name = "URL,...",
+       .variable = "IPAM_LDAP_URL", .file_key = "ldap_url", .kind = ldap_url_kind(),
+       .help = "ldaps:// URLs of the servers of the LDAP directory at which users sign in with a "
+               "password; --auth must be set to 'required'",
+       .access_group = "LDAP"},
+      {.option = "ldap-base", .value_name = "DN",
+       .variable = "IPAM_LDAP_BASE", .file_key = "ldap_base",
+       .kind = text([](ServerOptions& o) -> std::string& { return o.ldap.search_base; }),
+       .help = "directory entry below which users are found, such as dc=example,dc=com",
+       .access_group = "LDAP"},
+      {.option = "ldap-bind-dn", .value_name = "DN",
+       .variable = "IPAM_LDAP_BIND_DN", .file_key = "ldap_bind_dn",
+       .kind = text([](ServerOptions& o) -> std::string& { return o.ldap.bind_dn; }),
+       .help = "service account with which ipam searches the directory",
+       .access_group = "LDAP"},
+      {.option = "ldap-password-file", .value_name = "FILE",
+       .variable = "IPAM_LDAP_PASSWORD_FILE", .file_key = "ldap_password_file",
+       .kind = file([](ServerOptions& o) -> std::string& { return o.ldap.password_file; }),
+       .help = "file with the password of --ldap-bind-dn; the file is read at each sign-in",
+       .access_group = "LDAP"},
+      {.option = "ldap-ca-file", .value_name = "FILE",
+       .variable = "IPAM_LDAP_CA_FILE", .file_key = "ldap_ca_file",
+       .kind = file([](ServerOptions& o) -> std::string& { return o.ldap.ca_file; }),
+       .help = "PEM file with the CA that signed the certificates of the directory's servers; by "
+               "default, the system's CAs are trusted",
+       .access_group = "LDAP"},
       {.option = "session-lifetime", .value_name = "SECONDS",
        .variable = "IPAM_SESSION_LIFETIME", .file_key = "session_lifetime",
        .kind = number(&ServerOptions::session_seconds, 1, session_lifetime_seconds_max),

@@ -72,10 +72,10 @@ Gate::Gate(asio::io_context& io, const GateOptions& options, Replica& replica, r
       auth_(auth),
       rate_(options.requests_per_second),
       counts_(metrics.denied),
-      sign_in_log_(logger) {
+      sign_in_log_(logger, options.directory.is_on() ? "ldap" : "oidc") {
   if (options.sign_in.sessions.is_on())
-    sign_ins_.emplace(io, options.provider, options.sign_in.sessions, replica, node, executor,
-                      metrics.sign_ins, sign_in_log_);
+    sign_ins_.emplace(io, options.provider, options.directory, options.sign_in.sessions, replica,
+                      node, executor, metrics.sign_ins, sign_in_log_);
 }
 
 void Gate::stop() {
@@ -122,7 +122,7 @@ void Gate::respond(http::Response response, Executor::Done&& done) {
 }
 
 void Gate::perform(const Visit& visit, Executor::Done&& done) {
-  if (sign_ins_ && visit.request.path == "/")
+  if (!options_.provider.issuer.empty() && visit.request.path == "/")
     sign_in_log_.note_redirect(visit.request.query, visit.authentication.source(), steady_ms());
   if (options_.has_page)
     if (auto file = page::answer(visit.request)) return respond(*std::move(file), std::move(done));

@@ -29,7 +29,9 @@ struct GateOptions {
   // like. Who has the secret of the data directory is not held up.
   std::uint32_t requests_per_second = 0;
   bool is_netbox_strict = false;
-  oidc::Settings provider = {};  // It is used if sign_in.sessions is on.
+  // One of these is set if sign_in.sessions is on.
+  oidc::Settings provider = {};
+  ldap::Settings directory = {};
 };
 
 class Gate {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <asio/io_context.hpp>
+#include <chrono>
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
@@ -23,6 +24,9 @@ namespace server {
 
 inline constexpr std::size_t provider_threads_max = 8;
 inline constexpr std::size_t provider_calls_waiting_max = 64;
+// The time limit for a call to the identity provider, including the wait for a thread. It leaves
+// enough time to respond to the client within ten seconds.
+inline constexpr auto provider_timeout = std::chrono::seconds(9);
 
 class ProviderCalls {
  public:

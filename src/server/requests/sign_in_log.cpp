@@ -10,10 +10,12 @@
 namespace server {
 
 void SignInLog::note_response(const http::Response& response, std::string_view source,
-                              std::int64_t now_ms, bool is_about_client_secret) {
-  const std::string kind = is_about_client_secret ? "secret" : std::to_string(response.status);
+                              std::int64_t now_ms, const SignInCause& cause) {
+  const std::string kind =
+      cause.is_about_client_secret ? "secret" : std::to_string(response.status);
   if (const api::Refusal* const refusal = api::refusal_of(response)) {
-    write(kind, fmt::format("a sign-in from {} failed: {}", source, refusal->detail), now_ms);
+    const std::string& detail = cause.hidden_detail.empty() ? refusal->detail : cause.hidden_detail;
+    write(kind, fmt::format("a sign-in from {} failed: {}", source, detail), now_ms);
   } else if (const std::string* const warning = response.header("Warning")) {
     const std::string text = warning->substr(warning->find('"'));
     write(kind, fmt::format("a sign-in from {} succeeded with the warning {}", source, text),
@@ -44,7 +46,7 @@ void SignInLog::write(const std::string& kind, std::string line, std::int64_t no
     return;
   }
   if (omitted > 0) line += fmt::format(" (similar lines omitted: {})", std::exchange(omitted, 0));
-  logger_.warning("oidc", "{}", line);
+  logger_.warning(component_, "{}", line);
 }
 
 }  // namespace server

@@ -1,19 +1,21 @@
 #include "server/requests/sign_in_performer.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <utility>
 
-#include "api/auth/new_session.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
+#include "cli/common/output.hpp"
 
 namespace server {
 namespace {
 
-// The time limit for a call to the identity provider, including the wait for a thread. It leaves
-// enough time to respond to the client within ten seconds.
-constexpr auto provider_timeout = std::chrono::seconds(9);
+std::int64_t sign_in_clock_ms() {
+  const auto elapsed = std::chrono::steady_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(elapsed).count();
+}
 
 api::Answer answer_of_failure(const oidc::Failure& failure) {
   const bool is_refusal = failure.kind == oidc::Failure::Kind::refused;
@@ -46,9 +48,10 @@ void count_sign_in(SignInCounts& counts, int status) {
 
 }  // namespace
 
-SignInPerformer::SignInPerformer(asio::io_context& io, const oidc::Settings& settings,
-                                 api::SessionRules rules, Replica& replica, raft::Node& node,
-                                 Executor& executor, SignInCounts& counts, SignInLog& log)
+SignInPerformer::SignInPerformer(asio::io_context& io, const oidc::Settings& provider,
+                                 const ldap::Settings& directory, api::SessionRules rules,
+                                 Replica& replica, raft::Node& node, Executor& executor,
+                                 SignInCounts& counts, SignInLog& log)
     : rules_(std::move(rules)),
       replica_(replica),
       node_(node),
@@ -56,25 +59,29 @@ SignInPerformer::SignInPerformer(asio::io_context& io, const oidc::Settings& set
       counts_(counts),
       log_(log),
       rate_(sign_in_requests_per_second, api::rate_clients_max, sign_in_burst_seconds),
-      provider_(settings),
-      calls_(io) {}
+      calls_(io) {
+  if (directory.is_on())
+    directory_.emplace(directory);
+  else
+    provider_.emplace(provider);
+}
 
-SignInPerformer::~SignInPerformer() { provider_.stop(); }
+SignInPerformer::~SignInPerformer() { cancel_calls(); }
 
 void SignInPerformer::perform(api::Action action, const http::Request& request,
                               const std::string& source, std::int64_t now_ms, Executor::Done done) {
   api::AskProvider ask = std::get<api::AskProvider>(std::move(action.body));
   // Count the outcome of the sign-in for the metrics. A successful first step is not counted,
   // because the outcome is only known after the second step.
-  auto counted = [this, is_start = ask.code.empty(),
+  auto counted = [this, is_start = ask.step == api::AskProvider::Step::start,
                   done = std::move(done)](http::Response response) mutable {
     if (!is_start || response.status != 200) count_sign_in(counts_, response.status);
     done(std::move(response));
   };
+  auto refusal = refuse(ask, request, source, now_ms);
   const AttemptId id = next_attempt_++;
   attempts_.emplace(id, Attempt{action.route, std::move(counted), source});
-  if (auto refusal = refuse(request, source, now_ms))
-    return conclude(id, api::Answer{*std::move(refusal)});
+  if (refusal) return conclude(id, api::Answer{*std::move(refusal)});
   if (const auto dropped = calls_.submit({id, source, call_for(id, std::move(ask))}))
     conclude(*dropped,
              api::Answer{api::problem(api::Problem::overloaded,
@@ -82,13 +89,28 @@ void SignInPerformer::perform(api::Action action, const http::Request& request,
                                       "waiting for the identity provider; try again")});
 }
 
-std::optional<http::Response> SignInPerformer::refuse(const http::Request& request,
+std::optional<http::Response> SignInPerformer::refuse(const api::AskProvider& ask,
+                                                      const http::Request& request,
                                                       const std::string& source,
                                                       std::int64_t now_ms) {
   if (is_stopped_) return api::problem_shutting_down();
+  if ((ask.step == api::AskProvider::Step::password) != directory_.has_value())
+    return api::problem(api::Problem::sign_in_off,
+                        directory_ ? "this server has no OpenID Connect provider; sign in with "
+                                     "your directory password"
+                                   : "this server takes no passwords; sign in at its OpenID "
+                                     "Connect provider");
   if (const auto why = api::check_session_origin(rules_, request))
     return api::problem(api::Problem::forbidden, *why);
   if (!rate_.admit(source, now_ms)) return api::denied(api::Denial::too_many_requests);
+  const auto is_in_flight = [&source](const auto& entry) {
+    return entry.second.source == source && !entry.second.is_verified;
+  };
+  if (directory_ &&
+      wrong_passwords_.are_too_many(source, now_ms, std::ranges::count_if(attempts_, is_in_flight)))
+    return api::problem(api::Problem::too_many_attempts,
+                        "the password was not checked, because too many sign-ins from this address "
+                        "have failed or are still waiting; try again in a minute");
   // Check that the cluster's command version supports sessions before calling the provider. An
   // authorization code can be redeemed only once, so a later failure would waste it.
   if (!ipam::encode({.body = ipam::SignIn{}}, replica_.deciding_version()))
@@ -96,64 +118,100 @@ std::optional<http::Response> SignInPerformer::refuse(const http::Request& reque
   return std::nullopt;
 }
 
-// Returns the function that calls the identity provider. That function runs on a worker thread, so
-// it must not use any member except provider_.
 ProviderCalls::Work SignInPerformer::call_for(AttemptId id, api::AskProvider ask) {
   const auto deadline = std::chrono::steady_clock::now() + provider_timeout;
   return [this, id, deadline, ask = std::move(ask)]() -> std::function<void()> {
-    const auto respond = [this, id](const api::Answer& answer) {
-      return [this, id, answer] { conclude(id, answer); };
-    };
     try {
-      if (ask.code.empty()) {
-        const auto start = provider_.start(deadline);
-        return respond(start ? answer_of_start(*start) : answer_of_failure(start.error()));
-      }
-      const auto person = provider_.finish(ask.code, ask.verifier, deadline);
-      if (!person)
-        return [this, id, failure = person.error()] {
-          conclude(id, answer_of_failure(failure), failure.is_about_client_secret);
-        };
-      return [this, id, verified = *person] { create_session(id, verified); };
+      return directory_ ? ask_directory(id, ask, deadline) : ask_provider(id, ask, deadline);
     } catch (const std::exception& error) {
-      return respond({api::problem_for_status(500, error.what())});
+      const api::Answer answer{api::problem_for_status(500, error.what())};
+      return [this, id, answer] { conclude(id, answer); };
     }
   };
 }
 
+std::function<void()> SignInPerformer::ask_provider(AttemptId id, const api::AskProvider& ask,
+                                                    Deadline deadline) {
+  if (ask.step == api::AskProvider::Step::start) {
+    const auto start = provider_->start(deadline);
+    const api::Answer answer = start ? answer_of_start(*start) : answer_of_failure(start.error());
+    return [this, id, answer] { conclude(id, answer); };
+  }
+  const auto person = provider_->finish(ask.code, ask.verifier, deadline);
+  if (!person)
+    return [this, id, failure = person.error()] {
+      conclude(id, answer_of_failure(failure), {failure.is_about_client_secret});
+    };
+  const api::VerifiedPerson verified{person->issuer, person->subject,     person->name,
+                                     person->groups, person->claim_names, person->group_problems};
+  return [this, id, verified] { create_session(id, verified); };
+}
+
+std::function<void()> SignInPerformer::ask_directory(AttemptId id, const api::AskProvider& ask,
+                                                     Deadline deadline) {
+  return [this, id, person = directory_->sign_in(ask.user, ask.password, deadline)] {
+    if (!person) return report_directory_failure(id, person.error());
+    create_session(id, {.issuer = rules_.issuer,
+                        .subject = person->subject,
+                        .name = person->name,
+                        .groups = person->groups,
+                        .is_from_directory = true});
+  };
+}
+
+// All refusals have the same response, and only the log has their cause.
+void SignInPerformer::report_directory_failure(AttemptId id, const ldap::Failure& failure) {
+  if (!attempts_.contains(id)) return;
+  const bool is_refusal = failure.kind == ldap::Failure::Kind::refused;
+  if (is_refusal || failure.is_after_password)
+    wrong_passwords_.note(attempts_.at(id).source, sign_in_clock_ms());
+  if (!is_refusal)
+    return conclude(id,
+                    api::Answer{api::problem(api::Problem::provider_failed,
+                                             "the directory cannot be used: " + failure.detail)},
+                    {failure.kind == ldap::Failure::Kind::service_password});
+  conclude(id,
+           api::Answer{api::problem(api::Problem::unauthenticated,
+                                    "the name or the password is wrong, or the account is locked, "
+                                    "is disabled or needs a new password")},
+           {.hidden_detail = cli::printable(failure.detail)});
+}
+
 // Waits for a read barrier before checking the person's grants, so that a grant that was just added
 // through another node is taken into account.
-void SignInPerformer::create_session(AttemptId id, oidc::Person person) {
+void SignInPerformer::create_session(AttemptId id, api::VerifiedPerson person) {
   if (!attempts_.contains(id)) return;
+  attempts_.at(id).is_verified = true;
   node_.read([this, id, person = std::move(person)](bool is_up_to_date) {
     if (!is_up_to_date) return conclude(id, api::Answer{api::problem_read_timeout()});
     if (replica_.is_replacing_state())
       return conclude(id, api::Answer{api::problem_installing_snapshot()});
-    const api::VerifiedPerson verified{person.issuer, person.subject,     person.name,
-                                       person.groups, person.claim_names, person.group_problems};
     conclude(id,
-             api::new_session(rules_, verified, replica_.state_machine(), replica_.expiry_clock()));
+             api::new_session(rules_, person, replica_.state_machine(), replica_.expiry_clock()));
   });
 }
 
-void SignInPerformer::conclude(AttemptId id, api::Body body, bool is_about_client_secret) {
+void SignInPerformer::conclude(AttemptId id, api::Body body, const SignInCause& cause) {
   auto entry = attempts_.extract(id);
   if (entry.empty()) return;
   Attempt& attempt = entry.mapped();
-  if (is_about_client_secret) ++counts_.client_secret_failures;
-  auto logged = [this, is_about_client_secret, source = std::move(attempt.source),
+  if (cause.is_about_client_secret) ++counts_.client_secret_failures;
+  auto logged = [this, cause, source = std::move(attempt.source),
                  done = std::move(attempt.done)](http::Response response) mutable {
-    const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
-        std::chrono::steady_clock::now().time_since_epoch());
-    log_.note_response(response, source, now.count(), is_about_client_secret);
+    log_.note_response(response, source, sign_in_clock_ms(), cause);
     done(std::move(response));
   };
   executor_.perform({0, std::move(body), attempt.route}, std::move(logged));
 }
 
+void SignInPerformer::cancel_calls() {
+  if (provider_) provider_->stop();
+  if (directory_) directory_->stop();
+}
+
 void SignInPerformer::stop() {
   is_stopped_ = true;
-  provider_.stop();
+  cancel_calls();
   while (!attempts_.empty())
     conclude(attempts_.begin()->first, api::Answer{api::problem_shutting_down()});
 }

@@ -1,15 +1,19 @@
-// Performs the two steps of signing in with OpenID Connect (api::AskProvider). These requests need
-// no token, so they have their own rate limit, and they write to the log only after the provider
-// has verified a person. Runs on the io thread.
+// Performs the steps of signing in (api::AskProvider) at an OpenID Connect provider or a directory.
+// These requests need no token, so they have their own rate limit, and they write to the log only
+// after a person has been verified. Runs on the io thread.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
-#include <memory>
+#include <optional>
 #include <string>
 
+#include "api/auth/failed_attempts.hpp"
+#include "api/auth/new_session.hpp"
 #include "api/auth/request_rate.hpp"
 #include "api/auth/session_cookie.hpp"
+#include "ldap/directory.hpp"
 #include "oidc/provider.hpp"
 #include "server/requests/executor.hpp"
 #include "server/requests/provider_calls.hpp"
@@ -23,9 +27,9 @@ inline constexpr std::uint32_t sign_in_burst_seconds = 10;
 
 class SignInPerformer {
  public:
-  SignInPerformer(asio::io_context& io, const oidc::Settings& settings, api::SessionRules rules,
-                  Replica& replica, raft::Node& node, Executor& executor, SignInCounts& counts,
-                  SignInLog& log);
+  SignInPerformer(asio::io_context& io, const oidc::Settings& provider,
+                  const ldap::Settings& directory, api::SessionRules rules, Replica& replica,
+                  raft::Node& node, Executor& executor, SignInCounts& counts, SignInLog& log);
   ~SignInPerformer();
   SignInPerformer(const SignInPerformer&) = delete;
   SignInPerformer& operator=(const SignInPerformer&) = delete;
@@ -43,16 +47,24 @@ class SignInPerformer {
     const api::Route* route = nullptr;
     Executor::Done done;
     std::string source = {};
+    bool is_verified = false;
   };
   using AttemptId = std::uint64_t;
+  using Deadline = oidc::Provider::Deadline;
 
-  std::optional<http::Response> refuse(const http::Request& request, const std::string& source,
-                                       std::int64_t now_ms);
+  std::optional<http::Response> refuse(const api::AskProvider& ask, const http::Request& request,
+                                       const std::string& source, std::int64_t now_ms);
   ProviderCalls::Work call_for(AttemptId id, api::AskProvider ask);
-  void create_session(AttemptId id, oidc::Person person);
+  // These two run on a worker thread, so they use no member except provider_ and directory_. They
+  // return what the io thread does next.
+  std::function<void()> ask_provider(AttemptId id, const api::AskProvider& ask, Deadline deadline);
+  std::function<void()> ask_directory(AttemptId id, const api::AskProvider& ask, Deadline deadline);
+  void report_directory_failure(AttemptId id, const ldap::Failure& failure);
+  void create_session(AttemptId id, api::VerifiedPerson person);
   // Finishes the sign-in attempt by executing `body`. Does nothing if stop() has already responded
   // to the attempt's request.
-  void conclude(AttemptId id, api::Body body, bool is_about_client_secret = false);
+  void conclude(AttemptId id, api::Body body, const SignInCause& cause = {});
+  void cancel_calls();
 
   const api::SessionRules rules_;
   Replica& replica_;
@@ -61,11 +73,14 @@ class SignInPerformer {
   SignInCounts& counts_;
   SignInLog& log_;
   api::RequestRate rate_;
+  api::FailedAttempts wrong_passwords_;
   std::map<AttemptId, Attempt> attempts_;
   AttemptId next_attempt_ = 1;
   bool is_stopped_ = false;
-  oidc::Provider provider_;
-  // Declared after provider_ so that it is destroyed first, because its threads use provider_.
+  // Exactly one of these two is set.
+  std::optional<oidc::Provider> provider_;
+  std::optional<ldap::Directory> directory_;
+  // This is declared last so that it is destroyed first, because its threads use those two.
   ProviderCalls calls_;
 };
 

@@ -72,14 +72,15 @@ void write_http(TextWriter& page, const NodeMetrics& metrics, const NodeReadings
   page.sample(metrics.denied.too_many_attempts, {{"reason", "too_many_attempts"}});
   page.sample(metrics.denied.too_many_requests, {{"reason", "too_many_requests"}});
   page.family("ipam_sign_ins_total", Type::counter,
-              "Attempts to sign in with OpenID Connect, by result");
+              "Attempts to sign in with OpenID Connect or a directory password, by result");
   page.sample(metrics.sign_ins.ok, {{"result", "ok"}});
   page.sample(metrics.sign_ins.refused, {{"result", "refused"}});
   page.sample(metrics.sign_ins.forbidden, {{"result", "forbidden"}});
   page.sample(metrics.sign_ins.provider_failed, {{"result", "provider_failed"}});
   page.sample(metrics.sign_ins.unavailable, {{"result", "unavailable"}});
   page.single("ipam_client_secret_failures_total", Type::counter,
-              "Sign-ins that failed because the client secret was refused or could not be read",
+              "Sign-ins that failed because the client secret or the directory's service password "
+              "was refused or could not be read",
               metrics.sign_ins.client_secret_failures);
   write_connections(page, readings.http);
   page.single("ipam_watchers", Type::gauge, "Number of clients reading the change stream",

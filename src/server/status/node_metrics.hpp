@@ -26,7 +26,7 @@ struct DeniedRequests {
   std::uint64_t too_many_requests = 0;
 };
 
-// Attempts to sign in with OpenID Connect, by their result.
+// Attempts to sign in with OpenID Connect or a directory password, by their result.
 struct SignInCounts {
   std::uint64_t ok = 0;
   std::uint64_t refused = 0;

@@ -19,7 +19,8 @@ NEVER_ACCEPTED = {('get', '/cluster/status'), ('post', '/cluster/nodes'),
                   # These need a provider. sessions.py compares their successes with the document.
                   ('post', '/sign-in/start'), ('post', '/sign-in'), ('post', '/sign-out'),
                   ('get', '/whoami/tokens'), ('post', '/whoami/tokens'),
-                  ('delete', '/whoami/tokens/{id}'), ('delete', '/people/tokens')}
+                  ('delete', '/whoami/tokens/{id}'), ('delete', '/people/tokens'),
+                  ('post', '/sign-in/password')}  # directory.py compares this one.
 ROWS = ('10.9.0.0/16\n', '10.9.1.0/24\n2001:db8:9::/64\n', 'cidr,description\n10.8.0.0/16,"a, b"\n',
         'ip,hostname\n10.0.0.77,web\n', '{"type":"network","cidr":"10.7.0.0/16"}\n',
         '[{"type":"vrf","name":"red"}]', '', 'x')

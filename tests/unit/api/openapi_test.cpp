@@ -190,7 +190,7 @@ TEST_CASE("every example is answered as described") {
     fill_for_each_route(world);
     const http::Request example = api_test::request(
         route.method, target, body.empty() ? std::string() : json::serialize(body));
-    // The harness has no provider. tests/e2e/api/sessions.py sends these two requests to one.
+    // The harness has no provider. The tests in tests/e2e/api send these requests to one.
     const bool needs_provider = route.pattern.starts_with("/sign-in");
     CHECK(needs_provider == std::holds_alternative<api::AskProvider>(api::route(example).body));
     if (route.pattern == "/sign-in/start") continue;

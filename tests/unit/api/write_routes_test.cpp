@@ -54,14 +54,15 @@ TEST_CASE("only the listed writes lack dry runs or idempotency keys") {
     if (!route.has(api::Trait::dry_run)) without_dry_run.insert(name_of_write(route));
   }
   CHECK(without_key == std::set<std::string>{"POST /observations", "POST /sign-in",
-                                             "POST /sign-in/start", "POST /sign-out",
-                                             "POST /tokens", "POST /whoami/tokens"});
+                                             "POST /sign-in/password", "POST /sign-in/start",
+                                             "POST /sign-out", "POST /tokens",
+                                             "POST /whoami/tokens"});
   CHECK(without_dry_run == std::set<std::string>{
                                "DELETE /grants/{id}", "DELETE /observations",
                                "DELETE /people/tokens", "DELETE /tokens/{id}",
                                "DELETE /whoami/tokens/{id}", "POST /grants", "POST /sign-in",
-                               "POST /sign-in/start", "POST /sign-out", "POST /tokens",
-                               "POST /whoami/tokens"});
+                               "POST /sign-in/password", "POST /sign-in/start", "POST /sign-out",
+                               "POST /tokens", "POST /whoami/tokens"});
 }
 
 TEST_CASE("a dry run of each write changes nothing and predicts the result") {

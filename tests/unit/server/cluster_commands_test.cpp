@@ -47,7 +47,7 @@ TEST_CASE("init writes a founder's configuration and says how to go on") {
                            "use to the command below.\n"
                            "  Listening address:    --host\n"
                            "  Tokens:               --auth\n"
-                           "  Sign-in:              --public-url, --oidc-*, --proxy-*\n"
+                           "  Sign-in:              --public-url, --oidc-*, --ldap-*, --proxy-*\n"
                            "  TLS for clients:      --tls-cert, --tls-key\n"
                            "  Client certificates:  --tls-client-ca\n"
                            "  Peer authentication:  --peer-auth, --cluster-secret-file\n"

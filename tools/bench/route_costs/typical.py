@@ -332,6 +332,7 @@ admin: DELETE /grants/$new_grant
 admin: DELETE /people/tokens?user=$new_person
 visitor: POST /sign-in/start
 visitor: POST /sign-in $sign_in
+visitor: POST /sign-in/password {"user": "$name", "password": "$name"} => 404
 visitor: POST /whoami/tokens {"name": "$name"}
 visitor: DELETE /whoami/tokens/$new_personal_token
 visitor: POST /sign-out

@@ -17,6 +17,8 @@ namespace {
 // characters.
 constexpr std::size_t code_bytes_max = 8192;
 constexpr std::size_t verifier_bytes_max = 128;  // RFC 7636 §4.1
+// Active Directory allows passwords of 256 characters, each of which can take four bytes.
+constexpr std::size_t credential_bytes_max = 1024;
 
 Body start_sign_in(const Call& call) {
   if (call.fields().problem()) return Answer{*call.fields().problem()};
@@ -35,8 +37,28 @@ std::string read_sign_in_secret(Fields& fields, std::string_view name, std::size
 
 Body finish_sign_in(const Call& call) {
   Fields& fields = call.fields();
-  AskProvider ask{.code = read_sign_in_secret(fields, "code", code_bytes_max),
+  AskProvider ask{.step = AskProvider::Step::code,
+                  .code = read_sign_in_secret(fields, "code", code_bytes_max),
                   .verifier = read_sign_in_secret(fields, "verifier", verifier_bytes_max)};
+  if (fields.problem()) return Answer{*fields.problem()};
+  return ask;
+}
+
+// The error message never quotes the value, because people also type passwords into the wrong
+// field. A directory that is written in C could take a zero byte for the end of the value.
+std::string read_credential(Fields& fields, std::string_view name) {
+  std::string text = fields.unchecked_text(name).value_or("");
+  if (text.empty() || text.size() > credential_bytes_max || text.find('\0') != std::string::npos)
+    fields.refuse(name, fmt::format("{} must have 1 to {} bytes, none of which is zero", name,
+                                    credential_bytes_max));
+  return text;
+}
+
+Body sign_in_with_password(const Call& call) {
+  Fields& fields = call.fields();
+  AskProvider ask{.step = AskProvider::Step::password,
+                  .user = read_credential(fields, "user"),
+                  .password = read_credential(fields, "password")};
   if (fields.problem()) return Answer{*fields.problem()};
   return ask;
 }
@@ -144,6 +166,16 @@ Routes people_routes() {
        .summary = "Exchange the provider's code for a session cookie",
        .returns = "Session",
        .problems = {invalid_field, sign_in_off, provider_failed, unauthenticated, forbidden}},
+      {.method = http::Method::post,
+       .pattern = "/sign-in/password",
+       .handler = sign_in_with_password,
+       .access = for_everybody,
+       .body = {required("user"), required("password")},
+       .group = "sign-in",
+       .summary = "Exchange a directory password for a session cookie",
+       .returns = "Session",
+       .problems = {invalid_field, sign_in_off, provider_failed, unauthenticated, forbidden,
+                    too_many_attempts}},
       {.method = http::Method::post,
        .pattern = "/sign-out",
        .handler = sign_out,
