@@ -23,7 +23,7 @@ MODULES = (
     'api.bad_input', 'api.filters', 'api.garbage', 'api.grants', 'api.idempotency', 'api.libraries',
     'api.openapi', 'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch',
     'api.history', 'api.messages', 'api.web', 'api.providers', 'api.secured_data', 'api.sessions',
-    'api.disconnects', 'api.reasons',
+    'api.disconnects', 'api.reasons', 'api.directory', 'api.active_directory',
     'cli.argument_kinds', 'cli.daily_tasks', 'cli.demo', 'cli.surprises',
     'cli.failover', 'cli.help_texts',
     'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',

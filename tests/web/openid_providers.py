@@ -9,15 +9,14 @@ import os
 import shutil
 import socket
 
-from harness import ROOT, Environment, Process, Skip, check, free_port, wait_until
+from harness import ROOT, Environment, Process, Skip, check, wait_until
+from harness.openldap import BASE, OpenLdap
 from harness.programs import need
 
 CLIENT_ID = 'ipam'
 CLIENT_SECRET = 'a+secret/with%41signs='  # These characters must survive the form encoding.
-PASSWORD = 'directory-password'
 MARKUP = '<img src=x onerror=document.title="evil">'
 PORTAL = '/usr/share/lemonldap-ng/portal'
-BASE = 'dc=example,dc=com'
 
 
 def write(env: Environment, name: str, text: str) -> str:
@@ -51,34 +50,6 @@ def start_oidc_provider(env: Environment, port: int, public_url: str) -> None:
     wait_for_port(env.start('oidc-provider', ['node', 'provider.mjs']), port)
 
 
-def start_openldap(env: Environment) -> str:
-    """Starts OpenLDAP and returns its URL.
-
-    alice is in the group netops only through the nested group routers.
-    """
-    os.mkdir(env.path('ldap'))
-    schemas = [f'include /etc/ldap/schema/{name}.schema'
-               for name in ('core', 'cosine', 'inetorgperson')]
-    config = write(env, 'slapd.conf', '\n'.join([
-        *schemas, 'modulepath /usr/lib/ldap', 'moduleload back_mdb', 'database mdb',
-        f'suffix {BASE}', f'directory {env.path("ldap")}', 'dbnosync', '']))
-    entries = [f'dn: {BASE}\nobjectClass: domain\ndc: example\n']
-    entries += [f'dn: uid={name},{BASE}\nobjectClass: inetOrgPerson\nuid: {name}\ncn: {name}\n'
-                f'sn: {name}\nmail: {name}@example.com\nuserPassword: {PASSWORD}\n'
-                for name in ('alice', 'bob')]
-    entries += [f'dn: cn={group},{BASE}\nobjectClass: groupOfNames\ncn: {group}\n'
-                f'member: {member},{BASE}\n'
-                for group, member in (('routers', 'uid=alice'), ('netops', 'cn=routers'))]
-    # Run a copy of slapd, because Ubuntu's AppArmor profile confines /usr/sbin/slapd to system
-    # folders.
-    slapd = shutil.copy(need('slapd'), env.directory)
-    env.run([slapd, '-T', 'add', '-f', config, '-l', write(env, 'people.ldif', '\n'.join(entries))])
-    port = free_port()
-    url = f'ldap://127.0.0.1:{port}'
-    wait_for_port(env.start('slapd', [slapd, '-d', '0', '-f', config, '-h', url]), port)
-    return url
-
-
 def lemonldap_settings(env: Environment, issuer: str, public_url: str) -> dict[str, object]:
     """Returns the settings that an administrator would enter in LemonLDAP::NG's manager."""
     env.run(['openssl', 'genrsa', '-out', 'signing.key', '2048'])
@@ -97,7 +68,7 @@ def lemonldap_settings(env: Environment, issuer: str, public_url: str) -> dict[s
         'oidcRPMetaDataOptions': {
             'ipam': {f'oidcRPMetaDataOptions{name}': value for name, value in client.items()}},
         'oidcRPMetaDataExportedVars': {
-            'ipam': {'preferred_username': 'uid', 'email': 'mail', 'groups': 'groups'}},
+            'ipam': {'preferred_username': 'uid', 'groups': 'groups'}},
         'oidcRPMetaDataOptionsExtraClaims': {'ipam': {'profile': 'preferred_username groups'}}}
 
 
@@ -119,7 +90,7 @@ def start_lemonldap(env: Environment, port: int, issuer: str, public_url: str) -
                'LockDirectory': env.path('lemonldap/locks'),
                'generateModule': 'Lemonldap::NG::Common::Apache::Session::Generate::SHA256'}
     write(env, 'lemonldap/settings/lmConf-1.json', json.dumps({
-        **lemonldap_settings(env, issuer, public_url), 'ldapServer': start_openldap(env),
+        **lemonldap_settings(env, issuer, public_url), 'ldapServer': OpenLdap(env).plain_url,
         # The portal does not start without these.
         'cfgNum': 1, 'cfgDate': 1, 'locationRules': {}, 'key': 'encrypts-test-data',
         'localSessionStorage': '',

@@ -17,7 +17,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 import openid_providers as providers  # noqa: E402
 from check import PACKAGES  # noqa: E402
-from harness import Cluster, Environment, free_port  # noqa: E402
+from harness import Cluster, Environment, free_port, openldap  # noqa: E402
 from harness.programs import BINARY, copy_of_binary, install_from_npm, need  # noqa: E402
 from single_sign_on import NPM_PACKAGES  # noqa: E402
 
@@ -114,7 +114,7 @@ def start_servers(env: Environment, sites: list[Site]) -> None:
         portal.result()
     providers.write(env, 'servers.json', json.dumps({
         'ways': {name: way.result() for name, way in ways.items()}, 'otherOrigin': other_origin,
-        'password': providers.PASSWORD, 'markup': providers.MARKUP, 'chromium': need('chromium'),
+        'password': openldap.PASSWORD, 'markup': providers.MARKUP, 'chromium': need('chromium'),
         'axe': 'node_modules/axe-core/axe.min.js'}))
 
 

@@ -68,6 +68,8 @@ def enter_namespaces() -> None:
     libc = ctypes.CDLL(None, use_errno=True)  # Python has os.unshare() from 3.12 on
     if libc.unshare(CLONE_NEWNS | CLONE_NEWNET) != 0:
         raise OSError(ctypes.get_errno(), 'unshare')
+    subprocess.run(['mount', '--make-rprivate', '/'], check=True)
+    os.environ['IPAM_E2E_PRIVATE'] = '1'
     subprocess.run(['ip', 'link', 'set', 'lo', 'up'], check=True)
     subprocess.run(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'tmpfs', '/run'], check=True)
 

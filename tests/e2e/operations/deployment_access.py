@@ -2,7 +2,7 @@
 import re
 from pathlib import Path
 
-from harness import ROOT, check, check_equal, test, wait_until
+from harness import ROOT, check, check_equal, openldap, test, wait_until
 from harness.openid import Provider, person
 from harness.programs import need
 from operations.deployed import NODES, Deployment, blocks, secret_in
@@ -80,6 +80,27 @@ def deployed_cluster_signs_people_in_behind_a_load_balancer(env):
     check_equal(cluster.request(4, 'GET', '/networks', None, session).status, 200,
                 'an earlier session on the node that replaced the first one')
     check_equal(sign_in(4).status, 200, 'a sign-in on that node')
+    health = cluster.request(4, 'GET', '/health').body
+    check(b'different settings' not in health, health)
+
+
+@test(240)
+def deployed_cluster_passes_directory_sign_in_on_to_an_invited_node(env):
+    cluster = Deployment(env).start()
+    directory = openldap.OpenLdap(env, host=WORKSTATION)
+    script, = blocks('directory', 'With the packaged cluster')
+    for example, real in (('ldaps://dc1.ad.example.com', directory.url), ('dc=ad,', ''),
+                          ('svc-ipam@ad.example.com', openldap.SERVICE)):
+        script = script.replace(example, real)
+    for node in NODES:
+        check(openldap.NETOPS in cluster.on(node, script), 'the check lists no group')
+    cluster.at_client(f'ipam grant add {openldap.NETOPS} --role editor', 'rm ldap.password')
+    cluster.rolling_restart()
+    cluster.add(4)
+    response = cluster.request(4, 'POST', '/sign-in/password',
+                               {'user': 'alice', 'password': openldap.PASSWORD}, ORIGIN)
+    check_equal(response.status, 200, repr(response))
+    expect_on_all(cluster, {'Cookie': response.headers['set-cookie'].partition(';')[0]}, 200)
     health = cluster.request(4, 'GET', '/health').body
     check(b'different settings' not in health, health)
 

@@ -1,0 +1,125 @@
+"""Tests sign-in with a password at a Samba domain controller."""
+import base64
+import re
+import shutil
+from pathlib import Path
+
+from api.browsers import NETWORK, check_refused, personal_token
+from api.directory import PasswordSite, groups_of, look_up
+from cli.standalone import complains, says
+from harness import Client, check, check_equal, free_port, test, wait_until
+from harness.samba import ADDRESS, BASE, CA_CERT, DOMAIN, HOST, PASSWORD, DomainController
+from operations.documents import commands_in, with_ipam_in_the_path
+
+STAFF, USERS = f'OU=Staff,{BASE}', f'CN=Users,{BASE}'
+SETTINGS = {'IPAM_LDAP_URL': f'ldaps://{HOST}', 'IPAM_LDAP_BASE': BASE,
+            'IPAM_LDAP_BIND_DN': f'svc-ipam@{DOMAIN}', 'IPAM_LDAP_CA_FILE': 'ldap-ca.pem',
+            'IPAM_LDAP_PASSWORD_FILE': 'ldap.password'}
+ALICE = f'CN=alice,{STAFF}'
+
+
+def user(name):
+    password = base64.b64encode(f'"{PASSWORD}"'.encode('utf-16-le')).decode()
+    return (f'dn: CN={name},{STAFF}\nobjectClass: user\nsAMAccountName: {name}\n'
+            f'userPrincipalName: {name}@{DOMAIN}\nunicodePwd:: {password}\n'
+            'userAccountControl: 512\n\n')
+
+
+def group(name, member, dn=None):
+    return (f'dn: {dn or f"CN={name},{USERS}"}\nobjectClass: group\nsAMAccountName: {name}\n'
+            f'member: {member}\n\n')
+
+
+def change(dn, attribute, value):
+    return f'dn: {dn}\nchangetype: modify\nreplace: {attribute}\n{attribute}: {value}\n\n'
+
+
+def start_domain(env, *names):
+    """alice is in the group netops only through the nested group routers, and bob is in neither."""
+    controller = DomainController(env, with_bind=False).start()
+    controller.modify(f'dn: {STAFF}\nobjectClass: organizationalUnit\n\n'
+                      + ''.join(map(user, ('svc-ipam', 'alice', 'bob', *names)))
+                      + group('routers', ALICE) + group('netops', f'CN=routers,{USERS}'))
+    shutil.copy(CA_CERT, env.path('ldap-ca.pem'))
+    Path(env.path('ldap.password')).write_text(PASSWORD + '\n')
+    return controller
+
+
+@test(900)
+def directory_sign_in_at_samba_finds_people_and_all_their_groups(env):
+    controller = start_domain(env)
+    with_ipam_in_the_path(env)
+    *steps, serve = commands_in('docs/run/directory.md', 'Turn on sign-in')
+    port = free_port()
+    server = env.start('guide', ['bash', '-ec', '\n'.join([*steps, f'exec {serve}'])], env={
+        **env.variables, 'IPAM_HOST': '127.0.0.1', 'IPAM_PORT': str(port), 'IPAM_DB_PATH': 'guide'})
+    wait_until("the guide's server is healthy",
+               lambda: Client(port).request('GET', '/health').status == 200)
+    Client(port).post('/sign-in/password', {'user': 'alice', 'password': PASSWORD}, 200)
+    server.stop()
+
+    site = PasswordSite(env, SETTINGS, 'netops', PASSWORD)
+    for name in ('alice', f'alice@{DOMAIN}'.upper(), 'AD\\Alice'):
+        alice = site.sign_in(name)
+        check_equal(alice.get('/whoami').json()['user'], 'alice', f'the name of {name}')
+    check_equal(alice.allocate(NETWORK).status, 201, 'an allocation')
+    groups = {'routers', 'netops', 'Domain Users', 'Users'}
+    for base in (BASE, STAFF):
+        check_equal(groups_of(env, 'alice', '--ldap-base', base), groups, f'groups with {base}')
+    guid = re.search(r'objectGUID: (\S+)', controller.tool('user', 'show', 'alice'))[1]
+    says(look_up(env, 'alice'), guid)
+    for option, value, text in (('--ldap-url', f'ldaps://{ADDRESS}', f'valid only for {HOST}'),
+                                ('--ldap-url', f'ldaps://{HOST}:389', 'must serve LDAPS'),
+                                ('--ldap-base', 'DC=other', 'Check that --ldap-base exists'),
+                                ('--ldap-bind-dn', 'nobody', 'Check --ldap-bind-dn')):
+        complains(look_up(env, 'alice', option, value), 1, text)
+
+    personal_token(alice)
+    many = {f'team{number}' for number in range(520)}  # ipam needs two searches for these.
+    controller.modify(group('namesake', f'CN=bob,{STAFF}', f'CN=netops,{STAFF}')
+                      + change(ALICE, 'sAMAccountName', 'renamed')
+                      + ''.join(group(name, ALICE) for name in many))
+    check_refused(site.attempt('bob'), 403, 'FORBIDDEN', 'namesake')
+    check_equal(len(site.sign_in('renamed').get('/whoami/tokens').json()), 1, 'her tokens')
+    check_equal(groups_of(env, 'renamed'), groups | many, 'many groups')
+    controller.tool('dsacl', 'set', f'--objectdn=CN=netops,{USERS}', '--sddl=(D;;RP;;;AU)')
+    check_refused(site.attempt('renamed'), 502, 'PROVIDER_FAILED', 'cannot see 1 of them')
+
+
+@test(900)
+def directory_sign_in_at_samba_logs_why_an_account_is_refused(env):
+    controller = start_domain(env, 'disabled', 'expired', 'new', 'protected')
+    controller.modify(change(f'CN=disabled,{STAFF}', 'userAccountControl', 514)
+                      + change(f'CN=expired,{STAFF}', 'accountExpires', 130000000000000000)
+                      + change(f'CN=new,{STAFF}', 'pwdLastSet', 0)
+                      + change(f'CN=Protected Users,{USERS}', 'member', f'CN=protected,{STAFF}')
+                      + change(BASE, 'lockoutThreshold', 3))
+    site = PasswordSite(env, SETTINGS, 'Domain Users', PASSWORD)
+    for name, cause in (('disabled', 'the account is disabled'), ('expired', 'has expired'),
+                        ('new', 'must be changed'), ('protected', 'Protected Users'),
+                        ('ali*', 'no user'), ('netops', 'no user'), ('DC1$', 'no user'),
+                        ('AD\\', 'is empty')):
+        site.check_refused(name, cause)
+    site.check_refused('disabled', 'the password is wrong', 'wrong')
+    complains(look_up(env, 'disabled'), 1, 'the account is disabled')
+
+    site.restart()
+    site.sign_in('bob')
+    check_refused(site.attempt('bob', ''), 400, 'INVALID_FIELD')
+    for count in (1, 2, 3):
+        site.check_refused('bob', 'was refused', f'wrong{count}')
+        entry = controller.ldap('ldapsearch', '-b', f'CN=bob,{STAFF}', 'badPwdCount')
+        check(f'badPwdCount: {count}\n' in entry, entry)
+    site.check_refused('bob', 'because the account is locked')
+
+
+@test(900)
+def directory_sign_in_at_samba_accepts_its_automatic_certificate(env):
+    controller = start_domain(env)
+    controller.stop()
+    env.run(['sed', '-i', '/^\\s*tls /d', '/etc/samba/smb.conf'])
+    Path(CA_CERT).unlink()
+    Path(CA_CERT).symlink_to('/var/lib/samba/private/tls/ca.pem')
+    controller.start()
+    PasswordSite(env, {**SETTINGS, 'IPAM_LDAP_CA_FILE': CA_CERT}, 'netops',
+                 PASSWORD).sign_in('alice')

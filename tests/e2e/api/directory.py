@@ -1,0 +1,308 @@
+"""Tests sign-in with a password at OpenLDAP. active_directory.py does the same at Samba."""
+import glob
+import select
+import signal
+import socket
+import ssl
+import time
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from pathlib import Path
+
+from api.browsers import COOKIE, NETWORK, ORIGIN, Site, at, check_refused, cookie_of, personal_token
+from api.grants import Caller, bearer, create_token
+from cli.standalone import complains, says, start_server
+from harness import Client, Cluster, check, check_equal, free_port, metric, test, wait_until
+from harness.openldap import (BASE, LOCKOUT_THRESHOLD, NETOPS, PASSWORD, SERVICE_PASSWORD, OpenLdap,
+                              group, user)
+from harness.schema import complaint
+
+FAILED = (502, 'PROVIDER_FAILED')
+FAILURES_MAX = 10
+LAB = f'ou=lab,{BASE}'
+LAB_ENTRY = f'dn: {LAB}\nobjectClass: organizationalUnit\nou: lab\n'
+
+
+def configure(env, settings):
+    env.variables.update(settings, IPAM_AUTH='required', IPAM_PUBLIC_URL=f'{ORIGIN}/')
+
+
+def look_up(env, name, *options, expect=None):
+    return env.ipam('server', '--check-directory', name, *options, expect=expect)
+
+
+def groups_of(env, name, *options):
+    listed = look_up(env, name, *options, expect=0).stdout.split('Groups:')[1].split('\n\n')[0]
+    return {line.strip() for line in listed.splitlines()}
+
+
+class PasswordSite:
+    """A standalone server at which one group may write. The tests act as its load balancer."""
+
+    def __init__(self, env, settings, editors=NETOPS, password=PASSWORD):
+        configure(env, settings)
+        self.env, self.password, self.server, self.refusals = env, password, None, set()
+        self.token = create_token(env, 'root', '--role', 'admin')
+        self.restart()
+        self.admin.post('/networks', {'cidr': NETWORK})
+        self.admin.post('/grants', {'group': editors, 'role': 'editor'})
+
+    def restart(self, *options):
+        if self.server:
+            self.server.kill()
+        self.server, client = start_server(self.env, '--proxy-addresses', '127.0.0.1', *options)
+        self.port, self.admin = client.port, bearer(client.port, self.token)
+
+    def attempt(self, name, password=None, source='192.0.2.1', origin=ORIGIN):
+        client = Caller(self.port, {'Origin': origin, 'X-Forwarded-For': source})
+        response = client.request('POST', '/sign-in/password', {
+            'user': name, 'password': self.password if password is None else password})
+        client.close()
+        return response
+
+    def sign_in(self, name, **options):
+        response = self.attempt(name, **options)
+        check_equal(response.status, 200, f'the sign-in of {name}: {response!r}')
+        return Caller(self.port, {'Cookie': f'{COOKIE}={cookie_of(response).value}'})
+
+    def check_refused(self, name, cause, password=None):
+        """Checks that only the log has the cause. A server logs ten refusals at once."""
+        logged = len(self.server.log())
+        response = self.attempt(name, password)
+        check_refused(response, 401, 'UNAUTHENTICATED')
+        self.refusals.add(response.body)
+        check_equal(len(self.refusals), 1, f'the different refusals {self.refusals}')
+        wait_until(f'the log says {cause!r}', lambda: cause in self.server.log()[logged:])
+
+
+@test()
+def directory_sign_in_gives_the_grants_of_nested_groups(env):
+    directory = OpenLdap(
+        env, LAB_ENTRY, group('netops', 'uid=bob', parent=LAB), user('zoë', 'uid: alias'),
+        group('ping', 'uid=alice', 'cn=pong'), group('pong', 'cn=ping'),
+        f'dn: cn=unix,{BASE}\nobjectClass: posixGroup\ncn: unix\ngidNumber: 5\nmemberUid: alice\n',
+        f'dn: cn=unique,{BASE}\nobjectClass: groupOfUniqueNames\ncn: unique\n'
+        f'uniqueMember: cn=unix,{BASE}\n')
+    site = PasswordSite(env, directory.settings)
+    check_equal(groups_of(env, 'alice'), {f'cn={name},{BASE}' for name in (
+        'routers', 'netops', 'ping', 'pong', 'unix', 'unique')}, 'the groups')
+    invitation = Client(site.port).get('/whoami', 401).json()
+    check_equal((invitation['password_sign_in_url'], invitation.get('sign_in')),
+                (f'{ORIGIN}/', None), 'the invitation to sign in')
+    document = site.admin.get('/openapi.json').json()
+    for schema, body in (('Problem', invitation), ('Session', site.attempt('alice').json())):
+        check_equal(complaint(document, {'$ref': schema}, body), '', schema)
+    alice = site.sign_in(' ALICE ')
+    check_equal(alice.allocate(NETWORK).status, 201, 'an allocation')
+    check_equal(site.admin.get('/audit?action=ip_allocated').json()[0]['user'], 'alice', 'the user')
+    check_refused(site.attempt('bob'), 403, 'FORBIDDEN', f'cn=netops,{LAB}')
+    for name in ('ZOË', 'alias'):
+        check_refused(site.attempt(name), 403, 'FORBIDDEN', 'zoë', 'groups are: none')
+
+    # OpenLDAP does not update the group, so the renamed person is no longer a member.
+    token = personal_token(alice)
+    site.admin.post('/grants', {'group': '*', 'role': 'viewer'})
+    directory.client('ldapmodrdn', '-r', f'uid=alice,{BASE}', 'uid=renamed')
+    check_equal(len(site.sign_in('renamed').get('/whoami/tokens').json()), 1, 'her tokens')
+    check_refused(token.allocate(NETWORK), 403, 'FORBIDDEN')
+    site.restart('--ldap-url', f'ldaps://127.0.0.1:{free_port()}', '--ldap-base', BASE.upper())
+    at(site.port, token).get('/networks')
+    site.restart('--ldap-base', LAB)
+    at(site.port, token).get('/networks', 401)
+
+
+@test()
+def directory_sign_in_refuses_everybody_alike_and_keeps_no_password(env):
+    directory = OpenLdap(
+        env, LAB_ENTRY, user('bob', parent=LAB), user('reset', 'pwdReset: TRUE'),
+        *(user(f'twin{number}', 'uid: thrice') for number in range(3)),
+        user('disabled', 'pwdAccountLockedTime: 000001010000Z'), config='allow bind_anon_dn')
+    site = PasswordSite(env, directory.settings)
+    for name, password in (('alice', ''), ('alice', '\0'), ('alice', 'x' * 1025), ('', PASSWORD)):
+        check_refused(site.attempt(name, password), 400, 'INVALID_FIELD')
+    check_refused(site.attempt('alice', origin='http://ipam.example.com'), 403, 'FORBIDDEN', ORIGIN)
+    check_equal(directory.binds_of('svc-ipam'), 0, 'the binds for invalid requests')
+    # The directory would have accepted the empty password.
+    directory.client('ldapwhoami', dn=f'uid=alice,{BASE}', password='')
+
+    site.check_refused('alice', 'the password is wrong', 'mistyped-secret')
+    for name in ('ali*', 'x)(uid=alice', PASSWORD):
+        site.check_refused(name, 'no user below')
+    site.check_refused('bob', f'uid=bob,{LAB}')
+    for name in ('thrice', 'twin0'):
+        site.check_refused(name, 'share a name')
+    site.check_refused('disabled', 'locked or disabled')
+    site.check_refused('reset', 'must be changed')
+    site.sign_in('alice')
+    check_equal(site.server.stop(), 0, 'the exit code')
+    for path in (site.server.log_path, *glob.glob(env.path('ipam-data/*.db*'))):
+        for secret in (PASSWORD, SERVICE_PASSWORD, 'mistyped-secret'):
+            check(secret.encode() not in Path(path).read_bytes(), f'{path} contains {secret}')
+
+
+def site_with_two_servers(env):
+    first, second = OpenLdap(env), OpenLdap(env, name='second')
+    settings = {**first.settings, 'IPAM_LDAP_URL': f'{first.url},{second.url}'}
+    return PasswordSite(env, settings), first, second
+
+
+@test()
+def directory_sign_in_sends_a_password_once(env):
+    site, first, second = site_with_two_servers(env)
+    for count in range(1, LOCKOUT_THRESHOLD + 1):
+        site.check_refused('bob', 'the password is wrong', 'wrong')
+        check_equal(first.binds_of('bob') + second.binds_of('bob'), count, 'the binds')
+    site.check_refused('bob', 'locked')
+
+    def relay_until_the_password(listener):
+        with listener.accept()[0] as near, socket.create_connection(
+                ('127.0.0.1', first.plain_port), 30) as far:
+            while True:
+                source = select.select([near, far], [], [], 30)[0][0]
+                data = source.recv(1 << 16)
+                check(data, 'a connection ended before the password')
+                if PASSWORD.encode() in data:
+                    return
+                (far if source is near else near).sendall(data)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(env.path('ldap-ca.pem'), env.path('ldap.key'))
+    with tls.wrap_socket(socket.create_server(('127.0.0.1', 0)), server_side=True) as listener, \
+            ThreadPoolExecutor() as threads:
+        listener.settimeout(60)
+        site.restart('--ldap-url', f'ldaps://127.0.0.1:{listener.getsockname()[1]},{second.url}')
+        relay = threads.submit(relay_until_the_password, listener)
+        check_refused(site.attempt('alice'), *FAILED, 'cannot check the password')
+        relay.result()
+    check_equal(second.binds_of('alice'), 0, 'the binds after a lost response')
+    site.sign_in('alice')
+
+
+@test()
+def directory_sign_in_limits_the_failures_of_an_address(env):
+    directory = OpenLdap(env)
+    site = PasswordSite(env, directory.settings)
+    for _ in range(FAILURES_MAX + 1):
+        site.sign_in('alice')
+    # The count starts again each minute, which may happen once during these requests.
+    statuses = [site.attempt('bob', 'wrong').status for _ in range(2 * FAILURES_MAX + 1)]
+    check(statuses.index(429) >= FAILURES_MAX, statuses)
+    check_equal(directory.binds_of('bob'), statuses.count(401), 'the binds')
+    site.sign_in('alice', source='192.0.2.2')
+
+    directory.process.popen.send_signal(signal.SIGSTOP)
+    with ThreadPoolExecutor(FAILURES_MAX + 1) as threads:
+        responses = as_completed([threads.submit(site.attempt, 'alice', source='192.0.2.3')
+                                  for _ in range(FAILURES_MAX + 1)])
+        check_refused(next(responses).result(), 429, 'TOO_MANY_ATTEMPTS')
+        check_equal(site.server.stop(), 0, 'the exit code with sign-ins in flight')
+        check_equal({one.result().status for one in responses}, {503}, 'their statuses')
+
+
+@test()
+def directory_sign_in_survives_a_paused_server(env):
+    site, first, second = site_with_two_servers(env)
+    first.process.popen.send_signal(signal.SIGSTOP)
+    alice = site.sign_in('alice')
+    first.process.popen.send_signal(signal.SIGCONT)
+    site.sign_in('alice')
+    check_equal(second.binds_of('alice'), 2, 'the binds at the server that last worked')
+    for directory in (first, second):
+        directory.process.popen.send_signal(signal.SIGSTOP)
+    began = time.monotonic()
+    with ThreadPoolExecutor() as threads:
+        attempt = threads.submit(site.attempt, 'alice')
+        for _ in range(10):
+            check_equal(alice.allocate(NETWORK).status, 201, 'an allocation')
+        check(not attempt.done(), 'the allocations waited for the sign-in')
+        check_refused(attempt.result(), *FAILED, first.url, second.url)
+    seconds = time.monotonic() - began
+    env.notes.append(f'502 after {seconds:.1f} s')
+    env.check_time(seconds < 10, 'the response took ten seconds')
+
+
+@test()
+def directory_sign_in_fails_with_incomplete_groups_or_a_wrong_service_password(env):
+    directory = OpenLdap(
+        env, *(group(f'wide{number}', 'uid=bob') for number in range(600)), user('deep'),
+        user('deeper'), group('level0', 'uid=deeper'), group('level1', 'cn=level0', 'uid=deep'),
+        *(group(f'level{number + 1}', f'cn=level{number}') for number in range(1, 32)))
+    site = PasswordSite(env, directory.settings, f'cn=level32,{BASE}')
+    check_refused(site.attempt('bob'), *FAILED, 'cannot read the groups', 'size limit')
+    check_refused(site.attempt('deeper'), *FAILED, '32 levels')
+    binds = directory.binds_of('svc-ipam')
+    file = Path(env.path('ldap.password'))
+    for count, (content, cause) in enumerate(
+            ((b'expired', 'service account'), (b'expired', 'once a minute'), (b'\n', 'is empty'),
+             (SERVICE_PASSWORD.encode('utf-16'), 'UTF-16')), 1):
+        file.write_bytes(content)
+        check_refused(site.attempt('deep'), *FAILED, cause, '--ldap-password-file')
+        check_equal(metric(site.admin, 'ipam_client_secret_failures_total'), count, 'the failures')
+    check_equal(directory.binds_of('svc-ipam'), binds + 1, 'the binds with a refused password')
+    file.write_bytes(f'{SERVICE_PASSWORD}\r\n'.encode('utf-8-sig'))
+    site.sign_in('deep')
+    check(any(site.attempt('bob').status == 429 for _ in range(2 * FAILURES_MAX + 1)),
+          'passwords whose sign-in ends with 502 have no limit')
+
+
+@test()
+def directory_sign_in_check_names_the_step_that_failed(env):
+    complains(look_up(env, 'alice'), 2, 'needs --ldap-url')
+    directory = OpenLdap(env, user('reset', 'pwdReset: TRUE'), config=(
+        f'access to dn.base="" by * none\naccess to dn.base=uid=bob,{BASE} attrs=entryUUID '
+        'by * none\naccess to * by * read'))
+    configure(env, directory.settings)
+    for text in (directory.url, f'uid=alice,{BASE}', 'a11ce', NETOPS):
+        says(look_up(env, 'alice', expect=0), text)
+    env.run(['openssl', 'req', '-x509', '-newkey', 'ed25519', '-nodes', '-subj', '/CN=other',
+             '-keyout', 'other.key', '-out', 'other.pem'])
+    for option, value, code, text in (
+            ('--ldap-url', f'{directory.url}/, ldaps://127.0.0.1:{free_port()}', 1, 'refused'),
+            ('--ldap-url', f'ldaps://127.0.0.1:{directory.plain_port}', 1, 'must serve LDAPS'),
+            ('--ldap-url', f'ldaps://localhost:{directory.port}', 1, 'is valid only for'),
+            ('--ldap-ca-file', 'other.pem', 1, 'its CA with --ldap-ca-file'),
+            ('--ldap-ca-file', 'missing', 1, 'Check --ldap-ca-file'),
+            ('--ldap-password-file', 'missing', 1, 'cannot read'),
+            ('--ldap-bind-dn', 'svc-ipam', 1, 'not a distinguished name'),
+            ('--ldap-bind-dn', f'uid=nobody,{BASE}', 1, 'Check --ldap-bind-dn'),
+            ('--ldap-base', 'dc=other', 1, 'Check that --ldap-base exists'),
+            ('--ldap-base', 'example.com', 2, 'distinguished name'),
+            ('--ldap-url', directory.plain_url, 2, 'ldaps://'),
+            ('--ldap-url', f'{directory.url}/{BASE}', 2, '--ldap-base'),
+            ('--ldap-url', 'ldaps://127.0.0.1:3269', 2, 'global catalog'),
+            ('--auth', 'off', 2, '--auth required'),
+            ('--public-url', 'http://ipam.example.com/', 2, 'HTTPS'),
+            ('--oidc-issuer', 'https://login.example.com', 2, 'cannot be combined')):
+        complains(look_up(env, 'alice', option, value), code, text)
+    for name, text in (('nobody', 'no user below'), ('reset', 'must be changed'),
+                       ('bob', 'entryUUID')):
+        complains(look_up(env, name), 1, text)
+    for option in ('public-url', 'ldap-url', 'ldap-base', 'ldap-bind-dn', 'ldap-password-file'):
+        variables = {**env.variables, 'IPAM_' + option.upper().replace('-', '_'): ''}
+        complains(env.ipam('server', expect=None, env=variables), 2, f'needs --{option}')
+    says(env.ipam('server', '--explain-config', '--ldap-url', 'LDAPS://dc1 ldaps://[::1]/'),
+         'ldaps://dc1:636,ldaps://[::1]:636')
+    check_equal(directory.binds_of('alice'), 0, 'the binds as the user')
+    check(not Path(env.path('ipam-data')).exists(), 'the check created a data directory')
+
+
+@test()
+def directory_sign_in_settings_are_compared_between_nodes(env):
+    configure(env, OpenLdap(env).settings)
+    cluster = Cluster(env, 2).form()
+    first, second = cluster.nodes
+    second.variables = {**env.variables, 'IPAM_LDAP_BASE': LAB}
+    cluster.start()
+    wait_until('node 1 warns', lambda: b'the LDAP configuration' in first.get('/health').body)
+
+
+@test()
+def directory_sign_in_and_openid_connect_refuse_the_routes_of_each_other(env):
+    variables = dict(env.variables)
+    site = Site(env).start()
+    check_refused(site.send('/sign-in/password', {'user': 'a', 'password': 'b'}), 404,
+                  'SIGN_IN_OFF', 'no passwords')
+    site.server.stop()
+    env.variables = variables
+    configure(env, OpenLdap(env).settings)
+    _, client = start_server(env)
+    for path, body in (('/sign-in/start', None), ('/sign-in', {'code': 'a', 'verifier': 'b' * 43})):
+        check_refused(client.request('POST', path, body), 404, 'SIGN_IN_OFF', 'password')
