@@ -19,7 +19,7 @@ namespace {
 namespace json = boost::json;
 
 // Explicit names for the routes that would get misleading names from the rules in readable_name().
-constexpr std::array<std::pair<std::string_view, std::string_view>, 30> irregular_names{{
+constexpr auto irregular_names = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"DELETE /people/tokens", "revokeTokensOfPerson"},
     {"DELETE /whoami/tokens/{id}", "revokePersonalToken"},
     {"GET /people/tokens", "listTokensOfPerson"},
@@ -51,7 +51,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 30> irregula
     {"POST /networks/subnets", "createSubnetsByFilter"},
     {"POST /observations", "reportObservations"},
     {"POST /transactions", "applyTransaction"},
-}};
+});
 
 // Path segments that name an action, not a collection, when they come last in a path.
 constexpr std::array<std::string_view, 5> action_segments{"merge", "release", "renew", "split",
