@@ -25,6 +25,7 @@ api_sources = files(
   'auth/sign_in.cpp',
   'filter/candidates.cpp',
   'filter/condition.cpp',
+  'filter/field_terms.cpp',
   'filter/filter.cpp',
   'filter/filter_keys.cpp',
   'filter/filter_language.cpp',

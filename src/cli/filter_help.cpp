@@ -24,13 +24,15 @@ std::string filter_help(std::size_t width) {
       {"used>80", "Numbers and dates also take <, <=, > and >=."},
       {"ip=10.1.0.50-10.1.0.99", "The object has an address in this range."},
       {"10.1.0.0/16", "The object lies within this prefix."},
+      {"invalid=environment", "The object does not fit this custom field."},
       {"voice", "The object contains this word."}};
   std::string text = help_paragraph("A filter selects objects in --where, in searches and in the "
                                     "web UI. An object must match all of its terms.", width);
   text += "\nTerms:\n";
   for (const auto& [term, meaning] : terms) text += help_row(term, meaning, meaning_column, width);
   const std::string fields =
-      fmt::format("Fields: {}, metadata.KEY", fmt::join(api::filter_field_names(), ", "));
+      fmt::format("Fields: {}, metadata.KEY, and the keys of custom fields",
+                  fmt::join(api::filter_field_names(), ", "));
   return fmt::format(
       "{}\n{}\n{}\nExamples:\n{}{}", text, help_paragraph(fields, width),
       help_paragraph("Filters ignore letter case. However, a --where option with one unquoted "

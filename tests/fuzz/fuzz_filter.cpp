@@ -11,8 +11,29 @@
 #include "base/assert.hpp"
 #include "base/unicode.hpp"
 
+namespace {
+
+// Each type has a field with the type's name as its key.
+ipam::StateMachine state_with_fields() {
+  using enum ipam::FieldType;
+  ipam::StateMachine state;
+  std::uint64_t revision = 0;
+  for (const ipam::FieldType type : {text, integer, boolean, date, choice}) {
+    ipam::CreateCustomField field;
+    field.key = to_string(type);
+    field.kinds.emplace_back("allocation");
+    field.type = type;
+    if (type == choice) field.choices.emplace_back("prod");
+    state.apply(ipam::Revision(++revision), 1, {.body = field});
+  }
+  ASSERT(state.catalog().custom_fields().size() == revision);
+  return state;
+}
+
+}  // namespace
+
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  static const ipam::StateMachine state;
+  static const ipam::StateMachine state = state_with_fields();
   const std::string text(reinterpret_cast<const char*>(data), size);
   ipam::Network network;
   network.prefix = *ipam::parse_prefix("10.0.0.0/24");
@@ -20,10 +41,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const api::Query::Pairs pairs = {{"filter", text}};
 
   // The lists of VLANs and labels do not resolve their filters.
-  if (const auto vlans = api::read_filter(pairs, ipam::Table::vlans)) vlans->admits(ipam::Vlan());
+  if (const auto vlans = api::read_filter(pairs, &state.catalog(), ipam::Table::vlans))
+    vlans->admits(ipam::Vlan());
   if (const auto labels = api::read_label_filter(pairs)) labels->admits(ipam::Label());
   for (const bool is_broad : {false, true})
-    api::SearchTerms(text, is_broad).describes(ipam::Label());
+    api::SearchTerms(text, is_broad, state.catalog()).describes(ipam::Label());
   ASSERT(!api::parameter_of_where(text).first.empty());
   for (const api::FilterDoubt& doubt : api::doubts_about({pairs[0], api::parameter_of_where(text)}))
     for (const api::FilterCorrection& correction : doubt.corrections())
@@ -32,7 +54,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto pattern = api::TextPattern::parse(text))
     ASSERT(pattern->matches(text) || !base::is_utf8(text));
 
-  auto filter = api::read_filter(pairs);
+  auto filter = api::read_filter(pairs, &state.catalog());
   ASSERT(filter ? !filter->is_empty() : filter.error().status == 400);
   if (!filter) return 0;
   filter->resolve(state);

@@ -260,7 +260,7 @@ template <class Record>
 Body list_of(const Call& call) {
   const auto filter = std::is_same_v<Record, ipam::Label>
                           ? read_label_filter(call.query.pairs())
-                          : read_filter(call.query.pairs(), ipam::Table::vlans);
+                          : read_filter(call.query.pairs(), call.catalog, ipam::Table::vlans);
   if (!filter) return Answer{filter.error()};
   const auto page = PageRequest::read(call, {});
   if (!page) return Answer{page.error()};

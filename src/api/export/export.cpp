@@ -506,7 +506,8 @@ Body export_rows(const Call& call) {
     if (!prefix) return Answer{invalid_cidr(prefix.error())};
     wanted.within = *prefix;
   }
-  auto filter = read_filter(call.query.pairs(), std::nullopt, {"vrf", "network_id", "within"});
+  auto filter =
+      read_filter(call.query.pairs(), call.catalog, std::nullopt, {"vrf", "network_id", "within"});
   if (!filter) return Answer{filter.error()};
   wanted.filter = *std::move(filter);
   const auto moment = read_moment(call.query);

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 
 namespace api {
 namespace {
@@ -79,6 +80,10 @@ bool compare_own(std::string_view own, Comparison comparison, const FilterValue&
   if (std::holds_alternative<NumberRange>(wanted)) {
     const auto decimal = parse_filter_decimal(own);
     return decimal && compare_own(Quantity{*decimal}, comparison, wanted);
+  }
+  if (const auto* const range = std::get_if<RankRange>(&wanted)) {
+    const auto rank = rank_in_field(*range->field, own);
+    return rank && range->first <= *rank && *rank <= range->last;
   }
   if (const auto* const text = std::get_if<std::string>(&wanted))
     return compare_texts(own, comparison, *text);
@@ -157,6 +162,17 @@ std::optional<double> parse_filter_decimal(std::string_view text) {
   return number;
 }
 
+std::optional<std::int64_t> rank_in_field(const ipam::CustomField& field, std::string_view value) {
+  if (value.empty() || field.type == ipam::FieldType::text) return std::nullopt;
+  std::optional<std::string> normal = ipam::normalized_value(field, value);
+  if (!normal || normal->empty()) return std::nullopt;
+  if (field.type == ipam::FieldType::boolean) return *normal == "true" ? 1 : 0;
+  if (field.type == ipam::FieldType::choice)
+    return std::ranges::find(field.choices, *normal) - field.choices.begin();
+  if (field.type == ipam::FieldType::date) std::erase(*normal, '-');
+  return base::parse_integer<std::int64_t>(*normal);
+}
+
 bool compare(const FieldValue& own, Comparison comparison, const FilterValue& wanted) {
   ASSERT(!std::holds_alternative<VrfName>(wanted) &&
          !std::holds_alternative<ipam::VlanId>(wanted) &&
@@ -167,6 +183,7 @@ bool compare(const FieldValue& own, Comparison comparison, const FilterValue& wa
 bool Condition::admits(const Subject& subject) const {
   for (const Condition& other : alternatives)
     if (other.admits(subject) != other.is_negated) return !is_negated;
+  if ((kinds & bit_of_kind(subject.kind())) == 0) return is_negated;
   if (field != nullptr) return admits_value(field(subject, key));
   const auto holds = [&](const FilterValue& one) { return std::get<Predicate>(one)(subject); };
   return std::ranges::any_of(any_of, holds) != is_negated;

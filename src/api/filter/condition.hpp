@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -50,6 +51,7 @@ struct Subject {
   std::uint64_t network_count = 0;
   std::uint64_t use_count = 0;
 
+  ipam::ObjectKind kind() const { return static_cast<ipam::ObjectKind>(object.index() + 1); }
   // Returns the object if it has the type `Object`, and otherwise nullptr.
   template <class Object>
   const Object* as() const {
@@ -111,6 +113,15 @@ struct NumberRange {
 };
 // Reads a number such as -3, 80.5 or 80%.
 std::optional<double> parse_filter_decimal(std::string_view text);
+// Returns the position of a value in the order of its field's type. The result is nullopt for an
+// unset or invalid value, and for the type `text`.
+std::optional<std::int64_t> rank_in_field(const ipam::CustomField& field, std::string_view value);
+// Matches the strings whose rank in the field is from `first` to `last`.
+struct RankRange {
+  std::shared_ptr<const ipam::CustomField> field;
+  std::int64_t first = 0;
+  std::int64_t last = 0;
+};
 // These types refer to other objects in a filter. Filter::resolve() replaces a VrfName with the
 // VRF's numeric id, and a LabelReference with the label's name. It also replaces an ipam::VlanId
 // with the VLAN's group and VID.
@@ -128,7 +139,7 @@ using Predicate = std::function<bool(const Subject&)>;
 
 using FilterValue = base::LargeVariant<std::variant<
     Nothing, std::string, std::uint64_t, WantedAddresses, ipam::VlanPlace, VrfName, ipam::VlanId,
-    LabelReference, Predicate, NumberRange, TextPattern>>;
+    LabelReference, Predicate, NumberRange, TextPattern, RankRange>>;
 
 enum class Comparison : std::uint8_t {
   equal,
@@ -161,6 +172,8 @@ enum class Comparison : std::uint8_t {
 
 bool compare(const FieldValue& own, Comparison comparison, const FilterValue& wanted);
 
+constexpr unsigned bit_of_kind(ipam::ObjectKind kind) { return 1U << static_cast<unsigned>(kind); }
+
 struct Condition {
   Field* field = nullptr;  // If this is nullptr, every value is a Predicate.
   std::string key = {};
@@ -170,6 +183,7 @@ struct Condition {
   // An object also has the value if it has the value of one of these.
   std::vector<Condition> alternatives = {};
   bool reads_surroundings = false;  // A Predicate needs the members of Subject beside the object.
+  unsigned kinds = ~0U;             // `any_of` applies only to these kinds. See bit_of_kind().
 
   // Returns true if every matching object has one of the values, so that an index can find them.
   bool is_required() const { return !is_negated && alternatives.empty(); }

@@ -10,6 +10,7 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
+#include "api/filter/field_terms.hpp"
 #include "api/filter/filter_names.hpp"
 #include "api/filter/matching.hpp"
 #include "base/unicode.hpp"
@@ -91,7 +92,17 @@ TermCondition compare_key(const FilterKey& key, const FilterTerm& term, const Fi
   return condition;
 }
 
+TermCondition compare_custom_field(const FilterTerm& term, const FilterScope& scope) {
+  const std::string_view key = metadata_key_of(term.key).value_or(term.key);
+  TermCondition condition = compare_key({key, object_fields::metadata, listed::all}, term, scope);
+  if (!is_equality(term) && !term.is_pattern()) return compare_by_type(scope, term, condition);
+  if (condition && is_equality(term)) add_typed_equality(scope, term.value, *condition);
+  return condition;
+}
+
 TermCondition comparison_of(const FilterTerm& term, const FilterScope& scope) {
+  if (is_misfit_term(scope, term)) return condition_of_misfits(scope, term);
+  if (!fields_of_name(scope, term.key).empty()) return compare_custom_field(term, scope);
   const auto compare_metadata = [&](std::string_view name, KeyType type) {
     return compare_key({name, object_fields::metadata, listed::all, type}, term, scope);
   };
@@ -117,6 +128,8 @@ TermCondition comparison_of(const FilterTerm& term, const FilterScope& scope) {
     return base::fail(fmt::format("{} has no history, so a point-in-time read cannot filter by it",
                                   key->name));
   TermCondition condition = compare_key(*key, term, scope);
+  if (!is_also_metadata && !condition)
+    return base::fail(condition.error() + hint_at_hidden_field(scope, key->name));
   if (!is_also_metadata) return condition;
   if (!condition) return base::fail(fmt::format("{}. {}", condition.error(), hint));
   if (is_equality(term) && !term.value.empty())
@@ -168,7 +181,8 @@ std::optional<std::string> add_filter_terms(const FilterTerms& terms, const Filt
     auto condition = term.is_word() ? condition_of_word(term, scope) : comparison_of(term, scope);
     if (!condition) return condition.error();
     const bool is_choice = (term.is_word() || term.operation == "=" || term.operation == "~") &&
-                           condition->field != nullptr && condition->field != object_fields::tags;
+                           (condition->field != nullptr || is_misfit_term(scope, term)) &&
+                           condition->field != object_fields::tags;
     const auto same = std::ranges::find_if(choices, [&](const Condition& one) {
       return one.field == condition->field && one.key == condition->key &&
              (one.comparison == condition->comparison ||
@@ -177,7 +191,7 @@ std::optional<std::string> add_filter_terms(const FilterTerms& terms, const Filt
     if (is_choice && same != choices.end() && same->comparison != condition->comparison) {
       same->alternatives.push_back(*std::move(condition));
     } else if (is_choice && same != choices.end()) {
-      same->any_of.push_back(condition->any_of.front());
+      std::ranges::copy(condition->any_of, std::back_inserter(same->any_of));
       std::ranges::copy(condition->alternatives, std::back_inserter(same->alternatives));
     } else {
       (is_choice ? choices : others).push_back(*std::move(condition));

@@ -6,18 +6,10 @@
 #include <string>
 
 #include "api/filter/filter.hpp"
-#include "api/filter/filter_keys.hpp"
+#include "api/filter/filter_scope.hpp"
 #include "api/filter/filter_syntax.hpp"
 
 namespace api {
-
-struct FilterScope {
-  unsigned types = listed::mixed;
-  std::optional<ipam::Table> table = std::nullopt;  // It determines the values of `status`.
-  bool is_past = false;                             // The request has `at`.
-  // A search changes nothing, so it takes any unknown name as a metadata key.
-  bool is_search = false;
-};
 
 // Adds the conditions of the terms to the filter. On failure, returns an error message for the
 // client, and the filter must not be used.

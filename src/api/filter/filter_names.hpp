@@ -1,6 +1,7 @@
 // The names of the filters, which the CLI also needs. This code does no I/O.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -10,6 +11,11 @@ namespace api {
 
 // The parameter that takes the text of a filter, such as `site!=London used>80`.
 inline constexpr std::string_view filter_parameter = "filter";
+// The term `invalid=KEY` finds the objects that do not fit a custom field.
+inline constexpr std::string_view misfit_filter = "invalid";
+
+// Returns true if a custom field has this key. An empty function means that there are no fields.
+using IsField = std::function<bool(std::string_view key)>;
 
 // Returns true if any list has a filter with this name. Any other name is treated as a metadata
 // key, so users may omit the prefix "metadata.".
@@ -23,7 +29,9 @@ std::vector<std::string_view> filter_field_names();
 std::string filter_name_of_term(std::string_view key, std::string_view value);
 
 // Returns the name and the value of the parameter for one --where option. A plain KEY=VALUE becomes
-// the parameter KEY, which compares exactly and which every release understands.
-std::pair<std::string, std::string> parameter_of_where(const std::string& text);
+// the parameter KEY, which compares exactly and which every release understands. `is_field` is
+// called only if the answer matters, so it may ask the server.
+std::pair<std::string, std::string> parameter_of_where(const std::string& text,
+                                                       const IsField& is_field = {});
 
 }  // namespace api

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "api/core/field_parsers.hpp"
+#include "api/core/problems.hpp"
+#include "api/filter/field_terms.hpp"
 #include "api/filter/filter_language.hpp"
 #include "base/unicode.hpp"
 
@@ -19,17 +21,22 @@ constexpr std::size_t filter_terms_max = 32;
 
 // Adds the conditions for one filter parameter. Returns an error response if a value is invalid.
 std::optional<http::Response> add_conditions(const FilterKey& row, const Query::Pairs& pairs,
-                                             std::optional<ipam::Table> table, Filter& filter) {
+                                             const FilterScope& scope, Filter& filter) {
   std::map<std::string_view, Condition> by_key;
   for (const auto& [name, text] : pairs) {
     const auto metadata_key = metadata_key_of(name);
     if (row.name != (metadata_key ? metadata_filter : name)) continue;
-    auto value = row.parse({name, text, table});
-    if (!value) return std::move(value.error());
+    auto value = row.parse({name, text, scope.table});
+    if (!value) {
+      const std::string hint = hint_at_hidden_field(scope, name);
+      if (hint.empty()) return std::move(value.error());
+      return invalid_parameter(name, refusal_of(value.error())->detail + hint);
+    }
     const std::string_view key = metadata_key.value_or(row.name);
     const Condition empty{row.field, std::string(key), row.comparison};
     Condition& condition = by_key.try_emplace(key, empty).first->second;
     condition.any_of.push_back(*std::move(value));
+    if (metadata_key) add_typed_equality(scope, text, condition);
     if (row.field == object_fields::tags) filter.add(std::move(by_key.extract(key).mapped()));
   }
   for (auto& entry : by_key) filter.add(std::move(entry.second));
@@ -46,7 +53,7 @@ std::optional<std::string> add_filter_texts(const Query::Pairs& pairs, FilterSco
     if (name != filter_parameter) continue;
     if (text.size() > filter_bytes_max)
       return fmt::format("a filter must be at most {} bytes long", filter_bytes_max);
-    const auto more = split_filter(text);
+    const auto more = split_filter(text, field_names_in(scope));
     if (!more) return more.error();
     if (more->empty()) return "the filter is empty. Give a term such as site=London";
     std::ranges::copy(with_spoken_terms(*more), std::back_inserter(terms));
@@ -63,7 +70,7 @@ base::Result<Filter, http::Response> read_filter_in(
   for (const auto rows : {catalog_keys(), plan_keys()})
     for (const FilterKey& row : rows) {
       if (std::ranges::find(others, row.name) != others.end()) continue;
-      if (auto refusal = add_conditions(row, pairs, scope.table, filter))
+      if (auto refusal = add_conditions(row, pairs, scope, filter))
         return base::fail(*std::move(refusal));
     }
   if (auto cause = add_filter_texts(pairs, scope, filter))
@@ -72,15 +79,17 @@ base::Result<Filter, http::Response> read_filter_in(
 }
 
 // Returns true if the text is one KEY=VALUE, whose key and value may contain unquoted spaces.
-bool is_single_equation(std::string_view text) {
+bool is_single_equation(std::string_view text, const IsField& is_field) {
   const std::size_t equals = text.find('=');
   if (equals == 0 || equals == std::string_view::npos) return false;
   const std::string_view key = text.substr(0, equals);
   if (key.find_first_of("!<>~\"") != std::string_view::npos || key.ends_with(' ')) return false;
   if (text.find_first_of("=<>\"", equals + 1) == equals + 1) return false;
-  const auto terms = split_filter(text);
-  return !terms || std::none_of(terms->begin() + 1, terms->end(), [](const FilterTerm& term) {
-    return find_filter_key(term.key) != nullptr || metadata_key_of(term.key);
+  const auto terms = split_filter(text, is_field);
+  return !terms || std::none_of(terms->begin() + 1, terms->end(), [&](const FilterTerm& term) {
+    return find_filter_key(term.key) != nullptr || metadata_key_of(term.key) ||
+           (is_field && !term.is_word() &&
+            is_field(term.key == misfit_filter ? term.value : term.key));
   });
 }
 
@@ -107,17 +116,20 @@ std::string filter_name_of_term(std::string_view key, std::string_view value) {
 }
 
 base::Result<Filter, http::Response> read_filter(const Query::Pairs& pairs,
+                                                 const ipam::Catalog* catalog,
                                                  std::optional<ipam::Table> table,
                                                  std::initializer_list<std::string_view> others) {
-  return read_filter_in(pairs, {types_in_table(table), table}, others);
+  const FilterScope scope{.types = types_in_table(table), .table = table, .catalog = catalog};
+  return read_filter_in(pairs, scope, others);
 }
 
 base::Result<Filter, http::Response> read_label_filter(const Query::Pairs& pairs) {
   return read_filter_in(pairs, {listed::labels}, {});
 }
 
-std::pair<std::string, std::string> parameter_of_where(const std::string& text) {
-  if (!is_single_equation(text)) return {std::string(filter_parameter), text};
+std::pair<std::string, std::string> parameter_of_where(const std::string& text,
+                                                       const IsField& is_field) {
+  if (!is_single_equation(text, is_field)) return {std::string(filter_parameter), text};
   const std::string key = text.substr(0, text.find('='));
   const std::string value = text.substr(key.size() + 1);
   Filter trial;
@@ -125,7 +137,8 @@ std::pair<std::string, std::string> parameter_of_where(const std::string& text) 
                             !is_filter_name(base::fold_case(key)) &&
                             value.find('"') == std::string::npos &&
                             !add_filter_terms({{key, "=", value}}, {listed::all}, trial);
-  if (!is_text_only) return {filter_name_of_term(key, value), value};
+  const bool finds_misfits = key == misfit_filter && is_field && is_field(value);
+  if (!is_text_only && !finds_misfits) return {filter_name_of_term(key, value), value};
   return {std::string(filter_parameter),
           value.empty() ? text : fmt::format("{}=\"{}\"", key, value)};
 }

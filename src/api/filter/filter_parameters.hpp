@@ -19,9 +19,11 @@ namespace api {
 
 // Builds a filter from query parameters. Parameters that are not filters are skipped. The names in
 // `others` are skipped too, because the caller handles them. If `table` is given, `status` must be
-// valid for that table. On failure, returns the HTTP error response.
+// valid for that table. `catalog` has the custom fields, and may be nullptr. On failure, returns
+// the HTTP error response.
 base::Result<Filter, http::Response> read_filter(
-    const Query::Pairs& pairs, std::optional<ipam::Table> table = std::nullopt,
+    const Query::Pairs& pairs, const ipam::Catalog* catalog,
+    std::optional<ipam::Table> table = std::nullopt,
     std::initializer_list<std::string_view> others = {});
 // Like read_filter(), for the list of labels.
 base::Result<Filter, http::Response> read_label_filter(const Query::Pairs& pairs);

@@ -21,34 +21,37 @@ constexpr std::array<std::string_view, 8> filter_operators = {"=", "!=", "~", "!
 
 // Returns true if the parts end with the name of a field. If a space follows that name, one must
 // also begin `rest`, the text after the tilde, so that `owner ~bob` remains two words.
-bool expects_pattern(const FilterTerms& parts, std::string_view rest) {
+bool expects_pattern(const FilterTerms& parts, std::string_view rest, const IsField& is_field) {
   auto name = parts.rbegin();
   if (rest.starts_with(' '))
     while (name + 1 != parts.rend() && name->is_word() && name->value.empty()) ++name;
   return name->is_word() &&
-         (find_filter_key(name->value) != nullptr || metadata_key_of(name->value));
+         (find_filter_key(name->value) != nullptr || metadata_key_of(name->value) ||
+          (is_field && is_field(name->value)));
 }
 
 // Returns the operator with which the text begins, if any. It includes misspellings such as `=>`,
 // so that they can be refused.
 std::string_view leading_operator(std::string_view text, const FilterTerms& before,
-                                  bool only_equals) {
+                                  bool only_equals, const IsField& is_field) {
   if (only_equals) return text.substr(0, text.starts_with('=') ? 1 : 0);
   const std::string_view signs = text.substr(0, text.find_first_not_of("=!<>~"));
-  if ((signs == "~" || signs == "!~") && expects_pattern(before, text.substr(signs.size())))
+  if ((signs == "~" || signs == "!~") &&
+      expects_pattern(before, text.substr(signs.size()), is_field))
     return signs;
   return signs.find_first_of("=<>") != std::string_view::npos ? signs : std::string_view();
 }
 
 // Splits the text at spaces outside quotes, and each part at its first operator outside quotes.
-FilterTerms split_filter_parts(std::string_view text, bool only_equals) {
+FilterTerms split_filter_parts(std::string_view text, bool only_equals, const IsField& is_field) {
   FilterTerms parts(1);
   bool is_in_quotes = false;
   for (std::size_t at = 0; at < text.size(); ++at) {
     FilterTerm& part = parts.back();
     const std::string_view operation =
-        is_in_quotes || !part.is_word() ? ""
-                                        : leading_operator(text.substr(at), parts, only_equals);
+        is_in_quotes || !part.is_word()
+            ? ""
+            : leading_operator(text.substr(at), parts, only_equals, is_field);
     if (text[at] == '"') {
       is_in_quotes = !is_in_quotes;
       part.is_quoted = true;
@@ -69,12 +72,13 @@ FilterTerms split_filter_parts(std::string_view text, bool only_equals) {
 
 }  // namespace
 
-base::Result<FilterTerms, std::string> split_filter(std::string_view text) {
+base::Result<FilterTerms, std::string> split_filter(std::string_view text,
+                                                    const IsField& is_field) {
   if (std::ranges::count(text, '"') % 2 != 0)
     return base::fail(std::string("the filter lacks a closing quote"));
   FilterTerms terms;
   bool awaits_value = false;
-  for (FilterTerm& part : split_filter_parts(text, false)) {
+  for (FilterTerm& part : split_filter_parts(text, false, is_field)) {
     if (part.is_word() && std::exchange(awaits_value, false)) {
       terms.back().value = part.value;
       terms.back().is_quoted = part.is_quoted;
@@ -112,7 +116,7 @@ std::string filter_text_of(const FilterTerms& terms) {
 }
 
 FilterTerms split_exact_search(std::string_view text) {
-  FilterTerms terms = split_filter_parts(text, true);
+  FilterTerms terms = split_filter_parts(text, true, {});
   for (FilterTerm& term : terms)
     if (!term.is_word() && (term.key.empty() || term.value.empty()))
       term = {.value = term.key + term.operation + term.value};

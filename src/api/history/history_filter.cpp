@@ -89,7 +89,7 @@ base::Result<HistoryFilter, http::Response> HistoryFilter::read(const Query& que
   std::erase_if(pairs, [](const auto& one) {
     return one.first != ipam::site_key && one.first != ipam::tenant_key;
   });
-  auto labels = read_filter(pairs);
+  auto labels = read_filter(pairs, nullptr);
   if (!labels) return base::fail(labels.error());
   filter.labels = std::move(labels).value();
   return filter;

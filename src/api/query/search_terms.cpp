@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "api/filter/field_terms.hpp"
 #include "api/filter/filter_language.hpp"
 #include "api/filter/filter_parameters.hpp"
 
@@ -10,8 +11,8 @@ namespace api {
 namespace {
 
 // On failure, returns an error message, which only a broad search has.
-base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& terms,
-                                                           bool is_broad) {
+base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& terms, bool is_broad,
+                                                           const FilterScope& scope) {
   SearchTerms::Meaning meaning;
   FilterTerms comparisons;
   for (const FilterTerm& term : terms) {
@@ -23,15 +24,16 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
       meaning.words.emplace_back(term.value);
   }
   if (is_broad) {
-    if (auto cause = add_filter_terms(comparisons, {.is_search = true}, meaning.filter))
+    if (auto cause = add_filter_terms(comparisons, scope, meaning.filter))
       return base::fail(*std::move(cause));
     return meaning;
   }
   Query::Pairs pairs;
   pairs.reserve(comparisons.size());
   for (const FilterTerm& term : comparisons)
-    pairs.emplace_back(filter_name_of_term(term.key, term.value), term.value);
-  auto filter = read_filter(pairs);
+    if (is_misfit_term(scope, term)) pairs.emplace_back(filter_parameter, filter_text_of({term}));
+    else pairs.emplace_back(filter_name_of_term(term.key, term.value), term.value);
+  auto filter = read_filter(pairs, scope.catalog);
   if (!filter) return base::fail(std::string());
   meaning.filter = *std::move(filter);
   return meaning;
@@ -39,19 +41,22 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
 
 }  // namespace
 
-SearchTerms::SearchTerms(std::string_view text, bool is_broad) : whole_(text) {
+SearchTerms::SearchTerms(std::string_view text, bool is_broad, const ipam::Catalog& catalog)
+    : whole_(text) {
+  const FilterScope scope{.is_search = true, .catalog = &catalog};
   const auto add_meanings = [&](const FilterTerms& terms, bool is_language) -> std::string {
-    auto literal = meaning_of(terms, is_language);
+    auto literal = meaning_of(terms, is_language, scope);
     if (!literal) return literal.error();
     if (!literal->filter.is_empty() || (!literal->words.empty() && terms.front().value != text))
       meanings_.push_back(*std::move(literal));
     const FilterTerms joined = with_spoken_terms(terms);
     if (joined.size() == terms.size()) return "";
-    if (auto spoken = meaning_of(joined, is_language)) meanings_.push_back(*std::move(spoken));
+    if (auto spoken = meaning_of(joined, is_language, scope))
+      meanings_.push_back(*std::move(spoken));
     return "";
   };
   if (is_broad) {
-    const auto terms = split_filter(text);
+    const auto terms = split_filter(text, field_names_in(scope));
     complaint_ = terms ? add_meanings(*terms, true) : terms.error();
   }
   if (!is_broad || !complaint_.empty()) add_meanings(split_exact_search(text), false);

@@ -24,7 +24,7 @@ class SearchTerms {
 
   // If `is_broad` is true, terms have the operators and comparisons of a filter. Otherwise only
   // KEY=VALUE is a term, and it compares as a query parameter does.
-  SearchTerms(std::string_view text, bool is_broad);
+  SearchTerms(std::string_view text, bool is_broad, const ipam::Catalog& catalog);
 
   // Says why the text of a broad search is not a valid filter. It is empty if the text is one.
   const std::string& complaint() const { return complaint_; }

@@ -77,7 +77,7 @@ std::vector<FilterCorrection> FilterDoubt::corrections() const {
   std::vector<FilterCorrection> all;
   if (is_exact) add_inexact_readings(own, all);
   const FilterKey* const key = find_filter_key(own.key);
-  const std::string name = qualified_key_of(own);
+  const std::string name = is_field ? own.key : qualified_key_of(own);
   const std::string like = own.is_exclusion() ? "!~" : "~";
   if (has_any_of(own.value, ",|")) {
     FilterTerms terms;
@@ -96,7 +96,10 @@ std::vector<FilterCorrection> FilterDoubt::corrections() const {
         "A pattern must match the complete value."));
   if (own.operation == "=" && own.value.starts_with('!'))
     all.push_back(correction_to({name, "!=", own.value.substr(1)}, "An exclusion needs !=.", true));
-  if (key != nullptr && key->name == "tag")
+  if (key != nullptr && is_field)
+    all.push_back(correction_to({"metadata." + own.key, own.operation, own.value},
+                                "The custom field of that name has this value."));
+  else if (key != nullptr && key->name == "tag")
     all.push_back(correction_to({"metadata.tag", own.operation, own.value},
                                 "The metadata key tag has this value."));
   std::erase_if(all, [](const FilterCorrection& one) {
@@ -124,11 +127,11 @@ std::string FilterDoubt::corrected(const FilterTerms& replacement) const {
   return filter_text_of(terms);
 }
 
-std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs) {
+std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs, const IsField& is_field) {
   std::vector<FilterDoubt> doubts;
   for (const auto& [name, text] : pairs) {
     if (name == filter_parameter) {
-      const auto split = split_filter(text);
+      const auto split = split_filter(text, is_field);
       if (!split || split->size() > 2 * corrected_terms_max) continue;
       const FilterTerms terms = with_spoken_terms(*split);
       for (std::size_t i = 0; i < terms.size(); ++i)
@@ -136,10 +139,12 @@ std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs) {
           doubts.push_back({terms, i});
     } else if (is_filter_name(name) && !text.empty()) {
       const FilterKey* const key = find_filter_key(name);
-      if (key == nullptr || key->takes_patterns() || has_any_of(text, " ,"))
+      if (key == nullptr || key->takes_patterns() || has_any_of(text, " ,") ||
+          (is_field && is_field(name)))
         doubts.push_back({FilterTerms(1, FilterTerm{name, "=", text}), 0, true});
     }
   }
+  for (FilterDoubt& doubt : doubts) doubt.is_field = is_field && is_field(doubt.term().key);
   return doubts;
 }
 

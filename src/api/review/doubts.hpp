@@ -22,6 +22,7 @@ struct FilterDoubt {
   FilterTerms filter;
   std::size_t index = 0;
   bool is_exact = false;  // The term is a query parameter.
+  bool is_field = false;  // A custom field has the term's name, which may also be a built-in one.
 
   const FilterTerm& term() const { return filter.at(index); }
   // Returns the other readings of the term. The most likely one comes first.
@@ -30,7 +31,7 @@ struct FilterDoubt {
   std::string corrected(const FilterTerms& replacement) const;
 };
 
-std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs);
+std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs, const IsField& is_field = {});
 
 // Returns true if adding, removing, replacing or swapping a character makes the names equal.
 bool is_one_typo_apart(std::string_view one, std::string_view other);

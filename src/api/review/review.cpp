@@ -12,9 +12,11 @@
 #include "api/core/steps/runner.hpp"
 #include "api/core/warnings.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/field_terms.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/review/doubts.hpp"
 #include "base/unicode.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 
 namespace api {
 namespace {
@@ -87,6 +89,11 @@ constexpr ProbedType probed_types[] = {
     {listed::labels, std::nullopt, &MatchProbe::step<ipam::Label>},
     {listed::allocations, ipam::Table::allocations, &MatchProbe::step<ipam::Allocation>}};
 
+FilterScope scope_in_step(FilterScope scope, const Steps& steps) {
+  scope.catalog = &steps.state().catalog();
+  return scope;
+}
+
 // Tries one doubtful term and its corrections on the data.
 class TermReview {
  public:
@@ -96,7 +103,9 @@ class TermReview {
 
   // Returns an empty string if the term gives no cause for a warning.
   Task<std::string> warning() {
+    if (is_misfit_term(scope(), term_)) co_return std::string();
     corrections_ = doubt_.corrections();
+    if (std::string text = field_warning(); !text.empty()) co_return text;
     if (key_ != nullptr && !term_.is_pattern() && !term_.value.empty())
       unknown_label_ = ipam::parse_label_kind(key_->name);
     if (unknown_label_) co_await look_up_label(*unknown_label_);
@@ -127,6 +136,32 @@ class TermReview {
   }
 
  private:
+  FilterScope scope() const { return scope_in_step(review_.scope, steps_); }
+
+  // Warns of a value that the term's custom field does not allow. An old object may still have it.
+  std::string field_warning() const {
+    const auto fields = fields_of_name(scope(), term_.key);
+    const auto is_allowed = [&fields](const FilterTerm& term) {
+      return term.is_pattern() || std::ranges::any_of(fields, [&term](const auto* field) {
+               return ipam::normalized_value(*field, term.value).has_value();
+             });
+    };
+    if (fields.empty() || is_allowed(term_)) return "";
+    const ipam::CustomField& field = *fields.front();
+    std::string text = fmt::format("The field {} takes {}, not '{}'.", field.key,
+                                   ipam::allowed_values(field), term_.value);
+    std::ranges::replace(text, '"', '\'');
+    for (const FilterCorrection& one : corrections_)
+      if (is_allowed(one.terms.front()))
+        return fmt::format("{} {} Try '{}'.", text, one.note, doubt_.corrected(one.terms));
+    for (const std::string& choice : field.choices) {
+      if (!is_one_typo_apart(base::fold_case(choice), base::fold_case(term_.value))) continue;
+      const FilterTerm meant{filter_name_of_field(scope(), field.key), term_.operation, choice};
+      return fmt::format("{} Try '{}'.", text, doubt_.corrected(FilterTerms(1, meant)));
+    }
+    return text;
+  }
+
   Task<> yield_if_due() {
     if (step_visits_ < list_visits_max) co_return;
     step_visits_ = 0;
@@ -137,9 +172,12 @@ class TermReview {
     if (review_.scope.is_past) return unknown_label_ && !review_.has_matches;
     if (unknown_label_) return true;
     if (!term_.is_exclusion()) return !review_.has_matches && !corrections_.empty();
-    // A list may well exclude a valid status that no object has today.
-    return review_.is_bulk ||
-           (!term_.value.empty() && (key_ == nullptr || key_->type != KeyType::choice));
+    // A list may well exclude a valid status or choice that no object has today.
+    const auto fields = fields_of_name(scope(), term_.key);
+    const bool is_checked =
+        fields.empty() ? key_ != nullptr && key_->type == KeyType::choice && !doubt_.is_field
+                       : fields.front()->type != ipam::FieldType::text && !term_.is_pattern();
+    return review_.is_bulk || (!term_.value.empty() && !is_checked);
   }
 
   bool may_see(const ipam::Label& label) const {
@@ -189,19 +227,19 @@ class TermReview {
   std::optional<Filter> filter_of(FilterTerms terms, Filter filter) const {
     for (FilterTerm& term : terms)
       if (term_.is_exclusion() && term.is_exclusion()) term.operation.erase(0, 1);
-    if (add_filter_terms(terms, review_.scope, filter)) return std::nullopt;
+    if (add_filter_terms(terms, scope(), filter)) return std::nullopt;
     return filter;
   }
 
   std::optional<Filter> filter_of_term() const {
     if (doubt_.is_exact) {
-      auto exact = read_filter(Query::Pairs(1, std::pair(term_.key, term_.value)));
+      auto exact = read_filter(Query::Pairs(1, std::pair(term_.key, term_.value)), scope().catalog);
       if (!exact) return std::nullopt;
       return *std::move(exact);
     }
     Filter others;
     if (review_.is_bulk && term_.is_exclusion())
-      if (const auto all = read_filter(review_.pairs, review_.scope.table))
+      if (const auto all = read_filter(review_.pairs, scope().catalog, review_.scope.table))
         for (const Condition& one : all->conditions())
           if (!one.is_negated) others.add(one);
     return filter_of(FilterTerms(1, term_), std::move(others));
@@ -288,12 +326,13 @@ Task<http::Response> run_reviewed(Steps& steps, const Start& start, const Filter
 }
 
 // Returns true if the list may have objects that are not in the current state.
-bool includes_history(const Route& route, const Query& query) {
+bool includes_history(const Route& route, const Call& call) {
+  const Query& query = call.query;
   if (query.find("at") != nullptr) return true;
   if (route.pattern != "/allocations") return false;
   if (const auto all = query.boolean("all"); all && *all) return true;
   if (query.find("status") == nullptr && query.find(filter_parameter) == nullptr) return false;
-  const auto filter = read_filter(query.pairs(), ipam::Table::allocations);
+  const auto filter = read_filter(query.pairs(), call.catalog, ipam::Table::allocations);
   return filter && std::ranges::any_of(filter->conditions(), [](const Condition& one) {
     return one.field == object_fields::status && (one.admits_value(std::string_view("released")) ||
                                                   one.admits_value(std::string_view("expired")));
@@ -304,7 +343,8 @@ bool includes_history(const Route& route, const Query& query) {
 
 Task<std::vector<std::string>> filter_warnings(Steps& steps, const FilterReview& review) {
   std::vector<std::string> warnings;
-  const std::vector<FilterDoubt> doubts = doubts_about(review.pairs);
+  const std::vector<FilterDoubt> doubts =
+      doubts_about(review.pairs, field_names_in(scope_in_step(review.scope, steps)));
   std::size_t step_visits = 0;
   for (const FilterDoubt& doubt : doubts) {
     TermReview term(steps, review, doubt, step_visits);
@@ -321,8 +361,9 @@ void add_filter_review(const Route& route, const Call& call, Run& run) {
     if (types == listed::labels && call.query.find(filter_parameter) == nullptr) return;
     const auto is_broad = call.query.boolean("broad");
     const std::string search = is_broad && *is_broad ? call.query.text("q").value_or("") : "";
-    if (search.empty() && doubts_about(call.query.pairs()).empty()) return;
-    const FilterScope scope{.types = types, .is_past = includes_history(route, call.query)};
+    const IsField is_field = field_names_in({.types = types, .catalog = call.catalog});
+    if (search.empty() && doubts_about(call.query.pairs(), is_field).empty()) return;
+    const FilterScope scope{.types = types, .is_past = includes_history(route, call)};
     FilterReview review{call.caller, call.query.pairs(), scope};
     run.start = [start = std::move(run.start), review = std::move(review), search](Steps& steps) {
       return run_reviewed(steps, start, review, search);

@@ -1,7 +1,12 @@
 // Calls a handler with the fields of the body, and turns its write into a dry run if the client
 // sets `dry_run`.
+#include <algorithm>
+#include <memory>
+
 #include "api/core/json.hpp"
 #include "api/core/route_table.hpp"
+#include "api/core/steps/write.hpp"
+#include "api/filter/filter_names.hpp"
 #include "api/review/review.hpp"
 #include "base/assert.hpp"
 
@@ -34,6 +39,43 @@ Body run_handler(const Route& route, const Call& call) {
   return body;
 }
 
+// Returns true for a list whose filter can name custom fields.
+bool needs_custom_fields(const Route& route, const Call& call) {
+  if (route.method != http::Method::get || call.query.pairs().empty()) return false;
+  // The error about an invalid `status` points to the field of that name, which imports define.
+  return std::ranges::count(route.parameters, filter_parameter) > 0 &&
+         std::ranges::any_of(call.query.pairs(), [](const auto& pair) {
+           return pair.first == filter_parameter || pair.first == "status" ||
+                  metadata_key_of(pair.first);
+         });
+}
+
+// Keeps what a Call refers to, so that its handler can run behind the read barrier.
+struct DeferredRead {
+  http::Request request;
+  std::string id;
+  Query query;
+  Caller caller;
+  std::optional<ipam::TimeMs> now;
+};
+
+Task<http::Response> run_deferred(Steps& steps, const Route& route, const DeferredRead& read) {
+  Fields none;
+  Call call{read.request, read.id, read.query, Consistency::stale, read.caller};
+  call.now = read.now;
+  call.body = &none;
+  call.catalog = &steps.state().catalog();
+  Body body = run_handler(route, call);
+  co_return co_await perform(steps, route, body);
+}
+
+Body deferred(const Route& route, const Call& call) {
+  const auto read = std::make_shared<const DeferredRead>(
+      DeferredRead{call.request, std::string(call.id), call.query, call.caller, call.now});
+  return Run{call.consistency,
+             [&route, read](Steps& steps) { return run_deferred(steps, route, *read); }};
+}
+
 }  // namespace
 
 Fields read_fields(const Route& route, const Call& call) {
@@ -50,6 +92,7 @@ Body call_handler(const Route& route, Call call, Fields&& fields) {
     if (!in_query) return Answer{in_query.error()};
     call.is_dry_run = fields.boolean("dry_run").value_or(false) || *in_query;
   }
+  if (needs_custom_fields(route, call)) return deferred(route, call);
   return run_handler(route, call);
 }
 

@@ -223,9 +223,6 @@ std::optional<http::Response> read_bulk_filter(Fields& fields, const BulkType& t
       known.insert(known.end(), route.filters.begin(), route.filters.end());
   const Query query(read_where(fields, known));
   if (fields.problem()) return fields.problem();
-  auto filter = read_filter(query.pairs(), type.table);
-  if (!filter) return filter.error();
-  change.filter = *std::move(filter);
   change.review = {change.caller, query.pairs(), {types_in_table(type.table), type.table}, true};
   return std::nullopt;
 }
@@ -446,6 +443,13 @@ Task<> scan_for_bulk(Steps& steps, BulkChange& change, const BulkType& type) {
 
 Task<http::Response> run_bulk(Steps& steps, Write& write, BulkChange& change,
                               const BulkType& type) {
+  // The filter is parsed here, because its meaning depends on the custom fields. A retry gets its
+  // first response even if such a field has since been deleted.
+  auto filter = read_filter(change.review.pairs, &steps.state().catalog(), type.table);
+  if (!filter && !steps.state().has_key(write.command, steps.view().version))
+    co_await steps.refuse(filter.error());
+  if (filter) change.filter = *std::move(filter);
+  else write.early_response = filter.error();
   if (!write.early_response) {
     if (!change.has_ids) co_await scan_for_bulk(steps, change, type);
     change.review.has_matches = !change.ids.empty();

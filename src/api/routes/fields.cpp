@@ -9,9 +9,11 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/field_terms.hpp"
 #include "api/filter/filter_keys.hpp"
 #include "base/ascii.hpp"
 #include "base/stable_sort.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 
 namespace api {
@@ -63,7 +65,7 @@ class FieldCounter {
       else if (wanted_.table == ipam::Table::allocations) count_objects<ipam::Allocation>(plan);
       else if (wanted_.table == ipam::Table::vlans) count_objects<ipam::Vlan>(plan);
       else count_objects<ipam::Reservation>(plan);
-      if (!std::exchange(is_paused_, false)) co_return response(plan.revision());
+      if (!std::exchange(is_paused_, false)) co_return response(plan);
       co_await steps.yield();
     }
   }
@@ -176,23 +178,37 @@ class FieldCounter {
     json.end_array();
   }
 
-  void write_filter_keys(JsonWriter& json) const {
-    json.key("filters");
-    json.begin_array();
-    for (const FilterKey* const key : filter_keys_of(types_in_table(wanted_.table))) {
+  void write_filter_keys(JsonWriter& json, const ipam::Catalog& catalog) const {
+    using Values = std::vector<std::string_view>;
+    const auto write = [&json](std::string_view name, const Values& values) {
       json.begin_object();
-      json.text("name", key->name);
+      json.text("name", name);
       json.key("values");
       json.begin_array();
-      for (const std::string_view value : key->choices(wanted_.table)) json.text(value);
+      for (const std::string_view value : values) json.text(value);
       json.end_array();
       json.end_object();
+    };
+    const FilterScope scope{types_in_table(wanted_.table)};
+    json.key("filters");
+    json.begin_array();
+    for (const FilterKey* const key : filter_keys_of(scope.types))
+      write(key->name, key->choices(wanted_.table));
+    Values keys;
+    const auto kind = ipam::kinds_with_fields.at(static_cast<std::size_t>(wanted_.table));
+    for (const ipam::CustomField* const field : catalog.custom_fields(kind)) {
+      keys.push_back(field->key);
+      if (ipam::is_built_in_key(field->key)) continue;
+      Values values(field->choices.begin(), field->choices.end());
+      if (field->type == ipam::FieldType::boolean) values = {std::string_view("true"), "false"};
+      write(filter_name_of_field(scope, field->key), values);
     }
+    if (!keys.empty()) write(misfit_filter, keys);
     json.end_array();
   }
 
-  http::Response response(ipam::Revision revision) const {
-    http::Response answer = list_head(revision);
+  http::Response response(const PinnedPlan& plan) const {
+    http::Response answer = list_head(plan.revision());
     JsonWriter json(answer.body);
     json.begin_object();
     json.boolean("complete", is_complete_);
@@ -209,7 +225,8 @@ class FieldCounter {
       json.end_object();
     }
     json.end_array();
-    if (wanted_.has_tags && wanted_.has_metadata && wanted_.prefix.empty()) write_filter_keys(json);
+    if (wanted_.has_tags && wanted_.has_metadata && wanted_.prefix.empty())
+      write_filter_keys(json, plan.current().catalog());
     json.end_object();
     return answer;
   }

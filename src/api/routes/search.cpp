@@ -62,7 +62,7 @@ class Search {
  public:
   Search(WantedSearch& wanted, const ipam::PinnedView& plan)
       : wanted_(wanted),
-        terms_(wanted_.text, wanted_.is_broad),
+        terms_(wanted_.text, wanted_.is_broad, plan.current().catalog()),
         plan_(plan),
         left_(wanted_.limit) {
     wanted_.filter.resolve(plan.current());
@@ -341,7 +341,7 @@ Body search(const Call& call) {
     return Answer{problem(Problem::invalid_parameter, detail)};
   };
   WantedSearch wanted;
-  auto filter = read_filter(call.query.pairs(), std::nullopt, {"q"});
+  auto filter = read_filter(call.query.pairs(), call.catalog, std::nullopt, {"q"});
   if (!filter) return Answer{filter.error()};
   wanted.filter = *std::move(filter);
   wanted.text = call.query.text("q").value_or("");

@@ -98,7 +98,7 @@ Body list_totals(const Call& call) {
     return Answer{invalid_parameter(
         "by",
         fmt::format("the by parameter must be site, tenant or role, not {}", api::quoted(key)))};
-  auto filter = read_filter(call.query.pairs(), ipam::Table::networks);
+  auto filter = read_filter(call.query.pairs(), call.catalog, ipam::Table::networks);
   if (!filter) return Answer{filter.error()};
   return Run{call.consistency, [key, filter = *filter, caller = call.caller](Steps& steps) {
                return read_totals(steps, key, filter, caller);

@@ -58,7 +58,7 @@ CommandResult check_allocate(const Arguments& arguments) {
 // Adds the fields that choose the network and the reservation.
 CommandResult put_allocation_source(Context& context, boost::json::object& body) {
   const Arguments& arguments = context.arguments;
-  if (arguments.has("where")) return put_where(arguments, body);
+  if (arguments.has("where")) return put_where(context, body);
   const auto name = arguments.get(arguments.has("cidr") ? "cidr" : "network-id");
   const auto reservation = arguments.get("reservation");
   std::optional<std::string> vrf = arguments.get("vrf");
@@ -215,7 +215,7 @@ CommandResult list_allocations(Context& context) {
   for (const char* option : {"hostname", "owner", "tag", "status", "within"})
     if (const auto text = context.arguments.get(option)) query.emplace_back(option, *text);
   if (const auto text = context.arguments.get("query")) query.emplace_back("q", *text);
-  if (auto added = add_where(context.arguments, query); !added) return added;
+  if (auto added = add_where(context, query); !added) return added;
   const ListRequest request =
       limited_list(context.arguments, has_subnets ? "/addresses" : "/allocations", query);
   ListLayout layout{allocation_columns(), "No allocations found"};

@@ -71,7 +71,7 @@ CommandResult export_rows(Context& context) {
   if (arguments.has("raw")) query.emplace_back("raw", "true");
   add_at(arguments, query);
   add_place_filters(arguments, query);
-  if (auto added = add_where(context.arguments, query); !added) return added;
+  if (auto added = add_where(context, query); !added) return added;
   std::ostream& out = context.io.out;
   std::string tail;
   const auto streamed = context.client.stream("/export", query, [&](std::string_view bytes) {

@@ -242,7 +242,7 @@ base::Result<std::set<std::string>, CommandError> networks_of_moved_hosts(
   std::set<std::string> networks;
   if (context.arguments.has("where")) {
     Query query{{"limit", std::to_string(moved_hosts_max)}};
-    if (auto added = add_where(context.arguments, query); !added) return base::fail(added.error());
+    if (auto added = add_where(context, query); !added) return base::fail(added.error());
     if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
     const auto answer = context.client.get("/allocations", query);
     if (!answer) return base::fail(answer.error());
@@ -297,7 +297,7 @@ FoundId find_moved_host(Context& context, const std::string& name) {
 
 CommandResult put_moved_hosts(Context& context, boost::json::object& body) {
   const Arguments& arguments = context.arguments;
-  if (arguments.has("where")) return put_where(arguments, body);
+  if (arguments.has("where")) return put_where(context, body);
   if (names_network(arguments.positional(0))) {
     const auto id = find_network(context, arguments.positional(0));
     if (!id) return base::fail(id.error());

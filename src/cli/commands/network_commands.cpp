@@ -243,7 +243,7 @@ CommandResult network_list(Context& context) {
   if (const auto text = context.arguments.get("search")) query.emplace_back("q", *text);
   add_place_filters(context.arguments, query);
   add_stats_parameter(context, query);
-  if (auto added = add_where(context.arguments, query); !added) return added;
+  if (auto added = add_where(context, query); !added) return added;
   return print_list(context, limited_list(context.arguments, "/networks", std::move(query)),
                     network_layout(context));
 }
@@ -328,7 +328,7 @@ CommandResult network_carve(Context& context) {
   if (context.arguments.has("reuse")) body["reuse"] = true;
   std::string path = "/networks/subnets";
   if (context.arguments.has("where")) {
-    if (auto put = put_where(context.arguments, body); !put) return put;
+    if (auto put = put_where(context, body); !put) return put;
   } else {
     auto id = find_network(context, context.arguments.positional(0));
     if (!id) return base::fail(id.error());

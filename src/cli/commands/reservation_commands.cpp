@@ -115,7 +115,7 @@ CommandResult reservation_list(Context& context) {
   if (!path) return base::fail(path.error());
   Query query;
   add_at(context.arguments, query);
-  if (auto added = add_where(context.arguments, query); !added) return added;
+  if (auto added = add_where(context, query); !added) return added;
   const ListLayout layout{reservation_columns(), "No reservations found"};
   return print_list(context, {*path, query}, with_field_columns(context, "reservation", layout));
 }

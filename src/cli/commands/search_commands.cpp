@@ -204,7 +204,7 @@ CommandResult search(Context& context) {
   Query query = {{"q", search_text(context.arguments.positionals())},
                  {"limit", context.arguments.get("limit").value_or("100")}};
   if (const auto cursor = context.arguments.get("cursor")) query.emplace_back("cursor", *cursor);
-  if (auto added = add_where(context.arguments, query); !added) return added;
+  if (auto added = add_where(context, query); !added) return added;
   auto answer = send_search(context, query);
   if (!answer) return base::fail(answer.error());
   auto found = context.client.object(*answer);

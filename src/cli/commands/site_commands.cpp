@@ -47,7 +47,7 @@ CommandResult list_totals(Context& context) {
   std::string key = context.arguments.get("by").value_or("site");
   Query query = {{"by", key}};
   if (const auto vrf = context.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
-  TRY_VOID(add_where(context.arguments, query));
+  TRY_VOID(add_where(context, query));
   key.front() = static_cast<char>(key.front() - 'a' + 'A');
   return print_list(context, {"/stats/totals", query}, {totals_columns(key), "No networks found"});
 }

@@ -189,7 +189,7 @@ CommandResult vlan_list(Context& context) {
   for (const char* filter : {"group", "vid", "name", "status", "tag"})
     if (const auto text = context.arguments.get(filter)) query.emplace_back(filter, *text);
   add_place_filters(context.arguments, query);
-  TRY_VOID(add_where(context.arguments, query));
+  TRY_VOID(add_where(context, query));
   return print_list(context, limited_list(context.arguments, "/vlans", std::move(query)),
                     with_field_columns(context, "vlan", {vlan_columns(), "No VLANs found"}));
 }

@@ -150,7 +150,15 @@ OptionSpec choosing_where_option(std::string_view network, std::string_view need
   return option;
 }
 
-CommandResult add_where(const Arguments& arguments, Query& query) {
+CommandResult add_where(Context& context, Query& query) {
+  const Arguments& arguments = context.arguments;
+  // A failure counts as no field. Older servers have none, and the next request reports an outage.
+  const api::IsField is_field = [&context](std::string_view key) {
+    const auto fields = context.client.get("/custom-fields", {{"key", std::string(key)}});
+    if (!fields) return false;
+    const auto list = context.client.list(*fields);
+    return list && !list->empty();
+  };
   // Only some routes have the parameter `ip`, so a range and its alternatives go into the filter.
   const bool has_range = std::ranges::any_of(arguments.all("where"), [](const std::string& one) {
     return one.starts_with("ip=") && one.find('-') != std::string::npos;
@@ -158,16 +166,16 @@ CommandResult add_where(const Arguments& arguments, Query& query) {
   for (const std::string& filter : arguments.all("where")) {
     if (filter.empty()) return base::fail(usage("--where needs a filter, such as site=London"));
     if (has_range && filter.starts_with("ip=")) query.emplace_back(api::filter_parameter, filter);
-    else query.push_back(api::parameter_of_where(filter));
+    else query.push_back(api::parameter_of_where(filter, is_field));
   }
   return base::Ok{};
 }
 
-CommandResult put_where(const Arguments& arguments, boost::json::object& body) {
+CommandResult put_where(Context& context, boost::json::object& body) {
   Query filters;
-  TRY_VOID(add_where(arguments, filters));
+  TRY_VOID(add_where(context, filters));
   for (const char* const option : {"vrf", "from-vrf"}) {
-    const auto vrf = arguments.get(option);
+    const auto vrf = context.arguments.get(option);
     if (!vrf) continue;
     // A second value of the parameter `vrf` would widen the selection.
     if (where_object(filters).contains("vrf"))
@@ -214,7 +222,7 @@ CommandResult change_matching(Context& context, std::string_view op, boost::json
   const Arguments& arguments = context.arguments;
   warn_of_cut_values(context);
   boost::json::object body = bulk_body(arguments, op, std::move(fields));
-  TRY_VOID(put_where(arguments, body));
+  TRY_VOID(put_where(context, body));
   if (const auto name = arguments.get("network-id")) {
     TRY(auto id, find_network(context, *name));
     if (!body["where"].as_object().emplace("network_id", id).second)

@@ -15,10 +15,10 @@ OptionSpec where_option(std::string_view purpose);
 // Returns the --where option of a command that chooses a network, which takes only KEY=VALUE.
 OptionSpec choosing_where_option(std::string_view network, std::string_view need);
 // Appends the filters of --where to `query`. The server checks and applies them.
-CommandResult add_where(const Arguments& arguments, Query& query);
+CommandResult add_where(Context& context, Query& query);
 // Stores the filters of --where in the `where` field of `body`. If --vrf or --from-vrf is given, it
 // is added as another filter.
-CommandResult put_where(const Arguments& arguments, boost::json::object& body);
+CommandResult put_where(Context& context, boost::json::object& body);
 
 // Appends three options: --where, --dry-run and --yes. The user gives --where in place of the
 // command's positional arguments. The command must honor --dry-run even without --where.

@@ -22,7 +22,7 @@ namespace {
 Body list_allocations(const Call& call) {
   const auto all = call.query.boolean("all");
   if (!all) return Answer{all.error()};
-  const auto filter = read_filter(call.query.pairs(), ipam::Table::allocations);
+  const auto filter = read_filter(call.query.pairs(), call.catalog, ipam::Table::allocations);
   if (!filter) return Answer{filter.error()};
   const std::size_t network_count = filter->network_ids().size();
   std::optional<ipam::Address> from;

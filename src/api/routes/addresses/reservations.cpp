@@ -92,7 +92,7 @@ Task<http::Response> read_current_reservations(Steps& steps, ipam::NetworkId id,
 Body list_reservations(const Call& call) {
   const auto id = ipam::parse_network_id(call.id);
   if (!id) return Answer{network_not_found(call.id)};
-  const auto filter = read_filter(call.query.pairs(), ipam::Table::reservations);
+  const auto filter = read_filter(call.query.pairs(), call.catalog, ipam::Table::reservations);
   if (!filter) return Answer{filter.error()};
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};

@@ -129,7 +129,7 @@ Body list_networks(const Call& call) {
                                     "networks are ordered by id instead of by address")};
   const auto has_stats = read_has_stats(call.query);
   if (!has_stats) return Answer{has_stats.error()};
-  const auto filter = read_filter(call.query.pairs(), ipam::Table::networks);
+  const auto filter = read_filter(call.query.pairs(), call.catalog, ipam::Table::networks);
   if (!filter) return Answer{filter.error()};
   const auto moment = read_moment(call.query);
   if (!moment) return Answer{moment.error()};

@@ -1,0 +1,142 @@
+#include "api/filter/field_terms.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "api/core/text.hpp"
+#include "api/filter/filter_names.hpp"
+#include "api/filter/object_fields.hpp"
+#include "base/unicode.hpp"
+#include "ipam/model/catalog/field_values.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::pair<ipam::ObjectKind, unsigned> types_with_fields[] = {
+    {ipam::ObjectKind::network, listed::networks},
+    {ipam::ObjectKind::allocation, listed::allocations},
+    {ipam::ObjectKind::reservation, listed::reservations},
+    {ipam::ObjectKind::vlan, listed::vlans}};
+
+// Unlike fields_of_key(), this includes a field that only makes a built-in key required.
+std::vector<const ipam::CustomField*> definitions_of(const ipam::Catalog* catalog, unsigned types,
+                                                     std::string_view key) {
+  std::vector<const ipam::CustomField*> fields;
+  for (const auto& [kind, type] : types_with_fields) {
+    if (catalog == nullptr || (types & type) == 0) continue;
+    const ipam::CustomField* const field = catalog->custom_field(kind, key);
+    if (field != nullptr && std::ranges::count(fields, field) == 0) fields.push_back(field);
+  }
+  return fields;
+}
+
+unsigned kinds_described_by(const ipam::CustomField& field) {
+  unsigned kinds = 0;
+  for (const ipam::ObjectKind kind : ipam::kinds_with_fields)
+    if (ipam::applies_to(field, kind)) kinds |= bit_of_kind(kind);
+  return kinds;
+}
+
+Condition condition_of_ranks(const ipam::CustomField& field, std::string_view operation,
+                             std::int64_t bound) {
+  RankRange range{std::make_shared<const ipam::CustomField>(field),
+                  operation.starts_with('<') ? INT64_MIN : bound,
+                  operation.starts_with('>') ? INT64_MAX : bound};
+  Condition condition{object_fields::metadata, field.key};
+  condition.kinds = kinds_described_by(field);
+  // No integer lies beyond the lowest or the highest one.
+  if (!operation.ends_with('=') && range.first == range.last) condition.kinds = 0;
+  else if (operation == "<") --range.last;
+  else if (operation == ">") ++range.first;
+  condition.any_of.emplace_back(std::move(range));
+  return condition;
+}
+
+template <class Object>
+bool is_misfit(const ipam::CustomField& field, const Subject& subject) {
+  const Object* const object = subject.as<Object>();
+  return object != nullptr && !ipam::fits_field(field, *object, subject.network);
+}
+
+}  // namespace
+
+std::vector<const ipam::CustomField*> fields_of_key(const FilterScope& scope,
+                                                    std::string_view key) {
+  if (ipam::is_built_in_key(key)) return {};
+  return definitions_of(scope.catalog, scope.types, key);
+}
+
+std::string filter_name_of_field(const FilterScope& scope, std::string_view key) {
+  const FilterKey* const built_in = find_filter_key(key);
+  const bool is_taken = is_filter_name(base::fold_case(key)) || key == misfit_filter ||
+                        (built_in != nullptr && (built_in->types & scope.types) != 0);
+  return fmt::format("{}{}", is_taken ? "metadata." : "", key);
+}
+
+std::vector<const ipam::CustomField*> fields_of_name(const FilterScope& scope,
+                                                     std::string_view name) {
+  if (const auto key = metadata_key_of(name)) return fields_of_key(scope, *key);
+  if (filter_name_of_field(scope, name) != name) return {};
+  return fields_of_key(scope, name);
+}
+
+IsField field_names_in(const FilterScope& scope) {
+  return [scope](std::string_view name) { return !fields_of_key(scope, name).empty(); };
+}
+
+std::string hint_at_hidden_field(const FilterScope& scope, std::string_view name) {
+  if (fields_of_key(scope, name).empty()) return "";
+  return fmt::format(". To compare the custom field, write metadata.{}", name);
+}
+
+void add_typed_equality(const FilterScope& scope, std::string_view value, Condition& condition) {
+  for (const ipam::CustomField* const field : fields_of_key(scope, condition.key))
+    if (const auto rank = rank_in_field(*field, value))
+      condition.alternatives.push_back(condition_of_ranks(*field, "=", *rank));
+}
+
+base::Result<Condition, std::string> compare_by_type(
+    const FilterScope& scope, const FilterTerm& term,
+    const base::Result<Condition, std::string>& as_numbers) {
+  const auto fields = fields_of_name(scope, term.key);
+  Condition condition{.field = object_fields::metadata, .any_of = {Nothing()}, .kinds = 0};
+  if (as_numbers) condition = *as_numbers;
+  for (const ipam::CustomField* const field : fields) {
+    const auto rank = rank_in_field(*field, term.value);
+    if (!rank) continue;
+    condition.alternatives.push_back(condition_of_ranks(*field, term.operation, *rank));
+    condition.kinds &= ~kinds_described_by(*field);
+  }
+  if (!condition.alternatives.empty()) return condition;
+  // A bound such as 2.5 still suits integers and numeric choices, but 2027 is not a date.
+  const ipam::CustomField& field = *fields.front();
+  if (field.type == ipam::FieldType::text || (as_numbers && field.type != ipam::FieldType::date))
+    return as_numbers;
+  return base::fail(fmt::format("{} must be {}, not {}", field.key, ipam::allowed_values(field),
+                                api::quoted(term.value)));
+}
+
+bool is_misfit_term(const FilterScope& scope, const FilterTerm& term) {
+  return term.key == misfit_filter && (term.operation == "=" || term.operation == "!=") &&
+         !definitions_of(scope.catalog, listed::tagged, term.value).empty();
+}
+
+Condition condition_of_misfits(const FilterScope& scope, const FilterTerm& term) {
+  Condition condition{.key = std::string(misfit_filter),
+                      .is_negated = term.is_exclusion(),
+                      .reads_surroundings = true};
+  for (const auto* const defined : definitions_of(scope.catalog, listed::tagged, term.value))
+    condition.any_of.emplace_back(
+        Predicate([field = *defined, kinds = kinds_described_by(*defined)](const Subject& one) {
+          return (kinds & bit_of_kind(one.kind())) != 0 &&
+                 (is_misfit<ipam::Network>(field, one) || is_misfit<ipam::Vlan>(field, one) ||
+                  is_misfit<ipam::Allocation>(field, one) ||
+                  is_misfit<ipam::Reservation>(field, one));
+        }));
+  return condition;
+}
+
+}  // namespace api
