@@ -391,7 +391,8 @@ void StateMachine::load_observation(const Observation& observation) {
   if (plan.observations().find(one.vrf, one.address)) refuse("it is duplicated");
   if (one.hostname.size() > hostname_bytes_max) refuse("its hostname is too long");
   if (one.last_seen > day_of(time_ms_max) ||
-      std::max({one.first_seen, one.mac_seen, one.other_mac_seen}) > one.last_seen)
+      std::max({one.first_seen, one.mac_seen, one.other_mac_seen, one.partial_days}) >
+          one.last_seen)
     refuse("its days are out of order");
   plan.put_observation(one);
 }

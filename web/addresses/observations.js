@@ -24,7 +24,7 @@ const findings = new Map(/** @type {const} */ ([
     title: 'Another device uses this address',
     text: 'The observed MAC address differs from the allocated one.'}],
   ['stale', {symbol: '~', tone: 'quiet', icon: 'clock', title: 'This address no longer answers',
-    text: 'It was last seen more than 30 days before the newest observation in its network.'}]]));
+    text: 'It was last seen more than 30 days before the last complete scan of its network.'}]]));
 /** @type {string[]} */
 export const findingNames = [...findings.keys()];
 

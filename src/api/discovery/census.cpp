@@ -61,7 +61,7 @@ void Census::count(const ipam::StateMachine& state, const ipam::Observation& see
     open_.push_back({{network->id}, network->prefix});
   OpenNetwork& current = open_.back();
   FindingCounts& here = current.findings.counts;
-  current.newest = std::max(current.newest, seen.last_seen);
+  current.newest = std::max(current.newest, seen.last_scanned());
   ++here.total;
   const FindingStatus status =
       status_of(find_at(state, *network, seen.address, seen), seen.last_seen);

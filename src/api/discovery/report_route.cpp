@@ -58,10 +58,15 @@ ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host
   }
   for (const auto& member : *object) {
     const std::string_view name(member.key().data(), member.key().size());
-    if (name != "ip" && name != "mac" && name != "hostname" && name != "seen_at") {
+    if (name == "partial") {
+      sighting.is_partial = member.value() == true;
+      if (!member.value().is_bool() && !member.value().is_null())
+        fields.complain(Problem::invalid_field,
+                        fmt::format("\"hosts[{}].partial\" must be true or false", index));
+    } else if (name != "ip" && name != "mac" && name != "hostname" && name != "seen_at") {
       fields.complain(Problem::unknown_field,
                       fmt::format("unknown field {} in hosts[{}]; known fields: ip, mac, hostname, "
-                                  "seen_at", quoted(name), index));
+                                  "seen_at, partial", quoted(name), index));
     } else if (const boost::json::string* const value = member.value().if_string()) {
       const std::string_view text(value->data(), value->size());
       if (const auto expected = read_host_field(name, text, sighting))

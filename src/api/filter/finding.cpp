@@ -139,10 +139,13 @@ bool NewestDay::advance(const ipam::StateMachine& state, const ipam::Network& ne
         is_known_ = false;
         return false;
       }
-      if (seen.last_seen <= day_) return true;
+      // A network with only partial scans gets day 1. Its findings are then listed, but none of its
+      // hosts is stale or silent.
+      const ipam::Day scanned = std::max<ipam::Day>(seen.last_scanned(), 1);
+      if (scanned <= day_) return true;
       const ipam::Network* const owner = state.network_of(seen.address, network.vrf);
       if (owner == &network) {
-        day_ = seen.last_seen;
+        day_ = scanned;
         // Stop at an observation from today, because none can be newer.
         return day_ < today;
       }

@@ -56,8 +56,8 @@ struct Finding {
 Finding find_at(const ipam::StateMachine& state, const ipam::Network& network,
                 const ipam::Address& address, std::optional<ipam::Observation> observation);
 
-// Returns the status of a finding. `newest` is the latest day on which any address of the network
-// was seen.
+// Returns the status of a finding. `newest` is the latest day on which a complete scan saw any
+// address of the network.
 // REQUIRES: the address was observed or is allocated.
 FindingStatus status_of(const Finding& finding, ipam::Day newest);
 
@@ -74,7 +74,7 @@ std::vector<ipam::Address> addresses_with_findings(const ipam::StateMachine& sta
                                                    const ipam::AddressRange& range, bool has_unseen,
                                                    std::size_t count_max);
 
-// Finds the latest day on which an address of one network was seen, in bounded steps.
+// Finds the latest day on which a complete scan saw an address of one network, in bounded steps.
 class NewestDay {
  public:
   // Examines at most `visits_max` more observations. Returns true once the day is known.
@@ -97,7 +97,7 @@ class NetworkScans {
 
   const ipam::StateMachine& state() const { return *state_; }
 
-  // Returns the day of the network's newest observation, if it has one.
+  // Returns the day of the network's newest complete scan, if the network has any observation.
   std::optional<ipam::Day> newest_day(const ipam::Network& network);
   // Returns the finding at the first address of an active allocation in a scanned network. If
   // that address of a block is unseen or stale, an address that answered later takes its place.

@@ -71,8 +71,9 @@ constexpr FieldText fields[] = {
      R"({"type":"array","maxItems":65536,"items":{"type":"object","required":["ip"],)"
      R"("additionalProperties":false,"properties":{"ip":{"type":"string"},)"
      R"("mac":{"type":["string","null"]},"hostname":{"type":["string","null"]},)"
+     R"("partial":{"type":["boolean","null"]},)"
      R"("seen_at":{"type":["string","null"],"format":"date-time"}}}})",
-     "The hosts that were seen. Each has an ip, and optionally a mac, a hostname and seen_at",
+     "The hosts that were seen. Each has an ip, and optionally mac, hostname, seen_at and partial",
      R"([{"ip":"192.168.1.23","mac":"00:1c:c4:78:ec:46"}])"},
     {"trust", flag_schema,
      "Record all hosts, even if the answers appear to come from a proxy or a firewall", "false"},

@@ -300,7 +300,7 @@ void warn_of_unreached_hosts(BulkChange& change, const ipam::StateMachine& state
   ipam::AddressRange answers{network.prefix.last(), network.prefix.base};
   state.visit_observations(network.vrf, network.prefix.base, [&](const ipam::Observation& seen) {
     if (!network.prefix.contains(seen.address)) return false;
-    if (seen.last_seen < day) return true;
+    if (seen.last_scanned() < day) return true;
     answers = {std::min(answers.first, seen.address), seen.address};
     return seen.address < hosts.rbegin()->first;
   });
@@ -314,8 +314,9 @@ void warn_of_unreached_hosts(BulkChange& change, const ipam::StateMachine& state
           ipam::to_string(network.prefix)));
 }
 
-// Observations do not say which addresses were probed, so a partial scan makes live hosts silent.
-// This also looks at releases by id, because the web UI sends the ids that its filter found.
+// Observations do not say which addresses were probed, so a partial scan that was not marked as
+// such makes live hosts silent. This also looks at releases by id, because the web UI sends the ids
+// that its filter found.
 void warn_of_partial_scans(BulkChange& change, const ipam::StateMachine& state,
                            const ipam::Transaction& releases) {
   if (state.observation_count() == 0) return;

@@ -67,6 +67,7 @@ RowCheck value_check_of(std::string_view table) {
 // of later formats count as 0.
 std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "outcomes") return count_keys(row);
+  if (table == "partial_observations") return 0;
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;
   const bool is_later = table == "catalog_meta" || table == "old_vlans" || table == "old_labels" ||

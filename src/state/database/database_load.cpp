@@ -9,6 +9,7 @@
 #include "sqlite/structure_check.hpp"
 #include "state/database/database.hpp"
 #include "state/database/ordered_worker.hpp"
+#include "state/tables/row_checksum.hpp"
 #include "state/tables/row_counts.hpp"
 #include "state/tables/rows.hpp"
 
@@ -73,6 +74,25 @@ std::optional<ipam::AuditEntry> audit_entry_with_id(sqlite::Connection& connecti
   return entry;
 }
 
+void load_observations(sqlite::Connection& connection, std::int32_t format,
+                       ipam::StateMachine& machine) {
+  const bool has_partial = format >= format_with_row_counts;
+  if (has_partial) {
+    sqlite::Statement partial = connection.prepare("SELECT * FROM partial_observations");
+    while (partial.step()) check_row("partial_observations", partial, 3);
+  }
+  sqlite::Statement rows = connection.prepare(
+      has_partial ? "SELECT observations.*, partial_days FROM observations "
+                    "LEFT JOIN partial_observations USING(vrf_id, sort_key)"
+                  : "SELECT *, 0 FROM observations");
+  while (rows.step()) {
+    const Row row(rows);
+    ipam::Observation observation = read_observation(row);
+    observation.partial_days = static_cast<ipam::Day>(row.number(row.columns() - 1));
+    machine.load_observation(observation);
+  }
+}
+
 }  // namespace
 
 std::optional<ipam::AuditEntry> Database::first_audit_entry() {
@@ -98,10 +118,7 @@ base::Result<Loaded, std::string> Database::load() {
     ipam::CatalogKinds::for_each([&]<class Record>() {
       if constexpr (!std::is_same_v<Record, ipam::Label>) load_records.operator()<Record>();
     });
-    if (observations_) {
-      sqlite::Statement rows = connection_.prepare("SELECT * FROM observations");
-      while (rows.step()) machine.load_observation(read_observation(rows));
-    }
+    if (observations_) load_observations(connection_, format(), machine);
     for_each_numbered(connection_, "networks", counters_.next_network, [&](const Row& row) {
       machine.load_network(read_network(row));
     });

@@ -115,7 +115,10 @@ constexpr std::array<Migration, 9> migration_table = {{
   CREATE TABLE field_meta(id INTEGER PRIMARY KEY CHECK(id = 1), next_field INTEGER NOT NULL,
                           crc INTEGER NOT NULL);
   CREATE TABLE row_counts(name TEXT PRIMARY KEY, count INTEGER NOT NULL,
-                          crc INTEGER NOT NULL) WITHOUT ROWID;)"},
+                          crc INTEGER NOT NULL) WITHOUT ROWID;
+  CREATE TABLE partial_observations(vrf_id INTEGER NOT NULL, sort_key BLOB NOT NULL,
+                                    partial_days INTEGER NOT NULL, crc INTEGER NOT NULL,
+                                    PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "state/tables/migrations.hpp"
 #include "state/tables/row_checksum.hpp"
 
 namespace state {
@@ -37,7 +38,15 @@ ObservationRows::ObservationRows(sqlite::Connection& connection)
     : put_(connection.prepare("INSERT OR REPLACE INTO observations VALUES(?,?,?,?,?,?,?,?,?,?,?)")),
       delete_range_(connection.prepare(
           "DELETE FROM observations WHERE vrf_id=? AND sort_key BETWEEN ? AND ?")),
-      delete_vrf_(connection.prepare("DELETE FROM observations WHERE vrf_id=?")) {}
+      delete_vrf_(connection.prepare("DELETE FROM observations WHERE vrf_id=?")) {
+  if (connection.integer("PRAGMA user_version") < format_with_row_counts) return;
+  // With this setting, the trigger also fires for a row that REPLACE deletes.
+  connection.execute(
+      "PRAGMA recursive_triggers=ON;"
+      "CREATE TEMP TRIGGER IF NOT EXISTS observation_gone AFTER DELETE ON main.observations BEGIN "
+      "DELETE FROM partial_observations WHERE vrf_id=old.vrf_id AND sort_key=old.sort_key; END");
+  put_partial_ = connection.prepare("INSERT INTO partial_observations VALUES(?,?,?,?)");
+}
 
 void ObservationRows::write(const ipam::Observation& observation) {
   const ipam::Observation& one = observation;
@@ -46,6 +55,9 @@ void ObservationRows::write(const ipam::Observation& observation) {
           std::uint64_t{one.first_seen}, std::uint64_t{one.last_seen}, one.hostname,
           mac_column(one.mac), std::uint64_t{one.mac_seen}, mac_column(one.other_mac),
           std::uint64_t{one.other_mac_seen});
+  if (one.partial_days != 0)
+    put_row(put_partial_.value(), "partial_observations", one.vrf.value(), sqlite::Blob{key},
+            std::uint64_t{one.partial_days});
 }
 
 void ObservationRows::erase(const ipam::ObservationsDeleted& range) {

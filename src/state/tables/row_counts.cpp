@@ -19,7 +19,8 @@ constexpr auto counted_tables = std::to_array<std::string_view>(
     {"allocations", "vrfs", "networks", "quarantines", "last_held", "reservations", "vlans",
      "custom_fields", "field_meta",
      "labels", "observations", "tokens", "token_groups", "token_owners", "token_creators", "grants",
-     "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta"});
+     "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta",
+     "partial_observations"});
 
 constexpr std::string_view select_count_sql = "SELECT * FROM row_counts WHERE name=?";
 

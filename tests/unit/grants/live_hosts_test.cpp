@@ -134,6 +134,41 @@ TEST_CASE("a host is silent only after a later scan in which none of its address
   CHECK(world.count_of("silent") == 0);
 }
 
+TEST_CASE("a partial scan protects the hosts that it saw, and changes the status of no other") {
+  LiveWorld world;
+  const auto see_partly = [&world](int host, std::string_view value = "true") {
+    const std::string body =
+        fmt::format(R"({{"hosts":[{{"ip":"10.0.1.{}","partial":{}}}]}})", host, value);
+    return world.perform(api::route(post("observations", body), api::Caller(), world.now)).status;
+  };
+  const auto summary = [&world](const char* key) {
+    return parsed(world.perform(get("observations/summary"))).at(key).as_int64();
+  };
+  for (const int host : {5, 6}) world.add_host(host);
+  world.pass_days(1);
+  CHECK(see_partly(1, "1") == 400);
+  for (const int host : {1, 9}) CHECK(see_partly(host) == 200);
+  CHECK(world.next_free() == "10.0.1.2");
+  CHECK(parsed(world.perform(get("observations?status=unknown"))).as_array().size() == 2);
+  CHECK(world.count_of("silent") == 0);
+
+  // A complete scan counts even if it finds nothing new on that day.
+  world.see("10.0.1.1");
+  CHECK(world.count_of("silent") == 2);
+  world.see("10.0.1.5");
+  world.pass_days(40);
+  CHECK(see_partly(1) == 200);
+  CHECK(world.count_of("ok") == 1);
+  CHECK(world.count_of("silent") == 1);
+  CHECK(summary("stale") == 0);
+  CHECK(summary("unknown") == 2);
+  world.see("10.0.1.1");
+  CHECK(world.count_of("silent") == 2);
+  CHECK(summary("stale") == 1);
+  CHECK(see_partly(5) == 200);
+  CHECK(world.count_of("silent") == 1);
+}
+
 TEST_CASE("neither a merge nor an undone release makes a host silent") {
   LiveWorld world;
   succeed(world, post("networks", R"({"cidr":"10.0.0.0/24"})"));

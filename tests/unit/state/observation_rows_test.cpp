@@ -22,7 +22,13 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
       auto database = state::Database::open(files, file, sqlite::Check::now, migrations).value();
       database->append(machine.counters(), position, applied.changes);
       database->commit();
-      CHECK(database->load().value().state_machine.digest() == machine.digest());
+      const auto loaded = database->load();
+      const ipam::StateMachine& stored = loaded.value().state_machine;
+      CHECK(stored.digest() == machine.digest());
+      machine.visit_observations(ipam::VrfId(2), {}, [&](const ipam::Observation& seen) {
+        CHECK((stored.observation(seen.address, seen.vrf) == seen));
+        return true;
+      });
       CHECK(std::get<ipam::Verification>(database->query(ipam::VerifyQuery{})).intact);
       return database->format();
     };
@@ -49,6 +55,21 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
     copy_files(directory.path(), damaged.path());
     sql(damaged.path(), "UPDATE observations SET last_seen = last_seen + 1");
     CHECK(contains(refusal(damaged.path()), "of table observations: its checksum is wrong"));
+
+    // Partial sightings are stored, replaced, completed, and deleted together with their VRF.
+    position.command_version = 6;
+    for (ipam::Sighting& sighting : observe.sightings) sighting.is_partial = true;
+    write(all, observe);
+    observe.sightings[1].mac = 0x0200'0000'00cc;
+    observe.sightings[3].is_partial = false;
+    write(all, observe);
+    for (const char* edit : {"UPDATE partial_observations SET partial_days = 1",
+                             "DELETE FROM partial_observations"}) {
+      const TemporaryDirectory edited;
+      copy_files(directory.path(), edited.path());
+      sql(edited.path(), edit);
+      CHECK(contains(refusal(edited.path()), "table partial_observations"));
+    }
 
     write(all, ipam::DeleteNetwork{ipam::NetworkId(1)});
     write(all, ipam::DeleteNetwork{ipam::NetworkId(2)});

@@ -29,6 +29,7 @@ base::Bytes pack_observation(const Observation& one) {
   if (one.mac != 0) out.varint(one.last_seen - one.mac_seen);
   out.varint(one.other_mac);
   if (one.other_mac != 0) out.varint(one.last_seen - one.other_mac_seen);
+  out.varint(one.partial_days);
   out.string(one.hostname);
 
   base::Bytes bytes(1, static_cast<char>(bits_of(one.address.family) / 8));
@@ -63,6 +64,7 @@ Observation PackedObservation::unpacked(VrfId vrf) const {
   if (one.mac != 0) one.mac_seen = read_day();
   one.other_mac = in.varint();
   if (one.other_mac != 0) one.other_mac_seen = read_day();
+  one.partial_days = static_cast<Day>(in.varint());
   one.hostname = in.string();
   return one;
 }

@@ -33,7 +33,7 @@ void merge_mac(Observation& record, MacNumber mac, Day day) {
 // because the command may still be refused.
 struct ObservedChanges {
   std::map<Address, Observation> records;
-  std::map<NetworkId, const NetworkState*> networks;  // the networks that contain the sightings
+  std::map<NetworkId, const NetworkState*> networks;  // the networks with complete sightings
   std::size_t new_records = 0;
   std::uint64_t recorded = 0;
 };
@@ -44,7 +44,7 @@ ObservedChanges merge_sightings(const AddressPlan& plan, VrfId vrf, const Observ
   for (Sighting sighting : command.sightings) {
     const NetworkState* const state = plan.network_of(vrf, sighting.address);
     if (state == nullptr) continue;
-    found.networks.emplace(state->network.id, state);
+    if (!sighting.is_partial) found.networks.emplace(state->network.id, state);
     sighting.day = std::min(sighting.day, today);
     std::optional<Observation> known;
     if (const auto it = found.records.find(sighting.address); it != found.records.end())
@@ -137,7 +137,9 @@ std::optional<Observation> dismissed_finding(const Decision& decision, VrfId vrf
   const Observation seen = stored.unpacked(vrf);
   if (!holder || !shows_other_device(seen, planned_mac_of(holder.unpacked()), seen.mac_seen))
     return std::nullopt;
-  return Observation{vrf, address, seen.first_seen, seen.last_seen};
+  Observation days{vrf, address, seen.first_seen, seen.last_seen};
+  days.partial_days = seen.partial_days;
+  return days;
 }
 
 }  // namespace
@@ -150,6 +152,8 @@ std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sig
   const bool may_name = record.hostname.empty() ? day >= record.last_seen : day > record.last_seen;
   if (is_latest_host && may_name && !sighting.hostname.empty()) record.hostname = sighting.hostname;
   record.last_seen = std::max(record.last_seen, day);
+  const Day scanned = known != nullptr ? known->last_scanned() : 0;
+  record.partial_days = record.last_seen - (sighting.is_partial ? scanned : std::max(scanned, day));
   if (known != nullptr && record == *known) return std::nullopt;
   record.first_seen = std::min(record.first_seen, day);
   return record;
