@@ -77,6 +77,7 @@ transfer_sources = files(
   'sightings/leases.cpp',
   'sightings/neighbors.cpp',
   'sightings/nmap.cpp',
+  'sightings/snmp.cpp',
   'devices/clouds.cpp',
   'devices/mikrotik.cpp',
   'devices/openwrt.cpp',

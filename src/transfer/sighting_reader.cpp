@@ -31,6 +31,9 @@ void parse_neighbors_with_mac(std::string_view text, Findings& findings, const T
 // line with an IP address and a MAC address, including an expired dnsmasq lease.
 constexpr auto seen_format_table = std::to_array<SeenFormat>({
     {"nmap", "the XML output of nmap (-oX)", is_nmap_xml, parse_nmap},
+    {"snmp", "the output of snmpbulkwalk -OnqxetU", is_snmp_walk, parse_snmp_walk},
+    {"windows-dhcp", "a CSV or XML file with leases of Windows DHCP", is_windows_lease_file,
+     parse_windows_leases},
     {"kea", "a CSV lease file of Kea", is_kea_lease_file, parse_kea_leases},
     {"dnsmasq", "a lease file of dnsmasq", is_dnsmasq_lease_file, parse_dnsmasq_leases},
     {"dhcpd", "a lease file of ISC DHCP", is_dhcpd_lease_file, parse_dhcpd_leases},
@@ -65,8 +68,8 @@ const SeenFormat* choose_seen_format(std::string_view text, std::string_view nam
     return nullptr;
   }
   findings.stop(0, "the format of the file was not recognized. It must be an ARP or neighbor table "
-                   "with numeric addresses, the XML output of nmap (-oX), or a lease file of Kea, "
-                   "dnsmasq or ISC DHCP");
+                   "with numeric addresses, the output of snmpbulkwalk -OnqxetU, the XML output "
+                   "of nmap (-oX), or a lease file of Kea, dnsmasq, ISC DHCP or Windows DHCP");
   return nullptr;
 }
 

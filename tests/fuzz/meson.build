@@ -10,6 +10,7 @@ fuzzers = [
   ['transfer', [transfer]],
   ['workbook', [transfer]],
   ['sightings', [transfer]],
+  ['snmp_walk', [transfer]],
   ['command', [ipam]],
   ['outcome', [ipam]],
   ['state_tags', [state]],

@@ -177,8 +177,8 @@ std::vector<Command> observation_commands() {
   for (OptionSpec& option : report_options()) import_options.push_back(std::move(option));
   return {
       {{"observation import",
-        "Record which hosts are on the network, from a file. The file is an ARP table, an nmap "
-        "scan or a DHCP lease file.",
+        "Record which hosts are on the network, from a file. The file is an ARP table, an SNMP "
+        "walk, an nmap scan or a DHCP lease file.",
         {{"FILE", "file to read, or - for standard input"}},
         import_options,
         {"ip neigh | ipam observation import -", "ipam observation import scan.xml --dry-run",

@@ -1,16 +1,19 @@
-// Reads the lease files of Kea, dnsmasq and ISC DHCP as observed hosts.
+// Reads the lease files of Kea, dnsmasq, ISC DHCP and Windows DHCP as observed hosts.
 #include <algorithm>
 #include <map>
 #include <utility>
 
 #include "base/text.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/timestamp.hpp"
 #include "transfer/dhcp/dnsmasq_lexer.hpp"
 #include "transfer/dhcp/lease_records.hpp"
 #include "transfer/dhcp/syntax.hpp"
 #include "transfer/sightings/parsers.hpp"
 #include "transfer/syntax/csv_records.hpp"
 #include "transfer/syntax/lines.hpp"
+#include "transfer/syntax/xml_tree.hpp"
+#include "transfer/tables/cell_values.hpp"
 
 namespace transfer::sightings {
 namespace {
@@ -24,7 +27,6 @@ class LeaseLog {
   void add(std::uint64_t line, std::string_view address_text, const Lease& lease) {
     const auto address = ipam::parse_address(address_text);
     if (!address) return findings_.refuse(line, "the lease has no valid IP address");
-    if (address->family != ipam::Family::ipv4) return findings_.ignore("IPv6 lease");
     SeenHost host{*address, ipam::parse_mac(lease.mac).value_or(""), lease.hostname};
     if (!host.mac.empty() && !ipam::is_interface_mac(host.mac)) host.mac.clear();
     if (host.hostname.ends_with('.')) host.hostname.pop_back();
@@ -52,17 +54,21 @@ class LeaseLog {
   std::map<ipam::Address, Latest> latest_;
 };
 
+std::string_view cell_named(const CsvRecord& record, const std::vector<std::string>& header,
+                            std::string_view name) {
+  for (std::size_t at = 0; at < std::min(header.size(), record.cells.size()); ++at)
+    if (base::equal_ignoring_case(header[at], name)) return base::trim(record.cells[at]);
+  return {};
+}
+
 void read_kea_record(const CsvRecord& record, const std::vector<std::string>& header, LeaseLog& log,
                      Findings& findings) {
-  const auto cell = [&](std::string_view name) {
-    const auto at = static_cast<std::size_t>(std::ranges::find(header, name) - header.begin());
-    return at < header.size() && at < record.cells.size() ? base::trim(record.cells[at])
-                                                          : std::string_view();
-  };
+  const auto cell = [&](std::string_view name) { return cell_named(record, header, name); };
   Lease lease;
   lease.end_seconds = base::parse_integer<std::uint64_t>(cell("expire"));
   if (!record.error.empty() || record.cells.size() < header.size() || !lease.end_seconds)
     return findings.refuse(record.line, "this line is not a complete lease of Kea");
+  if (is_one_of(cell("lease_type"), {"2", "IA_PD"})) return findings.ignore("delegated prefix");
   if (cell("valid_lifetime") == dhcp::kea_infinite_lifetime) lease.end_seconds.reset();
   if (dhcp::is_ended_kea_lease(cell("state"), cell("valid_lifetime")) ||
       dhcp::is_declined_kea_lease(cell("state")))
@@ -74,6 +80,82 @@ void read_kea_record(const CsvRecord& record, const std::vector<std::string>& he
 
 bool begins_dhcpd_lease(const dhcp::Statement& statement) {
   return statement.end == '{' && statement.keyword(0) == "lease" && statement.words.size() == 2;
+}
+
+// `field` returns a property of the lease by its name, which is the same in CSV and in XML. IPv6
+// leases have no state.
+void read_windows_lease(std::uint64_t line, const auto& field, LeaseLog& log, Findings& findings) {
+  Lease lease{std::string(field("HostName")), std::string(field("ClientId"))};
+  const std::string state = base::lower_case(field("AddressState"));
+  lease.is_cancelled = !is_one_of(state, {"", "active", "activereservation"});
+  const std::string_view time = field("LeaseExpiryTime");
+  if (!time.empty() && !state.ends_with("reservation")) {
+    std::string exact(time);
+    std::ranges::replace(exact, ' ', 'T');
+    auto end = ipam::parse_rfc3339(exact);
+    if (!end) end = latest_time_of(time);
+    if (end)
+      lease.end_seconds = static_cast<std::uint64_t>(std::max<ipam::TimeMs>(*end, 0)) / 1000;
+    else
+      findings.warn(line, "a LeaseExpiryTime could not be read, so only the state was checked");
+  }
+  log.add(line, field("IPAddress"), lease);
+}
+
+bool is_windows_lease_element(std::string_view parent, std::string_view name) {
+  return parent == "Lease" ||
+         is_one_of(name, {"IPv4", "IPv6", "Scopes", "Scope", "Leases", "Lease"});
+}
+
+void read_windows_xml(std::string_view text, LeaseLog& log, Findings& findings) {
+  const auto root = devices::read_xml_tree(text, is_windows_lease_element,
+                                           [](const devices::XmlValue&) {}, findings);
+  if (!root) return;
+  bool has_leases = false;
+  for (const devices::XmlElement& family : root->children)
+    for (const devices::XmlElement& scope : family["Scopes"].children)
+      for (const devices::XmlElement& lease : scope["Leases"].children) {
+        const auto field = [&](std::string_view name) -> std::string_view {
+          return lease[name].text;
+        };
+        read_windows_lease(lease.line, field, log, findings);
+        has_leases = true;
+      }
+  if (!has_leases) findings.warn(0, "the file has no leases: run Export-DhcpServer with -Leases");
+}
+
+// Returns the separator if the text is a CSV file of Windows leases. It depends on the locale.
+std::optional<char> windows_csv_separator(std::string_view text) {
+  for (devices::Lines lines(text); lines.next();) {
+    const std::string line = base::lower_case(base::trim(lines.text()));
+    if (line.empty() || line.starts_with('#') || line.starts_with("sep=")) continue;
+    const std::vector<std::string_view> names = base::split_list(line, ",;\t\"");
+    const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
+    const std::size_t at = line.find_first_of(",;\t");
+    if (at != line.npos && has("ipaddress") && (has("addressstate") || has("leaseexpirytime")))
+      return line[at];
+    break;
+  }
+  return std::nullopt;
+}
+
+void read_windows_csv(std::string_view text, char separator, LeaseLog& log, Findings& findings) {
+  CsvRecords records(separator);
+  CsvRecord record;
+  std::vector<std::string> header;
+  const auto field = [&](std::string_view name) { return cell_named(record, header, name); };
+  const auto read = [&] {
+    if (record.is_empty() || dhcp::starts_with_any(record.cells.front(), {"#", "sep="})) return;
+    if (!cell_named(record, record.cells, "IPAddress").empty() &&
+        !ipam::parse_address(field("IPAddress")))
+      header = record.cells;
+    else if (!record.error.empty())
+      findings.refuse(record.line, "this line is not a complete lease of Windows DHCP");
+    else
+      read_windows_lease(record.line, field, log, findings);
+  };
+  while (!findings.is_over() && records.next(text, record)) read();
+  if (!findings.is_over() && records.finish(record)) read();
 }
 
 }  // namespace
@@ -166,6 +248,19 @@ void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHos
     return findings.stop(depth > 0 ? block.line : lexer.statement_line(),
                          "the record that begins here is not complete; check whether the file is "
                          "truncated");
+  log.finish(take);
+}
+
+bool is_windows_lease_file(std::string_view text) {
+  return devices::xml_root_name(text) == "DHCPServer" || windows_csv_separator(text);
+}
+
+void parse_windows_leases(std::string_view text, Findings& findings, const TakeHost& take) {
+  LeaseLog log(findings);
+  if (const auto separator = windows_csv_separator(text))
+    read_windows_csv(text, *separator, log, findings);
+  else
+    read_windows_xml(text, log, findings);
   log.finish(take);
 }
 

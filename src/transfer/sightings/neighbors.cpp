@@ -101,11 +101,6 @@ NeighborLine split_neighbor(std::string_view line) {
   return entry;
 }
 
-bool is_link_local(const ipam::Address& address) {
-  return address.family == ipam::Family::ipv4 ? address.value >> 16 == 0xa9fe   // 169.254.0.0/16
-                                              : address.value >> 118 == 0x3fa;  // fe80::/10
-}
-
 void read_neighbor(std::string_view line, std::uint64_t number, Findings& findings,
                    const TakeHost& take) {
   const NeighborLine entry = split_neighbor(line);

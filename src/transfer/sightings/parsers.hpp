@@ -3,8 +3,10 @@
 // This code does no I/O.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string_view>
 
 #include "transfer/rows/findings.hpp"
@@ -30,16 +32,33 @@ bool is_neighbor_table(std::string_view text);
 // passed without a MAC address.
 void parse_neighbors(std::string_view text, Findings& findings, const TakeHost& take);
 
+// An SNMP column with the MAC addresses of a router's neighbors.
+struct SnmpColumn {
+  std::string_view oid;
+  std::optional<ipam::Family> family;  // If this is unset, each index names its family.
+};
+inline constexpr std::array<SnmpColumn, 3> snmp_columns = {{
+    {"1.3.6.1.2.1.4.35.1.4", std::nullopt},           // ipNetToPhysicalPhysAddress, RFC 4293
+    {"1.3.6.1.2.1.4.22.1.2", ipam::Family::ipv4},     // ipNetToMediaPhysAddress, RFC 1213
+    {"1.3.6.1.2.1.55.1.12.1.2", ipam::Family::ipv6},  // ipv6NetToMediaPhysAddress, RFC 2465
+}};
+bool is_snmp_walk(std::string_view text);
+// Reads net-snmp's output for one router, and passes each distinct host to `take`, in address
+// order. The text may have any bytes, because no message quotes it.
+void parse_snmp_walk(std::string_view text, Findings& findings, const TakeHost& take);
+
 bool is_nmap_xml(std::string_view text);
 void parse_nmap(std::string_view text, Findings& findings, const TakeHost& take);
 
 // The following functions detect and parse lease files. Each parser calls `take`, in address order,
-// for the IPv4 leases that are active at findings.options().now.
+// for the address leases that are active at findings.options().now.
 bool is_kea_lease_file(std::string_view text);
 void parse_kea_leases(std::string_view text, Findings& findings, const TakeHost& take);
 bool is_dnsmasq_lease_file(std::string_view text);
 void parse_dnsmasq_leases(std::string_view text, Findings& findings, const TakeHost& take);
 bool is_dhcpd_lease_file(std::string_view text);
 void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHost& take);
+bool is_windows_lease_file(std::string_view text);
+void parse_windows_leases(std::string_view text, Findings& findings, const TakeHost& take);
 
 }  // namespace transfer::sightings

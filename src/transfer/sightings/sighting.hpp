@@ -17,6 +17,12 @@ struct SeenHost {
   std::optional<ipam::TimeMs> seen_at = {};  // If unset, the host was seen now.
   // True if the entry was configured manually, so it does not prove that the host exists.
   bool is_static = false;
+  bool is_partial = false;  // ipam::Sighting explains this.
 };
+
+inline bool is_link_local(const ipam::Address& address) {
+  return address.family == ipam::Family::ipv4 ? address.value >> 16 == 0xa9fe   // 169.254.0.0/16
+                                              : address.value >> 118 == 0x3fa;  // fe80::/10
+}
 
 }  // namespace transfer

@@ -1,6 +1,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "transfer/reader.hpp"
 #include "transfer/sighting_reader.hpp"
 
@@ -91,7 +93,81 @@ TEST_CASE("a lease of dnsmasq is seen until it expires, and 0 means never") {
   CHECK(seen_in("2000000001 00:00:5e:00:53:01 10.0.0.1 a *\n0 00:00:5e:00:53:02 10.0.0.2 * *\n"
                 "2000000000 00:00:5e:00:53:03 10.0.0.3 * *\nduid 00:01\n"
                 "0 1234 2001:db8::1 * 00:01\n") ==
-        "dnsmasq\n10.0.0.1|00:00:5e:00:53:01|a|0\n10.0.0.2|00:00:5e:00:53:02||0\n");
+        "dnsmasq\n10.0.0.1|00:00:5e:00:53:01|a|0\n10.0.0.2|00:00:5e:00:53:02||0\n"
+        "2001:db8::1|||0\n");
+}
+
+TEST_CASE("Kea's IPv6 address leases are seen, but its delegated prefixes are not") {
+  CHECK(seen_in("address,duid,valid_lifetime,expire,lease_type,prefix_len,hostname,hwaddr,state\n"
+                "2001:db8::1,00:01,60,2000000001,0,128,a.,00:00:5e:00:53:01,0\n"
+                "2001:db8::2,00:02,60,2000000000,0,128,,,0\n"
+                "2001:db8:1::,00:01,60,2000000001,2,56,,,0\n") ==
+        "kea\n2001:db8::1|00:00:5e:00:53:01|a|0\n");
+}
+
+TEST_CASE("only the active leases of Windows DHCP are seen, in CSV and in XML") {
+  const std::string expected = "windows-dhcp\n10.0.0.1|00:00:5e:00:53:01|a|0\n";
+  std::string table = "#TYPE x\n\"IPAddress\",AddressState,ClientId,HostName,LeaseExpiryTime\n"
+                      "10.0.0.1,Active,00-00-5e-00-53-01,a,5/25/2033 1:00:00 PM\n"
+                      "10.0.0.2,ActiveReservation,,,\n10.0.0.3,InactiveReservation,,,\n"
+                      "10.0.0.4,Declined,,,\n10.0.0.5,Active,,,25.01.2020 09:00:00\n";
+  CHECK(seen_in(table + table) == expected + "10.0.0.2|||0\n");
+  std::ranges::replace(table, ',', ';');
+  CHECK(seen_in(table) == expected + "10.0.0.2|||0\n");
+  CHECK(seen_in(table + "\"10.0.0.6") == "windows-dhcp\nerror in 8\n");
+  CHECK(seen_in(R"(<DHCPServer><IPv4><Scopes><Scope>
+<Reservations><Reservation><IPAddress>10.0.0.9</IPAddress></Reservation></Reservations>
+<Leases><Lease><IPAddress>10.0.0.1</IPAddress><AddressState>Active</AddressState>
+<ClientId>00-00-5e-00-53-01</ClientId><HostName>a</HostName></Lease>
+<Lease><IPAddress>10.0.0.2</IPAddress><LeaseExpiryTime>2033-05-18 03:00:00Z</LeaseExpiryTime>
+</Lease></Leases></Scope></Scopes></IPv4><IPv6><Scopes><Scope><Leases><Lease>
+<IPAddress>fd00::1</IPAddress></Lease></Leases></Scope></Scopes></IPv6></DHCPServer>)") ==
+        expected + "fd00::1|||0\n");
+}
+
+std::string walked(const std::string& oid, std::string_view value = "\"42 43 44 45 46 47 \"") {
+  return fmt::format(".1.3.6.1.2.1.{} {}\n", oid, value);
+}
+
+TEST_CASE("an SNMP index is read with or without a length and a zone") {
+  for (const char* oid : {"4.22.1.2.7.4.0.0.1", "4.22.1.2.7.4.4.0.0.1", "4.35.1.4.7.1.4.4.0.0.1",
+                          "4.35.1.4.7.1.4.0.0.1", "4.35.1.4.7.3.8.4.0.0.1.0.0.0.7"})
+    CHECK(seen_in(walked(oid)) == "snmp\n4.0.0.1|42:43:44:45:46:47||0\n");
+  const std::string ip = "253.0.0.0.0.0.0.0.0.0.0.0.0.0.0.1";
+  for (const auto& oid : {"4.35.1.4.7.2.16." + ip, "4.35.1.4.7.2." + ip, "55.1.12.1.2.7." + ip,
+                          "4.35.1.4.7.4.20." + ip + ".0.0.0.7", "55.1.12.1.2.7.16." + ip})
+    CHECK(seen_in(walked(oid)) == "snmp\nfd00::1|42:43:44:45:46:47||0\n");
+}
+
+TEST_CASE("unusable SNMP entries are counted and skipped") {
+  std::string text = walked("55.1.12.1.2", "No Such Object available on this agent at this OID");
+  for (const char* oid : {"4.22.1.2.7", "4.22.1.2.7.1", "4.22.1.2.7.10.0.0.256", "4.35.1.4.7.0.0",
+                          "4.35.1.4.7.2.4.10.0.0.1", "4.35.1.4.7.1.5.10.0.0.1",
+                          "4.22.1.2.7.169.254.0.1", "4.22.1.20.7.10.0.0.1"})
+    text += walked(oid);
+  for (const char* mac : {"\"\"", "\"00 00 00 00 00 00 \"", "\"FF FF FF FF FF FF \"", "\"42 43 \""})
+    text += walked("4.22.1.2.7.10.0.0.1", mac);
+  const auto file = transfer::sightings::read_seen_file(text, "auto", sightings_now);
+  CHECK(file.hosts.empty());
+  CHECK(file.ignored == std::vector<transfer::Ignored>{{"entry with an invalid MAC address", 4},
+                                                       {"entry with an unreadable index", 6},
+                                                       {"line that is not a neighbor entry", 1},
+                                                       {"loopback or link-local address", 1}});
+}
+
+TEST_CASE("a MAC address is also read from the default output of snmpwalk") {
+  for (const std::string value :
+       {"Hex-STRING: 42 43 44 45 46 47 ", "STRING: \"BCDEFG\"", "STRING: 42:43:44:45:46:47"})
+    CHECK(seen_in("iso.3.6.1.2.1.4.22.1.2.7.10.0.0.1 = " + value) ==
+          "snmp\n10.0.0.1|42:43:44:45:46:47||0\n");
+}
+
+TEST_CASE("an address with different MAC addresses on two interfaces is seen without one") {
+  std::string text = walked("4.22.1.2.7.10.0.0.1") + walked("4.35.1.4.8.1.4.10.0.0.1");
+  CHECK(seen_in(text) == "snmp\n10.0.0.1|42:43:44:45:46:47||0\n");
+  text += walked("4.22.1.2.9.10.0.0.1", "\"02 00 00 00 00 01 \"");
+  CHECK(seen_in(text) == "snmp\n10.0.0.1|||0\n");
+  CHECK(transfer::sightings::read_seen_file(text, "snmp", sightings_now).warnings.size() == 1);
 }
 
 TEST_CASE("only the active leases of ISC DHCP are seen, and not its fixed hosts") {
