@@ -114,7 +114,7 @@ Maintainer: $maintainer
 Installed-Size: $(du -sk --exclude=DEBIAN "$tree" | cut -f1)
 Depends: $depends
 Static-Built-Using: $built_using
-Recommends: ca-certificates
+Recommends: ca-certificates, snmp
 Suggests: libgssapi-krb5-2, nginx | haproxy, prometheus
 Section: net
 Priority: optional

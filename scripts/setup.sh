@@ -53,6 +53,7 @@ case $profile in
       ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev lintian chromium
       python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
       pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
+      snmp snmpd
       containernetworking-plugins podman crun libreoffice-calc valgrind)
     # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
     packages+=(slapd ldap-utils liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl

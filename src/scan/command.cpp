@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <set>
 
 #include "base/try.hpp"
@@ -10,15 +11,14 @@
 #include "cli/support/observation_report.hpp"
 #include "cli/support/service_options.hpp"
 #include "ipam/model/address.hpp"
+#include "scan/networks.hpp"
 #include "scan/prober.hpp"
 #include "scan/resolver.hpp"
+#include "scan/routers.hpp"
 #include "syncer/follow/service_reporter.hpp"
 
 namespace scan {
 namespace {
-
-constexpr int prefix_length_min = 16;
-constexpr std::string_view clear_line = "\r\x1b[K";
 
 struct ScanRequest {
   std::string vrf;
@@ -26,20 +26,12 @@ struct ScanRequest {
   // from the server.
   Options options;
   std::optional<client::Endpoint> name_server;
+  std::vector<std::string> routers;
 };
 
-base::Result<ipam::Prefix, std::string> parse_network(const std::string& text) {
-  auto prefix = ipam::parse_prefix(text);
-  if (!prefix) return prefix;
-  if (prefix->base.family != ipam::Family::ipv4)
-    return base::fail(fmt::format("cannot scan the IPv6 network {}. Import a neighbor table with "
-                                  "`ip -6 neigh | ipam observation import -`", text));
-  if (prefix->length < prefix_length_min)
-    return base::fail(fmt::format("cannot scan {} because it is larger than a /{}. Name its "
-                                  "subnets instead", text, prefix_length_min));
-  const bool is_multicast = prefix->base.value >> 28 == 0xe;
-  if (is_multicast) return base::fail(fmt::format("cannot scan the multicast network {}", text));
-  return prefix;
+// Replaces the line of progress on a terminal. An empty string removes it.
+void show_progress(cli::Io& io, const std::string& line) {
+  if (io.has_user) io.err << "\r\x1b[K" << line << std::flush;
 }
 
 bool is_default_vrf(const std::string& vrf) { return vrf == "default" || vrf == "vrf-1"; }
@@ -77,41 +69,15 @@ base::Result<ScanRequest, cli::CommandError> read_request(const cli::Arguments& 
     return base::fail(cli::usage(fmt::format(
         "--vrf {} requires --interface, because other VRFs can contain the same addresses. Name "
         "the interface that is connected to this VRF", request.vrf)));
+  request.routers = arguments.all("router");
+  // The value is not repeated, because a mistaken one may contain a community.
+  for (const std::string& router : request.routers)
+    if (router.empty() || router.starts_with('-') || router.find_first_of(" ,@") != router.npos)
+      return base::fail(cli::usage(
+          "--router must be one hostname or IP address with an optional port. Repeat the option "
+          "for each router, and put the SNMP settings into snmp.conf"));
   TRY_VOID(read_name_server(arguments, request));
   return request;
-}
-
-// An ID must belong to `vrf`, because another VRF needs its own --interface.
-base::Result<ipam::Prefix, cli::CommandError> find_prefix(cli::Context& context, std::string name,
-                                                          const std::string& vrf) {
-  if (cli::is_network_id(name)) {
-    TRY(const auto id, cli::find_network_in(context, name, vrf, "vrf"));
-    TRY(const auto network, cli::get_object(context, "/networks/" + id));
-    name = cli::text_of(network, "cidr");
-  }
-  const auto prefix = parse_network(name);
-  if (!prefix) return base::fail(cli::failed(prefix.error()));
-  return *prefix;
-}
-
-// Returns the usable addresses of a network, which must exist in the address plan.
-base::Result<Range, cli::CommandError> find_range(cli::Context& context, const ipam::Prefix& prefix,
-                                                  const std::string& vrf) {
-  const std::string cidr = ipam::to_string(prefix);
-  TRY(const auto own, cli::find_vrf(context, cidr, vrf));
-  if (!own.networks.empty()) {
-    const boost::json::value* const is_pool = own.networks.begin()->second.if_contains("pool");
-    const auto usable = ipam::usable_range(prefix, is_pool != nullptr && *is_pool == true);
-    return Range{static_cast<Ipv4>(usable.first.value), static_cast<Ipv4>(usable.last.value)};
-  }
-  TRY(const auto others, cli::find_vrf(context, cidr));
-  if (!others.networks.empty() && !context.arguments.has("vrf"))
-    return base::fail(cli::failed(fmt::format(
-        "nothing was scanned, because {} is in the VRF {}; give --vrf and --interface", cidr,
-        cli::printable(others.networks.begin()->first))));
-  return base::fail(cli::failed(fmt::format(
-      "the network {0} is not in the address plan, so nothing was scanned. Add it with `ipam "
-      "network add {0}{1}`", cidr, vrf == "default" ? "" : " --vrf " + vrf)));
 }
 
 // Checks with a dry run that the server will accept the scan's report. A scan can take minutes, so
@@ -125,9 +91,10 @@ cli::CommandResult check_permission(cli::Client& client, const std::string& vrf)
   return base::Ok{};
 }
 
-transfer::SeenHost to_seen_host(const Host& host, const Names& names) {
+transfer::SeenHost to_seen_host(const Host& host, const Names& names, const RangeSet& partial) {
   transfer::SeenHost seen;
-  seen.ip = {ipam::Family::ipv4, host.ip};
+  seen.ip = host.ip;
+  seen.is_partial = partial.contains(host.ip);
   if (host.mac) seen.mac = fmt::format("{:02x}", fmt::join(*host.mac, ":"));
   if (const auto name = names.found.find(host.ip); name != names.found.end())
     seen.hostname = name->second;
@@ -139,22 +106,25 @@ cli::CommandResult check_scan(const cli::Arguments& arguments) {
   return base::Ok{};
 }
 
-base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, ScanRequest request) {
-  for (const std::string& name : context.arguments.positionals()) {
-    TRY(const auto prefix, find_prefix(context, name, request.vrf));
-    TRY(const auto range, find_range(context, prefix, request.vrf));
-    request.options.networks.push_back({ipam::to_string(prefix), range});
-  }
-  TRY_VOID(check_permission(context.client, request.vrf));
-  cli::Io& io = context.io;
+base::Result<Findings, cli::CommandError> probe_networks(cli::Io& io, const ScanRequest& request) {
   auto findings = probe(request.options, [&io](const Progress& progress) {
-    if (!io.has_user) return;
-    io.err << fmt::format("{}Scanning: pass {} of 2, {} of {} addresses, {} answered", clear_line,
-                          progress.pass, progress.position, progress.total, progress.answered)
-           << std::flush;
+    show_progress(io, fmt::format("Scanning: pass {} of 2, {} of {} addresses, {} answered",
+                                  progress.pass, progress.position, progress.total,
+                                  progress.answered));
   });
-  if (io.has_user) io.err << clear_line << std::flush;
+  show_progress(io, "");
   if (!findings) return base::fail(cli::failed("nothing was recorded: " + findings.error()));
+  if (!request.routers.empty()) return *std::move(findings);
+  if (!findings->has_probed && !findings->failures.empty())
+    return base::fail(
+        cli::failed(fmt::format("nothing was recorded: {}", fmt::join(findings->failures, "; "))));
+  for (const Network& network : request.options.networks)
+    if (network.candidates.empty() && std::ranges::none_of(findings->hosts, [&](const Host& host) {
+          return network.range.contains(host.ip);
+        }))
+      findings->warnings.push_back(fmt::format(
+          "{} has no gateway, allocation or observation to probe. Add --router to find its hosts",
+          network.cidr));
   if (findings->lacked_arp)
     io.err << "Note: the scan used ping, so it found no MAC addresses and no hosts that ignore "
               "ping. To use ARP, run it as root or with the capability CAP_NET_RAW.\n";
@@ -162,13 +132,13 @@ base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, Scan
 }
 
 Names find_names(cli::Io& io, const ScanRequest& request, Findings& findings) {
-  std::set<Ipv4> addresses;
+  std::set<Address> addresses;
   for (const Host& host : findings.hosts) addresses.insert(host.ip);
-  if (io.has_user) io.err << "Looking up names" << std::flush;
+  show_progress(io, "Looking up names");
   Names names = resolve_names({addresses.begin(), addresses.end()},
                               request.name_server ? std::vector{*request.name_server}
                                                   : system_name_servers());
-  if (io.has_user) io.err << clear_line << std::flush;
+  show_progress(io, "");
   if (names.failed > 0)
     findings.warnings.push_back(
         fmt::format("{} of {} name lookups failed, so these hosts keep their stored names; {}",
@@ -176,25 +146,85 @@ Names find_names(cli::Io& io, const ScanRequest& request, Findings& findings) {
   return names;
 }
 
+// What the command prints after the server's counts, in both output formats.
+struct ScanSummary {
+  boost::json::object json;
+  std::string text;
+
+  void add(const RouterSummary& routers) {
+    text += fmt::format("Routers: {} read, {} failed, {} host{} in their tables\n", routers.read,
+                        routers.failed, routers.hosts, routers.hosts == 1 ? "" : "s");
+    if (routers.outside > 0)
+      text += fmt::format("The routers list {} host{} outside every network of the VRF, such as "
+                          "{}\n", routers.outside, routers.outside == 1 ? "" : "s",
+                          fmt::join(routers.examples, ", "));
+    std::uint64_t skipped = 0;
+    for (const auto& [reason, count] : routers.skipped) {
+      text += fmt::format("Skipped: {} ({})\n", reason, count);
+      skipped += count;
+    }
+    boost::json::array examples;
+    for (const std::string& example : routers.examples) examples.emplace_back(example);
+    json["routers"] = {{"read", routers.read},       {"failed", routers.failed},
+                       {"hosts", routers.hosts},     {"skipped", skipped},
+                       {"outside", routers.outside}, {"outside_examples", examples}};
+  }
+
+  void add_temporary(std::size_t count) {
+    json["temporary"] = count;
+    if (count > 0) text += fmt::format("Skipped: random or temporary IPv6 address ({})\n", count);
+  }
+
+  void add(const Names& names) {
+    json["names"] = {
+        {"found", names.found.size()}, {"unnamed", names.unnamed}, {"failed", names.failed}};
+    text += fmt::format("Name lookups: {} found, {} without a name, {} failed\n",
+                        names.found.size(), names.unnamed, names.failed);
+  }
+};
+
+base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, ScanRequest request,
+                                                     ScanSummary& summary) {
+  std::vector<Network>& networks = request.options.networks;
+  for (const std::string& name : context.arguments.positionals()) {
+    TRY(auto network, read_network(context, name, request.vrf));
+    networks.push_back(std::move(network));
+  }
+  TRY_VOID(check_permission(context.client, request.vrf));
+  TRY(auto findings, probe_networks(context.io, request));
+  if (!request.routers.empty()) {
+    TRY(auto planned, read_planned_ranges(context.client, request.vrf));
+    const std::vector<RouterTable> tables = read_routers(
+        request.routers, [&context](const std::string& line) { show_progress(context.io, line); });
+    show_progress(context.io, "");
+    summary.add(merge_tables(tables, networks, RangeSet(std::move(planned)), findings));
+  }
+  summary.add_temporary(drop_temporary(networks, findings.hosts));
+  return findings;
+}
+
 // Scans the networks and reports the hosts to the server. Adds the counts and warnings to `status`.
 cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& request,
                                    syncer::ServiceStatus& status) {
-  TRY(auto findings, find_hosts(context, request));
-  const bool resolves = context.arguments.has("resolve");
-  const Names names = resolves ? find_names(context.io, request, findings) : Names();
+  ScanSummary summary;
+  TRY(auto findings, find_hosts(context, request, summary));
+  Names names;
+  if (context.arguments.has("resolve")) {
+    names = find_names(context.io, request, findings);
+    summary.add(names);
+  }
+  const RangeSet partial(findings.partial);
   std::vector<transfer::SeenHost> hosts;
   hosts.reserve(findings.hosts.size());
-  for (const Host& host : findings.hosts) hosts.push_back(to_seen_host(host, names));
+  for (const Host& host : findings.hosts) hosts.push_back(to_seen_host(host, names, partial));
   status.counts = {{"hosts", hosts.size()}};
   status.messages = findings.warnings;
-  boost::json::object more_json;
-  if (resolves)
-    more_json["names"] = {
-        {"found", names.found.size()}, {"unnamed", names.unnamed}, {"failed", names.failed}};
-  cli::CommandResult reported = cli::report_hosts(context, hosts, more_json);
-  if (reported && resolves && context.format == cli::OutputFormat::table)
-    context.io.out << fmt::format("Name lookups: {} found, {} without a name, {} failed\n",
-                                  names.found.size(), names.unnamed, names.failed);
+  // The error of the command also has these failures, but the server shortens a long message.
+  if (findings.failures.size() > 1)
+    status.messages.insert(status.messages.begin(), findings.failures.begin(),
+                           findings.failures.end());
+  cli::CommandResult reported = cli::report_hosts(context, std::move(hosts), summary.json);
+  if (reported && context.format == cli::OutputFormat::table) context.io.out << summary.text;
   for (const std::string& warning : findings.warnings)
     context.io.err << "Warning: " << warning << ".\n";
   if (findings.failures.empty()) return reported;
@@ -222,6 +252,11 @@ cli::CommandResult perform_scan(cli::Context& context) {
 
 cli::CommandSpec scan_spec() {
   std::vector<cli::OptionSpec> options = {
+      {.name = "router",
+       .value_name = "HOST",
+       .help = "also read this router's ARP and IPv6 neighbor tables with snmpbulkwalk, which "
+               "takes the SNMP version and secrets from snmp.conf in the directory $SNMPCONFPATH",
+       .repeats = true},
       {"rate", 0, "N", fmt::format("probes per second, at most {}", rate_max), {},
        std::to_string(rate_default)},
       {"interface", 0, "NAME",
@@ -234,12 +269,13 @@ cli::CommandSpec scan_spec() {
        "--resolve in a VRF other than 'default'"}};
   for (cli::OptionSpec& option : cli::report_options()) options.push_back(std::move(option));
   return {"scan",
-          "Discover hosts with ARP or ping. The hosts that answer are recorded as observations.",
+          "Discover hosts with ARP, ping or SNMP. The hosts are recorded as observations.",
           {{.name = "NETWORK",
-            .help = "CIDR or id of an IPv4 network in ipam that is no larger than a /16",
+            .help = "CIDR or id of a network in ipam; an IPv4 network must be no larger than a /16",
             .repeats = true}},
           std::move(options),
           {"ipam scan 192.168.1.0/24", "ipam scan 10.1.0.0/24 10.2.0.0/20 --rate 1000 --dry-run",
+           "ipam scan 10.1.0.0/24 2001:db8:1::/64 --router 10.0.0.1",
            "ipam scan 10.1.0.0/24 --vrf blue --interface eth1",
            "ipam scan 192.168.1.0/24 --resolve"}};
 }

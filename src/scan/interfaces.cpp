@@ -23,8 +23,10 @@ bool has_family(const ifaddrs& entry, int family) {
   return entry.ifa_addr != nullptr && entry.ifa_addr->sa_family == family;
 }
 
-Ipv4 ip_in(const sockaddr* address) {
-  return ntohl(reinterpret_cast<const sockaddr_in*>(address)->sin_addr.s_addr);
+Address ip_in(const sockaddr* address) {
+  if (address->sa_family == AF_INET6)
+    return address_in(reinterpret_cast<const sockaddr_in6*>(address)->sin6_addr);
+  return address_in(reinterpret_cast<const sockaddr_in*>(address)->sin_addr);
 }
 
 // Returns a LocalAddress with only the interface's properties, such as its name and MAC address.
@@ -61,13 +63,14 @@ base::Result<std::vector<LocalAddress>, std::string> local_addresses(const std::
         interface));
   std::vector<LocalAddress> locals;
   for (const ifaddrs* entry = first; entry != nullptr; entry = entry->ifa_next) {
-    if (!has_family(*entry, AF_INET) || entry->ifa_netmask == nullptr) continue;
+    const bool is_ip = has_family(*entry, AF_INET) || has_family(*entry, AF_INET6);
+    if (!is_ip || entry->ifa_netmask == nullptr) continue;
     const std::string label = entry->ifa_name;  // An alias has a label such as eth0:1.
     const auto link = links.find(label.substr(0, label.find(':')));
     if (link == links.end()) continue;
     LocalAddress& local = locals.emplace_back(link->second);
     local.ip = ip_in(entry->ifa_addr);
-    local.mask = ip_in(entry->ifa_netmask);
+    local.mask = ip_in(entry->ifa_netmask).value;
   }
   for (const auto& entry : links) locals.push_back(entry.second);
   return locals;

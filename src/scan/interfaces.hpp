@@ -9,7 +9,7 @@
 
 namespace scan {
 
-// Returns the IPv4 addresses of the named interface, or of all interfaces that are up if the name
+// Returns the IP addresses of the named interface, or of all interfaces that are up if the name
 // is empty. Each interface also gets an entry with the address 0.0.0.0. The error is a message for
 // the user.
 base::Result<std::vector<LocalAddress>, std::string> local_addresses(const std::string& interface);

@@ -1,19 +1,18 @@
 #include "scan/prober.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <random>
-#include <span>
 
 #include "base/try.hpp"
 #include "ipam/model/address.hpp"
 #include "scan/interfaces.hpp"
 #include "scan/routes.hpp"
 #include "scan/sockets.hpp"
+#include "transfer/sightings/sighting.hpp"
 
 namespace scan {
 namespace {
@@ -21,16 +20,15 @@ namespace {
 constexpr Time progress_interval = std::chrono::milliseconds(100);
 
 // Returns whether a send that failed with this errno value is worth retrying. EINVAL is included
-// because older kernels use it to report a full neighbor table.
+// because older kernels use it to report a full neighbor table. EADDRNOTAVAIL occurs while a new
+// IPv6 address is checked for duplicates.
 bool is_temporary(int error) {
   return error == EAGAIN || error == ENOBUFS || error == ENOMEM || error == EINTR ||
-         error == EINVAL;
+         error == EINVAL || error == EADDRNOTAVAIL;
 }
 
-std::string ipv4_text(Ipv4 ip) { return ipam::to_string(ipam::Address{ipam::Family::ipv4, ip}); }
-
 std::string send_failure(const Target& target, int error) {
-  return fmt::format("cannot send a probe to {}: {}. {}", ipv4_text(target.ip),
+  return fmt::format("cannot send a probe to {}: {}. {}", ipam::to_string(target.ip),
                      std::strerror(error),
                      is_temporary(error) ? "Try a lower --rate"
                                          : "Check the routes and the firewall of this machine");
@@ -40,6 +38,9 @@ std::string unreachable_reason(const Unreachable& address) {
   if (address.cause == Unreachable::Cause::no_carrier)
     return fmt::format("the interface '{}' has no carrier. Check its link",
                        address.link->interface);
+  if (address.cause == Unreachable::Cause::no_source_address && is_ipv6(address.ip))
+    return fmt::format("the interface '{}' has no IPv6 address. Enable IPv6 on it",
+                       address.link->interface);
   if (address.cause == Unreachable::Cause::no_source_address)
     return fmt::format("the interface '{}' has no IPv4 address from which to send a ping. To use "
                        "ARP, run the command as root or with the capability CAP_NET_RAW",
@@ -47,19 +48,13 @@ std::string unreachable_reason(const Unreachable& address) {
   return fmt::format("{}. Check `ip route get {}`",
                      address.error == EINVAL ? "the route is a blackhole"
                                              : std::strerror(address.error),
-                     ipv4_text(address.ip));
-}
-
-// Returns the entries whose addresses are in the range. REQUIRES: `entries` is sorted by address.
-template <typename Entry>
-std::span<const Entry> entries_in(const std::vector<Entry>& entries, const Range& range) {
-  return {std::ranges::lower_bound(entries, range.first, {}, &Entry::ip),
-          std::ranges::upper_bound(entries, range.last, {}, &Entry::ip)};
+                     ipam::to_string(address.ip));
 }
 
 void explain_unreachable(const Network& network, const Targets& targets, Findings& findings) {
   const auto missed = entries_in(targets.unreachable, network.range);
   if (missed.empty()) return;
+  findings.partial.push_back(network.range);
   findings.failures.push_back(fmt::format("cannot send a probe to {} address{} of {}: {}",
                                           missed.size(), missed.size() == 1 ? "" : "es",
                                           network.cidr, unreachable_reason(missed.front())));
@@ -78,7 +73,7 @@ void explain_silence(const Network& network, const Targets& targets,
     findings.warnings.push_back(fmt::format(
         "no address of {} answered ping. Either the network is empty, or the probes or their "
         "replies are dropped on the way", network.cidr));
-  else if (first.source->ip == 0)
+  else if (!first.source->has_ip())
     findings.failures.push_back(fmt::format(
         "no address of {} answered on the interface '{}', which has no address in that network. "
         "Check that the interface is connected to it and is not a port of a bridge or bond",
@@ -94,7 +89,7 @@ bool is_own_reply(const Host& reply, const Targets& targets,
 }
 
 base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
-                                              const std::function<void(const Progress&)>& show) {
+                                              const ShowProgress& show) {
   const auto start = std::chrono::steady_clock::now();
   Time next_progress = {};
   for (;;) {
@@ -120,34 +115,57 @@ base::Result<base::Ok, std::string> run_sweep(Sweep& sweep, Sockets& sockets,
   }
 }
 
+// Sends the probes, and returns the hosts that replied.
+base::Result<std::vector<Host>, std::string> send_probes(const std::vector<Target>& targets,
+                                                         const Options& options, Sockets& sockets,
+                                                         const ShowProgress& show) {
+  for (const Target& target : targets) {
+    if (target.method == Method::neighbor && !target.retries_with_echo) continue;
+    TRY_VOID(sockets.open_echo(target.ip.family, options.interface));
+  }
+  Sweep sweep(targets, options.rate);
+  TRY_VOID(run_sweep(sweep, sockets, show));
+  return sweep.hosts();
+}
+
+// Returns the candidates of the networks, and the IPv6 addresses that are known to be on the link.
+std::vector<Range> ranges_to_probe(const std::vector<Network>& networks, std::vector<Host> on_link,
+                                   const std::vector<LocalAddress>& locals) {
+  for (const LocalAddress& local : locals)
+    if (is_ipv6(local.ip)) on_link.push_back({local.ip});
+  std::vector<Range> ranges;
+  for (const Network& network : networks) {
+    ranges.insert(ranges.end(), network.candidates.begin(), network.candidates.end());
+    for (const Host& host : on_link)
+      if (network.range.contains(host.ip) && !transfer::is_link_local(host.ip))
+        ranges.push_back({host.ip, host.ip});
+  }
+  return ranges;
+}
+
 }  // namespace
 
-base::Result<Findings, std::string> probe(const Options& options,
-                                          const std::function<void(const Progress&)>& show) {
+base::Result<Findings, std::string> probe(const Options& options, const ShowProgress& show) {
   TRY(const auto locals, local_addresses(options.interface));
   const auto routes = RoutingTable::open(options.interface);
   if (!routes) return base::fail(routes.error());
   Sockets sockets(std::random_device{}());
-  std::vector<Range> ranges;
-  ranges.reserve(options.networks.size());
-  for (const Network& network : options.networks) ranges.push_back(network.range);
-  const Targets targets = choose_targets(ranges, locals, sockets.open_arp(),
-                                         [&routes](Ipv4 ip) { return routes->find(ip); });
-  Findings findings{targets.own};
-  for (const Network& network : options.networks) explain_unreachable(network, targets, findings);
-  if (targets.probed.empty() && !findings.failures.empty())
-    return base::fail(fmt::format("{}", fmt::join(findings.failures, "; ")));
-  bool needs_echo = false;
-  for (const Target& target : targets.probed) {
-    needs_echo = needs_echo || target.method != Method::arp || target.retries_with_echo;
-    findings.lacked_arp = findings.lacked_arp || target.method == Method::attached_echo;
+  TRY(const auto on_link, send_probes(choose_groups(options.networks, locals), options, sockets,
+                                      [](const Progress&) {}));
+  const Targets targets =
+      choose_targets(ranges_to_probe(options.networks, on_link, locals), locals,
+                     sockets.open_neighbor(), [&](const Address& ip) { return routes->find(ip); });
+  Findings findings{.hosts = targets.own, .has_probed = !targets.probed.empty()};
+  findings.lacked_arp =
+      std::ranges::count(targets.probed, Method::attached_echo, &Target::method) > 0;
+  for (const Network& network : options.networks) {
+    explain_unreachable(network, targets, findings);
+    const auto probed = entries_in(targets.probed, network.range);
+    const auto is_direct = [](const Target& one) { return one.method == Method::neighbor; };
+    if (!probed.empty() && std::ranges::all_of(probed, is_direct))
+      findings.attached.insert(network.cidr);
   }
-  if (needs_echo) {
-    TRY_VOID(sockets.open_echo(options.interface));
-  }
-  Sweep sweep(targets.probed, options.rate);
-  TRY_VOID(run_sweep(sweep, sockets, show));
-  const std::vector<Host> replies = sweep.hosts();
+  TRY(const auto replies, send_probes(targets.probed, options, sockets, show));
   for (const Host& reply : replies)
     if (!is_own_reply(reply, targets, locals)) findings.hosts.push_back(reply);
   for (const Network& network : options.networks)

@@ -57,7 +57,7 @@ base::Result<base::FileDescriptor, std::string> send_datagram(
 
 class Resolver {
  public:
-  Resolver(const std::vector<Ipv4>& addresses, const std::vector<client::Endpoint>& servers)
+  Resolver(const std::vector<Address>& addresses, const std::vector<client::Endpoint>& servers)
       : addresses_(addresses), servers_(servers), lookups_(addresses.size(), servers.size()) {}
 
   Names run() {
@@ -88,7 +88,7 @@ class Resolver {
 
   void send(Lookups::Query query) {
     PtrQuestion question{static_cast<std::uint16_t>(random_()),
-                         transfer::reverse_name({ipam::Family::ipv4, addresses_[query.host]})};
+                         transfer::reverse_name(addresses_[query.host])};
     auto socket = send_datagram(servers_[query.server], ptr_query(question));
     if (!socket) return fail(query, socket.error());
     pending_.emplace(query.host, Pending{*std::move(socket), std::move(question), query.server});
@@ -140,7 +140,7 @@ class Resolver {
     lookups_.fail(query.host);
   }
 
-  const std::vector<Ipv4>& addresses_;
+  const std::vector<Address>& addresses_;
   const std::vector<client::Endpoint>& servers_;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   std::random_device random_;
@@ -173,7 +173,7 @@ std::vector<client::Endpoint> system_name_servers() {
   return servers;
 }
 
-Names resolve_names(const std::vector<Ipv4>& addresses,
+Names resolve_names(const std::vector<Address>& addresses,
                     const std::vector<client::Endpoint>& servers) {
   return Resolver(addresses, servers).run();
 }

@@ -22,7 +22,7 @@ std::optional<client::Endpoint> parse_name_server(const std::string& text);
 std::vector<client::Endpoint> system_name_servers();
 
 struct Names {
-  std::map<Ipv4, std::string> found;
+  std::map<Address, std::string> found;
   // The number of addresses that have no PTR record, or none with a valid hostname.
   std::size_t unnamed = 0;
   // The number of failed lookups, including those for which no time was left.
@@ -32,7 +32,7 @@ struct Names {
 
 // Looks up the hostname of each address. REQUIRES: the addresses are distinct, and there is at
 // least one server.
-Names resolve_names(const std::vector<Ipv4>& addresses,
+Names resolve_names(const std::vector<Address>& addresses,
                     const std::vector<client::Endpoint>& servers);
 
 }  // namespace scan

@@ -22,10 +22,10 @@ namespace {
 struct RouteRequest {
   nlmsghdr header;
   rtmsg route;
-  rtattr destination_header;
-  std::uint32_t destination;
   rtattr interface_header;
   std::uint32_t interface_index;
+  rtattr destination_header;
+  std::array<char, 16> destination;  // Only the first four bytes are sent for IPv4.
 };
 
 // Reads a struct from the message at offset `at`. Bytes that are missing at the end of the message
@@ -64,24 +64,29 @@ base::Result<RoutingTable, std::string> RoutingTable::open(const std::string& in
                       interface.empty() ? 0 : ::if_nametoindex(interface.c_str()));
 }
 
-Route RoutingTable::find(Ipv4 ip) const {
-  constexpr unsigned short attribute_bytes = sizeof(rtattr) + sizeof(std::uint32_t);
+Route RoutingTable::find(const Address& ip) const {
   RouteRequest request{};
-  request.header.nlmsg_len = sizeof request;
+  const std::size_t ip_bytes =
+      bytes_of(ip).copy(request.destination.data(), request.destination.size());
+  request.header.nlmsg_len =
+      static_cast<std::uint32_t>(sizeof request - request.destination.size() + ip_bytes);
   request.header.nlmsg_type = RTM_GETROUTE;
   request.header.nlmsg_flags = NLM_F_REQUEST;
-  request.route.rtm_family = AF_INET;
-  request.route.rtm_dst_len = 32;
-  request.destination_header = {attribute_bytes, RTA_DST};
-  request.destination = htonl(ip);
-  request.interface_header = {attribute_bytes, RTA_OIF};
+  request.route.rtm_family = is_ipv6(ip) ? AF_INET6 : AF_INET;
+  request.route.rtm_dst_len = static_cast<unsigned char>(ipam::bits_of(ip.family));
+  request.destination_header = {static_cast<unsigned short>(sizeof(rtattr) + ip_bytes), RTA_DST};
+  request.interface_header = {sizeof(rtattr) + sizeof request.interface_index, RTA_OIF};
   request.interface_index = interface_index_;
-  if (::send(socket_.get(), &request, sizeof request, 0) < 0) return {.error = errno};
+  if (::send(socket_.get(), &request, request.header.nlmsg_len, 0) < 0) return {.error = errno};
   // Read the response without waiting. The kernel has queued it before send() returns.
   std::array<char, 1024> buffer{};
   const ssize_t size = ::recv(socket_.get(), buffer.data(), buffer.size(), MSG_DONTWAIT);
   if (size < 0) return {.error = errno};
-  return parse_route({buffer.data(), static_cast<std::size_t>(size)});
+  const Route route = parse_route({buffer.data(), static_cast<std::size_t>(size)});
+  // For IPv4, the kernel itself assumes that the address is on the link.
+  if (is_ipv6(ip) && route.error == ENETUNREACH && interface_index_ != 0)
+    return {.interface_index = static_cast<int>(interface_index_), .is_on_link = true};
+  return route;
 }
 
 }  // namespace scan

@@ -16,8 +16,8 @@ class RoutingTable {
   static base::Result<RoutingTable, std::string> open(const std::string& interface);
 
   // Returns the route to the address. If open() was given an interface that has no route to the
-  // address, the kernel assumes that the address is on that interface's link.
-  Route find(Ipv4 ip) const;
+  // address, the address is assumed to be on that interface's link.
+  Route find(const Address& ip) const;
 
  private:
   RoutingTable(base::FileDescriptor socket, unsigned interface_index)

@@ -45,25 +45,30 @@ bool Sweep::retry(Time now) {
   return now - since < send_retry_time_max;
 }
 
-const Target* Sweep::find_probed(Ipv4 ip) const {
+const Target* Sweep::find_probed(const Address& ip) const {
   const auto end =
       pass_ == 1 ? targets_.begin() + static_cast<std::ptrdiff_t>(position_) : targets_.end();
   const auto found = std::ranges::lower_bound(targets_.begin(), end, ip, {}, &Target::ip);
   return found != end && found->ip == ip ? &*found : nullptr;
 }
 
-void Sweep::on_arp_reply(const ArpReply& reply, int interface_index) {
+void Sweep::on_neighbor_reply(const NeighborReply& reply, int interface_index) {
   const Target* const target = find_probed(reply.sender);
-  if (target == nullptr || (target->method != Method::arp && !target->retries_with_echo) ||
+  if (target == nullptr || (target->method != Method::neighbor && !target->retries_with_echo) ||
       target->source->interface_index != interface_index)
     return;
   std::set<Mac>& macs = answers_[reply.sender];
   if (macs.size() < macs_per_address_max) macs.insert(reply.mac);
 }
 
-void Sweep::on_echo_reply(Ipv4 sender) {
+void Sweep::on_echo_reply(const Address& sender) {
   const Target* const target = find_probed(sender);
-  if (target != nullptr && target->method != Method::arp) answers_.try_emplace(sender);
+  if (target != nullptr && target->method != Method::neighbor) answers_.try_emplace(sender);
+}
+
+void Sweep::on_group_reply(const Address& sender) {
+  if (find_probed(all_nodes) != nullptr && answers_.size() < group_replies_max)
+    answers_.try_emplace(sender);
 }
 
 std::vector<Host> Sweep::hosts() const {

@@ -36,6 +36,8 @@ inline constexpr Time send_retry_time_max = std::chrono::seconds(10);
 // At most this many MAC addresses are recorded for one IP address, which bounds the memory that a
 // flood of forged replies can take.
 inline constexpr std::size_t macs_per_address_max = 64;
+// The same kind of limit applies to the hosts that answer Method::group_echo.
+inline constexpr std::size_t group_replies_max = 65'536;
 
 struct Progress {
   int pass = 1;
@@ -61,9 +63,11 @@ class Sweep {
   bool retry(Time now);
 
   // These two functions record a reply. A reply is ignored unless its sender was probed with the
-  // same protocol and, for ARP, on the same interface.
-  void on_arp_reply(const ArpReply& reply, int interface_index);
-  void on_echo_reply(Ipv4 sender);
+  // same protocol and, for a neighbor, on the same interface.
+  void on_neighbor_reply(const NeighborReply& reply, int interface_index);
+  void on_echo_reply(const Address& sender);
+  // Records a reply to Method::group_echo, which may come from any address.
+  void on_group_reply(const Address& sender);
 
   Progress progress() const { return {pass_, position_, targets_.size(), answers_.size()}; }
   // Returns the hosts that replied, in ascending order. An IP address has one entry for each
@@ -71,7 +75,7 @@ class Sweep {
   std::vector<Host> hosts() const;
 
  private:
-  const Target* find_probed(Ipv4 ip) const;
+  const Target* find_probed(const Address& ip) const;
 
   std::vector<Target> targets_;
   const int rate_;
@@ -80,7 +84,7 @@ class Sweep {
   Time due_ = {};
   Time last_sent_ = {};
   std::optional<Time> failing_since_;
-  std::map<Ipv4, std::set<Mac>> answers_;
+  std::map<Address, std::set<Mac>> answers_;
 };
 
 }  // namespace scan

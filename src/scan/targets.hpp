@@ -1,8 +1,10 @@
 // Decides which addresses a scan probes, and with which protocol. This code does no I/O.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -10,15 +12,20 @@
 
 namespace scan {
 
-// One IPv4 address of a network interface of this machine. Each interface also has an entry with
+// One IP address of a network interface of this machine. Each interface also has an entry with
 // the address 0.0.0.0, from which ARP probes can be sent (RFC 5227 §2.1.1).
 struct LocalAddress {
   std::string interface;
   int interface_index = 0;
-  Ipv4 ip = 0;
-  Ipv4 mask = 0;
+  Address ip = {};
+  ipam::U128 mask = 0;
   std::optional<Mac> mac = {};  // Unset if the interface does not use ARP, as with a tunnel.
   bool has_carrier = true;
+
+  bool has_ip() const { return ip != Address(); }
+  bool is_in_subnet(const Address& other) const {
+    return other.family == ip.family && (other.value & mask) == (ip.value & mask);
+  }
 };
 
 // The kernel's route to one address.
@@ -27,22 +34,42 @@ struct Route {
   int interface_index = 0;
   bool is_on_link = false;  // True if no router lies between this machine and the address.
 };
-using FindRoute = std::function<Route(Ipv4)>;
+using FindRoute = std::function<Route(const Address&)>;
 
 struct Range {
-  Ipv4 first = 0;
-  Ipv4 last = 0;  // The range includes this address.
+  Address first = {};
+  Address last = {};  // The range includes this address.
+
+  bool contains(const Address& ip) const { return first <= ip && ip <= last; }
+};
+
+// Returns the entries whose addresses are in the range. REQUIRES: `entries` is sorted by address.
+template <typename Entry>
+std::span<const Entry> entries_in(const std::vector<Entry>& entries, const Range& range) {
+  return {std::ranges::lower_bound(entries, range.first, {}, &Entry::ip),
+          std::ranges::upper_bound(entries, range.last, {}, &Entry::ip)};
+}
+
+// A network that the user named.
+struct Network {
+  std::string cidr;
+  Range range;  // The usable addresses of the network.
+  // The addresses to probe. For IPv6, these are only the ones that the server knows.
+  std::vector<Range> candidates = {};
+  // The IPv6 addresses that are recorded even if they look like temporary ones.
+  std::vector<Range> known = {};
 };
 
 enum class Method : std::uint8_t {
-  arp,
+  neighbor,  // An ARP request, or a neighbor solicitation for IPv6.
   echo,
-  // An echo request to a directly attached address, which the kernel must first resolve with ARP.
+  // An echo request to a directly attached address, which the kernel must first resolve.
   attached_echo,
+  group_echo,  // An echo request to all IPv6 nodes on a link.
 };
 
 struct Target {
-  Ipv4 ip = 0;
+  Address ip = {};
   Method method = Method::echo;
   // The local address from which the probe is sent. It is null for Method::echo.
   const LocalAddress* source = nullptr;
@@ -54,7 +81,7 @@ struct Target {
 // An address that cannot be probed.
 struct Unreachable {
   enum class Cause : std::uint8_t { no_route, no_carrier, no_source_address };
-  Ipv4 ip = 0;
+  Address ip = {};
   Cause cause = Cause::no_route;
   int error = 0;  // The errno value for Cause::no_route.
   // The interface that cannot send the probe. It is null for Cause::no_route.
@@ -62,10 +89,10 @@ struct Unreachable {
 };
 
 struct Host {
-  Ipv4 ip = 0;
+  Address ip = {};
   std::optional<Mac> mac = {};
 
-  friend bool operator==(const Host&, const Host&) = default;
+  friend auto operator<=>(const Host&, const Host&) = default;
 };
 
 struct Targets {
@@ -77,8 +104,13 @@ struct Targets {
 };
 
 // Chooses how to probe each address in the ranges. The ranges may overlap. The result points into
-// `locals`, which must outlive it.
+// `locals`, which must outlive it. Method::neighbor is chosen only if `is_privileged` is true.
 Targets choose_targets(const std::vector<Range>& ranges, const std::vector<LocalAddress>& locals,
-                       bool can_send_arp, const FindRoute& find_route);
+                       bool is_privileged, const FindRoute& find_route);
+
+// Returns one Method::group_echo for each attached IPv6 subnet that overlaps one of the networks.
+// Its source lies in that subnet, so that the hosts reply from their addresses there.
+std::vector<Target> choose_groups(const std::vector<Network>& networks,
+                                  const std::vector<LocalAddress>& locals);
 
 }  // namespace scan

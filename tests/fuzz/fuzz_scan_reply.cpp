@@ -34,11 +34,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view packet(reinterpret_cast<const char*>(data), size);
   if (const auto reply = parse_arp_reply(packet)) {
     // The sender's MAC and IP addresses are at the same offset in an ARP request and in a reply.
-    ASSERT(arp_request(reply->mac, reply->sender, 0).substr(8, 10) == packet.substr(8, 10));
+    ASSERT(arp_request(reply->mac, reply->sender, {}).substr(8, 10) == packet.substr(8, 10));
+    ASSERT((reply->mac[0] & 1) == 0);
+  }
+  if (const auto reply = parse_neighbor_advertisement(packet)) {
+    ASSERT(bytes_of(reply->sender) == packet.substr(8, 16));
     ASSERT((reply->mac[0] & 1) == 0);
   }
   ASSERT(packet.ends_with(ip_payload(packet)));
-  constexpr Ipv4 sender = 0x0a00'0002;
+  constexpr Address sender{ipam::Family::ipv4, 0x0a00'0002};
   constexpr std::uint32_t token = 7;
   for (const std::string_view message : {packet, ip_payload(packet)})
     if (is_echo_reply(message, sender, token))

@@ -76,7 +76,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/oidc/(?!cached|provider|secret_file|transport)|'
                   r'src/ldap/(?!directory)|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'
-                  r'src/scan/(?:lookups|packets|ptr_messages|sweep|targets)\.|'
+                  r'src/scan/(?:findings|lookups|packets|ptr_messages|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'
                   r'src/syncer/dhcp/(?:kea_commands|kea_config|reload_timing)\.|'
                   r'src/syncer/dns/(?!api_source|command|dns_connection|gssapi|kerberos|runner)|'

@@ -15,13 +15,14 @@ namespace {
 constexpr std::size_t report_hosts_max = 65'536;  // in one request
 constexpr std::size_t report_bytes_max = 7u << 20;  // The server accepts 8 MiB by default.
 // The maximum size of one host in the JSON request, not counting the characters of its hostname.
-constexpr std::size_t report_ipv4_bytes = 104, report_ipv6_bytes = 128;
+constexpr std::size_t report_ipv4_bytes = 104, report_ipv6_bytes = 128, report_partial_bytes = 15;
 constexpr std::size_t report_hostname_bytes_max = 254;  // A longer name is invalid anyway.
 
 using SeenHosts = std::span<const transfer::SeenHost>;
 
 struct ReportTotals {
   std::uint64_t recorded = 0, unchanged = 0, outside = 0;
+  std::uint64_t withheld = 0;  // The server could not accept these partial sightings.
   boost::json::array suspects = {};
 };
 
@@ -38,6 +39,7 @@ std::size_t next_report_size(SeenHosts hosts) {
   for (std::size_t bytes = 0; limit < std::min(hosts.size(), report_hosts_max) &&
                               bytes < report_bytes_max; ++limit)
     bytes += std::min(hosts[limit].hostname.size(), report_hostname_bytes_max) +
+             (hosts[limit].is_partial ? report_partial_bytes : 0) +
              (hosts[limit].ip.family == ipam::Family::ipv4 ? report_ipv4_bytes : report_ipv6_bytes);
   if (limit == hosts.size()) return limit;
   const auto gap = [hosts](std::size_t at) { return hosts[at - 1].ip.value ^ hosts[at].ip.value; };
@@ -56,6 +58,7 @@ boost::json::object report_body(const Arguments& arguments, SeenHosts hosts) {
     if (!host.hostname.empty() && host.hostname.size() <= report_hostname_bytes_max)
       entry["hostname"] = host.hostname;
     if (host.seen_at) entry["seen_at"] = ipam::to_rfc3339(*host.seen_at);
+    if (host.is_partial) entry["partial"] = true;
     entries.emplace_back(std::move(entry));
   }
   boost::json::object body;
@@ -67,8 +70,16 @@ boost::json::object report_body(const Arguments& arguments, SeenHosts hosts) {
 }
 
 CommandResult send_report(Context& context, SeenHosts hosts, ReportTotals& totals) {
-  TRY(const auto body, context.client.post("/observations", report_body(context.arguments, hosts)));
-  TRY(const auto response, context.client.object(body));
+  const auto body = context.client.post("/observations", report_body(context.arguments, hosts));
+  // An older server refuses `partial` with 400, and a cluster with an older node with 503. Without
+  // that mark, the hosts would make others silent, so they are left out.
+  if (!body && (body.error().status == 400 || body.error().status == 503)) {
+    std::vector<transfer::SeenHost> others(hosts.begin(), hosts.end());
+    totals.withheld += std::erase_if(others, [](const auto& host) { return host.is_partial; });
+    if (others.size() < hosts.size()) return send_report(context, others, totals);
+  }
+  if (!body) return base::fail(body.error());
+  TRY(const auto response, context.client.object(*body));
   totals.recorded += reported_count(response, "recorded");
   totals.unchanged += reported_count(response, "unchanged");
   totals.outside += reported_count(response, "outside");
@@ -133,18 +144,22 @@ std::vector<OptionSpec> report_options() {
       {"trust", 0, "",
        "record every address that replied. By default, ipam ignores replies that seem to come from "
        "proxy ARP or a firewall instead of a real host"},
+      {"partial", 0, "",
+       "record the hosts without making any other host silent or stale; use it if the source "
+       "shows only some hosts of a network"},
       {"dry-run", 0, "", "report what would be recorded, without changing anything"},
   };
 }
 
-CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHost>& hosts,
+CommandResult report_hosts(Context& context, std::vector<transfer::SeenHost> hosts,
                            const boost::json::object& more_json) {
-  std::vector<transfer::SeenHost> sorted = hosts;
-  base::stable_sort(sorted, [](const transfer::SeenHost& a, const transfer::SeenHost& b) {
+  if (context.arguments.has("partial"))
+    for (transfer::SeenHost& host : hosts) host.is_partial = true;
+  base::stable_sort(hosts, [](const transfer::SeenHost& a, const transfer::SeenHost& b) {
     return a.ip < b.ip;
   });
   ReportTotals totals;
-  SeenHosts rest = sorted;
+  SeenHosts rest = hosts;
   do {  // An empty report is sent too, so that a wrong VRF or token is noticed.
     const std::size_t size = next_report_size(rest);
     if (auto sent = send_report(context, rest.first(size), totals); !sent) {
@@ -156,7 +171,11 @@ CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHos
     rest = rest.subspan(size);
   } while (!rest.empty());
   print_report_totals(context, hosts.size(), totals, more_json);
-  return judge_suspects(context, totals.suspects);
+  TRY_VOID(judge_suspects(context, totals.suspects));
+  if (totals.withheld == 0) return base::Ok{};
+  return base::fail(failed(fmt::format(
+      "{} of the hosts could not be recorded, because the server refused a partial scan. Check "
+      "that all nodes run ipam 1.4.0 or later", totals.withheld)));
 }
 
 }  // namespace cli

@@ -8,13 +8,13 @@
 
 namespace cli {
 
-// Returns --vrf, --trust and --dry-run, which report_hosts() reads.
+// Returns --vrf, --trust, --partial and --dry-run, which report_hosts() reads.
 std::vector<OptionSpec> report_options();
 
 // Sends the hosts to the server, and prints the counts and a warning for each ARP proxy. If the
 // server discarded suspicious replies that had no MAC address, the command fails after printing,
 // because real hosts may be among them. The fields of `more_json` are added to JSON output.
-CommandResult report_hosts(Context& context, const std::vector<transfer::SeenHost>& hosts,
+CommandResult report_hosts(Context& context, std::vector<transfer::SeenHost> hosts,
                            const boost::json::object& more_json = {});
 
 }  // namespace cli

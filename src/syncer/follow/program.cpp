@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <system_error>
@@ -25,6 +26,8 @@ namespace syncer {
 namespace {
 
 constexpr std::chrono::milliseconds exit_poll_interval{5};
+// A program whose output is taken can run for minutes, so it is polled less often.
+constexpr std::chrono::milliseconds output_poll_interval{50};
 constexpr off_t shown_output_bytes_max = 4000;
 
 std::string errno_text(int error) { return std::generic_category().message(error); }
@@ -32,7 +35,7 @@ std::string errno_text(int error) { return std::generic_category().message(error
 // Starts the program and returns its process id, or an errno value. The program gets its own
 // process group, so that a timeout also kills its child processes. It does not inherit this
 // process's blocked or ignored signals.
-base::Result<pid_t, int> spawn(Program& program, int input, int output) {
+base::Result<pid_t, int> spawn(Program& program, int input, int output, int errors) {
   std::vector<char*> arguments;
   arguments.reserve(program.words.size() + 1);
   for (std::string& word : program.words) arguments.push_back(word.data());
@@ -47,7 +50,7 @@ base::Result<pid_t, int> spawn(Program& program, int input, int output) {
   ::posix_spawn_file_actions_init(&files);
   ::posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
   ::posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
+  ::posix_spawn_file_actions_adddup2(&files, errors, STDERR_FILENO);
   ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
   posix_spawnattr_t attributes;
   ::posix_spawnattr_init(&attributes);
@@ -77,24 +80,43 @@ void discard_old_output(int output) {
                 file.st_size - shown_output_bytes_max);
 }
 
+// Passes the bytes of the file from `offset` on to Program::take_output, and frees them.
+bool pass_output(const Program& program, int file, off_t& offset) {
+  if (!program.take_output) return true;
+  std::array<char, 16384> buffer{};
+  for (;;) {
+    const ssize_t count = ::pread(file, buffer.data(), buffer.size(), offset);
+    if (count <= 0) return true;
+    offset += count;
+    ::fallocate(file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, offset);
+    if (!program.take_output({buffer.data(), static_cast<std::size_t>(count)})) return false;
+  }
+}
+
 // Waits for the child and describes how it failed. Returns an empty string if it succeeded.
-std::string failure_of(pid_t child, int output, const client::WaitLimits& limits) {
+std::string failure_of(pid_t child, const Program& program, int output, int taken) {
   using Steady = std::chrono::steady_clock;
-  const Steady::time_point timeout = Steady::now() + command_time_max;
+  constexpr const char* too_much = "printed too much output";
+  const client::WaitLimits& limits = program.limits;
+  const Steady::time_point timeout = Steady::now() + program.time_max;
   Steady::time_point deadline = timeout;
+  off_t offset = 0;
   int status = 0;
   for (pid_t ended = 0; ended != child; ended = ::waitpid(child, &status, WNOHANG)) {
     if (ended < 0) return "could not be awaited: " + errno_text(errno);
     if (limits.are_reached()) deadline = std::min(deadline, Steady::now() + limits.grace);
-    if (Steady::now() >= deadline) {
+    const bool is_taken = pass_output(program, taken, offset);
+    if (!is_taken || Steady::now() >= deadline) {
       ::kill(-child, SIGKILL);
       ::waitpid(child, &status, 0);
+      if (!is_taken) return too_much;
       if (deadline < timeout) return "was interrupted";
-      return fmt::format("did not finish within {} seconds", command_time_max.count());
+      return fmt::format("did not finish within {} seconds", program.time_max.count());
     }
     discard_old_output(output);
-    std::this_thread::sleep_for(exit_poll_interval);
+    std::this_thread::sleep_for(program.take_output ? output_poll_interval : exit_poll_interval);
   }
+  if (!pass_output(program, taken, offset)) return too_much;
   if (WIFSIGNALED(status)) return fmt::format("was ended by signal {}", WTERMSIG(status));
   return WEXITSTATUS(status) == 0 ? "" : fmt::format("exited with code {}", WEXITSTATUS(status));
 }
@@ -122,13 +144,15 @@ base::Result<std::string, std::string> run_to_end(Program program) {
   };
   const base::FileDescriptor input(::memfd_create("input", MFD_CLOEXEC));
   const base::FileDescriptor output(::memfd_create("output", MFD_CLOEXEC | MFD_ALLOW_SEALING));
-  if (input.get() < 0 || output.get() < 0) return not_started(errno);
+  const base::FileDescriptor taken(::memfd_create("taken", MFD_CLOEXEC));
+  if (input.get() < 0 || output.get() < 0 || taken.get() < 0) return not_started(errno);
   if (const std::error_code error = base::write_all(input.get(), program.input))
     return not_started(error.value());
   ::lseek(input.get(), 0, SEEK_SET);
-  const auto child = spawn(program, input.get(), output.get());
+  const auto child =
+      spawn(program, input.get(), program.take_output ? taken.get() : output.get(), output.get());
   if (!child) return not_started(child.error());
-  const std::string failure = failure_of(*child, output.get(), program.limits);
+  const std::string failure = failure_of(*child, program, output.get(), taken.get());
   ::fcntl(output.get(), F_ADD_SEALS, F_SEAL_GROW);
   if (failure.empty()) return indented_tail(output.get());
   return base::fail(failure + indented_tail(output.get()));

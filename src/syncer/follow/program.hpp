@@ -1,7 +1,8 @@
-// Runs another program and waits for it to exit. It blocks for at most `command_time_max`.
+// Runs another program and waits for it to exit. It blocks for at most Program::time_max.
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,10 @@ struct Program {
   // Defines the interrupt that can end the wait early. The program is killed if it still runs when
   // the grace period after the interrupt ends.
   client::WaitLimits limits = {};
+  std::chrono::seconds time_max = command_time_max;
+  // If this is set, it receives the complete standard output in pieces while the program runs, and
+  // the result has only the standard error. It returns false if there is too much output.
+  std::function<bool(std::string_view)> take_output = {};
 };
 
 // Runs the program and returns the end of its output. Each output line is preceded by a line break

@@ -19,6 +19,7 @@ class Lab:
         env.variables['PATH'] += ':/usr/sbin:/sbin'
         self.env, self.own, self.ports = env, own, 0
         check_equal(env.run(['ip', '-4', 'route']).stdout, '', 'routes in the namespace')
+        self.sysctl('conf/default/accept_dad', 0, family='ipv6')
         self.ip('link add lan type bridge', f'link set lan address {OWN_MAC} up',
                 f'address add {own} dev lan')
         self.add_namespace('hosts')
@@ -28,13 +29,14 @@ class Lab:
             file.write('\n'.join(commands) + '\n')
         self.env.run(['ip', *(['-n', namespace] if namespace else []), '-batch', 'ip.batch'])
 
-    def sysctl(self, name, value, namespace=None):
+    def sysctl(self, name, value, namespace=None, family='ipv4'):
         self.env.run([*(['ip', 'netns', 'exec', namespace] if namespace else []),
-                      'sh', '-c', f'echo {value} >/proc/sys/net/ipv4/{name}'])
+                      'sh', '-c', f'echo {value} >/proc/sys/net/{family}/{name}'])
 
     def add_namespace(self, name):
         self.ip(f'netns add {name}')
         self.ip('link set lo up', namespace=name)
+        self.sysctl('conf/default/accept_dad', 0, name, 'ipv6')
         # Each interface answers ARP only for its own addresses, so it acts as a separate host.
         self.sysctl('conf/all/arp_ignore', 1, name)
         for scope in ('all', 'default'):

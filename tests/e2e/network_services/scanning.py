@@ -8,6 +8,7 @@ import re
 import shutil
 import socket
 import subprocess
+import time
 
 from cli.standalone import complains, says, start_server
 from harness import Cluster, check, check_equal, same_on_all, test
@@ -24,6 +25,19 @@ def mac(number):
 
 def scan(env, *arguments, expect=0):
     return env.ipam('scan', *arguments, '--rate', '2000', expect=expect)
+
+
+def scan_on_terminal(env, *arguments):
+    reader, writer = pty.openpty()
+    output = b''
+    with subprocess.Popen(['./ipam', 'scan', *arguments, '--rate', '2000'], cwd=env.directory,
+                          env=env.variables, stdin=writer, stdout=writer, stderr=writer):
+        os.close(writer)
+        with contextlib.suppress(OSError):  # Linux reports the end of the output as EIO.
+            while chunk := os.read(reader, 4096):
+                output += chunk
+    os.close(reader)
+    return output
 
 
 def observed(client, network='net-1', field='status'):
@@ -125,6 +139,12 @@ def scan_without_privileges_uses_ping_or_explains_why_not(env):
     check_equal(observed(client, field='mac'),
                 {'10.77.0.1': OWN_MAC, '10.77.0.2': None, '10.77.0.30': None}, 'hosts by ping')
 
+    lab.ip('address add fd00::1/64 dev lan')
+    lab.add_host(mac(3), 'fd00::3/64')
+    client.post('/networks', {'cidr': 'fd00::/64'})
+    complains(as_nobody(target=['fd00::/64']), 0, 'no MAC addresses')
+    check_equal(list(observed(client, 'net-2')), ['fd00::1', 'fd00::3'], 'IPv6 hosts by ping')
+
     lab.ip('link add bare up type veth peer name bare-end', 'link set bare-end up')
     complains(as_nobody(target=(network, '--interface', 'bare')), 1, 'no IPv4 address')
 
@@ -146,7 +166,8 @@ def scan_refuses_what_it_cannot_probe(env):
     for cidr in ('10.55.0.0/24', '10.88.0.0/24'):
         client.post('/networks', {'cidr': cidr})
     for arguments, code, text in (
-            ([], 2, 'NETWORK'), (['2001:db8::/64'], 2, 'IPv6'), (['10.0.0.0/15'], 2, '/16'),
+            ([], 2, 'NETWORK'), (['ff02::/64'], 2, 'multicast'), (['10.0.0.0/15'], 2, '/16'),
+            (['fe80::/64'], 2, 'link-local'), ([NETWORK, '--router=-v1'], 2, '--router'),
             (['224.0.0.0/24'], 2, 'multicast'), ([NETWORK, '--rate', '2001'], 2, '--rate'),
             ([NETWORK, '--dns-server', '127.0.0.1'], 2, 'requires --resolve'),
             ([NETWORK, '--resolve', '--dns-server', 'ns1'], 2, 'IP address'),
@@ -256,19 +277,59 @@ def scan_resolves_names_and_survives_a_dead_name_server(env):
 
 
 @test()
+def scan_finds_the_hosts_of_an_attached_ipv6_network(env):
+    lab, network = Lab(env, 'fd00::1/64'), 'fd00::/64'
+    addresses = ('10', '20', '20', 'abcd', '9d3a:71c2:5be0:44f1', '9d3a:1:2:3', '200:5eff:fe00:1')
+    for number, last in enumerate(addresses, 1):
+        lab.add_namespace(f'h{number}')
+        lab.add_host(mac(number), f'fd00::{last}/64', namespace=f'h{number}')
+    lab.sysctl('icmp/echo_ignore_all', 1, 'h1', 'ipv6')
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': network, 'gateway': 'fd00::1'})
+    for last in (*range(2, 101), '9d3a:1:2:3'):
+        client.post('/allocations', {'cidr': network, 'ip': f'fd00::{last}'})
+    start = time.monotonic()
+    says(env.ipam('scan', network), 'temporary IPv6 address (1)')
+    seconds = time.monotonic() - start
+    env.notes.append(f'100 allocations in {seconds:.1f} s')
+    env.check_time(seconds < 10, f'the scan took {seconds:.1f} s')
+    check_equal({ip: status for ip, status in observed(client).items() if status != 'unseen'}, {
+        'fd00::1': 'reserved', 'fd00::10': 'ok', 'fd00::20': 'conflict', 'fd00::abcd': 'unknown',
+        'fd00::9d3a:1:2:3': 'ok', 'fd00::200:5eff:fe00:1': 'unknown'}, 'statuses')
+    check_equal(observed(client, field='mac')['fd00::abcd'], mac(4), 'MAC address')
+
+    audit = client.get('/audit').body
+    lab.add_host(mac(9), 'fd00::6c1f:20aa:93d7:1e05/64')
+    says(scan(env, network), 'temporary IPv6 address (2)')
+    check_equal(client.get('/audit').body, audit, 'audit log after a new temporary address')
+    lab.add_host(mac(10), lab.own)
+    scan(env, network)
+    check_equal(observed(client)['fd00::1'], 'conflict', 'status of the own address')
+
+    env.ipam('observation', 'forget', network)
+    lab.ip(f'address delete {lab.own} dev lan')
+    complains(scan(env, network, expect=None), 1, 'cannot send a probe')
+    scan(env, network, '--interface', 'lan')
+    check_equal(observed(client, field='mac')['fd00::10'], mac(1), 'MAC address on a trunk')
+
+
+@test()
+def scan_needs_some_but_not_too_many_ipv6_candidates(env):
+    Lab(env)
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': 'fd00::/32'})
+    complains(scan(env, 'fd00::/32'), 0, '--router')
+    client.post('/networks', {'cidr': 'fd00::/64', 'gateway': 'fd00::1'})
+    client.post('/observations', {'hosts': [{'ip': f'fd00::1:{n:x}'} for n in range(65536)]})
+    complains(scan(env, 'fd00::/32', expect=None), 1, 'more than 65536')
+
+
+@test()
 def scan_shows_progress_on_a_terminal(env):
     Lab(env).add_host(mac(2), '10.77.0.2/24')
     start_server(env)
     env.ipam('network', 'add', NETWORK)
-    reader, writer = pty.openpty()
-    output = b''
-    with subprocess.Popen(['./ipam', 'scan', NETWORK, '--rate', '2000'], cwd=env.directory,
-                          env=env.variables, stdin=writer, stdout=writer, stderr=writer):
-        os.close(writer)
-        with contextlib.suppress(OSError):  # Linux reports the end of the output as EIO.
-            while chunk := os.read(reader, 4096):
-                output += chunk
-    os.close(reader)
+    output = scan_on_terminal(env, NETWORK)
     check(b'pass 2 of 2, 254 of 254 addresses, 1 answered\r\x1b[KFound 2 hosts' in output, output)
 
 

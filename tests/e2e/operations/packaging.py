@@ -77,6 +77,7 @@ def debian_package(env):
                'usr/share/doc/ipam/README.md',
                'usr/share/doc/ipam/examples/haproxy/haproxy.cfg',
                'usr/share/doc/ipam/examples/discovery/scan.env',
+               'usr/share/doc/ipam/examples/discovery/snmp.conf',
                'usr/share/doc/ipam/examples/notifications/notify.env',
                'lib/systemd/system/ipam-scan.timer', 'lib/systemd/system/ipam-backup.timer',
                'usr/share/doc/ipam/examples/backup/backup.env',

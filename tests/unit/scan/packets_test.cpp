@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include "addresses.hpp"
+
 using namespace scan;
 
 namespace {
@@ -20,14 +22,14 @@ std::string arp_packet(const std::string& header, const std::string& mac) {
 }  // namespace
 
 TEST_CASE("an ARP request has the layout of RFC 826") {
-  CHECK(arp_request({2, 0, 0, 0, 0, 0xfe}, 0x0a00'0001, 0xc0a8'0182) ==
+  CHECK(arp_request({2, 0, 0, 0, 0, 0xfe}, lan(1), ip_of("192.168.1.130")) ==
         from_hex("0001080006040001" "0200000000fe0a000001" "000000000000c0a80182"));
 }
 
 TEST_CASE("only a complete ARP reply from a unicast MAC address is accepted") {
   const std::string packet = arp_packet("0001080006040002", "0200000000fe");
-  const ArpReply reply = parse_arp_reply(packet + std::string(18, '\0')).value_or(ArpReply{});
-  CHECK(reply.sender == 0x0a00'0082);
+  const auto reply = parse_arp_reply(packet + std::string(18, '\0')).value_or(NeighborReply{});
+  CHECK(reply.sender == lan(130));
   CHECK(reply.mac == Mac{2, 0, 0, 0, 0, 0xfe});
   CHECK(parse_arp_reply(arp_packet("0006080006040002", "0200000000fe")));
   for (std::size_t size = 0; size < packet.size(); ++size)
@@ -44,16 +46,16 @@ TEST_CASE("the checksum matches the example of RFC 1071") {
 }
 
 TEST_CASE("an echo reply counts only if it comes from the probed address in this scan") {
-  const std::string request = echo_request(0x0a00'0002, 7);
+  const std::string request = echo_request(lan(2), 7);
   CHECK(request == from_hex("0800edf400000002000000070a000002"));
   const std::string reply = from_hex("0000f5f400000002000000070a000002");
-  CHECK(is_echo_reply(reply, 0x0a00'0002, 7));
-  CHECK_FALSE(is_echo_reply(reply, 0x0a00'0003, 7));
-  CHECK_FALSE(is_echo_reply(reply, 0x0a00'0002, 8));
-  CHECK_FALSE(is_echo_reply(request, 0x0a00'0002, 7));
-  CHECK_FALSE(is_echo_reply(from_hex("0000f5f500000002000000070a000002"), 0x0a00'0002, 7));
+  CHECK(is_echo_reply(reply, lan(2), 7));
+  CHECK_FALSE(is_echo_reply(reply, lan(3), 7));
+  CHECK_FALSE(is_echo_reply(reply, lan(2), 8));
+  CHECK_FALSE(is_echo_reply(request, lan(2), 7));
+  CHECK_FALSE(is_echo_reply(from_hex("0000f5f500000002000000070a000002"), lan(2), 7));
   for (std::size_t size = 0; size < reply.size(); ++size)
-    CHECK_FALSE(is_echo_reply(reply.substr(0, size), 0x0a00'0002, 7));
+    CHECK_FALSE(is_echo_reply(reply.substr(0, size), lan(2), 7));
 }
 
 TEST_CASE("an IPv4 header is removed together with its options") {
@@ -64,4 +66,23 @@ TEST_CASE("an IPv4 header is removed together with its options") {
   CHECK(payload("46", 23) == "icmp");
   for (const char* invalid : {"44", "4f", "65"}) CHECK(payload(invalid, 19).empty());
   CHECK(ip_payload("").empty());
+}
+
+TEST_CASE("neighbor discovery has the layout of RFC 4861") {
+  const Address target = ip_of("2001:db8::1234:5678");
+  const std::string hex = "20010db8000000000000000012345678";
+  CHECK(solicited_node_group(target) == ip_of("ff02::1:ff34:5678"));
+  CHECK(neighbor_solicitation({2, 0, 0, 0, 0, 1}, target) ==
+        from_hex("8700000000000000" + hex + "0101020000000001"));
+  const std::string head = "8800000060000000" + hex;
+  const std::string message = from_hex(head + "0e01000000000000" "0201020000000009");
+  const auto reply = parse_neighbor_advertisement(message).value_or(NeighborReply{});
+  CHECK(reply.sender == target);
+  CHECK(reply.mac == Mac{2, 0, 0, 0, 0, 9});
+  for (std::size_t size = 0; size < message.size(); ++size)
+    CHECK_FALSE(parse_neighbor_advertisement(message.substr(0, size)));
+  for (const char* option : {"0200020000000009", "0201333300000001", "0eff000000000000"})
+    CHECK_FALSE(parse_neighbor_advertisement(from_hex(head + option)));
+  CHECK(is_echo_reply(from_hex("810000000000000000000007" + hex), target, 7));
+  CHECK_FALSE(is_echo_reply(echo_request(target, 7), target, 7));
 }

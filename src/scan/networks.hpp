@@ -1,0 +1,30 @@
+// Looks up the networks of a scan in the address plan. It blocks while it waits for the server.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "cli/commands.hpp"
+#include "scan/targets.hpp"
+
+namespace scan {
+
+inline constexpr int prefix_length_min = 16;  // This applies only to IPv4.
+// An IPv6 network with more addresses to probe is refused, because the rest would become silent.
+inline constexpr std::size_t candidates_max = 65'536;
+
+// Parses a CIDR, and checks that such a network can be scanned.
+base::Result<ipam::Prefix, std::string> parse_network(const std::string& text);
+
+// `name` is the CIDR or the ID of a network in `vrf`.
+base::Result<Network, cli::CommandError> read_network(cli::Context& context,
+                                                      const std::string& name,
+                                                      const std::string& vrf);
+
+// Returns the addresses of the VRF's top-level networks.
+base::Result<std::vector<Range>, cli::CommandError> read_planned_ranges(cli::Client& client,
+                                                                        const std::string& vrf);
+
+}  // namespace scan

@@ -1,0 +1,177 @@
+"""Tests `ipam scan --router` against net-snmp's agent on a Linux router in a private namespace."""
+import datetime
+import json
+import os
+import pathlib
+import re
+import secrets
+
+from cli.standalone import complains, says, start_server
+from harness import check, check_equal, test, wait_until
+from harness.programs import need
+from network_services.scan_lab import Lab
+from network_services.scanning import mac, next_free, observed, scan, scan_on_terminal
+from operations.documents import read_document
+
+ROUTER = '10.77.0.254'
+FAR, FAR_IPV6 = '10.78.0.0/27', 'fd00:1::/64'
+# Host 2 ignores ping, and the MAC address of host 4 consists of printable characters.
+HOSTS = {2: mac(2), 3: mac(3), 4: '42:43:44:45:46:47'}
+
+
+class RoutedLab(Lab):
+    """Adds a router with an SNMP agent, the hosts behind it, and a server with their networks."""
+
+    def __init__(self, env, version):
+        super().__init__(env)
+        self.add_namespace('router')
+        self.add_host(mac(254), f'{ROUTER}/24', 'fd00::fe/64', namespace='router')
+        self.ip('address add fd00::1/64 dev lan', f'route add {FAR} via {ROUTER}',
+                f'route add {FAR_IPV6} via fd00::fe')
+        self.ip('link add far up type bridge', 'address add 10.78.0.1/27 dev far',
+                'address add fd00:1::1/64 dev far', namespace='router')
+        for family in ('ipv4', 'ipv6'):
+            self.sysctl('conf/all/forwarding', 1, 'router', family)
+        for n, address in HOSTS.items():
+            self.add_namespace(f'h{n}')
+            self.ip(f'link add far{n} type veth peer name eth0 address {address} netns h{n}',
+                    f'link set far{n} master far up', namespace='router')
+            self.ip('link set eth0 up', f'address add 10.78.0.{n}/27 dev eth0',
+                    f'address add fd00:1::{n}/64 dev eth0', 'route add default via 10.78.0.1',
+                    'route add ::/0 via fd00:1::1', namespace=f'h{n}')
+        self.sysctl('icmp_echo_ignore_all', 1, 'h2')
+        self.sysctl('icmp/echo_ignore_all', 1, 'h2', 'ipv6')
+        self.start_agent(version)
+        _, self.client = start_server(env)
+        self.client.post('/networks', {'cidr': FAR, 'gateway': '10.78.0.1'})
+        self.client.post('/networks', {'cidr': FAR_IPV6})
+
+    def start_agent(self, version):
+        env = self.env
+        self.secret = secret = secrets.token_hex(12)
+        env.variables.update(SNMPCONFPATH=env.directory, SNMP_PERSISTENT_DIR=env.path('snmp'))
+        write(env, 'agent.conf', f'rocommunity {secret}\nrouser ipam priv\n'
+                                 f'createUser ipam SHA-256 {secret} AES {secret}\n')
+        example = read_document('examples/discovery/snmp.conf').replace('SECRET', secret)
+        write(env, 'snmp.conf',
+              example if version == '3' else f'defVersion 2c\ndefCommunity {secret}\n')
+        agent = env.start('snmpd', ['ip', 'netns', 'exec', 'router', need('snmpd'), '-f', '-Lo',
+                                    '-C', '-c', 'agent.conf', '-I', '-smux', 'udp:161,udp6:161'])
+        wait_until('the agent runs', lambda: 'NET-SNMP version' in agent.log())
+
+
+def write(env, name, text):
+    pathlib.Path(env.path(name)).write_text(text, encoding='ascii')
+
+
+def replace_walker(env, script):
+    """Puts a shell script in the place of snmpbulkwalk."""
+    write(env, 'snmpbulkwalk', f'#!/bin/sh\n{script}\n')
+    os.chmod(env.path('snmpbulkwalk'), 0o755)
+    env.variables['PATH'] = f'{env.directory}:{env.variables["PATH"]}'
+
+
+def macs(client, network='net-1'):
+    return {ip: found for ip, found in observed(client, network, 'mac').items() if found}
+
+
+def check_hosts_are_found(env, version, router):
+    lab = RoutedLab(env, version)
+    for n in HOSTS:
+        lab.client.post('/allocations', {'cidr': FAR_IPV6, 'ip': f'fd00:1::{n}'})
+    # The router still remembers a host that has been unplugged.
+    lab.ip(f'neigh add 10.78.0.9 lladdr {mac(9)} dev far nud stale', namespace='router')
+    replace_walker(env, f'echo "$@" >>calls; exec {need("snmpbulkwalk")} "$@"')
+    output = scan_on_terminal(env, FAR, FAR_IPV6, '--router', router).decode()
+    for text in ('Waiting for the routers', 'Reading routers: 0 of 1', '\x1b[KFound 7 hosts',
+                 '2 hosts outside every network of the VRF, such as 10.77.0.1, fd00::1'):
+        check(text in output, f'{text!r} is not in {output!r}')
+    check_equal(macs(lab.client), {f'10.78.0.{n}': one for n, one in HOSTS.items()}, 'IPv4')
+    check_equal(macs(lab.client, 'net-2'), {f'fd00:1::{n}': one for n, one in HOSTS.items()},
+                'IPv6')
+    check_equal(observed(lab.client)['10.78.0.2'], 'unknown', 'the host that ignores ping')
+    check_equal(next_free(lab.client), '10.78.0.5', 'next address')
+    check(lab.secret not in output + env.run(['cat', 'calls']).stdout, 'the secret was shown')
+
+    env.ipam('observation', 'forget', FAR)
+    env.run(['sh', '-c', f'snmpbulkwalk -OnqxetU {ROUTER} 1.3.6.1.2.1.4.35.1.4 | '
+                         './ipam observation import -'])
+    check_equal(list(macs(lab.client).values()), list(HOSTS.values()), 'imported hosts')
+
+
+@test()
+def scan_reads_a_router_with_snmpv2c(env):
+    check_hosts_are_found(env, '2c', ROUTER)
+
+
+@test()
+def scan_reads_a_router_with_snmpv3(env):
+    check_hosts_are_found(env, '3', 'fd00::fe')
+
+
+@test()
+def scan_with_an_unread_router_makes_nobody_silent(env):
+    lab = RoutedLab(env, '2c')
+    client = lab.client
+    then = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=40)
+    client.post('/allocations', {'cidr': FAR, 'ip': '10.78.0.20'})
+    client.post('/observations', {'hosts': [{'ip': '10.78.0.20', 'seen_at': then.isoformat()}]})
+
+    done = env.ipam('scan', FAR, '--router', ROUTER, expect=None,
+                    env={**env.variables, 'PATH': env.directory})
+    complains(done, 1, 'apt install snmp')
+    statuses = {'10.78.0.1': 'reserved', '10.78.0.3': 'unknown', '10.78.0.4': 'unknown',
+                '10.78.0.20': 'ok'}
+    check_equal(observed(client), statuses, 'statuses without the program')
+
+    # net-snmp quotes the last line in its own error message. No agent listens on port 1161.
+    write(env, 'snmp.conf', f'defVersion 2c\ndefCommunity {lab.secret}\nretries 0\n{lab.secret}\n')
+    done = scan(env, FAR, '--router', ROUTER, '--router', f'{ROUTER}:1161',
+                '--expect-every', '900', expect=None)
+    service = env.ipam('service', 'list', '--output', 'json')
+    says(service, 'failing')
+    for text in (f'cannot read the router {ROUTER}:1161', 'Timeout', 'line 4 is invalid'):
+        complains(done, 1, text)
+        says(service, text)
+    check(lab.secret not in done.stdout + done.stderr + service.stdout, 'the secret was shown')
+    check_equal(observed(client), {**statuses, '10.78.0.2': 'unknown'}, 'statuses after a timeout')
+
+    write(env, 'arp.txt', f'10.78.0.3 dev eth0 lladdr {mac(3)} REACHABLE\n')
+    for options, status in ((['--partial'], 'ok'), ([], 'stale')):
+        env.ipam('observation', 'import', 'arp.txt', *options)
+        check_equal(observed(client)['10.78.0.20'], status, f'status after an import {options}')
+
+
+@test()
+def scan_distrusts_proxy_arp_in_the_table_of_a_router(env):
+    lab = RoutedLab(env, '2c')
+    lab.ip('link add d0 up type veth peer name d1', 'link set d1 up',
+           'route add 10.78.0.8/29 dev d0', 'route add 10.78.0.16/28 dev d0', namespace='h3')
+    for name in ('ip_forward', 'conf/eth0/proxy_arp'):
+        lab.sysctl(name, 1, 'h3')
+    complains(scan(env, FAR, '--router', ROUTER), 0, f'{mac(3)} responded for')
+    check_equal(observed(lab.client, field='mac'), {
+        '10.78.0.1': None, '10.78.0.2': HOSTS[2], '10.78.0.3': None, '10.78.0.4': HOSTS[4]},
+        'hosts')
+
+
+@test()
+def scan_records_25000_entries_of_a_router(env):
+    Lab(env)
+    server, client = start_server(env)
+    client.post('/networks', {'cidr': FAR_IPV6})
+    write(env, 'walk', ''.join(
+        f'.1.3.6.1.2.1.4.35.1.4.3.2.16.253.0.0.1.0.0.0.0.0.0.0.0.0.0.{n >> 8}.{n & 255} '
+        f'"02 00 00 00 {n >> 8:02X} {n & 255:02X} "\n' for n in range(1, 25001)))
+    replace_walker(env, 'case "$*" in *.4.35.1.4) cat walk; esac')
+    done = env.run([need('busybox'), 'time', '-f', '%U %S %M', './ipam', 'scan', FAR_IPV6,
+                    '--router', ROUTER, '--output', 'json'])
+    check_equal(json.loads(done.stdout)['recorded'], 25000, 'recorded hosts')
+    user, system, kibibytes = map(float, done.stderr.split())
+    process = pathlib.Path(f'/proc/{server.popen.pid}')
+    ticks = sum(map(int, (process / 'stat').read_text().split()[13:15]))
+    seconds = user + system + ticks / os.sysconf('SC_CLK_TCK')
+    kibibytes += int(re.search(r'VmHWM:\s*(\d+)', (process / 'status').read_text())[1])
+    cost = f'the scan and the server took {seconds:.2f} s and {kibibytes * 1024 / 1e6:.0f} MB'
+    env.notes.append(cost)
+    env.check_time(seconds <= 1 and kibibytes * 1024 <= 100e6, cost)

@@ -1,0 +1,65 @@
+#include "scan/findings.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+
+#include "addresses.hpp"
+
+using namespace scan;
+
+namespace {
+
+constexpr Mac listed_mac = {2, 0, 0, 0, 0, 7};
+
+RouterSummary merge_into(Findings& findings, const std::vector<RouterTable>& tables) {
+  const std::vector<Range> plan = {{lan(0), lan(511)}, {lan(1), lan(2)}};
+  return merge_tables(tables, {{"10.0.0.0/24", {lan(1), lan(254)}}}, RangeSet(plan), findings);
+}
+
+}  // namespace
+
+TEST_CASE("tables and replies become one list of the named networks' hosts") {
+  Findings findings{.hosts = {{lan(3)}, {lan(1)}}};
+  RouterTable table{"a"};
+  for (const unsigned at : {1U, 2U, 300U, 513U, 514U, 769U})
+    table.hosts.push_back({lan(at), listed_mac});
+  const RouterSummary summary = merge_into(findings, {table, table});
+  CHECK(findings.hosts == std::vector<Host>{{lan(1), listed_mac}, {lan(2), listed_mac}, {lan(3)}});
+  CHECK(summary.hosts == 6);
+  CHECK(summary.outside == 3);
+  CHECK(summary.examples == std::vector<std::string>{"10.0.2.1", "10.0.3.1"});
+  CHECK(findings.partial.empty());
+  CHECK(findings.warnings.empty());
+}
+
+TEST_CASE("a failed router, an empty table and a routed network without entries are partial") {
+  const RouterTable good{"a", {{lan(1), listed_mac}}}, elsewhere{"b", {{lan(300), listed_mac}}};
+  const auto is_partial = [](const std::vector<RouterTable>& tables, Findings findings) {
+    merge_into(findings, tables);
+    CHECK(findings.failures.size() + findings.warnings.size() == 1);
+    return !findings.partial.empty();
+  };
+  CHECK(is_partial({good, {"c", good.hosts, "timeout"}}, {}));
+  CHECK(is_partial({good, RouterTable{"c"}}, {}));
+  CHECK(is_partial({elsewhere}, {}));
+  CHECK_FALSE(is_partial({elsewhere}, {.attached = {"10.0.0.0/24"}}));
+}
+
+TEST_CASE("the echo reply of a host behind an ARP proxy is kept") {
+  Findings findings{.hosts = {{lan(3)}}};
+  RouterTable table{"a"};
+  for (unsigned at = 1; at < 30; ++at) table.hosts.push_back({lan(at), listed_mac});
+  merge_into(findings, {table});
+  CHECK(std::ranges::count(findings.hosts, Host{lan(3)}) == 1);
+}
+
+TEST_CASE("a random IPv6 address is dropped unless it is known") {
+  std::vector<Host> hosts;
+  for (const char* text : {"10.0.0.1", "fd00::ffff:ffff", "fd00::200:5eff:fe00:5301",
+                           "fd00::1:2:3:5", "fd00::1:2:3:7", "fd00::1:0:0"})
+    hosts.push_back({ip_of(text)});
+  const Range block{ip_of("fd00::1:2:3:4"), ip_of("fd00::1:2:3:6")};
+  CHECK(drop_temporary({{"", {}, {}, {block}}}, hosts) == 2);
+  CHECK(hosts.back().ip == ip_of("fd00::1:2:3:5"));
+}
