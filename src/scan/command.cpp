@@ -175,6 +175,11 @@ struct ScanSummary {
     if (count > 0) text += fmt::format("Skipped: random or temporary IPv6 address ({})\n", count);
   }
 
+  void add_partial(bool is_partial) {
+    json["partial"] = is_partial;
+    if (is_partial) text += "The scan was partial, so the hosts that it missed keep their status\n";
+  }
+
   void add(const Names& names) {
     json["names"] = {
         {"found", names.found.size()}, {"unnamed", names.unnamed}, {"failed", names.failed}};
@@ -191,11 +196,12 @@ base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, Scan
     networks.push_back(std::move(network));
   }
   TRY_VOID(check_permission(context.client, request.vrf));
+  RouterReader routers(request.routers);
   TRY(auto findings, probe_networks(context.io, request));
   if (!request.routers.empty()) {
     TRY(auto planned, read_planned_ranges(context.client, request.vrf));
-    const std::vector<RouterTable> tables = read_routers(
-        request.routers, [&context](const std::string& line) { show_progress(context.io, line); });
+    const std::vector<RouterTable> tables =
+        routers.finish([&context](const std::string& line) { show_progress(context.io, line); });
     show_progress(context.io, "");
     summary.add(merge_tables(tables, networks, RangeSet(std::move(planned)), findings));
   }
@@ -217,6 +223,8 @@ cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& req
   std::vector<transfer::SeenHost> hosts;
   hosts.reserve(findings.hosts.size());
   for (const Host& host : findings.hosts) hosts.push_back(to_seen_host(host, names, partial));
+  summary.add_partial(std::ranges::any_of(hosts, &transfer::SeenHost::is_partial) ||
+                      context.arguments.has("partial"));
   status.counts = {{"hosts", hosts.size()}};
   status.messages = findings.warnings;
   // The error of the command also has these failures, but the server shortens a long message.

@@ -5,19 +5,15 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
-#include <span>
 #include <utility>
 
 namespace scan {
 namespace {
 
-// The server never treats a MAC address with fewer addresses as an ARP proxy.
+// The server never treats fewer replies than this as false.
 constexpr std::size_t suspect_addresses_min = 4;
-
-void sort_unique(std::vector<Host>& hosts) {
-  std::ranges::sort(hosts);
-  hosts.erase(std::unique(hosts.begin(), hosts.end()), hosts.end());
-}
+// If this share of a network answers ping, the server must check it for false replies.
+constexpr std::size_t suspect_percent_min = 80;
 
 // Returns false if the table may lack hosts that it usually has.
 bool judge_table(const RouterTable& table, Findings& findings) {
@@ -48,16 +44,23 @@ void count_listed(const std::vector<Host>& listed, const RangeSet& plan, RouterS
   }
 }
 
-// Adds to `proxies` the MAC addresses that have several entries, of which not all replied.
-void find_proxies(std::span<const Host> entries, const std::vector<Host>& replies,
-                  std::set<Mac>& proxies) {
-  std::map<Mac, std::size_t> counts;
+// Adds to `kept` the addresses of one network whose echo replies the server needs besides their
+// entries. It may drop the entries of an ARP proxy, and it recognizes a firewall that answers every
+// ping only by the number of replies without a MAC address.
+void keep_telling_replies(const Range& range, const std::vector<Host>& listed,
+                          const std::vector<Host>& all_replies, std::set<Address>& kept) {
+  const auto entries = entries_in(listed, range), replies = entries_in(all_replies, range);
+  const bool may_be_firewall =
+      replies.size() >= entries.size() + suspect_addresses_min &&
+      range.last.value - range.first.value < replies.size() * 100 / suspect_percent_min;
+  std::map<std::optional<Mac>, std::size_t> unanswered;
   for (const Host& entry : entries)
-    if (entry.mac) ++counts[*entry.mac];
-  for (const Host& entry : entries)
-    if (entry.mac && counts[*entry.mac] >= suspect_addresses_min &&
-        entries_in(replies, {entry.ip, entry.ip}).empty())
-      proxies.insert(*entry.mac);
+    if (entries_in(all_replies, {entry.ip, entry.ip}).empty()) ++unanswered[entry.mac];
+  for (const Host& entry : entries) {
+    const auto count = unanswered.find(entry.mac);
+    if (may_be_firewall || (count != unanswered.end() && count->second >= suspect_addresses_min))
+      kept.insert(entry.ip);
+  }
 }
 
 bool looks_random(const Address& ip) {
@@ -67,6 +70,11 @@ bool looks_random(const Address& ip) {
 }
 
 }  // namespace
+
+void sort_unique(std::vector<Host>& hosts) {
+  std::ranges::sort(hosts);
+  hosts.erase(std::unique(hosts.begin(), hosts.end()), hosts.end());
+}
 
 RangeSet::RangeSet(std::vector<Range> ranges) : ranges_(std::move(ranges)) {
   std::ranges::sort(ranges_, {}, &Range::first);
@@ -96,25 +104,34 @@ RouterSummary merge_tables(const std::vector<RouterTable>& tables,
 
   sort_unique(findings.hosts);
   std::vector<Host> all = findings.hosts;
-  std::set<Mac> proxies;
+  std::set<Address> kept;
   for (const Network& network : networks) {
     const auto entries = entries_in(listed, network.range);
     all.insert(all.end(), entries.begin(), entries.end());
-    find_proxies(entries, findings.hosts, proxies);
+    const bool needs_router = !findings.attached.contains(network.cidr);
     // Nothing shows which networks an unread router serves, so it affects all of them.
-    if (!are_complete || (entries.empty() && !findings.attached.contains(network.cidr)))
+    if (summary.failed > 0 || (needs_router && !are_complete))
       findings.partial.push_back(network.range);
-    if (entries.empty() && summary.failed == 0)
+    const auto examine = [&](const std::string& cidr, const Range& range) {
+      keep_telling_replies(range, listed, findings.hosts, kept);
+      if (summary.failed > 0 || !entries_in(listed, range).empty()) return;
+      if (needs_router) findings.partial.push_back(range);
       findings.warnings.push_back(fmt::format(
           "no router has an entry in {}. Check that --router names its router, and that the SNMP "
-          "context selects its VRF", network.cidr));
+          "context selects its VRF", cidr));
+    };
+    examine(network.cidr, network.range);
+    for (const ipam::Prefix& subnet : network.subnets) {
+      const Range range{subnet.base, subnet.last()};
+      if (!entries.empty() && !entries_in(findings.hosts, range).empty())
+        examine(ipam::to_string(subnet), range);
+    }
   }
   sort_unique(all);
-  // An entry with a MAC address replaces the echo reply before it. The server may drop the entries
-  // of a proxy, so the reply of a real host behind one is kept.
+  // An entry with a MAC address replaces the echo reply, which sorts before it.
   findings.hosts.clear();
   for (const Host& host : all) {
-    if (host.mac && !proxies.contains(*host.mac) && !findings.hosts.empty() &&
+    if (!kept.contains(host.ip) && !findings.hosts.empty() &&
         findings.hosts.back() == Host{host.ip})
       findings.hosts.pop_back();
     findings.hosts.push_back(host);

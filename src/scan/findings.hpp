@@ -46,6 +46,8 @@ struct RouterSummary {
   std::map<std::string, std::uint64_t> skipped = {};
 };
 
+void sort_unique(std::vector<Host>& hosts);
+
 // Tests whether one of many ranges contains an address. The ranges may overlap.
 class RangeSet {
  public:

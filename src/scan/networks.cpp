@@ -57,7 +57,7 @@ cli::CommandResult visit_rows(cli::Client& client, const cli::ListRequest& reque
   return base::Ok{};
 }
 
-// Adds the gateways, allocations and observations of an IPv6 network and its subnets.
+// Adds the subnets, and for IPv6 the gateways, allocations and observations in all of them.
 cli::CommandResult add_known_addresses(cli::Client& client, const std::string& vrf,
                                        Network& network) {
   std::set<Address> addresses;
@@ -70,12 +70,14 @@ cli::CommandResult add_known_addresses(cli::Client& client, const std::string& v
   const auto add_host = [&](const boost::json::object& row) { add(row, "ip"); };
   const auto add_subnet = [&](const boost::json::object& row) {
     add(row, "gateway");
-    // Hosts cannot create temporary addresses in a network that is smaller than a /64.
     const auto prefix = ipam::parse_prefix(cli::text_of(row, "cidr"));
+    if (prefix && ipam::to_string(*prefix) != network.cidr) network.subnets.push_back(*prefix);
+    // Hosts cannot create temporary addresses in a network that is smaller than a /64.
     if (prefix && prefix->length > 64) network.known.push_back({prefix->base, prefix->last()});
   };
   const cli::Query query = {{"within", network.cidr}, {"vrf", vrf}};
   TRY_VOID(visit_rows(client, {"/networks", query, UINT64_MAX}, add_subnet));
+  if (!is_ipv6(network.range.first)) return base::Ok{};
   for (const char* const path : {"/addresses", "/observations"}) {
     TRY_VOID(visit_rows(client, {path, query, candidates_max + 1}, add_host));
     if (addresses.size() > candidates_max || client.has_more_rows())
@@ -108,8 +110,8 @@ base::Result<Network, cli::CommandError> read_network(cli::Context& context,
                                                       const std::string& vrf) {
   TRY(const auto prefix, find_prefix(context, name, vrf));
   TRY(const auto range, find_range(context, prefix, vrf));
-  if (!is_ipv6(prefix.base)) return Network{ipam::to_string(prefix), range, {range}};
   Network network{ipam::to_string(prefix), range};
+  if (!is_ipv6(prefix.base)) network.candidates.push_back(range);
   TRY_VOID(add_known_addresses(context.client, vrf, network));
   return network;
 }

@@ -68,6 +68,7 @@ void explain_silence(const Network& network, const Targets& targets,
   if (probed.empty() || !entries_in(replies, network.range).empty() ||
       !entries_in(targets.own, network.range).empty())
     return;
+  findings.partial.push_back(network.range);
   const Target& first = probed.front();
   if (first.source == nullptr)
     findings.warnings.push_back(fmt::format(
@@ -150,11 +151,12 @@ base::Result<Findings, std::string> probe(const Options& options, const ShowProg
   const auto routes = RoutingTable::open(options.interface);
   if (!routes) return base::fail(routes.error());
   Sockets sockets(std::random_device{}());
+  const bool is_privileged = sockets.open_neighbor();
   TRY(const auto on_link, send_probes(choose_groups(options.networks, locals), options, sockets,
                                       [](const Progress&) {}));
   const Targets targets =
       choose_targets(ranges_to_probe(options.networks, on_link, locals), locals,
-                     sockets.open_neighbor(), [&](const Address& ip) { return routes->find(ip); });
+                     is_privileged, [&](const Address& ip) { return routes->find(ip); });
   Findings findings{.hosts = targets.own, .has_probed = !targets.probed.empty()};
   findings.lacked_arp =
       std::ranges::count(targets.probed, Method::attached_echo, &Target::method) > 0;

@@ -60,6 +60,8 @@ void parse_walks(std::string_view output, RouterTable& table) {
       byte = static_cast<std::uint8_t>(number >> (shift -= 8));
   };
   transfer::sightings::parse_snmp_walk(output, found, take);
+  sort_unique(table.hosts);
+  table.warnings.clear();
   if (!found.errors().empty()) table.failure = found.errors().front().text;
   for (const auto& warning : found.warnings()) table.warnings.push_back(warning.text);
   for (const auto& ignored : found.ignored()) table.skipped[ignored.kind] = ignored.count;
@@ -83,28 +85,14 @@ void read_router(RouterTable& table, std::atomic<std::size_t>& lines) {
          .take_output = take});
     if (!walked && table.failure.empty()) table.failure = walk_failure(walked.error());
     // A router that has never responded would only time out again.
-    if (!walked && output.empty()) break;
+    if (!walked && output.empty() && walked.error().find("Error in packet") == output.npos) break;
     output += '\n';
   }
   parse_walks(output, table);
 }
 
-}  // namespace
-
-std::vector<RouterTable> read_routers(const std::vector<std::string>& routers,
-                                      const std::function<void(const std::string&)>& show) {
-  std::vector<RouterTable> tables;
-  for (const std::string& router : routers)
-    if (std::ranges::count(tables, router, &RouterTable::router) == 0) tables.push_back({router});
-  if (!has_snmpbulkwalk()) {
-    for (RouterTable& table : tables)
-      table.failure = "snmpbulkwalk was not found. Install it, on Debian with `apt install snmp`";
-    return tables;
-  }
-  for (auto left = router_settle_time; left.count() > 0; --left) {
-    show(fmt::format("Waiting for the routers to update their tables: {} s", left.count()));
-    std::this_thread::sleep_for(std::chrono::seconds(1));
-  }
+void read_routers(std::vector<RouterTable>& tables,
+                  const std::function<void(const std::string&)>& show) {
   std::atomic<std::size_t> next = 0, done = 0, lines = 0;
   const auto work = [&] {
     for (std::size_t at = next++; at < tables.size(); at = next++, ++done)
@@ -119,7 +107,36 @@ std::vector<RouterTable> read_routers(const std::vector<std::string>& routers,
     } while (worker.wait_for(walk_progress_interval) != std::future_status::ready);
     worker.get();
   }
-  return tables;
+}
+
+}  // namespace
+
+RouterReader::RouterReader(const std::vector<std::string>& routers) {
+  for (const std::string& router : routers)
+    if (std::ranges::count(tables_, router, &RouterTable::router) == 0) tables_.push_back({router});
+  if (tables_.empty() || !has_snmpbulkwalk()) return;
+  early_readings_ = std::async(std::launch::async, [this, end = end_of_probes_.get_future()] {
+    while (end.wait_for(router_reading_pause) != std::future_status::ready)
+      read_routers(tables_, [](const std::string&) {});
+  });
+}
+
+std::vector<RouterTable> RouterReader::finish(const std::function<void(const std::string&)>& show) {
+  if (!early_readings_.valid()) {
+    for (RouterTable& table : tables_)
+      table.failure = "snmpbulkwalk was not found. Install it, on Debian with `apt install snmp`";
+    return std::move(tables_);
+  }
+  end_of_probes_.set_value();
+  for (auto left = router_settle_time; left.count() > 0; --left) {
+    show(fmt::format("Waiting for the routers to update their tables: {} s", left.count()));
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+  }
+  while (early_readings_.wait_for(walk_progress_interval) != std::future_status::ready)
+    show("Reading routers");
+  early_readings_.get();
+  read_routers(tables_, show);
+  return std::move(tables_);
 }
 
 }  // namespace scan

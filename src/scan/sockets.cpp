@@ -12,6 +12,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 namespace scan {
 namespace {
@@ -113,6 +114,7 @@ bool Sockets::open_neighbor() {
     set_socket_option(socket, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
     set_socket_option(socket, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
     set_socket_option(socket, IPPROTO_IPV6, IPV6_RECVHOPLIMIT, 1);
+    set_socket_option(socket, SOL_SOCKET, SO_RCVBUF, receive_buffer_bytes);
   }
   return arp_.is_open();
 }
@@ -136,7 +138,6 @@ base::Result<base::Ok, std::string> Sockets::open_echo(ipam::Family family,
           "CAP_NET_RAW, or include your group ({}) in the sysctl net.ipv4.ping_group_range",
           std::strerror(errno), ::getegid()));
     sockets.emplace_back(socket);
-    set_socket_option(socket, SOL_SOCKET, SO_RCVBUF, receive_buffer_bytes);
     if (!interface.empty() && ::setsockopt(socket, SOL_SOCKET, SO_BINDTODEVICE, interface.data(),
                                            static_cast<socklen_t>(interface.size())) != 0)
       return base::fail(fmt::format("cannot use the interface '{}': {}. Run the command as root or "
@@ -147,6 +148,7 @@ base::Result<base::Ok, std::string> Sockets::open_echo(ipam::Family family,
 }
 
 int Sockets::send(const Target& target) {
+  if (target.method == Method::group_echo) return send_group_echo(*target.source);
   if (target.method == Method::neighbor) {
     const Mac mac = target.source->mac.value_or(Mac{});
     if (is_ipv6(target.ip))
@@ -161,13 +163,32 @@ int Sockets::send(const Target& target) {
     return send_packet(arp_.get(), arp_request(mac, target.source->ip, target.ip), to);
   }
   const auto& sockets = is_ipv6(target.ip) ? ipv6_echo_ : ipv4_echo_;
-  const int socket = sockets[echoes_sent_++ % sockets.size()].get();
+  const int socket = sockets[echoes_sent_++ % echo_socket_count].get();
   if (is_ipv6(target.ip))
     return send_icmpv6(socket, echo_request(target.ip, token_), target.ip, target.source);
   sockaddr_in to{};
   to.sin_family = AF_INET;
   to.sin_addr.s_addr = htonl(static_cast<std::uint32_t>(target.ip.value));
   return send_packet(socket, echo_request(target.ip, token_), to);
+}
+
+int Sockets::send_group_echo(const LocalAddress& source) {
+  const std::string packet = echo_request(all_nodes, token_);
+  if (solicitations_.is_open())
+    return send_icmpv6(solicitations_.get(), packet, all_nodes, &source);
+  // A datagram socket ignores the source address of a message, so it must be bound to it.
+  base::FileDescriptor socket(::socket(AF_INET6, SOCK_DGRAM | socket_flags, IPPROTO_ICMPV6));
+  if (!socket.is_open()) return errno;
+  sockaddr_in6 from{};
+  from.sin6_family = AF_INET6;
+  from.sin6_scope_id = static_cast<unsigned>(source.interface_index);
+  std::memcpy(&from.sin6_addr, bytes_of(source.ip).data(), sizeof(in6_addr));
+  if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&from), sizeof from) != 0)
+    return errno;
+  set_socket_option(socket.get(), SOL_SOCKET, SO_RCVBUF, receive_buffer_bytes);
+  const int error = send_icmpv6(socket.get(), packet, all_nodes, &source);
+  if (error == 0) ipv6_echo_.push_back(std::move(socket));
+  return error;
 }
 
 void Sockets::receive(Time timeout, Sweep& sweep) {

@@ -31,6 +31,7 @@ class Sockets {
   void receive(Time timeout, Sweep& sweep);
 
  private:
+  int send_group_echo(const LocalAddress& source);
   bool receive_arp(Sweep& sweep) const;
   bool receive_echo(int socket, Sweep& sweep) const;
   bool receive_icmpv6(int socket, Sweep& sweep) const;

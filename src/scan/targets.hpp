@@ -58,6 +58,7 @@ struct Network {
   std::vector<Range> candidates = {};
   // The IPv6 addresses that are recorded even if they look like temporary ones.
   std::vector<Range> known = {};
+  std::vector<ipam::Prefix> subnets = {};  // These are all networks inside it, at any depth.
 };
 
 enum class Method : std::uint8_t {

@@ -23,6 +23,7 @@ using SeenHosts = std::span<const transfer::SeenHost>;
 struct ReportTotals {
   std::uint64_t recorded = 0, unchanged = 0, outside = 0;
   std::uint64_t withheld = 0;  // The server could not accept these partial sightings.
+  std::string refusal = {};
   boost::json::array suspects = {};
 };
 
@@ -72,11 +73,17 @@ boost::json::object report_body(const Arguments& arguments, SeenHosts hosts) {
 CommandResult send_report(Context& context, SeenHosts hosts, ReportTotals& totals) {
   const auto body = context.client.post("/observations", report_body(context.arguments, hosts));
   // An older server refuses `partial` with 400, and a cluster with an older node with 503. Without
-  // that mark, the hosts would make others silent, so they are left out.
-  if (!body && (body.error().status == 400 || body.error().status == 503)) {
+  // that mark, the hosts would make others silent, so they are left out. A plain IPv4 scan is still
+  // recorded, because the clients of those versions recorded it too.
+  if (!body && (body.error().status == 400 || body.error().status == 503) &&
+      std::ranges::any_of(hosts, &transfer::SeenHost::is_partial)) {
+    const bool is_plain = !context.arguments.has("router") && !context.arguments.has("partial");
     std::vector<transfer::SeenHost> others(hosts.begin(), hosts.end());
+    for (transfer::SeenHost& host : others)
+      if (is_plain && host.ip.family == ipam::Family::ipv4) host.is_partial = false;
     totals.withheld += std::erase_if(others, [](const auto& host) { return host.is_partial; });
-    if (others.size() < hosts.size()) return send_report(context, others, totals);
+    totals.refusal = body.error().message;
+    return send_report(context, others, totals);
   }
   if (!body) return base::fail(body.error());
   TRY(const auto response, context.client.object(*body));
@@ -173,9 +180,12 @@ CommandResult report_hosts(Context& context, std::vector<transfer::SeenHost> hos
   print_report_totals(context, hosts.size(), totals, more_json);
   TRY_VOID(judge_suspects(context, totals.suspects));
   if (totals.withheld == 0) return base::Ok{};
-  return base::fail(failed(fmt::format(
-      "{} of the hosts could not be recorded, because the server refused a partial scan. Check "
-      "that all nodes run ipam 1.4.0 or later", totals.withheld)));
+  const std::string message = fmt::format(
+      "{} of the hosts could not be recorded. They come from a partial scan, which needs ipam "
+      "1.4.0 on all nodes. The server's error was: {}", totals.withheld, totals.refusal);
+  if (context.arguments.has("partial")) return base::fail(failed(message));
+  context.io.err << "Warning: " << message << '\n';
+  return base::Ok{};
 }
 
 }  // namespace cli

@@ -30,6 +30,8 @@ class LeaseLog {
     SeenHost host{*address, ipam::parse_mac(lease.mac).value_or(""), lease.hostname};
     if (!host.mac.empty() && !ipam::is_interface_mac(host.mac)) host.mac.clear();
     if (host.hostname.ends_with('.')) host.hostname.pop_back();
+    // Many IPv6 hosts configure their own addresses, so a missing lease means nothing.
+    host.is_partial = address->family == ipam::Family::ipv6;
     const bool is_active = !lease.has_ended(findings_.options().now);
     latest_.insert_or_assign(*address, Latest{line, is_active, std::move(host)});
   }

@@ -11,7 +11,7 @@ from typing import Any, Dict, List
 
 from cli.standalone import start_server
 from cluster.cluster import make_networks
-from harness import Cluster, Node, Skip, check, check_equal, same_on_all, wait_until
+from harness import Cluster, Node, Skip, check, check_equal, same_on_all, test, wait_until
 from harness.retrying import RetryingLoad
 from torture import check as checker
 from torture import final_checks
@@ -207,6 +207,20 @@ def node_of_today_joins_a_released_cluster(env: Any, release: str) -> None:
     [released] = json.loads(same_on_all(nodes[:-1], '/allocations'))
     [today] = nodes[-1].get('/allocations').json()
     check_equal({field: today[field] for field in released}, released, 'the allocation')
+
+
+@test()
+def partial_scan_is_left_out_until_all_nodes_support_it(env: Any) -> None:
+    cluster, node = add_node(env, released_program(env, '05a12ea'), env.binary)
+    node.wait_healthy()
+    node.post('/networks', {'cidr': 'fd00::/64'})
+    for number, server in enumerate((cluster.nodes[0], node), 1):
+        with open(env.path('leases'), 'w', encoding='ascii') as file:
+            file.write(f'0 02:00:00:00:00:01 10.0.0.{number} * *\n0 1 fd00::1 * *\n')
+        done = env.run([env.binary, 'observation', 'import', 'leases',
+                        '--server', f'http://127.0.0.1:{server.http_port}'])
+        check('1 of the hosts could not be recorded' in done.stderr, done.stderr)
+        check_equal(node.get('/observations/summary').json()['total'], number, 'observations')
 
 
 @for_each_release()

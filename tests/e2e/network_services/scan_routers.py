@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import secrets
+import sys
 
 from cli.standalone import complains, says, start_server
 from harness import check, check_equal, test, wait_until
@@ -17,6 +18,9 @@ ROUTER = '10.77.0.254'
 FAR, FAR_IPV6 = '10.78.0.0/27', 'fd00:1::/64'
 # Host 2 ignores ping, and the MAC address of host 4 consists of printable characters.
 HOSTS = {2: mac(2), 3: mac(3), 4: '42:43:44:45:46:47'}
+# This program runs its arguments, and prints their user time, system time and peak memory.
+MEASURE = ('import os, sys; child = os.spawnv(os.P_NOWAIT, sys.argv[1], sys.argv[1:]); '
+           'print(*os.wait4(child, 0)[2][:3], file=sys.stderr)')
 
 
 class RoutedLab(Lab):
@@ -71,6 +75,10 @@ def replace_walker(env, script):
     env.variables['PATH'] = f'{env.directory}:{env.variables["PATH"]}'
 
 
+def peak_kibibytes(process):
+    return int(re.search(r'VmHWM:\s*(\d+)', (process / 'status').read_text())[1])
+
+
 def macs(client, network='net-1'):
     return {ip: found for ip, found in observed(client, network, 'mac').items() if found}
 
@@ -115,7 +123,8 @@ def scan_with_an_unread_router_makes_nobody_silent(env):
     client = lab.client
     then = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=40)
     client.post('/allocations', {'cidr': FAR, 'ip': '10.78.0.20'})
-    client.post('/observations', {'hosts': [{'ip': '10.78.0.20', 'seen_at': then.isoformat()}]})
+    client.post('/observations', {'hosts': [{'ip': '10.78.0.20', 'seen_at': then.isoformat()}]},
+                expect=200)
 
     done = env.ipam('scan', FAR, '--router', ROUTER, expect=None,
                     env={**env.variables, 'PATH': env.directory})
@@ -156,6 +165,20 @@ def scan_distrusts_proxy_arp_in_the_table_of_a_router(env):
 
 
 @test()
+def scan_keeps_the_entries_that_a_router_drops_before_its_end(env):
+    lab = Lab(env)
+    lab.add_host(mac(254), f'{ROUTER}/24')
+    lab.ip(f'route add {FAR} via {ROUTER}')
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': FAR, 'pool': True})
+    # Each reading shows another host. The 64 probes take just over the pause between readings.
+    replace_walker(env, 'case "$*" in *.4.22.1.2) echo >>calls\n'
+                        f'echo .1.3.6.1.2.1.4.22.1.2.3.10.78.0.$(wc -l <calls) {mac(2)}; esac')
+    says(env.ipam('scan', FAR, '--router', ROUTER, '--rate', '2', seconds_max=120), 'was partial')
+    check_equal(list(observed(client))[:2], ['10.78.0.1', '10.78.0.2'], 'hosts')
+
+
+@test()
 def scan_records_25000_entries_of_a_router(env):
     Lab(env)
     server, client = start_server(env)
@@ -164,14 +187,15 @@ def scan_records_25000_entries_of_a_router(env):
         f'.1.3.6.1.2.1.4.35.1.4.3.2.16.253.0.0.1.0.0.0.0.0.0.0.0.0.0.{n >> 8}.{n & 255} '
         f'"02 00 00 00 {n >> 8:02X} {n & 255:02X} "\n' for n in range(1, 25001)))
     replace_walker(env, 'case "$*" in *.4.35.1.4) cat walk; esac')
-    done = env.run([need('busybox'), 'time', '-f', '%U %S %M', './ipam', 'scan', FAR_IPV6,
+    process = pathlib.Path(f'/proc/{server.popen.pid}')
+    idle = peak_kibibytes(process)
+    done = env.run([sys.executable, '-c', MEASURE, './ipam', 'scan', FAR_IPV6,
                     '--router', ROUTER, '--output', 'json'])
     check_equal(json.loads(done.stdout)['recorded'], 25000, 'recorded hosts')
     user, system, kibibytes = map(float, done.stderr.split())
-    process = pathlib.Path(f'/proc/{server.popen.pid}')
     ticks = sum(map(int, (process / 'stat').read_text().split()[13:15]))
     seconds = user + system + ticks / os.sysconf('SC_CLK_TCK')
-    kibibytes += int(re.search(r'VmHWM:\s*(\d+)', (process / 'status').read_text())[1])
+    kibibytes += peak_kibibytes(process) - idle
     cost = f'the scan and the server took {seconds:.2f} s and {kibibytes * 1024 / 1e6:.0f} MB'
     env.notes.append(cost)
     env.check_time(seconds <= 1 and kibibytes * 1024 <= 100e6, cost)

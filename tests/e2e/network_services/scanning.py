@@ -119,7 +119,8 @@ def scan_distrusts_proxy_arp_and_firewalls(env):
 @test()
 def scan_without_privileges_uses_ping_or_explains_why_not(env):
     lab, network = Lab(env, '10.77.0.1/27'), '10.77.0.0/27'
-    lab.add_host(mac(2), '10.77.0.2/27', '10.77.0.30/27')
+    lab.add_host(mac(2), '10.77.0.2/27', '10.77.0.30/27', 'fd00::3/64')
+    lab.ip('address add fd00::1/64 dev lan')
     _, client = start_server(env)
     client.post('/networks', {'cidr': network})
     os.chmod(env.directory, 0o755)
@@ -139,8 +140,6 @@ def scan_without_privileges_uses_ping_or_explains_why_not(env):
     check_equal(observed(client, field='mac'),
                 {'10.77.0.1': OWN_MAC, '10.77.0.2': None, '10.77.0.30': None}, 'hosts by ping')
 
-    lab.ip('address add fd00::1/64 dev lan')
-    lab.add_host(mac(3), 'fd00::3/64')
     client.post('/networks', {'cidr': 'fd00::/64'})
     complains(as_nobody(target=['fd00::/64']), 0, 'no MAC addresses')
     check_equal(list(observed(client, 'net-2')), ['fd00::1', 'fd00::3'], 'IPv6 hosts by ping')
@@ -298,6 +297,7 @@ def scan_finds_the_hosts_of_an_attached_ipv6_network(env):
         'fd00::9d3a:1:2:3': 'ok', 'fd00::200:5eff:fe00:1': 'unknown'}, 'statuses')
     check_equal(observed(client, field='mac')['fd00::abcd'], mac(4), 'MAC address')
 
+    lab.sysctl('ping_group_range', '0 0')
     audit = client.get('/audit').body
     lab.add_host(mac(9), 'fd00::6c1f:20aa:93d7:1e05/64')
     says(scan(env, network), 'temporary IPv6 address (2)')
@@ -320,7 +320,8 @@ def scan_needs_some_but_not_too_many_ipv6_candidates(env):
     client.post('/networks', {'cidr': 'fd00::/32'})
     complains(scan(env, 'fd00::/32'), 0, '--router')
     client.post('/networks', {'cidr': 'fd00::/64', 'gateway': 'fd00::1'})
-    client.post('/observations', {'hosts': [{'ip': f'fd00::1:{n:x}'} for n in range(65536)]})
+    client.post('/observations', {'hosts': [{'ip': f'fd00::1:{n:x}'} for n in range(65536)]},
+                expect=200)
     complains(scan(env, 'fd00::/32', expect=None), 1, 'more than 65536')
 
 

@@ -54,6 +54,24 @@ TEST_CASE("the echo reply of a host behind an ARP proxy is kept") {
   CHECK(std::ranges::count(findings.hosts, Host{lan(3)}) == 1);
 }
 
+TEST_CASE("the echo replies of a firewall are all kept, so that the server recognizes it") {
+  Findings findings;
+  RouterTable table{"a"};
+  for (unsigned at = 1; at < 255; ++at) findings.hosts.push_back({lan(at)});
+  for (unsigned at = 1; at < 81; ++at) table.hosts.push_back({lan(at), listed_mac});
+  merge_into(findings, {table});
+  CHECK(findings.hosts.size() == 254 + 80);
+}
+
+TEST_CASE("a subnet that answers ping but has no entry is partial") {
+  Findings findings{.hosts = {{lan(1)}, {lan(257)}}};
+  Network network{"10.0.0.0/22", {lan(1), lan(1022)}};
+  for (const unsigned at : {0U, 256U, 512U}) network.subnets.push_back({lan(at), 24});
+  merge_tables({{"a", {{lan(1), listed_mac}}}}, {network}, RangeSet({network.range}), findings);
+  REQUIRE(findings.partial.size() == 1);
+  CHECK(findings.partial[0].first == lan(256));
+}
+
 TEST_CASE("a random IPv6 address is dropped unless it is known") {
   std::vector<Host> hosts;
   for (const char* text : {"10.0.0.1", "fd00::ffff:ffff", "fd00::200:5eff:fe00:5301",

@@ -105,6 +105,11 @@ TEST_CASE("Kea's IPv6 address leases are seen, but its delegated prefixes are no
         "kea\n2001:db8::1|00:00:5e:00:53:01|a|0\n");
 }
 
+TEST_CASE("an IPv6 lease says nothing about the other hosts of its network") {
+  const auto file = transfer::sightings::read_seen_file("0 1 fd00::1 * *", "auto", sightings_now);
+  CHECK(file.hosts.at(0).is_partial);
+}
+
 TEST_CASE("only the active leases of Windows DHCP are seen, in CSV and in XML") {
   const std::string expected = "windows-dhcp\n10.0.0.1|00:00:5e:00:53:01|a|0\n";
   std::string table = "#TYPE x\n\"IPAddress\",AddressState,ClientId,HostName,LeaseExpiryTime\n"
