@@ -9,6 +9,7 @@ netbox_sources = files(
   'core/page.cpp',
   'core/past_catalog.cpp',
   'core/references.cpp',
+  'core/typed_values.cpp',
   'addresses/address_filters.cpp',
   'addresses/aggregates.cpp',
   'addresses/custom_fields.cpp',

@@ -25,7 +25,8 @@ std::string_view advice_for(std::string_view path) {
   if (path.starts_with("/api/ipam/aggregates"))
     return ". To change an aggregate, use /api/ipam/prefixes/";
   if (path.starts_with("/api/extras/custom-fields"))
-    return ". Custom fields need no definition: set them in custom_fields of an object";
+    return ". Custom fields need no definition: set them in custom_fields of an object. To give "
+           "one a type, use /api/v1/custom-fields";
   return "";
 }
 

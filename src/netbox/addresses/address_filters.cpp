@@ -5,6 +5,7 @@
 #include "base/assert.hpp"
 #include "ipam/pinned_view.hpp"
 #include "netbox/core/range_fields.hpp"
+#include "netbox/core/typed_values.hpp"
 #include "netbox/core/vrf_fields.hpp"
 
 namespace netbox {
@@ -59,8 +60,10 @@ api::FieldValue mark_field(const api::Subject& subject, const std::string& key) 
 }
 
 api::FieldValue address_status_field(const api::Subject& subject, const std::string&) {
-  const Choice* const status = AddressFields(*subject.as<ipam::Allocation>()).status;
-  return status != nullptr ? status->value : "active";
+  const ipam::Allocation& held = *subject.as<ipam::Allocation>();
+  if (const Choice* const status = AddressFields(held).status) return status->value;
+  const std::string* const defined = defined_status(subject.plan->current(), held);
+  return defined != nullptr ? std::string_view(*defined) : "active";
 }
 
 api::FieldValue address_role_field(const api::Subject& subject, const std::string&) {

@@ -30,7 +30,7 @@ json::object Display::aggregate(const ipam::StateMachine& state,
   object["tenant"] = label_in_metadata(state, base_url_, ipam::LabelKind::tenant, metadata);
   object["description"] = network.description;
   object["comments"] = network.extras ? network.extras->comments : "";
-  add_labels(state, object, network.tags, metadata);
+  add_labels(state, object, network.tags, metadata, ipam::ObjectKind::network);
   add_times(object, network);
   return selected(std::move(object), "id,url,display,family,prefix,description");
 }

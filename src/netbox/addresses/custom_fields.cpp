@@ -9,6 +9,7 @@
 #include "ipam/model/catalog/vlan.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/page.hpp"
+#include "netbox/core/typed_values.hpp"
 
 namespace netbox {
 namespace {
@@ -21,6 +22,26 @@ constexpr std::size_t custom_fields_max = 1000;
 
 constexpr std::array scanned_families = {ipam::Family::ipv4, ipam::Family::ipv6};
 constexpr std::array scanned_tables = {ipam::Table::reservations, ipam::Table::allocations};
+
+struct FieldModel {
+  ipam::ObjectKind kind;
+  const char* name;
+};
+constexpr FieldModel field_models[] = {{ipam::ObjectKind::allocation, "ipam.ipaddress"},
+                                       {ipam::ObjectKind::reservation, "ipam.iprange"},
+                                       {ipam::ObjectKind::network, "ipam.prefix"},
+                                       {ipam::ObjectKind::vlan, "ipam.vlan"}};
+
+Choice netbox_type_of(ipam::FieldType type) {
+  switch (type) {
+    case ipam::FieldType::integer: return {"integer", "Integer"};
+    case ipam::FieldType::boolean: return {"boolean", "Boolean (true/false)"};
+    case ipam::FieldType::date: return {"date", "Date"};
+    case ipam::FieldType::choice: return {"select", "Selection"};
+    case ipam::FieldType::text: break;
+  }
+  return {"text", "Text"};
+}
 
 class CustomFieldList {
  public:
@@ -35,6 +56,9 @@ class CustomFieldList {
   }
 
   api::Task<http::Response> read(api::Steps& steps) {
+    for (const FieldModel& model : field_models)
+      for (const ipam::CustomField* field : steps.state().catalog().custom_fields(model.kind))
+        if (is_scanning_ && is_shown_as_custom(*field, model.kind)) add_name(field->key);
     if (is_scanning_ && caller_.is_limited()) {
       const api::PinnedPlan plan(steps);
       for (const ipam::VrfId vrf : caller_.vrfs)
@@ -43,7 +67,7 @@ class CustomFieldList {
       for (const auto& entry : steps.state().catalog().metadata_keys())
         if (!add_name(entry.first)) break;
     }
-    co_return response();
+    co_return response(steps.state());
   }
 
  private:
@@ -95,15 +119,15 @@ class CustomFieldList {
     return true;
   }
 
-  http::Response response() {
+  http::Response response(const ipam::StateMachine& state) {
     // Sort by id, because paging with the `start` parameter needs that order. Without `start`,
     // restoration_field comes first.
     std::set<std::tuple<bool, std::uint64_t, std::string>> ordered;
     for (const std::string& name : names_)
       ordered.emplace(page_.start() || name != restoration_field, id_of_name(name), name);
     for (const auto& [is_later, id, name] : ordered) {
-      if (id == wanted_id_) return answer(200, display_.custom_field(id, name));
-      if (!wanted_id_ && page_.counts(id)) page_.add(display_.custom_field(id, name));
+      if (id == wanted_id_) return answer(200, display_.custom_field(id, name, state));
+      if (!wanted_id_ && page_.counts(id)) page_.add(display_.custom_field(id, name, state));
     }
     return wanted_id_ ? not_found("custom field", *wanted_id_) : page_.response();
   }
@@ -120,18 +144,33 @@ class CustomFieldList {
 
 }  // namespace
 
-json::object Display::custom_field(std::uint64_t id, const std::string& name) const {
-  json::object object = head("extras/custom-fields", id, name);
+// NetBox has one field for each name. If a key has several, this shows the first, with the models
+// of all that have its type.
+json::object Display::custom_field(std::uint64_t id, const std::string& name,
+                                   const ipam::StateMachine& state) const {
+  const ipam::CustomField undefined{};
+  const ipam::CustomField* field = &undefined;
+  json::array models;
+  for (const FieldModel& model : field_models) {
+    const ipam::CustomField* const own = state.catalog().custom_field(model.kind, name);
+    if (own == nullptr || !is_shown_as_custom(*own, model.kind)) continue;
+    if (models.empty()) field = own;
+    if (own->type == field->type) models.emplace_back(model.name);
+  }
+  if (models.empty()) models = json::array{"ipam.ipaddress", "ipam.iprange", "ipam.prefix"};
+  const Choice type = netbox_type_of(field->type);
+  json::object object =
+      head("extras/custom-fields", id, field->label.empty() ? name : field->label);
   object["name"] = name;
-  object["object_types"] = json::array{"ipam.ipaddress", "ipam.iprange", "ipam.prefix"};
-  object["type"] = json::object{{"value", "text"}, {"label", "Text"}};
-  object["data_type"] = "string";
+  object["object_types"] = std::move(models);
+  object["type"] = shown(&type);
+  object["data_type"] = type.value == "integer" || type.value == "boolean" ? type.value : "string";
   object["filter_logic"] = json::object{{"value", "exact"}, {"label", "Exact"}};
-  object["required"] = false;
-  for (const char* field : {"label", "description"}) object[field] = "";
-  object["default"] = nullptr;
-  // The timestamps are unset, because ipam stores no definitions of custom fields.
-  add_times(object, 0, 0);
+  object["required"] = field->is_required;
+  object["label"] = field->label;
+  object["description"] = field->description;
+  object["default"] = typed_value(*field, field->default_value);
+  add_times(object, *field);
   return selected(std::move(object), "id,url,display,name,description");
 }
 

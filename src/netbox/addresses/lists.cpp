@@ -290,11 +290,16 @@ class List : public CountedWalk {
 };
 
 api::Body read_list(Listed listed, const api::Call& call) {
-  auto filter = read_filter(call.query, filters_of(listed));
+  const auto kind = listed == Listed::addresses ? ipam::ObjectKind::allocation
+                    : listed == Listed::ranges  ? ipam::ObjectKind::reservation
+                    : listed == Listed::vrfs    ? ipam::ObjectKind::vrf
+                                                : ipam::ObjectKind::network;
+  auto filter = read_filter(call.query, filters_of(listed), kind);
   if (!filter) return api::Answer{filter.error()};
   auto page = Page::read(call);
   if (!page) return api::Answer{page.error()};
   auto list = std::make_shared<List>(listed, call, *std::move(filter), *std::move(page));
+  list->defer_filter(call.query, filters_of(listed), kind);
   return api::Run{call.consistency, CountedWalk::Start{std::move(list)}};
 }
 

@@ -6,6 +6,7 @@
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
 #include "netbox/core/range_fields.hpp"
+#include "netbox/core/typed_values.hpp"
 
 namespace netbox {
 namespace {
@@ -48,7 +49,8 @@ ipam::UpdateReservation read_range_fields(Item& item, const ipam::Reservation& b
     if (was_set || !value.empty()) item.keep(patch, key, value);
   };
   if (const auto status = form.choice("status", range_statuses))
-    keep("status", *status == "active" ? "" : *status, had.status != nullptr);
+    keep("status", status_to_store(*status, item.state, ipam::ObjectKind::reservation),
+         had.status != nullptr);
   if (const auto is_marked = form.boolean("mark_populated"))
     keep("mark_populated", *is_marked ? "true" : "", had.is_populated);
   if (const auto is_marked = form.boolean("mark_utilized"))
@@ -115,7 +117,8 @@ void create_range(Item& item) {
       .last = end->address,
       .reason = fields.reason.value_or(""),
       .tags = fields.tags.value_or(std::vector<std::string>()),
-      .metadata = ipam::patched({}, fields.metadata.value_or(ipam::MetadataPatch()))});
+      .metadata = new_metadata(fields.metadata.value_or(ipam::MetadataPatch()), item.state,
+                               ipam::ObjectKind::reservation)});
 }
 
 void update_range(Item& item) {
@@ -193,7 +196,7 @@ json::object Display::range(const ipam::StateMachine& state, const ipam::Reserva
   if (fields.prefix_length) custom.erase("prefix_length");
   if (fields.is_populated) custom.erase("mark_populated");
   if (fields.is_utilized) custom.erase("mark_utilized");
-  add_labels(state, object, range.tags, custom);
+  add_labels(state, object, range.tags, custom, ipam::ObjectKind::reservation);
   add_times(object, range);
   return selected(std::move(object),
                   "id,url,display,family,start_address,end_address,description");

@@ -10,12 +10,14 @@
 #include "api/core/steps/write.hpp"
 #include "api/query/first_outcome.hpp"
 #include "base/ascii.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/released_text.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
 #include "netbox/core/page.hpp"
 #include "netbox/core/past_catalog.hpp"
 #include "netbox/core/range_fields.hpp"
+#include "netbox/core/typed_values.hpp"
 
 namespace netbox {
 namespace {
@@ -83,7 +85,7 @@ void create_prefix(Item& item) {
   extras.status = fields.status.value_or(ipam::NetworkStatus::active);
   extras.is_pool = fields.is_pool.value_or(false);
   extras.comments = fields.comments.value_or("");
-  extras.metadata = ipam::patched({}, *fields.metadata);
+  extras.metadata = new_metadata(*fields.metadata, item.state, ipam::ObjectKind::network);
   command.extras = std::move(extras);
   command.vlan = fields.vlan;
   item.add(std::move(command));
@@ -142,6 +144,10 @@ void take_prefix(Item& item) {
   carve.prefix_length = static_cast<std::uint8_t>(*length);
   carve.description = fields.description.value_or("");
   if (fields.tags) carve.tags = *fields.tags;
+  // The subnet needs its required values before the update.
+  for (const auto& [key, value] : fields.metadata->entries)
+    if (value && item.state.catalog().custom_field(ipam::ObjectKind::network, key) != nullptr)
+      carve.metadata[key] = *value;
   const ipam::Reference carved{.operation = static_cast<std::uint32_t>(item.operations.size())};
   item.add(std::move(carve));
   item.operations.push_back({std::move(fields), {carved}});
@@ -205,8 +211,9 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
     if (has_dot || had.has_final_dot) keep(final_dot_key, has_dot ? "true" : "", had.has_final_dot);
   }
   item.read_label(ipam::LabelKind::tenant, ipam::metadata_of(before), *fields.metadata);
-  if (const auto status = form.choice("status", address_statuses))
-    keep("status", *status == "active" ? "" : *status, had.status != nullptr);
+  if (const auto status = form.choice("status", statuses_of_addresses(item.state)))
+    keep("status", status_to_store(*status, item.state, ipam::ObjectKind::allocation),
+         had.status != nullptr || defined_status(item.state, before) != nullptr);
   if (const auto role = form.choice("role", address_roles))
     keep("role", *role, had.role != nullptr);
   if (length)
@@ -295,6 +302,7 @@ std::string_view field_of(ipam::ErrorCode code) {
     case ipam::ErrorCode::reservation_overlaps: return "start_address";
     case ipam::ErrorCode::vrf_not_found: return "vrf";
     case ipam::ErrorCode::vrf_exists: return "name";
+    case ipam::ErrorCode::invalid_field: return "__all__";
     default: return {};
   }
 }
@@ -364,6 +372,7 @@ class Submission {
       item.is_in_array = is_array_;
       translate_(item);
       if (item.refusal) return item.refusal;
+      owners_.resize(operations.size(), i);
       if (method_ == http::Method::delete_) continue;
       if (const auto error = item.form.error()) return refused(i, *error);
       if (ipam::rules_of(version).has_operation_preconditions || objects_.size() == 1)
@@ -421,8 +430,10 @@ class Submission {
                                                  "with a new Idempotency-Key if you sent one"}});
     std::string detail = ipam::detail_for_users(error);
     if (ipam::facts_of(error).can_force) detail += " (at /api/v1/allocations)";
+    const std::size_t operation = error.operation.value_or(0);
+    const std::size_t index = operation < owners_.size() ? owners_[operation] : operation;
     if (const std::string_view field = field_of(error.code); !field.empty())
-      return refused(error.operation.value_or(0), {std::string(field), detail});
+      return refused(index, {std::string(field), detail});
     const bool is_gone = error.code == ipam::ErrorCode::already_released;
     return api::problem(is_gone ? api::Problem::not_found : api::problem_of(error.code), detail);
   }
@@ -439,6 +450,7 @@ class Submission {
   json::array objects_;
   bool is_array_ = false;
   bool has_if_match_ = false;
+  std::vector<std::size_t> owners_;  // for each operation, the index of its object
 };
 
 }  // namespace
@@ -462,7 +474,7 @@ void allocate(Item& item, const ipam::Network& network, std::optional<int> lengt
   if (fields.tags) command.tags = *fields.tags;
   options.comments = fields.attributes[&ipam::AllocationExtras::comments].value_or("");
   options.name = fields.attributes[&ipam::AllocationExtras::name].value_or("");
-  options.metadata = ipam::patched({}, *fields.metadata);
+  options.metadata = new_metadata(*fields.metadata, item.state, ipam::ObjectKind::allocation);
   command.options = std::move(options);
   item.add(std::move(command));
 }

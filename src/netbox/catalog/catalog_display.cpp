@@ -10,6 +10,7 @@
 #include "ipam/index/catalog/catalog.hpp"
 #include "netbox/catalog/label_counts.hpp"
 #include "netbox/core/references.hpp"
+#include "netbox/core/typed_values.hpp"
 #include "transfer/rows/tag_lists.hpp"
 
 namespace netbox {
@@ -89,6 +90,7 @@ json::object CatalogDisplay::object(const ipam::StateMachine& state, const ipam:
   ipam::Metadata metadata = vlan.metadata;
   metadata.erase(std::string(ipam::vlan_group_key));
   add_stored(object, state, std::move(metadata));
+  apply_definitions(object["custom_fields"].as_object(), state, ipam::ObjectKind::vlan);
   add_times(object, vlan);
   object["prefix_count"] =
       LabelCounter(state, caller_).networks_with(ipam::Term::link(vlan.place()));

@@ -9,6 +9,7 @@
 #include "api/core/problems.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "netbox/catalog/catalog_display.hpp"
+#include "netbox/core/typed_values.hpp"
 #include "transfer/rows/tag_lists.hpp"
 
 namespace netbox {
@@ -282,7 +283,8 @@ void CatalogForm::create_vlan(const ipam::Label* from_group) {
       .status = fields.status.value_or(ipam::VlanStatus::active),
       .description = fields.description.value_or(""),
       .tags = fields.tags.value_or(std::vector<std::string>()),
-      .metadata = ipam::patched({}, fields.metadata.value_or(ipam::MetadataPatch()))};
+      .metadata = new_metadata(fields.metadata.value_or(ipam::MetadataPatch()), request_.state,
+                               ipam::ObjectKind::vlan)};
   if (from_group != nullptr)
     command.ranges = stored_vid_ranges(from_group->metadata);
   else if (!fields.vid)

@@ -181,11 +181,14 @@ class CatalogList : public CountedWalk {
 }  // namespace
 
 api::Body list_catalog(const api::Call& call) {
-  auto filter = read_filter(call.query, filters_of(catalog_model_of(call)));
+  const FilterTable table = filters_of(catalog_model_of(call));
+  const auto kind = catalog_model_of(call).kind ? ipam::ObjectKind::label : ipam::ObjectKind::vlan;
+  auto filter = read_filter(call.query, table, kind);
   if (!filter) return api::Answer{filter.error()};
   auto page = Page::read(call);
   if (!page) return api::Answer{page.error()};
   auto list = std::make_shared<CatalogList>(call, *std::move(filter), *std::move(page));
+  list->defer_filter(call.query, table, kind);
   return api::Run{call.consistency, CountedWalk::Start{std::move(list)}};
 }
 

@@ -114,6 +114,7 @@ class CatalogSubmission {
     const std::size_t operation = error.operation.value_or(0);
     const std::size_t index = operation < owners_.size() ? owners_[operation] : 0;
     if (error.code == ipam::ErrorCode::vlan_exists) return refused(index, {"vid", detail});
+    if (error.code == ipam::ErrorCode::invalid_field) return refused(index, {"__all__", detail});
     if (error.code == ipam::ErrorCode::label_exists)
       return refused(index, {ipam::facts_of(error).holder.empty() ? "slug" : "name", detail});
     return api::problem(api::problem_of(error.code), detail);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 #include "netbox/core/filter_names.hpp"
 #include "netbox/core/filter_parameters.hpp"
 
@@ -65,7 +66,19 @@ CountedWalk::CountedWalk(std::string_view name, const api::Call& call, api::Filt
   }
 }
 
+void CountedWalk::defer_filter(const api::Query& query, FilterTable table, ipam::ObjectKind kind) {
+  const auto is_deferred = [kind](const auto& pair) { return depends_on_fields(pair.first, kind); };
+  if (std::ranges::any_of(query.pairs(), is_deferred)) deferred_ = {query, table, kind};
+}
+
 api::Task<http::Response> CountedWalk::read(api::Steps& steps, Bookmarks* cache) {
+  if (deferred_) {
+    auto filter = read_filter(deferred_->query, deferred_->table, deferred_->kind, &steps.state());
+    if (!filter) co_return filter.error();
+    filter_ = *std::move(filter);
+    for (const ipam::CustomField* field : steps.state().catalog().custom_fields(deferred_->kind))
+      list_.key += fmt::format("/{}@{}", field->id.value(), field->revision.value());
+  }
   resolve_distinguishers(filter_, steps.state(), caller_);
   if (is_strict_) {
     auto refusal = refuse_unknown_names(filter_, steps.state(), caller_);

@@ -6,11 +6,13 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "api/filter/filter.hpp"
 #include "netbox/core/bookmarks.hpp"
+#include "netbox/core/filter_parameters.hpp"
 #include "netbox/core/page.hpp"
 
 namespace netbox {
@@ -33,6 +35,8 @@ class CountedWalk {
   };
 
   virtual ~CountedWalk() = default;
+  // Makes read() complete the filter if some parameters depend on custom fields.
+  void defer_filter(const api::Query& query, FilterTable table, ipam::ObjectKind kind);
 
  protected:
   // `name` identifies this kind of list in the cache key of its bookmarks.
@@ -79,6 +83,12 @@ class CountedWalk {
   Page page_;
   const api::Caller caller_;
   const bool is_strict_;
+  struct DeferredFilter {
+    api::Query query;
+    FilterTable table;
+    ipam::ObjectKind kind;
+  };
+  std::optional<DeferredFilter> deferred_;
   bool reads_labels_ = false;  // The filter compares the slugs or the ids of labels.
   const api::PinnedPlan* plan_ = nullptr;  // This is a variable of read().
   StepBudget budget_;

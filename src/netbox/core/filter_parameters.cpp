@@ -11,8 +11,10 @@
 #include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/pinned_view.hpp"
 #include "netbox/core/page.hpp"
+#include "netbox/core/typed_values.hpp"
 
 namespace netbox {
 namespace {
@@ -175,6 +177,32 @@ api::Predicate label_lookup(const FilterRow& row, api::Condition names) {
   };
 }
 
+// Builds the condition for a lookup such as `__lt` on a defined integer or date.
+base::Result<api::Condition, std::string> typed_bound(const ipam::CustomField& field,
+                                                      Comparison comparison, bool is_negated,
+                                                      std::span<const std::string> texts) {
+  const auto rank_of = [field](std::string_view text) {
+    std::string value = ipam::normalized_value(field, text).value_or("");
+    if (field.type == ipam::FieldType::date) std::erase(value, '-');
+    return base::parse_integer<std::int64_t>(value);
+  };
+  api::Condition condition{.is_negated = is_negated};
+  for (const std::string& text : texts) {
+    const auto bound = rank_of(text);
+    if (!bound)
+      return base::fail(
+          fmt::format("must be {}, not {}", ipam::allowed_values(field), api::quoted(text)));
+    condition.any_of.emplace_back(api::Predicate([=, key = field.key](const api::Subject& subject) {
+      using enum Comparison;
+      const auto own =
+          rank_of(std::get<std::string_view>(api::object_fields::metadata(subject, key)));
+      if (own == bound) return comparison == at_most || comparison == at_least;
+      return own && (*own < *bound) == (comparison == less || comparison == at_most);
+    }));
+  }
+  return condition;
+}
+
 std::string unsupported_lookup(const FilterRow& row) {
   if (!can_be_negated(row.type))
     return fmt::format("is not supported: use {} without a lookup", row.name);
@@ -201,6 +229,10 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
   // `__ie`.
   if (row.type == FilterType::hostname && wanted == "ie") lookup = nullptr;
   if (row.type == FilterType::catalog_search) lookup = nullptr;
+  const ipam::FieldType type = row.definition ? row.definition->type : ipam::FieldType::text;
+  if (lookup != nullptr && lookup->operand == FilterType::number &&
+      (type == ipam::FieldType::integer || type == ipam::FieldType::date))
+    return typed_bound(*row.definition, lookup->comparison, is_negated, texts);
 
   const std::string_view key = refers_to_label(row.type) ? to_string(row.kind) : row.key;
   api::Condition condition{row.field, std::string(key.empty() ? row.name : key),
@@ -219,6 +251,9 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
     if (row.type == FilterType::custom && lookup == nullptr &&
         (lower == "true" || lower == "false"))
       condition.any_of.emplace_back(lower);
+    if (row.definition == nullptr || lookup != nullptr) continue;
+    const std::string normal = ipam::normalized_value(*row.definition, text).value_or("");
+    if (!normal.empty() && normal != text) condition.any_of.emplace_back(normal);
   }
   if (lookup != nullptr && lookup->comparison != Comparison::is_empty && refers_to_label(row.type))
     condition = api::Condition{.any_of = {label_lookup(row, std::move(condition))}};
@@ -262,7 +297,14 @@ std::string_view without_lookup(std::string_view parameter) {
   return parameter.substr(0, parameter.rfind(lookup_separator));
 }
 
-base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table) {
+bool depends_on_fields(std::string_view parameter, ipam::ObjectKind kind) {
+  return parameter.starts_with(custom_filter_prefix) ||
+         (kind == ipam::ObjectKind::allocation && without_lookup(parameter) == "status");
+}
+
+base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table,
+                                                      ipam::ObjectKind kind,
+                                                      const ipam::StateMachine* state) {
   // Sort the search parameter `q` last, because it is the slowest filter.
   std::map<std::pair<bool, std::string_view>, std::vector<std::string>> given;
   for (const auto& [parameter, text] : query.pairs())
@@ -270,7 +312,15 @@ base::Result<api::Filter, http::Response> read_filter(const api::Query& query, F
   api::Filter filter;
   for (const auto& [order, texts] : given) {
     const std::string_view parameter = order.second;
-    const FilterRow row = filter_row_of(without_lookup(parameter), table);
+    FilterRow row = filter_row_of(without_lookup(parameter), table);
+    std::vector<Choice> statuses;
+    if (depends_on_fields(parameter, kind)) {
+      if (state == nullptr) continue;
+      if (row.type == FilterType::custom)
+        row.definition = state->catalog().custom_field(kind, row.key);
+      else
+        row.choices = statuses = statuses_of_addresses(*state);
+    }
     std::optional<std::string_view> suffix;
     if (row.name != parameter) suffix = parameter.substr(row.name.size() + lookup_separator.size());
     // Each tag is a separate condition, because all tags are required.

@@ -57,6 +57,7 @@ struct FilterRow {
   Choices choices = {};
   // If this is set, it is used instead of `field`.
   api::Predicate (*predicate)(const std::string& value) = nullptr;
+  const ipam::CustomField* definition = nullptr;  // for the type `custom`
 };
 using FilterTable = std::span<const FilterRow>;
 
@@ -114,9 +115,13 @@ inline constexpr std::string_view custom_filter_prefix = "cf_";
 std::string_view without_lookup(std::string_view parameter);
 
 // Builds the filter from the query. On failure, it returns the HTTP error response. The Subjects
-// passed to the filter must have `network` and `plan` set.
+// passed to the filter must have `network` and `plan` set. Without `state`, the parameters that
+// depend on the custom fields of `kind` are left out.
 // REQUIRES: every parameter is a paging parameter, a filter of the table, or a filter on a custom
 // field.
-base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table);
+base::Result<api::Filter, http::Response> read_filter(const api::Query& query, FilterTable table,
+                                                      ipam::ObjectKind kind,
+                                                      const ipam::StateMachine* state = nullptr);
+bool depends_on_fields(std::string_view parameter, ipam::ObjectKind kind);
 
 }  // namespace netbox

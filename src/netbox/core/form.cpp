@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <iterator>
+#include <utility>
 
 #include "api/catalog/catalog_view.hpp"
 #include "api/core/render.hpp"
@@ -265,12 +266,17 @@ ipam::MetadataPatch Form::custom_fields() {
   const auto value = take(name);
   ipam::MetadataPatch patch;
   if (!value || is_empty(*value)) return patch;
-  if (!value->is_object() || value->get_object().size() > ipam::metadata_entries_max) {
+  // A client may also send back the nulls of the defined fields.
+  const auto is_set = [](const auto& field) { return !field.value().is_null(); };
+  const json::object* const given = value->if_object();
+  if (given == nullptr ||
+      given->size() > ipam::metadata_entries_max + ipam::custom_fields_per_kind_max ||
+      std::cmp_greater(std::ranges::count_if(*given, is_set), ipam::metadata_entries_max)) {
     reject(name,
            fmt::format("must be an object of at most {} fields", ipam::metadata_entries_max));
     return patch;
   }
-  for (const auto& field : value->get_object()) {
+  for (const auto& field : *given) {
     const std::string key(field.key());
     reject(name, api::check_text("the name of a field", key, ipam::metadata_key_bytes_max));
     reject(name, api::check_tag("the name of a field", key));

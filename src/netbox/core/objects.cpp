@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/unicode.hpp"
 #include "netbox/core/references.hpp"
+#include "netbox/core/typed_values.hpp"
 
 namespace netbox {
 namespace {
@@ -165,7 +166,7 @@ json::object Display::prefix(const ipam::StateMachine& state, const ipam::Networ
   object["mark_utilized"] = is_marked;
   object["description"] = network.description;
   object["comments"] = extras.comments;
-  add_labels(state, object, network.tags, extras.metadata);
+  add_labels(state, object, network.tags, extras.metadata, ipam::ObjectKind::network);
   add_times(object, network);
   const Nesting nesting = nesting_of(state, network);
   object["children"] = nesting.children;
@@ -194,7 +195,9 @@ json::object Display::address(const ipam::StateMachine& state, const ipam::Alloc
   const std::string text = fmt::format("{}/{}", ipam::to_string(allocation.first),
                                        fields.prefix_length.value_or(length));
   ipam::AllocationExtras extras = allocation.extras.value_or_default();
-  if (fields.status) extras.metadata.erase("status");
+  const std::string* const defined = defined_status(with_catalog(state), allocation);
+  const Choice otherwise = defined != nullptr ? Choice{*defined, *defined} : address_statuses[0];
+  if (fields.status || defined) extras.metadata.erase("status");
   if (fields.role) extras.metadata.erase("role");
   if (fields.prefix_length) extras.metadata.erase("prefix_length");
   if (fields.has_final_dot) extras.metadata.erase(final_dot_key);
@@ -202,7 +205,7 @@ json::object Display::address(const ipam::StateMachine& state, const ipam::Alloc
   object["family"] = shown(allocation.first.family);
   object["address"] = text;
   object["vrf"] = nested_vrf(vrf);
-  object["status"] = shown(fields.status ? fields.status : &address_statuses[0]);
+  object["status"] = shown(fields.status ? fields.status : &otherwise);
   object["role"] = shown(fields.role);
   object["tenant"] =
       label_in_metadata(with_catalog(state), base_url_, ipam::LabelKind::tenant, extras.metadata);
@@ -213,7 +216,7 @@ json::object Display::address(const ipam::StateMachine& state, const ipam::Alloc
   object["dns_name"] = dns_name_of(allocation);
   object["description"] = allocation.description;
   object["comments"] = extras.comments;
-  add_labels(state, object, allocation.tags, extras.metadata);
+  add_labels(state, object, allocation.tags, extras.metadata, ipam::ObjectKind::allocation);
   add_times(object, allocation);
   return selected(std::move(object), "id,url,display,family,address,description");
 }
@@ -224,7 +227,7 @@ json::object Display::vrf(const ipam::StateMachine& state, const ipam::Vrf& vrf)
   object["enforce_unique"] = true;
   object["comments"] = "";
   for (const char* name : {"import_targets", "export_targets"}) object[name] = json::array();
-  add_labels(state, object, {}, {});
+  add_labels(state, object, {}, {}, ipam::ObjectKind::vrf);
   add_times(object, vrf);
   object["ipaddress_count"] = state.allocation_count_in(vrf.id);
   object["prefix_count"] = state.network_count_in(vrf.id);
@@ -273,7 +276,7 @@ void Display::add_site_and_vlan(const ipam::StateMachine& state, json::object& o
 
 void Display::add_labels(const ipam::StateMachine& state, json::object& object,
                          const std::vector<std::string>& tags,
-                         const ipam::Metadata& metadata) const {
+                         const ipam::Metadata& metadata, ipam::ObjectKind kind) const {
   json::array& list = object["tags"].emplace_array();
   for (const std::string& name : tags)
     list.push_back(nested_label(with_catalog(state), base_url_, ipam::LabelKind::tag, name));
@@ -283,6 +286,7 @@ void Display::add_labels(const ipam::StateMachine& state, json::object& object,
     const bool is_copy = field != nullptr && !field->is_null();
     if (!is_strict_ || !is_copy) custom[key] = value;
   }
+  apply_definitions(custom, with_catalog(state), kind);
   object["custom_fields"] = std::move(custom);
 }
 

@@ -125,7 +125,8 @@ class Display {
   json::object range(const ipam::StateMachine& state, const ipam::Reservation& range,
                      const ipam::Network* network, const ipam::Vrf* vrf) const;
   json::object aggregate(const ipam::StateMachine& state, const ipam::Network& network) const;
-  json::object custom_field(std::uint64_t id, const std::string& name) const;
+  json::object custom_field(std::uint64_t id, const std::string& name,
+                            const ipam::StateMachine& state) const;
 
  private:
   json::object prefix(const ipam::StateMachine& state, const ipam::Network& network,
@@ -137,7 +138,8 @@ class Display {
   // Adds `tags` and `custom_fields` to the object.
   // REQUIRES: the object's site, tenant, role and VLAN fields have already been added.
   void add_labels(const ipam::StateMachine& state, json::object& object,
-                  const std::vector<std::string>& tags, const ipam::Metadata& metadata) const;
+                  const std::vector<std::string>& tags, const ipam::Metadata& metadata,
+                  ipam::ObjectKind kind) const;
   void add_site_and_vlan(const ipam::StateMachine& state, json::object& object,
                          const ipam::Network& network) const;
   json::object selected(json::object object, std::string_view brief) const;

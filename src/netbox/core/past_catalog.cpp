@@ -88,6 +88,8 @@ api::Task<std::unique_ptr<const ipam::StateMachine>> catalog_for_replay(
   auto records = std::make_unique<ipam::StateMachine>();
   records->load_counters(steps.state().counters());
   named.load_into(*records);
+  const auto load = [&records](const ipam::CustomField& field) { records->load_record(field); };
+  co_await api::visit_at<ipam::CustomField>(steps, at, load);
   co_return std::move(records);
 }
 
