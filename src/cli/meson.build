@@ -28,7 +28,7 @@ cli_sources = files(
   'lists/sorter.cpp', 'lists/spool.cpp', 'commands/tree_command.cpp',
   'commands/service_commands.cpp', 'support/service_options.cpp',
   'support/backup_series.cpp', 'support/imports/import_source.cpp',
-  'support/imports/netbox_download.cpp',
+  'support/imports/netbox_download.cpp', 'support/imports/field_import.cpp',
   'support/imports/source_comparison.cpp', 'support/imports/earlier_rows.cpp')
 cli_lib = static_library('cli', cli_sources,
   dependencies: [usual, base, ipam, transfer, client, api, boost_json, boost_options, threads])

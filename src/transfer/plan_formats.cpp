@@ -92,7 +92,8 @@ bool is_netbox_member(const SampledMember& member) {
 
 bool is_own_member(const SampledMember& member) {
   if (member.key != "type") return is_one_of(member.key, {"cidr", "ip", "start"});
-  return is_one_of(member.value, {"vrf", "network", "allocation", "reservation", "vlan", "label"});
+  return is_one_of(member.value,
+                   {"vrf", "network", "allocation", "reservation", "vlan", "label", "field"});
 }
 
 bool is_address_member(const SampledMember& member) {

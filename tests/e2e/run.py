@@ -41,6 +41,7 @@ MODULES = (
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
     'imports.recorded_exports', 'imports.repeating',
     'imports.from_phpipam',
+    'imports.moved_fields', 'netbox.netbox_fields',
     'netbox.netbox', 'netbox.netbox_catalog', 'netbox.netbox_clients', 'netbox.netbox_lists',
     'netbox.netbox_ids',
     'netbox.netbox_objects', 'netbox.netbox_references', 'netbox.netbox_replays',

@@ -26,6 +26,7 @@ struct Check {
   void operator()(const transfer::VlanRow& row) const {
     ASSERT(row.vid >= ipam::vid_min && row.vid <= ipam::vid_max);
   }
+  void operator()(const transfer::FieldRow& row) const { ASSERT(ipam::is_valid(row.field.type)); }
   void operator()(const transfer::LabelRow& row) const { ASSERT(!row.name.empty()); }
   void operator()(const transfer::VrfRow& row) const { ASSERT(row.name.size() <= (1u << 20)); }
   void operator()(const transfer::NetworkRow& row) const { ASSERT(ipam::is_valid(row.prefix)); }

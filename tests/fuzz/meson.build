@@ -9,6 +9,7 @@ fuzzers = [
   ['cidr', [ipam]],
   ['transfer', [transfer]],
   ['workbook', [transfer]],
+  ['source_fields', [transfer]],
   ['sightings', [transfer]],
   ['snmp_walk', [transfer]],
   ['command', [ipam]],

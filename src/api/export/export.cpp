@@ -17,6 +17,7 @@
 #include "api/export/matching_networks.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/query/past_plan.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/pinned_view.hpp"
 #include "transfer/export/dhcp_writer.hpp"
@@ -39,6 +40,7 @@ struct Selection {
   std::optional<ipam::NetworkId> network;
   std::optional<ipam::Prefix> within;
   Filter filter;
+  bool has_fields = false;  // Only a complete JSON export has their definitions.
 
   bool admits(const ipam::Network& candidate) const {
     return has(candidate) && (!within || within->contains(candidate.prefix)) &&
@@ -90,13 +92,18 @@ class ExportSource final : public http::BodySource {
       : plan_(state),
         selection_(std::move(selection)),
         matching_(selection_.matching_networks()),
-        file_(std::move(file)) {}
+        file_(std::move(file)) {
+    if (!selection_.has_fields) return;
+    for (const auto& [id, field] : state.catalog().custom_fields())
+      file_.write(definitions_, transfer::FieldRow{field});
+  }
 
   void next(std::function<void(Piece)> done) override {
     Piece piece;
     if (is_cancelled_ || !plan_.is_valid()) {
       piece.after = After::broken;
     } else {
+      piece.bytes = std::exchange(definitions_, {});
       const bool ends_pass = write_catalog(piece.bytes) && matching_.search(plan_) &&
                              file_.prepare(piece_objects_max) && write_networks(piece.bytes);
       if (ends_pass) next_ = {};
@@ -204,6 +211,7 @@ class ExportSource final : public http::BodySource {
   const Selection selection_;
   MatchingNetworks matching_;
   ExportFile file_;
+  std::string definitions_;  // They begin the first piece.
   ipam::LabelId next_label_;
   ipam::VlanId next_vlan_;
   bool has_written_catalog_ = false;
@@ -261,6 +269,7 @@ base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& s
     if (!vrf || !caller.may_see(vrf->id)) return base::fail(vrf_not_found(*wanted.vrf));
     selection.vrf = vrf->id;
   }
+  selection.has_fields = selection.has_catalog() && wanted.format == transfer::ExportFormat::json;
   return selection;
 }
 
@@ -336,6 +345,10 @@ class PastExport {
   }
 
   Task<http::Response> write() {
+    const auto write_field = [this](const ipam::CustomField& field) {
+      file_.write(out_.body, transfer::FieldRow{field});
+    };
+    if (selection_.has_fields) co_await visit_at<ipam::CustomField>(steps_, at_, write_field);
     if (selection_.has_catalog()) {
       co_await write_records<ipam::Label>();
       co_await write_records<ipam::Vlan>();

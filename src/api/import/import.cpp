@@ -15,6 +15,7 @@
 #include "api/import/import_rows.hpp"
 #include "api/import/import_write.hpp"
 #include "base/stable_sort.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 #include "transfer/reader.hpp"
 #include "transfer/rows/plan.hpp"
 #include "transfer/rows/repeated_rows.hpp"
@@ -79,7 +80,8 @@ std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Imported
   using enum Problem;
   // The order is that of the alternatives of transfer::Object.
   constexpr std::array<Problem, std::variant_size_v<transfer::Object::Plain>> conflicts = {
-      vrf_exists, network_exists, address_in_use, reservation_overlaps, vlan_exists, label_exists};
+      vrf_exists, network_exists, address_in_use, reservation_overlaps, vlan_exists, label_exists,
+      custom_field_exists};
   transfer::RepeatedRows rows(piece.on_conflict == ipam::OnConflict::fail || piece.is_strict);
   rows.reserve(reader.findings().row_count());
   for (transfer::Row& row : reader.take_rows()) {
@@ -129,6 +131,32 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
   return problem_with_file(Problem::invalid_argument, errors, piece);
 }
 
+// Returns a response if the file cannot be imported.
+std::optional<http::Response> read_upload(transfer::Reader& reader, std::string_view body,
+                                          const ipam::StateMachine& state, ImportedFile& piece) {
+  std::vector<ipam::CustomField> fields;
+  reader.options().custom_fields = [&]() -> const std::vector<ipam::CustomField>& {
+    if (fields.empty())
+      for (const auto& [id, field] : state.catalog().custom_fields()) fields.push_back(field);
+    return fields;
+  };
+  reader.limit_rows_to(import_rows_bytes_max);
+  reader.feed(body);
+  if (!body.empty()) reader.finish();
+  if (reader.findings().has_too_many_bytes())
+    return problem(Problem::body_too_large,
+                   fmt::format("nothing was imported because the rows, with their column names, "
+                               "take more than {} bytes: split the file, or use `ipam import`, "
+                               "which sends it in pieces",
+                               import_rows_bytes_max));
+  if (reader.findings().row_count() > ipam::operations_max)
+    return problem(Problem::body_too_large,
+                   fmt::format("the body has more than {} rows: split the file, or use `ipam "
+                               "import`, which sends it in pieces",
+                               ipam::operations_max));
+  return take_file(reader, body, piece);
+}
+
 Body import_rows(const Call& call) {
   const auto format = format_of(call.query);
   if (!format) return Answer{format.error()};
@@ -149,32 +177,20 @@ Body import_rows(const Call& call) {
                           fmt::format("the body must be at most {} bytes long: split the file, or "
                                       "use `ipam import`, which sends it in pieces",
                                       import_body_bytes_max))};
-  const std::optional<transfer::Encoding>& named = *encoding;
-  transfer::Reader reader(*format, ipam::operations_max + 1, named ? &*named : nullptr,
-                          *clears_empty);
-  reader.options() = *std::move(options);
-  reader.limit_rows_to(import_rows_bytes_max);
-  reader.feed(call.request.body);
-  if (!call.request.body.empty()) reader.finish();
-  if (reader.findings().has_too_many_bytes())
-    return Answer{problem(Problem::body_too_large,
-                          fmt::format("nothing was imported because the rows, with their column "
-                                      "names, take more than {} bytes: split the file, or use "
-                                      "`ipam import`, which sends it in pieces",
-                                      import_rows_bytes_max))};
-  if (reader.findings().row_count() > ipam::operations_max)
-    return Answer{problem(Problem::body_too_large,
-                          fmt::format("the body has more than {} rows: split the file, or use "
-                                      "`ipam import`, which sends it in pieces",
-                                      ipam::operations_max))};
   auto piece = std::make_shared<ImportedFile>();
   piece->is_dry_run = call.is_dry_run;
   piece->clears_empty = *clears_empty;
   piece->is_strict = *is_strict;
   piece->on_conflict = *on_conflict;
   piece->vrf = call.query.text("vrf").value_or("");
-  if (auto refusal = take_file(reader, call.request.body, *piece))
-    return Answer{*std::move(refusal)};
+  piece->read = [format = *format, named = *encoding, options = *std::move(options),
+                 body = std::string(call.request.body)](const ipam::StateMachine& state,
+                                                        ImportedFile& file) {
+    transfer::Reader reader(format, ipam::operations_max + 1, named ? &*named : nullptr,
+                            file.clears_empty);
+    reader.options() = options;
+    return read_upload(reader, body, state, file);
+  };
   return import_write(std::move(piece), call.caller);
 }
 

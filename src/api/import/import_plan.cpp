@@ -10,6 +10,7 @@
 #include "api/import/import_rows.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/marked_gateways.hpp"
@@ -21,6 +22,7 @@ namespace api {
 namespace {
 
 using transfer::AllocationRow;
+using transfer::FieldRow;
 using transfer::LabelRow;
 using transfer::NetworkRow;
 using transfer::ReservationRow;
@@ -61,6 +63,7 @@ std::string row_title(const VlanRow& row) {
 std::string row_title(const LabelRow& row) {
   return fmt::format("{} {}", ipam::noun_of(row.kind), row.name);
 }
+std::string row_title(const FieldRow& row) { return "field " + row.field.key; }
 std::string object_title(const transfer::Object& object) {
   return std::visit([](const auto& row) { return row_title(row); }, object);
 }
@@ -138,6 +141,7 @@ struct Describe {
   const Caller& caller;
   const ipam::RowTerms& terms;
   ImportChange& change;
+  ipam::OnConflict on_conflict;
 
   // Each overload compares a row with the existing object and returns true. If the object does not
   // exist, it compares the row with an empty object and returns false.
@@ -233,6 +237,64 @@ struct Describe {
     compare.metadata(label->metadata, row.metadata);
     return exists;
   }
+  bool operator()(const FieldRow& row) const {
+    const ipam::CustomField& given = row.field;
+    const ipam::CustomField* stored = nullptr;
+    std::vector<std::string> kinds;
+    for (const ipam::ObjectKind kind : ipam::kinds_with_fields) {
+      if (!ipam::applies_to(given, kind)) continue;
+      const ipam::CustomField* const holder = state.catalog().custom_field(kind, given.key);
+      if (holder == nullptr) kinds.emplace_back(to_string(kind));
+      if (stored == nullptr) stored = holder;
+    }
+    const ipam::CustomField held = stored != nullptr ? *stored : ipam::CustomField();
+    kinds.insert(kinds.begin(), held.kinds.begin(), held.kinds.end());
+    std::vector<std::string> choices = held.choices;
+    for (const std::string& choice : given.choices)
+      if (stored == nullptr || !ipam::normalized_value(held, choice)) choices.push_back(choice);
+    FieldDiffer compare(change.fields, terms);
+    if (stored == nullptr) compare.text("type", "", std::string(to_string(given.type)));
+    compare.text("kinds", transfer::join_tags(held.kinds), transfer::join_tags(kinds));
+    compare.text("choices", transfer::join_tags(held.choices), transfer::join_tags(choices));
+    if (stored != nullptr && on_conflict != ipam::OnConflict::update) return true;
+    compare.flag("required", held.is_required, given.is_required);
+    compare.text("default", held.default_value, given.default_value);
+    compare.text("label", held.label, given.label);
+    compare.text("description", held.description, given.description);
+    compare.flag("column", held.has_column, given.has_column);
+    return stored != nullptr;
+  }
+};
+
+// Shows the values of a row's custom fields as they would be stored.
+class PreviewNormalizer {
+ public:
+  explicit PreviewNormalizer(const ipam::StateMachine& state) {
+    for (const auto& [id, field] : state.catalog().custom_fields()) add(field);
+  }
+
+  void apply(const transfer::Object& object, std::vector<ImportChange::Field>& changed) {
+    if (const auto* const row = std::get_if<FieldRow>(&object)) return add(row->field);
+    if (fields_.empty() || std::holds_alternative<LabelRow>(object)) return;
+    const char* const kind = std::holds_alternative<NetworkRow>(object)      ? "network"
+                             : std::holds_alternative<AllocationRow>(object) ? "allocation"
+                             : std::holds_alternative<VlanRow>(object)       ? "vlan"
+                                                                             : "reservation";
+    for (ImportChange::Field& one : changed)
+      if (const auto found = fields_.find({kind, one.name}); found != fields_.end())
+        one.after = ipam::normalized_value(*found->second, one.after).value_or(one.after);
+    std::erase_if(changed, [](const ImportChange::Field& one) {
+      return one.before == one.after && !one.after.empty();
+    });
+  }
+
+ private:
+  void add(const ipam::CustomField& field) {
+    for (const std::string& kind : field.kinds)
+      fields_.try_emplace({kind, "metadata." + field.key}, &field);
+  }
+
+  std::map<std::pair<std::string, std::string>, const ipam::CustomField*> fields_;
 };
 
 // Clears a row's derived fields if they would overwrite the values of an existing object.
@@ -558,13 +620,17 @@ std::vector<ImportChange> changes_of(const ImportPlan& plan, const ipam::StateMa
   const ipam::RowTerms none;
   std::vector<ImportChange> changes;
   changes.reserve(plan.rows.size());
+  PreviewNormalizer normalizer(state);
   for (const transfer::Row& row : plan.rows) {
     const ipam::RowTerms& of_row = terms.empty() ? none : terms[changes.size()];
     ImportChange change{row.position, object_title(row.object), "create", {}, row.source};
-    if (std::visit(Describe{state, caller, of_row, change}, row.object)) {
-      const bool is_update = on_conflict == ipam::OnConflict::update && !change.fields.empty();
-      change.action = is_update ? "update" : "keep";
-    }
+    const bool exists =
+        std::visit(Describe{state, caller, of_row, change, on_conflict}, row.object);
+    normalizer.apply(row.object, change.fields);
+    // A field gains kinds and choices in every mode.
+    const bool updates =
+        on_conflict == ipam::OnConflict::update || std::holds_alternative<FieldRow>(row.object);
+    if (exists) change.action = updates && !change.fields.empty() ? "update" : "keep";
     changes.push_back(std::move(change));
   }
   return changes;

@@ -2,6 +2,7 @@
 // file's errors. This code does no I/O.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,8 @@ namespace api {
 
 // The rows of a file, the options of its import, and what the response reports about it.
 struct ImportedFile {
+  // Fills in the rows, or returns the refusal. It needs the state for the labels of custom fields.
+  std::function<std::optional<http::Response>(const ipam::StateMachine&, ImportedFile&)> read;
   std::string_view format;  // empty if it was not detected
   std::vector<transfer::ColumnUse> columns;
   std::vector<transfer::ReadError> warnings;

@@ -4,6 +4,7 @@
 
 #include "api/core/text.hpp"
 #include "base/assert.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 
 namespace api {
 
@@ -79,6 +80,17 @@ class Complaints {
     text("description", row.description);
     metadata(row.metadata);
   }
+  void operator()(transfer::FieldRow row) {
+    ipam::CustomField& field = row.field;
+    add(check_text("key", field.key, ipam::metadata_key_bytes_max));
+    add(check_text("label", field.label, ipam::field_label_bytes_max));
+    add(check_text("default", field.default_value, ipam::metadata_value_bytes_max));
+    text("description", field.description);
+    for (const std::string& choice : field.choices)
+      add(check_text("a choice", choice, ipam::metadata_value_bytes_max));
+    if (const auto error = ipam::normalize_definition(field); error && all_.empty())
+      add(error->detail);
+  }
 
   std::vector<std::string> take() { return std::move(all_); }
 
@@ -142,6 +154,12 @@ struct CommandOf {
   }
   ipam::CommandBody operator()(const transfer::LabelRow& row) const {
     return ipam::CreateLabel{row.kind, row.name, row.slug, row.description, row.metadata};
+  }
+  ipam::CommandBody operator()(const transfer::FieldRow& row) const {
+    const ipam::CustomField& field = row.field;
+    return ipam::CreateCustomField{field.key,     field.kinds,       field.type,
+                                   field.choices, field.is_required, field.default_value,
+                                   field.label,   field.description, field.has_column};
   }
 };
 

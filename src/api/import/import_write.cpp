@@ -20,6 +20,13 @@ void ignore_gateway_marks(ImportPlan& plan) {
   if (count > 0) plan.ignored.push_back({"gateway mark, until all nodes are upgraded", count});
 }
 
+void ignore_definitions(ImportPlan& plan) {
+  const std::uint64_t count = std::erase_if(plan.rows, [](const transfer::Row& row) {
+    return std::holds_alternative<transfer::FieldRow>(row.object);
+  });
+  if (count > 0) plan.ignored.push_back({"custom field, until all nodes are upgraded", count});
+}
+
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.
 std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
                                              const Caller& caller, ipam::CommandVersion version,
@@ -31,6 +38,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   warn_of_shared_aggregates(file.plan, state, caller);
   withhold_netbox_ids(file.plan, version, caller);
   withhold_catalog_rows(file.plan, version, caller, on_conflict);
+  if (!ipam::rules_of(version).has_custom_fields) ignore_definitions(file.plan);
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   if (!ipam::rules_of(version).addresses_fill_gateways) ignore_gateway_marks(file.plan);
   drop_known(file.plan, state, caller);
@@ -66,10 +74,15 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
 Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
                                 const Caller& caller) {
   ASSERT(!write.early_response);  // The route takes no CIDR.
+  write.early_response = std::exchange(file.read, {})(steps.state(), file);
+  // An unreadable file does not use up its idempotency key.
+  if (write.early_response && !steps.state().has_key(write.command, steps.view().version))
+    co_await steps.refuse(*write.early_response);
   const ipam::CommandVersion version = steps.view().version;
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
   if (steps.state().has_key(write.command, version)) as_read = file.plan;
-  write.early_response = prepare_import(file, steps.state(), caller, version, write.command);
+  if (!write.early_response)
+    write.early_response = prepare_import(file, steps.state(), caller, version, write.command);
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
     co_await recognize_own_rows(steps, rows);

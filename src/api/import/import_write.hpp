@@ -1,4 +1,4 @@
-// Turns a file that POST /import has read into one command. This code does no I/O.
+// Turns the file of POST /import into one command. This code does no I/O.
 #pragma once
 
 #include <memory>

@@ -19,6 +19,7 @@
 #include "cli/commands.hpp"
 #include "cli/commands/imported_file.hpp"
 #include "cli/support/imports/earlier_rows.hpp"
+#include "cli/support/imports/field_import.hpp"
 #include "cli/support/imports/import_includes.hpp"
 #include "cli/support/imports/import_output.hpp"
 #include "cli/support/imports/import_source.hpp"
@@ -83,26 +84,31 @@ class Importer {
 
   CommandResult import(ImportedFile& input) {
     if (auto read = read_file(input); !read) return read;
+    if (fields_error_) return base::fail(*fields_error_);
     if (spool_.count() == 0) context_.io.err << "the file has no rows\n";
     return send_rows();
   }
 
   CommandResult import(ImportSource& source, const SourceProgram& program) {
-    auto lists = program.download(source, reader_.findings());
-    if (!lists) return base::fail(failed("nothing was imported: " + lists.error()));
+    auto download = program.download(source, reader_.findings());
+    if (!download) return base::fail(failed("nothing was imported: " + download.error()));
     reader_.findings().warn_about_skipped();
     boost::json::array duplicates = combine_downloaded_rows();
     if (auto checked = report_errors(); !checked) return checked;
     std::vector<transfer::Row> rows = repeated_.take();
+    FieldImport fields(context_, std::move(download->fields), reader_.findings());
+    const auto definitions = fields.choose_rows();
+    if (!definitions) return fail_before_sending(definitions.error());
+    fields.mark_active_addresses(rows);
     auto differences = compare_with_source(context_, rows);
-    if (!differences) {
-      differences.error().message.insert(0, "nothing was imported: ");
-      return base::fail(differences.error());
-    }
+    if (!differences) return fail_before_sending(differences.error());
+    if (auto spooled = spool_rows(*definitions); !spooled) return spooled;
     if (auto spooled = spool_rows(std::exchange(rows, {})); !spooled) return spooled;
     totals_.refused = std::move(duplicates);
     if (auto sent = send_rows(); !sent) return sent;
-    totals_.source_lists = *std::move(lists);
+    totals_.source_lists = std::move(download->lists);
+    if (SourceList list = fields.report(); list.count > 0)
+      totals_.source_lists.push_back(std::move(list));
     totals_.only_in_ipam = *std::move(differences);
     return base::Ok{};
   }
@@ -116,8 +122,24 @@ class Importer {
     std::string source = {};
   };
 
+  static CommandResult fail_before_sending(CommandError error) {
+    error.message.insert(0, "nothing was imported: ");
+    return base::fail(std::move(error));
+  }
+
+  const std::vector<ipam::CustomField>& custom_fields() {
+    if (custom_fields_) return *custom_fields_;
+    custom_fields_.emplace();
+    if (const auto stored = read_stored_fields(context_.client))
+      for (const auto& [id, field] : stored->by_id) custom_fields_->push_back(field);
+    else
+      fields_error_ = stored.error();
+    return *custom_fields_;
+  }
+
   void set_options() {
     transfer::ReadOptions& options = reader_.options();
+    options.custom_fields = std::bind_front(&Importer::custom_fields, this);
     for (const std::string& text : context_.arguments.all("column"))
       options.columns.push_back(*transfer::parse_column_use(text));
     options.now = std::chrono::duration_cast<std::chrono::milliseconds>(
@@ -507,7 +529,9 @@ class Importer {
       for (const boost::json::value& row : rows->as_array()) {
         if (!row.is_object()) continue;
         const boost::json::object& object = row.as_object();
-        const bool is_there = text_of(object, "action") == "keep";
+        // An existing field is never a conflict.
+        const bool is_there =
+            text_of(object, "action") == "keep" && !text_of(object, "object").starts_with("field ");
         if (list == "changes" && (!is_there || outdated.contains(number_of(object, "position"))))
           continue;
         if (is_there)
@@ -548,13 +572,15 @@ class Importer {
   bool is_whole_ = true;                  // The file is sent as one request.
   std::vector<transfer::ReadError> errors_;
   std::vector<Place> positions_;  // in the file, of the rows of the piece
+  std::optional<std::vector<ipam::CustomField>> custom_fields_;  // read when a table needs them
+  std::optional<CommandError> fields_error_;
   ImportTotals totals_;
 };
 
 CommandResult check_source_options(const Arguments& arguments) {
   const SourceProgram* const program = source_program_of(arguments);
   if (program == nullptr) {
-    for (const char* option : {"source-secret-file", "source-ca-file"})
+    for (const char* option : {"source-secret-file", "source-ca-file", "custom-fields"})
       if (arguments.has(option))
         return base::fail(
             usage(fmt::format("--{} requires --from-netbox or --from-phpipam", option)));
@@ -648,6 +674,9 @@ std::vector<Command> import_commands() {
           .needs = "from-phpipam"},
          {"source-ca-file", 0, "FILE",
           "CA certificate (PEM) to trust for NetBox or phpIPAM, instead of the system's CAs"},
+         {"custom-fields", 0, "",
+          "import the definitions of custom fields from NetBox or phpIPAM even if ipam already "
+          "has networks"},
          {"format", 'f', "FORMAT",
           "format of the file, which ipam detects by default: " + transfer::format_names(),
           transfer::format_choices()},

@@ -10,6 +10,7 @@
 
 #include "base/unicode.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/field_rows.hpp"
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/text/invisible.hpp"
 
@@ -105,6 +106,9 @@ void JsonReader::feed(std::string_view text, Findings& findings) {
 
 bool JsonReader::has_room_for(std::size_t bytes, Findings& findings) const {
   if (bytes <= record_bytes_max) return true;
+  // The choices of a field can reach that limit without the rest of its row.
+  const bool is_field = std::string_view(text_).substr(begin_).starts_with(field_row_start);
+  if (is_field && bytes <= 2 * record_bytes_max) return true;
   findings.stop(is_array_ ? object_ + 1 : line_,
                 fmt::format("the row is longer than {} KiB. Each row must be one JSON object that "
                             "describes one network or address", record_bytes_max >> 10));
@@ -168,6 +172,11 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
   if (!value) return findings.refuse(position, value.error());
   const json::object* members = value->if_object();
   if (members == nullptr) return findings.refuse(position, "the row is not a JSON object");
+  if (is_field_row(*members)) {
+    auto field = read_definition(*members);
+    if (!field) return findings.refuse(position, field.error());
+    return findings.add(position, FieldRow{*std::move(field)});
+  }
   std::vector<Field> fields;
   fields.reserve(members->size());
   const json::value* derived = members->if_contains("derived");

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json/serialize.hpp>
 
 #include "base/text.hpp"
 #include "transfer/documents/netbox_records.hpp"
+#include "transfer/documents/netbox_values.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/tag_lists.hpp"
@@ -114,25 +114,6 @@ bool is_set(const json::value& value) {
   return says_something(value) && value != json::value(false);
 }
 
-// The fields that an installation has beyond NetBox's.
-const json::object& own_fields(const json::object& fields) {
-  static const json::object none;
-  for (const std::string_view name : {"custom_fields", "custom_field_data"})
-    if (const json::value* own = find(fields, name); own && own->is_object())
-      return own->get_object();
-  return none;
-}
-
-// Returns whether a custom field holds JSON of its own, and not references or a list of choices.
-bool is_free_json(const json::value& value) {
-  if (const json::array* array = value.if_array())
-    return std::ranges::any_of(
-        *array, [](const json::value& one) { return one.is_array() || is_free_json(one); });
-  const json::object* const object = value.if_object();
-  return object != nullptr && !(object->contains("id") && object->contains("url") &&
-                                object->contains("display"));
-}
-
 class Converter {
  public:
   Converter(const NetboxRecords& records, const NetboxRecord& record, Findings& findings)
@@ -161,7 +142,7 @@ class Converter {
     for (const auto& field : fields_)
       if (!is_passed_over(field.key()) && field.key() != "tenant" && is_set(field.value()))
         ignore(field.key());
-    for (const auto& field : own_fields(fields_))
+    for (const auto& field : custom_values_of(record_))
       if (says_something(field.value())) ignore(field.key());
     const std::size_t size_without_tags = row.description.size();
     for (const std::string& tag : records_.tags_of(record_)) add("tag", tag);
@@ -196,6 +177,7 @@ class Converter {
     // The block of addresses that a registry gave: what holds prefixes.
     if (record_.model == "ipam.aggregate") row.status = "container";
     warn_of_status(row.metadata, {});
+    add_custom_values(row.metadata);
     place_overflow(&row.comments);
     return row;
   }
@@ -240,6 +222,7 @@ class Converter {
       row.metadata.erase(owner);
     }
     warn_of_status(row.metadata, {"reserved", "deprecated", "dhcp", "slaac"});
+    add_custom_values(row.metadata);
     place_overflow(&row.comments);
     return row;
   }
@@ -257,6 +240,7 @@ class Converter {
     drop_active(row.metadata);
     recognize_dhcp_tag(row);
     warn_of_status(row.metadata, {"reserved", "deprecated"});
+    add_custom_values(row.metadata);
     place_overflow(nullptr);
     return row;
   }
@@ -273,6 +257,7 @@ class Converter {
     row.status = ipam::parse_vlan_status(word_of(text("status")));
     if (row.status) row.metadata.erase("status");
     warn_of_status(row.metadata, {});
+    add_custom_values(row.metadata);
     place_overflow(nullptr);
     return row;
   }
@@ -304,6 +289,7 @@ class Converter {
     for (const auto& [key, value] : netbox_defaults)
       if (const auto it = row.metadata.find(key); it != row.metadata.end() && it->second == value)
         row.metadata.erase(it);
+    add_custom_values(row.metadata);
     place_overflow(nullptr);
     return row;
   }
@@ -394,13 +380,34 @@ class Converter {
     add_vlan(metadata);
     add_scope(metadata);
     add_interface(metadata);
-    for (const auto& field : own_fields(fields_))
-      if (says_something(field.value()))
-        keep(field.key(),
-             is_free_json(field.value()) ? json::serialize(field.value())
-                                         : records_.name_of(field.value()),
-             metadata);
     return metadata;
+  }
+
+  // This must follow the interpretation of the built-in fields, which may have the same names.
+  void add_custom_values(ipam::Metadata& metadata) {
+    const auto warn = [this](std::string_view name, std::string_view text) {
+      findings_.warn(record_.position, fmt::format("the custom field {:?} {}", name, text));
+    };
+    for (const auto& field : custom_values_of(record_)) {
+      const std::string_view name = field.key();
+      const json::value& given = field.value();
+      if (!says_something(given)) continue;
+      const bool is_json =
+          given.is_structured() && (records_.is_json_field(name) || is_free_json(given));
+      const std::string value = is_json ? readable_json(given) : records_.name_of(given);
+      // Our own NetBox API repeats the labels of an object among its custom fields.
+      const std::string* const held = ipam::find_value(metadata, name);
+      if (held != nullptr && *held == value && name != "status") continue;
+      const std::string key = key_of_netbox_field(record_.model, name);
+      if (key != name)
+        warn(name, fmt::format("becomes {:?}, because a built-in field has its name", key));
+      else if (held != nullptr)
+        warn(name, "goes into the comments if the built-in field of that name has a value");
+      if (!is_json && given.is_array() && given.get_array().size() > 1)
+        warn(name, fmt::format("has several values, which become one string. To find one of them "
+                               "in the NetBox API, use the filter cf_{}__ic", key));
+      keep(key, value, metadata);
+    }
   }
 
   // Keeps the mask of "10.0.0.5/24", which does not depend on the prefixes around the address.
@@ -733,7 +740,7 @@ void skip_record(const NetboxRecord& record, Findings& findings) {
 }  // namespace
 
 void NetboxReader::document(const json::value& document, Findings& findings) {
-  const NetboxRecords records(document, findings);
+  const NetboxRecords records(document, findings, json_fields_);
   std::vector<Row> rows;
   std::map<std::string, std::size_t> row_of_prefix;
   for (const auto& [model, convert] : conversions)

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/serialize.hpp>
 
 #include "transfer/documents/document_reader.hpp"
 #include "transfer/rows/row_values.hpp"
@@ -56,7 +55,9 @@ std::string own_vrf_name(std::string name) {
   return name;
 }
 
-NetboxRecords::NetboxRecords(const json::value& document, Findings& findings) {
+NetboxRecords::NetboxRecords(const json::value& document, Findings& findings,
+                             const std::vector<std::string>& json_fields)
+    : json_fields_(json_fields.begin(), json_fields.end()) {
   add(document);
   report_missing_pages(findings);
   report_merged_namespaces(findings);
@@ -258,7 +259,7 @@ std::string NetboxRecords::name_of(const json::value& value, std::string_view mo
   for (const std::string_view key : {"name", "value", "address", "display", "slug", "label"})
     if (const json::value* name = find(*object, key); name && !text_of(*name).empty())
       return text_of(*name);
-  return object->empty() ? "" : json::serialize(*object);
+  return object->empty() ? "" : readable_json(*object);
 }
 
 std::string NetboxRecords::vrf_name(const json::object& vrf,

@@ -4,6 +4,7 @@
 
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -34,11 +35,13 @@ class NetboxRecords {
  public:
   // Collects the records in `document`. Missing pages and API error responses are reported to
   // `findings`.
-  NetboxRecords(const boost::json::value& document, Findings& findings);
+  NetboxRecords(const boost::json::value& document, Findings& findings,
+                const std::vector<std::string>& json_fields);
 
   const std::vector<NetboxRecord>& all() const { return records_; }
   // Returns whether the document has records of this model, and lacks no page of them.
   bool has_complete_list(std::string_view model) const;
+  bool is_json_field(std::string_view name) const { return json_fields_.contains(name); }
 
   // Converts a field's value to a readable string. For a reference, this is the name of the
   // referenced record. For a list, the strings are joined. For an empty value, the result is "".
@@ -85,6 +88,7 @@ class NetboxRecords {
   void note_group(const boost::json::object& group, std::optional<std::uint64_t> number);
   void note_tag(const boost::json::object& tagged);
 
+  const std::set<std::string, std::less<>> json_fields_;
   std::vector<NetboxRecord> records_;
   std::map<std::pair<std::string, std::uint64_t>, const boost::json::object*> by_number_;
   // The NetBox IDs of the VRFs with each name.

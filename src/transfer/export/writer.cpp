@@ -9,6 +9,7 @@
 #include <boost/json/value.hpp>
 
 #include "transfer/export/zone.hpp"
+#include "transfer/rows/field_rows.hpp"
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/text/formula_escaping.hpp"
 
@@ -148,6 +149,7 @@ void fill_texts(Texts& texts, const LabelRow& row) {
 }
 
 struct ToTexts {
+  Texts operator()(const FieldRow&) const { UNREACHABLE(); }
   Texts operator()(const auto& row) const {
     Texts texts;
     fill_texts(texts, row);
@@ -284,6 +286,10 @@ void Writer::begin(std::string& out) const {
 
 void Writer::write(std::string& out, const Object& object, const std::vector<std::string>& resets,
                    const std::vector<std::string>& derived) const {
+  if (const auto* const definition = std::get_if<FieldRow>(&object)) {
+    if (format_ == ExportFormat::json) out += field_row_text(definition->field) + "\n";
+    return;
+  }
   if (format_ == ExportFormat::csv)
     return write_csv(out, table_cells(object, has_catalog_columns_), readers_);
   if (format_ == ExportFormat::json) {

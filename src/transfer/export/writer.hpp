@@ -35,6 +35,7 @@ std::optional<ExportFormat> parse_export_format(std::string_view text);
 std::string_view media_type(ExportFormat format);
 
 // The header and the cells of an exported table. See Writer::add_catalog_columns().
+// REQUIRES: the object is not a FieldRow.
 std::vector<std::string> table_header(bool has_catalog_columns);
 std::vector<std::string> table_cells(const Object& object, bool has_catalog_columns);
 

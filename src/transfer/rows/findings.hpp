@@ -85,6 +85,8 @@ struct ReadOptions {
   // True if the server is reading an upload. The server applies lower limits than the CLI, because
   // it reads the file on its I/O thread.
   bool is_upload = false;
+  // Returns the custom fields. It is called only for a table with a column that might name one.
+  std::function<const std::vector<ipam::CustomField>&()> custom_fields = {};
 };
 
 class Findings {

@@ -54,6 +54,7 @@ void add_parts(const Networks& networks, const Row& row, std::vector<Row>& rows)
 }  // namespace
 
 std::size_t rank_of(const Object& object) {
+  if (std::holds_alternative<FieldRow>(object)) return 0;
   if (std::holds_alternative<VrfRow>(object) || std::holds_alternative<LabelRow>(object)) return 0;
   if (std::holds_alternative<VlanRow>(object)) return 1;
   return std::holds_alternative<NetworkRow>(object) ? 2 : rank_max;

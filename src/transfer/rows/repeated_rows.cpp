@@ -189,6 +189,7 @@ struct RepeatedTitle {
   }
   std::string operator()(const VlanRow& row) const { return fmt::format("VLAN {}", row.vid); }
   std::string operator()(const LabelRow& row) const { return fmt::format("label {:?}", row.name); }
+  std::string operator()(const FieldRow& row) const { return "field " + row.field.key; }
 };
 
 std::string repetition_text(const Row& first, const Row& later) {
@@ -232,6 +233,7 @@ struct RepeatedRows::KeyOf {
   Key operator()(const LabelRow& row) const {
     return {type, is_implied, row.name, {}, {}, static_cast<std::size_t>(row.kind)};
   }
+  Key operator()(const FieldRow& row) const { return {type, false, row.field.key, {}, {}, 0}; }
   Key operator()(const auto& row) const {
     return {type, is_implied, row.vrf, row.first, row.last, 0};
   }
@@ -246,8 +248,9 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
       rows_.size());
   const bool is_new = entry->second == rows_.size();
   // Keep the first row for each object. Also keep every implied VLAN or label, which the file only
-  // mentions, because the server resolves duplicates of those.
-  if (is_new || (is_implied && is_catalog_row(row.object))) {
+  // mentions, and every field, because the server resolves duplicates of those.
+  if (is_new || (is_implied && is_catalog_row(row.object)) ||
+      std::holds_alternative<FieldRow>(row.object)) {
     hold(std::move(row));
     return std::nullopt;
   }

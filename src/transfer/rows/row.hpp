@@ -11,6 +11,7 @@
 
 #include "base/large_variant.hpp"
 #include "ipam/model/address.hpp"
+#include "ipam/model/catalog/custom_field.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/imports/netbox_id.hpp"
@@ -111,15 +112,22 @@ struct LabelRow {
   friend bool operator==(const LabelRow&, const LabelRow&) = default;
 };
 
+// The definition of a custom field. Its id, revision and times are not used.
+struct FieldRow {
+  ipam::CustomField field;
+
+  friend bool operator==(const FieldRow&, const FieldRow&) = default;
+};
+
 using Object = base::LargeVariant<
-    std::variant<VrfRow, NetworkRow, AllocationRow, ReservationRow, VlanRow, LabelRow>>;
+    std::variant<VrfRow, NetworkRow, AllocationRow, ReservationRow, VlanRow, LabelRow, FieldRow>>;
 
 // VLANs and labels belong to no VRF.
 inline bool is_catalog_row(const Object& object) {
   return std::holds_alternative<VlanRow>(object) || std::holds_alternative<LabelRow>(object);
 }
 
-// VRFs and labels have no revision.
+// VRFs, labels and fields have no revision.
 std::string_view revision_in(const Object& object);
 void set_revision(Object& object, std::string_view revision);
 

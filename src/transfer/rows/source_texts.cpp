@@ -79,8 +79,9 @@ std::string changed_name_warning(std::string_view given, std::string_view name) 
 }
 
 std::string unknown_status_warning(std::string_view status) {
-  return fmt::format("objects with the status {:?} count as active, also in the NetBox API, and "
-                     "keep that status only as metadata", description_from(status));
+  return fmt::format("objects with the status {:?} count as active, and keep that status as "
+                     "metadata. The NetBox API shows it only for addresses, and only if their "
+                     "status is a custom field", description_from(status));
 }
 
 void recognize_dhcp_tag(ReservationRow& range) {

@@ -6,6 +6,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.hpp"
+#include "base/unicode.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
 #include "ipam/model/model.hpp"
 #include "transfer/rows/columns.hpp"
@@ -150,6 +153,47 @@ class ColumnJudge {
       if (use->field == "metadata" && !is_json) column.field += "." + metadata_key(column.header);
       column.is_fixed = true;
     }
+    for (TableColumn& column : columns_) {
+      const ipam::CustomField* const custom = custom_field_for(column);
+      // A column that already leads to the key keeps its other effects, as Location sets the site.
+      if (custom == nullptr || (column.field.empty() && metadata_key(column.label) == custom->key))
+        continue;
+      column.field = column.label = std::string(metadata_column_prefix) + custom->key;
+      column.is_fixed = true;
+    }
+  }
+
+  // A custom field takes precedence over a synonym such as "Expires", but not over the name of a
+  // built-in field or over a column that places the row.
+  bool may_name_custom_field(const TableColumn& column) const {
+    if (column.is_fixed || word_of(column.header) == column.field) return false;
+    if (sample_.dialect != TableDialect::general)
+      return column.field.empty() && !is_one_of(column.header, {"group", "kind", "slug"});
+    return column.header != "revision" &&
+           is_one_of(column.field, {"", shown_field, "setting", "hostname", "name", "description",
+                                    "comments", "owner", "tags", "status", "expires_at"});
+  }
+
+  bool may_have_rows_for(const ipam::CustomField& custom) const {
+    using Kind = ipam::ObjectKind;
+    if (!has({"ip", "cidr", "start", "range"})) return true;
+    return (ipam::applies_to(custom, Kind::allocation) && has({"ip"})) ||
+           (ipam::applies_to(custom, Kind::network) && has({"cidr", "range", "mask"})) ||
+           (ipam::applies_to(custom, Kind::reservation) && has({"start", "range", "type"})) ||
+           (ipam::applies_to(custom, Kind::vlan) && has({"vid", "vlan"}));
+  }
+
+  // Returns the field whose key, or else whose label, is the title of the column.
+  const ipam::CustomField* custom_field_for(const TableColumn& column) const {
+    const auto& custom_fields = findings_.options().custom_fields;
+    if (!custom_fields || !may_name_custom_field(column)) return nullptr;
+    const std::string title = base::fold_case(base::trim(cleaned(column.header)));
+    for (const auto name : {&ipam::CustomField::key, &ipam::CustomField::label})
+      for (const ipam::CustomField& custom : custom_fields())
+        if (!title.empty() && base::fold_case(custom.*name) == title &&
+            !ipam::is_built_in_key(custom.key) && may_have_rows_for(custom))
+          return &custom;
+    return nullptr;
   }
 
   // Changes the field of a column whose values clearly belong to a related field.

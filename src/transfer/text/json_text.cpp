@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/json/parser.hpp>
 #include <boost/json/serialize.hpp>
+#include <charconv>
 
 namespace transfer {
 
@@ -13,6 +15,7 @@ namespace json = boost::json;
 namespace {
 
 constexpr std::size_t invalid_bytes_shown = 20;
+constexpr std::size_t plain_number_bytes_max = 32;  // A longer number gets an exponent.
 
 }  // namespace
 
@@ -73,7 +76,27 @@ base::Result<json::value, std::string> parse_document(std::string_view text) {
 std::string text_of(const json::value& value) {
   if (const json::string* text = value.if_string()) return {text->data(), text->size()};
   if (value.is_null() || value.is_object() || value.is_array()) return {};
-  return json::serialize(value);
+  return readable_json(value);
+}
+
+// The JSON parser limits the depth of this recursion.
+std::string readable_json(const json::value& value) {
+  if (value.is_double()) {
+    std::array<char, plain_number_bytes_max> digits{};
+    const auto [end, ec] = std::to_chars(digits.data(), digits.data() + digits.size(),
+                                         value.get_double(), std::chars_format::fixed);
+    if (ec == std::errc()) return {digits.data(), end};
+  }
+  if (!value.is_structured()) return json::serialize(value);
+  std::string parts;
+  const auto add = [&](const std::string& part) { parts += (parts.empty() ? "" : ",") + part; };
+  if (const json::array* array = value.if_array()) {
+    for (const json::value& element : *array) add(readable_json(element));
+    return fmt::format("[{}]", parts);
+  }
+  for (const auto& member : value.get_object())
+    add(json::serialize(member.key()) + ":" + readable_json(member.value()));
+  return fmt::format("{{{}}}", parts);
 }
 
 }  // namespace transfer

@@ -25,4 +25,7 @@ base::Result<boost::json::value, std::string> parse_document(std::string_view te
 // Returns a string unchanged, and a number or a boolean as text. Other values give "".
 std::string text_of(const boost::json::value& value);
 
+// Writes JSON whose numbers look like 12.5, for which Boost.JSON would write 1.25E1.
+std::string readable_json(const boost::json::value& value);
+
 }  // namespace transfer

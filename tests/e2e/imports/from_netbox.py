@@ -24,10 +24,11 @@ def recorded(situation):
 
 class Handler(http.server.BaseHTTPRequestHandler):
     """Serves only GET, so an attempt to change the source fails the import."""
+    needs_content_type = False
 
     def do_GET(self):
         status, body, headers = self.server.reply(self.path, self.headers['Authorization'])
-        if self.headers['Content-Type'] != 'application/json':  # as phpIPAM 1.7 behind nginx
+        if self.needs_content_type and self.headers['Content-Type'] != 'application/json':
             status, body, headers = 415, {'message': 'Invalid Content type '}, {}
         content = (body if isinstance(body, str) else json.dumps(body)).encode()
         self.send_response(status)
@@ -49,7 +50,7 @@ class Netbox(http.server.HTTPServer):
         self.url = self.next_url = f'http{"s" if tls else ""}://127.0.0.1:{self.server_port}'
         self.page_size, self.knows_start, self.request_count = 5, True, 0
         self.before_later_page = {}  # For each list, a function that may return another reply.
-        self.lists = {}
+        self.lists = {'extras/custom-fields': {}}
         for name in ('rest.json', 'rest-more-lists.json', 'rest-locations-and-macs.json'):
             for line in (RECORDED / name).read_bytes().splitlines():
                 records = json.loads(line)['results']
@@ -341,7 +342,7 @@ def from_netbox_keeps_untidy_text_and_reports_changed_statuses(env):
     rows = exported(env)
     only_row(rows, ip='10.20.1.30', description='a b', comments=f'c\n\nnotes: {long}')
     for ip in '10.20.1.40', '10.20.1.41':
-        check('status' not in only_row(rows, ip=ip)['metadata'], f'{ip} is not active')
+        check_equal(only_row(rows, ip=ip)['metadata']['status'], 'active', f'the status of {ip}')
     check('; rd 65000:30' in only_row(rows, name='wordy')['description'], 'the RD is missing')
     only_row(rows, start='10.20.1.100', tags=['DHCP', 'dhcp'])
     only_row(rows, cidr='100.64.0.0/24', description='own', tags=['own', 'registry'],

@@ -30,6 +30,8 @@ def success(data):
 
 
 class SignInHandler(Handler):
+    needs_content_type = True  # as phpIPAM 1.7 behind nginx
+
     def do_GET(self):
         self.server.request_head = (self.command, self.headers['token'])
         super().do_GET()
@@ -47,6 +49,7 @@ class Phpipam(http.server.HTTPServer):
         self.lists = {file.stem.replace('-', '/'): json.loads(file.read_bytes())['data']
                       for file in RECORDED.glob('*.json') if not file.stem.startswith('errors')}
         self.lists['devices'][0]['snmp_community'] = COMMUNITY
+        self.definitions = {}  # the replies for the paths that end with custom_fields
         self.before = {}  # For each path, a function that runs once and may return another reply.
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
         env.closers += [self.shutdown, self.server_close]
@@ -61,6 +64,8 @@ class Phpipam(http.server.HTTPServer):
             return success({'token': CODE}) if is_known else recorded('wrong password')
         if self.request_head != ('GET', CODE):
             return recorded('wrong token')
+        if path.endswith('/custom_fields'):
+            return self.definitions.get(path, (404, {'message': 'No custom fields defined'}, {}))
         if subnet := re.fullmatch(r'subnets/(\d+)/addresses', path):
             addresses = self.addresses[subnet[1]]
             return success(addresses) if addresses else recorded('subnet without addresses')
@@ -161,7 +166,8 @@ def phpipam_arrives_field_by_field(env):
     output = source.run('--source-user', 'reader').stdout
     shown = re.search(r'```text\n(.*?)```', read_document('docs/use/phpipam.md'), re.S)[1]
     check(matches(shown, output), f'the guide does not show this report:\n{output}')
-    rows = [{key: row[key] for key in row.keys() - {'revision', 'slug'}} for row in exported(env)]
+    rows = [{key: row[key] for key in row.keys() - {'revision', 'slug'}} for row in exported(env)
+            if row['type'] != 'field']
     expected = list(expected_rows(source))
     check_equal([row for row in rows if row not in expected],
                 [row for row in expected if row not in rows], 'the rows that differ')
@@ -223,7 +229,7 @@ def phpipam_overlaps_folders_and_unusual_text_arrive(env):
              metadata={'folder': 'Europe / North', 'section': 'Branches', 'tag': 'Used'})
     only_row(rows, ip='10.32.1.9', cidr='10.32.1.0/24')
     only_row(rows, type='vrf', name='default (60)')
-    check_equal([(row['start'], row['end']) for row in rows if 'start' in row],
+    check_equal([(row['start'], row['end']) for row in rows if row.get('start')],
                 [('10.20.3.0', '10.20.3.255'), ('10.30.0.0', '10.30.0.255'),
                  ('10.30.2.0', '10.30.3.255')], 'the reservations')
     check_equal(len(json.loads(env.ipam('vlan', 'list', '--output', 'json').stdout)), 5,

@@ -15,6 +15,7 @@
 #include "cli/common/arguments.hpp"
 #include "client/connection.hpp"
 #include "client/endpoint.hpp"
+#include "transfer/documents/source_fields.hpp"
 #include "transfer/rows/findings.hpp"
 
 namespace cli {
@@ -76,8 +77,13 @@ struct SourceList {
   std::uint64_t left_out = 0;  // how many of them became neither a row nor a part of one
 };
 
+struct Download {
+  std::vector<SourceList> lists;
+  std::vector<transfer::SourceField> fields = {};
+};
+
 // The error gives the cause and the remedy. The caller adds that nothing was imported.
-using Downloaded = base::Result<std::vector<SourceList>, std::string>;
+using Downloaded = base::Result<Download, std::string>;
 
 // These functions report each field that is not kept with Findings::ignore().
 Downloaded download_netbox(ImportSource& source, transfer::Findings& findings);

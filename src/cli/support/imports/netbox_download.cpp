@@ -10,6 +10,7 @@
 #include "base/try.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "client/json.hpp"
+#include "ipam/model/plan_limits.hpp"
 #include "transfer/documents/netbox_reader.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/rows/values.hpp"
@@ -45,13 +46,17 @@ class NetboxDownload {
     if (std::ranges::any_of(kinds_, is_label))
       findings_.warn(0, "sites, tenants, roles, tags and VLAN groups get new IDs: update the "
                         "clients that use the old ones, as in the filter tenant_id");
+    std::vector<transfer::SourceField> fields = read_fields();
+    std::vector<std::string> json_fields;
+    for (const transfer::SourceField& one : fields)
+      if (one.other_type == "json") json_fields.push_back(one.field.key);
     const boost::json::value document = std::move(records_);
-    transfer::NetboxReader().document(document, findings_);
+    transfer::NetboxReader(std::move(json_fields)).document(document, findings_);
     findings_.warn_about_skipped();
     findings_.translate_positions([&](std::uint64_t position) {
       return std::pair(std::string(kinds_.at(position - 1)), id_in(document.at(position - 1)));
     });
-    return lists_;
+    return Download{lists_, std::move(fields)};
   }
 
  private:
@@ -125,8 +130,12 @@ class NetboxDownload {
     }
     boost::json::value page = client::parse_or_null(response.body);
     const boost::json::array* const results = client::member(page, "results").if_array();
+    const auto has_id = [list](const boost::json::value& record) {
+      return list.ends_with("/choices") ? !client::member(record, "id").is_null()
+                                        : id_in(record) > 0;
+    };
     if (response.status == 200 && results != nullptr && page.as_object().contains("next") &&
-        std::ranges::all_of(*results, [](const auto& record) { return id_in(record) > 0; }))
+        std::ranges::all_of(*results, has_id))
       return std::move(page.as_object());
     return base::fail(fmt::format(
         "{}. {}",
@@ -141,6 +150,49 @@ class NetboxDownload {
                  : "Check the token, and its user's permission to view this list";
     if (status == 200 || status == 404) return "The response is not a NetBox list: check the URL";
     return "Check NetBox's log, and try again";
+  }
+
+  // Only a user who may write can list an installation's own statuses, so this finds those in use.
+  transfer::SourceField status_field() const {
+    transfer::SourceField source = transfer::status_field_of("status", "Address status");
+    source.field.choices = {"active", "reserved", "deprecated", "dhcp", "slaac"};
+    for (const boost::json::value& record : records_) {
+      if (!record.as_object().contains("address")) continue;
+      const boost::json::value& status = client::member(record, "status");
+      transfer::add_choice(
+          source, client::view_of(status.is_object() ? client::member(status, "value") : status));
+    }
+    return source;
+  }
+
+  std::vector<transfer::SourceField> read_fields() {
+    std::vector<transfer::SourceField> fields = {status_field()};
+    const auto records = read_list("extras/custom-fields");
+    if (!records) {
+      findings_.warn(0, "custom fields arrive without their definitions: " + records.error());
+      return fields;
+    }
+    for (const boost::json::value& record : *records) {
+      auto& source = fields.emplace_back(transfer::netbox_field_of(record.as_object()));
+      if (source.field.type != ipam::FieldType::choice || source.field.kinds.empty()) continue;
+      if (const auto added = add_choices(source, record); !added) source.obstacle = added.error();
+    }
+    return fields;
+  }
+
+  // The record of a choice set lacks its base choices, such as countries.
+  Added add_choices(transfer::SourceField& source, const boost::json::value& record) {
+    const std::string list = fmt::format("extras/custom-field-choice-sets/{}/choices",
+                                         id_in(client::member(record, "choice_set")));
+    for (std::size_t offset = 0; offset <= ipam::field_choices_max;) {
+      TRY(const auto page, read_page(list, fmt::format("offset={}", offset)));
+      const boost::json::array& results = page.at("results").as_array();
+      for (const boost::json::value& choice : results)
+        transfer::add_choice(source, client::text_of(choice.as_object(), "id"));
+      if (page.at("next").is_null() || results.empty()) break;
+      offset += results.size();
+    }
+    return base::Ok{};
   }
 
   // A prefix or VLAN group whose scope is a location does not name the location's site.

@@ -78,6 +78,7 @@ class SourceComparison {
     Name operator()(const transfer::LabelRow& row) const {
       return {"label", "", fmt::format("{} {}", ipam::to_string(row.kind), row.name)};
     }
+    Name operator()(const transfer::FieldRow& row) const { return {"field", "", row.field.key}; }
   };
 
   // Other rows can imply a label or a VLAN, and an import splits a range that spans networks.
@@ -87,7 +88,8 @@ class SourceComparison {
         return range->first <= part->first && part->last <= range->last;
       });
     if (const auto* vlan = std::get_if<transfer::VlanRow>(&held)) return vlan->is_name_inherited;
-    return std::holds_alternative<transfer::LabelRow>(held);
+    return std::holds_alternative<transfer::LabelRow>(held) ||
+           std::holds_alternative<transfer::FieldRow>(held);
   }
 
   // Returns the values of an exported row, without those that identify it or that ipam derives.

@@ -92,9 +92,7 @@ class Api {
   }
 
   List list(std::string path) {
-    http::Request request;
-    request.path = std::move(path);
-    request.headers.push_back({"token", token_});
+    const http::Request request = request_for(std::move(path));
     TRY(const auto response, source_.perform(request));
     boost::json::value body = client::parse_or_null(response.body);
     const std::string message = text_in(body, "message");
@@ -108,7 +106,29 @@ class Api {
     return std::move(body.get_object()["data"].get_array());
   }
 
+  // Returns the custom columns of a table by their names.
+  base::Result<boost::json::object, std::string> custom_columns(std::string_view table) {
+    const http::Request request = request_for(fmt::format("/{}/custom_fields/", table));
+    TRY(const auto response, source_.perform(request));
+    const boost::json::value body = client::parse_or_null(response.body);
+    const std::string message = text_in(body, "message");
+    // Version 1.4 reports a table without custom columns with the status 200.
+    if (response.status == 404 || (response.status == 200 && message.starts_with("No custom")))
+      return boost::json::object();
+    const boost::json::object* const data = client::member(body, "data").if_object();
+    if (response.status != 200 || data == nullptr)
+      return base::fail(failure(request, response, message));
+    return *data;
+  }
+
  private:
+  http::Request request_for(std::string path) const {
+    http::Request request;
+    request.path = std::move(path);
+    request.headers.push_back({"token", token_});
+    return request;
+  }
+
   std::string failure(const http::Request& request, const http::Response& response,
                       std::string_view message) const {
     return fmt::format("{}: {}", source_.failure(request, response, message),
@@ -126,6 +146,26 @@ std::set<std::string> layout_of(const boost::json::array& subnets) {
     layout.insert(fmt::format("{} {}/{} {}", number_in(subnet, "id"), text_in(subnet, "subnet"),
                               number_in(subnet, "mask"), number_in(subnet, "vrfId")));
   return layout;
+}
+
+std::vector<transfer::SourceField> read_definitions(Api& api, const Lists& lists,
+                                                    transfer::Findings& findings) {
+  std::vector<transfer::SourceField> fields = {transfer::status_field_of("tag", "Tag")};
+  fields.front().field.choices = {"Offline", "Used", "Reserved", "DHCP"};
+  for (const boost::json::value& tag : lists.tags)
+    transfer::add_choice(fields.front(), text_in(tag, "type"));
+  for (const auto& [table, kind] :
+       {std::pair{"subnets", "network"}, {"addresses", "allocation"}, {"vlan", "vlan"}}) {
+    const auto columns = api.custom_columns(table);
+    if (!columns) {
+      findings.warn(0, "custom fields arrive without their definitions: " + columns.error());
+      continue;
+    }
+    for (const auto& column : *columns)
+      if (const boost::json::object* const entry = column.value().if_object())
+        fields.push_back(transfer::phpipam_field_of(*entry, key_of_field(column.key()), kind));
+  }
+  return fields;
 }
 
 Downloaded download(ImportSource& source, transfer::Findings& findings) {
@@ -149,14 +189,15 @@ Downloaded download(ImportSource& source, transfer::Findings& findings) {
     if (list) source.note_progress(list->size());
     return list;
   };
-  Downloaded counts = add_rows(lists, addresses_of, findings);
-  if (!counts) return counts;
+  std::vector<transfer::SourceField> fields = read_definitions(api, lists, findings);
+  TRY(Download result, add_rows(lists, addresses_of, findings));
+  result.fields = std::move(fields);
   // Splitting a subnet moves its addresses to new subnets, which were not requested.
   const List subnets = api.list("/subnets/");
   if (!subnets) return base::fail(subnets.error());
   if (layout_of(*subnets) != layout_of(lists.subnets))
     return base::fail(std::string(subnets_changed));
-  return counts;
+  return result;
 }
 
 }  // namespace

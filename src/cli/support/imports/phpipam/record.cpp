@@ -8,11 +8,10 @@
 #include "base/text.hpp"
 #include "client/json.hpp"
 #include "transfer/rows/values.hpp"
+#include "transfer/text/json_text.hpp"
 
 namespace cli::phpipam {
-namespace {
 
-// A custom field keeps its prefix if its name has another meaning in the metadata.
 std::string key_of_field(std::string_view field) {
   constexpr std::string_view prefix = "custom_";
   std::string key = base::lower_case(field);
@@ -24,8 +23,6 @@ std::string key_of_field(std::string_view field) {
              "nameservers", "gateway", "description", "prefix_length"});
   return is_taken ? key : name;
 }
-
-}  // namespace
 
 std::uint64_t number_in(const boost::json::value& object, std::string_view field) {
   if (!object.is_object()) return 0;
@@ -42,7 +39,9 @@ Record::Record(std::string_view kind, const boost::json::value& object,
   for (const auto* part : {object.if_object(), client::member(object, "custom_fields").if_object()})
     if (part != nullptr)
       for (const auto& field : *part)
-        fields_[field.key()] = transfer::cleaned(client::text_of(*part, field.key()));
+        fields_[field.key()] = field.value().is_double()
+                                   ? transfer::text_of(field.value())
+                                   : transfer::cleaned(client::text_of(*part, field.key()));
   fields_.erase("custom_fields");
   fields_.erase("links");
   for (auto& [field, text] : fields_)

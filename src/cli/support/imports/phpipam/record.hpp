@@ -15,6 +15,9 @@
 
 namespace cli::phpipam {
 
+// A custom field keeps its prefix if its name has another meaning in the metadata.
+std::string key_of_field(std::string_view field);
+
 // Returns an ID, a reference or a flag, or 0 if there is none. phpIPAM writes such a value as a
 // number, as a string, or as the object that it refers to.
 std::uint64_t number_in(const boost::json::value& object, std::string_view field);

@@ -151,18 +151,18 @@ class Conversion {
           place(*std::move(row), vrfs_.path_of(number_in(*folder, "vrfId")));
     }
     reserve_used_space();
-    return std::vector<SourceList>{sections_.count_used("sections"),
-                                   folders_.count_used("folders"),
-                                   {"VRFs", lists_.vrfs.size()},
-                                   {"L2 domains", lists_.domains.size()},
-                                   {"VLANs", lists_.vlans.size(), left_out_["VLANs"]},
-                                   {"subnets", lists_.subnets.size(), left_out_["subnets"]},
-                                   {"addresses", address_count_, left_out_["addresses"]},
-                                   {"locations", lists_.locations.size()},
-                                   {"customers", lists_.customers.size()},
-                                   nameservers_.count_used("name servers"),
-                                   devices_.count_used("devices"),
-                                   tags_.count_used("tags")};
+    return Download{{sections_.count_used("sections"),
+                     folders_.count_used("folders"),
+                     {"VRFs", lists_.vrfs.size()},
+                     {"L2 domains", lists_.domains.size()},
+                     {"VLANs", lists_.vlans.size(), left_out_["VLANs"]},
+                     {"subnets", lists_.subnets.size(), left_out_["subnets"]},
+                     {"addresses", address_count_, left_out_["addresses"]},
+                     {"locations", lists_.locations.size()},
+                     {"customers", lists_.customers.size()},
+                     nameservers_.count_used("name servers"),
+                     devices_.count_used("devices"),
+                     tags_.count_used("tags")}};
   }
 
  private:

@@ -1,0 +1,155 @@
+#include "cli/support/imports/field_import.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/try.hpp"
+#include "cli/common/shell_quoting.hpp"
+#include "client/json.hpp"
+#include "ipam/model/catalog/field_values.hpp"
+#include "ipam/model/plan_limits.hpp"
+#include "transfer/rows/field_rows.hpp"
+
+namespace cli {
+namespace {
+
+constexpr const char* field_list_name = "custom fields";
+
+// Returns the stored field that has the type, kinds and choices of `wanted`, or nullptr.
+const std::pair<std::string, ipam::CustomField>* arrived_field(const StoredFields& stored,
+                                                               const ipam::CustomField& wanted) {
+  for (const auto& entry : stored.by_id) {
+    const ipam::CustomField& held = entry.second;
+    const auto has_kind = [&held](const std::string& kind) {
+      return std::ranges::count(held.kinds, kind) > 0;
+    };
+    const auto has_choice = [&held](const std::string& choice) {
+      return ipam::normalized_value(held, choice).has_value();
+    };
+    if (held.key == wanted.key && held.type == wanted.type &&
+        std::ranges::all_of(wanted.kinds, has_kind) &&
+        std::ranges::all_of(wanted.choices, has_choice))
+      return &entry;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+base::Result<StoredFields, CommandError> read_stored_fields(Client& client) {
+  TRY(const auto response,
+      client.perform(client::api_request(http::Method::get, "/custom-fields", {})));
+  if (response.status == 404) return StoredFields{.is_supported = false};
+  if (response.status != 200) return base::fail(client.refused(response));
+  TRY(const auto list, client.list(response.body));
+  StoredFields stored;
+  for (const boost::json::value& one : list)
+    if (auto field = transfer::read_definition(one.as_object()))
+      stored.by_id.emplace_back(client::text_of(one.as_object(), "id"), *std::move(field));
+  return stored;
+}
+
+base::Result<std::vector<transfer::Row>, CommandError> FieldImport::choose_rows() {
+  TRY(const auto stored, read_stored_fields(context_.client));
+  TRY(const auto networks, context_.client.get_first("/networks", {}, 1));
+  std::vector<transfer::Row> rows;
+  std::vector<std::string> missing;
+  std::map<std::string, std::size_t> counts;  // by kind
+  const auto is_full = [&counts](const std::string& kind) {
+    return counts[kind] == ipam::custom_fields_per_kind_max;
+  };
+  for (transfer::SourceField& source : fields_) {
+    transfer::settle_definition(source);
+    if (source.obstacle.empty() && std::ranges::any_of(source.field.kinds, is_full))
+      source.obstacle = fmt::format("a kind of object can have at most {} fields",
+                                    ipam::custom_fields_per_kind_max);
+    if (!source.obstacle.empty()) continue;
+    for (const std::string& kind : source.field.kinds) ++counts[kind];
+    if (arrived_field(stored, source.field) == nullptr) missing.push_back(source.field.key);
+    transfer::FieldRow row{source.field};
+    row.field.is_required = false;
+    rows.push_back({rows.size() + 1, std::move(row), {}, field_list_name});
+  }
+  has_rows_ = stored.is_supported && (context_.arguments.has("custom-fields") ||
+                                      client::parse_or_null(networks) == boost::json::array());
+  for (const transfer::SourceField& source : fields_) {
+    if (!source.is_status || source.field.key != "status") continue;
+    ipam::CustomField least = source.field;
+    least.choices = {"active"};
+    stores_active_ = has_rows_ || arrived_field(stored, least) != nullptr;
+  }
+  if (has_rows_) {
+    findings_.set_source(field_list_name);  // A report can sort only the sources that it knows.
+    warn_of_losses();
+    return rows;
+  }
+  if (!missing.empty())
+    warn(fmt::format("the source's definitions of the fields {:?} are not imported, because {} "
+                     "run the command again with --custom-fields",
+                     fmt::join(missing, ", "),
+                     stored.is_supported
+                         ? "ipam already has networks, and its clients may write other values. To "
+                           "import them,"
+                         : "the server cannot store them. Upgrade it, and"));
+  return std::vector<transfer::Row>();
+}
+
+void FieldImport::mark_active_addresses(std::vector<transfer::Row>& rows) const {
+  if (!stores_active_) return;
+  for (transfer::Row& row : rows) {
+    auto* const address = std::get_if<transfer::AllocationRow>(&row.object);
+    if (address != nullptr && address->metadata.size() < ipam::metadata_entries_max)
+      address->metadata.emplace("status", "active");
+  }
+}
+
+void FieldImport::warn_of_losses() {
+  std::map<std::string, std::vector<std::string>> keys_by_obstacle;
+  std::vector<std::string> as_text;
+  for (const transfer::SourceField& source : fields_) {
+    if (!source.obstacle.empty())
+      keys_by_obstacle[source.obstacle].push_back(source.field.key);
+    else if (!source.other_type.empty())
+      as_text.push_back(fmt::format("{:?} ({})", source.field.key, source.other_type));
+  }
+  for (const auto& [obstacle, keys] : keys_by_obstacle)
+    warn(fmt::format("no custom field is defined for {:?}, because {}", fmt::join(keys, ", "),
+                     obstacle));
+  if (!as_text.empty())
+    warn(fmt::format("these fields become optional text, because ipam lacks their types: {}",
+                     fmt::join(as_text, ", ")));
+}
+
+SourceList FieldImport::report() {
+  SourceList list{field_list_name};
+  const auto stored = read_stored_fields(context_.client);
+  if (!stored) {
+    warn("the imported custom fields could not be checked: " + stored.error().message);
+    return list;
+  }
+  const bool would_arrive = has_rows_ && context_.arguments.has("dry-run");
+  std::vector<std::string> commands;
+  for (const transfer::SourceField& source : fields_) {
+    if (source.is_status) continue;
+    ++list.count;
+    const auto* const held = arrived_field(*stored, source.field);
+    if (!source.obstacle.empty() || (held == nullptr && !would_arrive)) {
+      ++list.left_out;
+    } else if (held != nullptr && source.field.is_required && !held->second.is_required) {
+      const std::string& key = source.field.key;
+      const auto has_key = [&key](const auto& entry) { return entry.second.key == key; };
+      const bool needs_id = std::ranges::count_if(stored->by_id, has_key) > 1 || key[0] == '-';
+      commands.push_back(
+          fmt::format("`ipam field edit {} --required`", shell_word(needs_id ? held->first : key)));
+    }
+  }
+  if (!commands.empty())
+    warn(fmt::format("the source's required fields are optional here. When all clients supply "
+                     "their values, run {}", fmt::join(commands, ", ")));
+  return list;
+}
+
+}  // namespace cli
