@@ -24,6 +24,9 @@ void print_directory_entry(std::ostream& out, const std::string& url, const ldap
     print("Groups:", "none (they must be below --ldap-base, and readable by the service account)");
   for (const std::string& group : person.groups)
     print(&group == person.groups.data() ? "Groups:" : "", group);
+  if (person.has_skipped_referrals)
+    print("Warning:", "groups may be missing, because ipam does not follow the referrals below "
+                      "--ldap-base");
   out << '\n' << std::flush;
 }
 

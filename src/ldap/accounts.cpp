@@ -40,6 +40,8 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 9> bind_caus
 std::string why_bind_was_refused(const Connection& connection, const Reply& reply) {
   for (const auto& [code, cause] : bind_causes)
     if (reply.diagnostic.find(code) != std::string::npos) return std::string(cause);
+  if (reply.code != ResultCode::invalid_credentials)
+    return fmt::format("the directory does not allow this bind ({})", connection.describe(reply));
   return fmt::format("the password is wrong, or the account is locked or disabled ({})",
                      connection.describe(reply));
 }
@@ -52,21 +54,36 @@ bool is_about_account(ResultCode code) {
          code == insufficient_access_rights || code == invalid_dn_syntax;
 }
 
-std::string_view search_remedy(ResultCode code) {
+bool is_about_base(ResultCode code) {
+  using enum ResultCode;
+  return code == referral || code == no_such_object || code == invalid_dn_syntax ||
+         code == insufficient_access_rights;
+}
+
+std::string_view remedy_for(ResultCode code) {
   using enum ResultCode;
   switch (code) {
+    case auth_method_not_supported:
+      return "The server accepts no simple binds. Allow them over TLS";
+    case stronger_auth_required:
+    case confidentiality_required:
+      return "The server demands stronger protection. Allow simple binds over TLS, and connect to "
+             "the server's own LDAPS port instead of a proxy that ends TLS";
     case referral:
-    case no_such_object:
-    case invalid_dn_syntax:
-    case insufficient_access_rights:
-      return "Check that --ldap-base exists on this server, and that the service account may "
-             "read it";
+      return "The server refers to another one. Set --ldap-url to a server that has the entry";
+    case busy:
+    case unavailable:
+      return "The server is busy or unavailable. Try again, or add another one to --ldap-url";
     case time_limit_exceeded:
     case size_limit_exceeded:
     case admin_limit_exceeded:
       return "Raise the directory's size limit or time limit for the service account";
     default: return "Check the directory's log";
   }
+}
+
+std::string with_remedy(const Connection& connection, const Reply& reply) {
+  return fmt::format("{}. {}", connection.describe(reply), remedy_for(reply.code));
 }
 
 base::Failure<Failure> step_failed(std::string_view step, std::string_view cause) {
@@ -130,8 +147,11 @@ Outcome<Entry> AccountLookup::only_entry_named(const Names& names) {
   TRY(const auto entries, search("search for the user", request));
   if (entries.empty())
     return refused(fmt::format("no user below {} has this name as {}. Check the name, --ldap-base, "
-                               "and that the service account may read the entry",
-                               settings_.search_base, fmt::join(keys, " or ")));
+                               "and that the service account may read the entry{}",
+                               settings_.search_base, fmt::join(keys, " or "),
+                               person_.has_skipped_referrals
+                                   ? ". ipam does not follow the referrals below this base"
+                                   : ""));
   if (entries.size() > 1)
     return refused(fmt::format("{} and {} share a name. Rename one of them", entries[0].dn,
                                entries[1].dn));
@@ -139,7 +159,11 @@ Outcome<Entry> AccountLookup::only_entry_named(const Names& names) {
 }
 
 Outcome<base::Ok> AccountLookup::verify(std::string_view password) {
-  TRY(const Reply reply, bind("check the password", person_.dn, password));
+  const std::string_view step = "check the password";
+  TRY(const Reply reply, bind(step, person_.dn, password));
+  // The server itself has supplied the name, so this is not the person's fault.
+  if (reply.code == ResultCode::invalid_dn_syntax)
+    return step_failed(step, with_remedy(connection_, reply));
   const bool is_accepted = reply.code == ResultCode::success;
   if (is_accepted && !has_temporary_password_) return bind_as_service();
   return refused(
@@ -159,12 +183,16 @@ Outcome<base::Ok> AccountLookup::bind_as_service() {
   // A restricted or empty replica responds in this way, and the next server may work.
   if (reply.code == ResultCode::unwilling_to_perform || reply.code == ResultCode::no_such_object)
     return step_failed(step, connection_.describe(reply) + ". Check --ldap-bind-dn");
+  const std::string cause = reply.code == ResultCode::invalid_dn_syntax
+                                ? "its name is not a distinguished name"
+                                : why_bind_was_refused(connection_, reply);
   return base::fail(Failure{
       Failure::Kind::service_password,
-      fmt::format("cannot {}: {}. Check --ldap-bind-dn and --ldap-password-file", step,
-                  reply.code == ResultCode::invalid_dn_syntax
-                      ? "its name is not a distinguished name"
-                      : why_bind_was_refused(connection_, reply))});
+      fmt::format("cannot {}: {}. Check --ldap-bind-dn and --ldap-password-file{}", step, cause,
+                  reply.code == ResultCode::invalid_credentials
+                      ? ". An unknown name counts as a wrong password, so give the account's full "
+                        "DN or NAME@DOMAIN"
+                      : "")});
 }
 
 // Only a server other than Active Directory can hide its root entry.
@@ -175,7 +203,7 @@ Outcome<base::Ok> AccountLookup::identify_server() {
   if (!reply) return step_failed(step, reply.error());
   if (reply->code != ResultCode::success && reply->code != ResultCode::no_such_object &&
       reply->code != ResultCode::insufficient_access_rights)
-    return step_failed(step, connection_.describe(*reply));
+    return step_failed(step, with_remedy(connection_, *reply));
   const Entry root = reply->entries.empty() ? Entry() : reply->entries.front();
   person_.is_in_active_directory =
       std::ranges::count(root.values("supportedCapabilities"), active_directory_capability) > 0;
@@ -281,7 +309,7 @@ Outcome<Reply> AccountLookup::bind(std::string_view step, std::string_view dn,
     return step_failed(step, "the server requires channel binding (error 80090346), which a simple "
                              "bind cannot provide. Check its policy LdapEnforceChannelBinding, or "
                              "sign in with OpenID Connect");
-  if (!is_about_account(reply->code)) return step_failed(step, connection_.describe(*reply));
+  if (!is_about_account(reply->code)) return step_failed(step, with_remedy(connection_, *reply));
   return *std::move(reply);
 }
 
@@ -289,10 +317,21 @@ Outcome<Reply> AccountLookup::bind(std::string_view step, std::string_view dn,
 Outcome<std::vector<Entry>> AccountLookup::search(std::string_view step, const Search& request) {
   auto reply = connection_.search(request);
   if (!reply) return step_failed(step, reply.error());
+  // Active Directory always refers to its other partitions, which hold no accounts of the domain.
+  if (reply->has_references && !person_.is_in_active_directory)
+    person_.has_skipped_referrals = true;
   const bool is_full = request.entries_max > 0 && std::ssize(reply->entries) >= request.entries_max;
   if (reply->code == ResultCode::success || is_full) return std::move(reply->entries);
-  return step_failed(
-      step, fmt::format("{}. {}", connection_.describe(*reply), search_remedy(reply->code)));
+  if (!is_about_base(reply->code)) return step_failed(step, with_remedy(connection_, *reply));
+  return step_failed(step, connection_.describe(*reply) + ". " + base_remedy(request.base_dn));
+}
+
+std::string AccountLookup::base_remedy(const std::string& dn) const {
+  // Once the person has been found, --ldap-base is known to work.
+  if (!person_.dn.empty()) return "Let the service account read " + dn;
+  return fmt::format(
+      "Check that --ldap-base exists on this server, and that the service account may read it{}",
+      group_base_ == dn ? "" : ". The server's domain is " + group_base_);
 }
 
 }  // namespace ldap

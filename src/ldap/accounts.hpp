@@ -48,6 +48,7 @@ class AccountLookup {
   // These functions put `step`, such as "read the groups", into their errors.
   Outcome<Reply> bind(std::string_view step, std::string_view dn, std::string_view password);
   Outcome<std::vector<Entry>> search(std::string_view step, const Search& request);
+  std::string base_remedy(const std::string& dn) const;
 
   Connection& connection_;
   const Settings& settings_;

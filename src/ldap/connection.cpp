@@ -31,6 +31,7 @@ base::Result<Reply, std::string> Connection::exchange(std::string_view request,
   using enum Message::Kind;
   if (auto reason = wire_.send(request)) return base::fail(*reason);
   std::vector<Entry> entries;
+  bool has_references = false;
   while (true) {
     TRY(Message message, next_message());
     // The only standard notification is the notice of disconnection (RFC 4511 §4.4.1).
@@ -41,7 +42,9 @@ base::Result<Reply, std::string> Connection::exchange(std::string_view request,
         last_kind == search_done && (message.kind == entry || message.kind == reference);
     if (message.id != last_id_ || (!is_part && message.kind != last_kind))
       return base::fail("the response does not belong to the request");
-    if (!is_part) return Reply{message.code, std::move(message.diagnostic), std::move(entries)};
+    if (!is_part)
+      return Reply{message.code, std::move(message.diagnostic), std::move(entries), has_references};
+    if (message.kind == reference) has_references = true;
     if (message.kind == entry) entries.push_back(std::move(message.entry));
   }
 }

@@ -30,6 +30,7 @@ struct Reply {
   ResultCode code = ResultCode::success;
   std::string diagnostic = {};  // Only Connection::describe() may put this into a message.
   std::vector<Entry> entries = {};
+  bool has_references = false;  // Other servers may have more entries (RFC 4511 §4.5.3).
 };
 
 // After an error, the connection must be closed.
@@ -41,7 +42,7 @@ class Connection {
   // REQUIRES: neither argument is empty, because a server may report success for such a bind
   // without checking anything (RFC 4513 §5.1.2).
   base::Result<Reply, std::string> bind(std::string_view dn, std::string_view password);
-  // References to other servers are ignored, because no password may be sent to those.
+  // References to other servers are not followed, because no password may be sent to those.
   base::Result<Reply, std::string> search(const Search& search);
   void unbind();
 

@@ -18,6 +18,7 @@ struct Person {
   // Says why the person cannot sign in, if the entry shows a cause.
   std::string obstacle = {};
   bool is_in_active_directory = false;
+  bool has_skipped_referrals = false;  // Groups on the servers that they name are missing.
 };
 
 struct Failure {

@@ -75,6 +75,7 @@ TEST_CASE("responses can arrive in pieces of any size, but all of them must arri
   for (std::size_t size = 1; size < bytes.size(); ++size) {
     const auto person = sign_in(bytes, size);
     REQUIRE(person.ok());
+    CHECK_FALSE(person->has_skipped_referrals);
     CHECK(person->name == "Alice");
     CHECK(person->subject == "33323130-3534-3736-3839-616263646566");
     CHECK(person->groups == std::vector<std::string>{"netops"});
@@ -101,6 +102,32 @@ TEST_CASE("a failed bind is blamed on the person, the service account or the ser
   check_failure(responses(1, bound(1, 53)), "LDAP result 53");
   check_failure(responses(5, bound(5, 49)), "--ldap-password-file", Kind::service_password);
   check_failure(responses(1, bound(1, 49, "80090346: LdapErr")), "channel binding");
+}
+
+TEST_CASE("only invalid credentials are reported as a wrong password") {
+  check_failure(responses(4, bound(4, 49)), "password is wrong", Kind::refused);
+  check_failure(responses(4, bound(4, 34)), "cannot check the password");
+  for (const char code : std::string{19, 48, 50, 53})
+    check_failure(responses(4, bound(4, code)), "does not allow this bind", Kind::refused);
+}
+
+TEST_CASE("a result without a diagnostic has a remedy at every step") {
+  const std::map<char, std::string> remedies{
+      {7, "no simple binds"}, {8, "stronger"},     {13, "stronger"},
+      {51, "busy"},           {52, "unavailable"}, {80, "directory's log"}};
+  for (const auto& [code, remedy] : remedies) {
+    for (const char id : std::string{1, 4, 5})
+      check_failure(responses(id, bound(id, code)), remedy);
+    for (const char id : std::string{2, 3, 6, 7})
+      check_failure(responses(id, message(id, 0x65, result(code))), remedy);
+  }
+  check_failure(responses(1, bound(1, 10)), "refers to another");
+}
+
+TEST_CASE("a refused search names the entry at which it began") {
+  check_failure(responses(3, message(3, 0x65, result(32))), "--ldap-base");
+  check_failure(responses(6, message(6, 0x65, result(50))), "account read cn=a");
+  check_failure(responses(7, message(7, 0x65, result(32))), "account read dc=test");
 }
 
 TEST_CASE("an incomplete entry or incomplete groups fail the sign-in") {
