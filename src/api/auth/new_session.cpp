@@ -4,12 +4,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 
 #include "api/auth/proxy_sign_in.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/text.hpp"
 #include "api/core/warnings.hpp"
+#include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "ipam/index/access/grant_table.hpp"
 
@@ -34,12 +36,27 @@ std::string first_quoted_names(const std::vector<std::string>& names, std::size_
                      more > 0 ? fmt::format(" and {} more", more) : "");
 }
 
-std::string explain_groups(const VerifiedPerson& person) {
+// Points out a grant that misses one of the groups only by its case or by a leading domain.
+std::string misspelled_grant(const VerifiedPerson& person, const ipam::GrantTable& grants) {
+  std::map<std::string, std::string> spellings;
+  for (const std::string& group : person.groups) spellings[base::lower_case(group)] = group;
+  for (const auto& entry : grants.all()) {
+    const std::string name = base::lower_case(entry.second.group);
+    auto found = spellings.find(name);
+    if (found == spellings.end()) found = spellings.find(name.substr(name.find('\\') + 1));
+    if (found != spellings.end())
+      return fmt::format("A grant for {} exists, but with another spelling. ",
+                         quoted(found->second));
+  }
+  return {};
+}
+
+std::string explain_groups(const VerifiedPerson& person, const ipam::GrantTable& grants) {
   const std::string groups = first_quoted_names(person.groups, groups_in_sign_in_refusal_max);
   if (person.is_from_directory)
-    return fmt::format("The groups are: {}. An admin can give one of them a grant, with the name "
+    return fmt::format("The groups are: {}. {}An admin can give one of them a grant, with the name "
                        "that `ipam server --check-directory` prints. Then sign in again",
-                       groups);
+                       groups, misspelled_grant(person, grants));
   std::string advice = fmt::format("{}", fmt::join(person.group_problems, " "));
   if (advice.empty())
     advice = "An admin can give one of the groups a grant, or check --oidc-groups-claim.";
@@ -48,10 +65,10 @@ std::string explain_groups(const VerifiedPerson& person) {
       first_quoted_names(person.claim_names, claims_in_sign_in_refusal_max), groups, advice);
 }
 
-std::string why_no_session(const VerifiedPerson& person) {
+std::string why_no_session(const VerifiedPerson& person, const ipam::GrantTable& grants) {
   return fmt::format(
       "{} is authenticated, but was not signed in, because none of their groups has a grant. {}",
-      quoted(person.name), explain_groups(person));
+      quoted(person.name), explain_groups(person, grants));
 }
 
 // Returns a warning if a session would have less access than the person may expect. Having no group
@@ -69,7 +86,7 @@ std::vector<std::string> session_warnings(const VerifiedPerson& person,
       std::ranges::any_of(grants.all(), is_for_group))
     text = fmt::format(
         "{} has only the access that everybody has, because none of their groups has a grant. {}.",
-        quoted(person.name), explain_groups(person));
+        quoted(person.name), explain_groups(person, grants));
   else if (!person.group_problems.empty())
     text = fmt::format("{} may lack some access. {}", quoted(person.name),
                        fmt::join(person.group_problems, " "));
@@ -130,7 +147,7 @@ Body new_session(const SessionRules& rules, const VerifiedPerson& person,
   // Command version 4 also refuses the name of an expired token.
   const std::string cause = namesake != nullptr && !groups.empty()
                                 ? why_name_is_taken(person, *namesake)
-                                : why_no_session(person);
+                                : why_no_session(person, state.grants());
   // Send the SignIn command even if the person's name is invalid. The command also updates the
   // person's tokens, which must lose any group that the person has left.
   if (groups.size() > ipam::person_groups_max) groups.resize(ipam::person_groups_max);

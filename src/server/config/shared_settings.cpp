@@ -8,10 +8,13 @@
 #include <map>
 #include <vector>
 
+#include "base/ascii.hpp"
 #include "base/file.hpp"
 #include "base/sha256.hpp"
 #include "base/text.hpp"
+#include "ldap/settings.hpp"
 #include "server/config/invitation.hpp"
+#include "server/config/options.hpp"
 #include "server/config/settings.hpp"
 
 namespace server {
@@ -31,6 +34,16 @@ std::map<std::string_view, std::string_view> shared_values(std::string_view text
 constexpr std::string_view unset_group = "-";
 // Six digits miss one difference in 16 million, and are too few to identify a secret.
 constexpr std::size_t group_hash_digits = 6;
+
+// Each site may list its nearest directory server first, and a directory ignores the case of names.
+ServerOptions without_harmless_differences(ServerOptions options) {
+  ldap::Settings& directory = options.ldap;
+  for (auto& endpoint : directory.servers) endpoint.host = base::lower_case(endpoint.host);
+  std::ranges::sort(directory.servers, {}, ldap::url_of);
+  directory.search_base = base::lower_case(directory.search_base);
+  directory.bind_dn = base::lower_case(directory.bind_dn);
+  return options;
+}
 
 // Returns an empty string for a default, so that a new setting does not change its group's hash.
 std::string compared_text(const Setting& setting, const ServerOptions& options) {
@@ -66,9 +79,10 @@ std::string shared_settings(const ServerOptions& options) {
       text += fmt::format("{}{}={}", text.empty() ? "" : ",", setting.option,
                           show_setting(setting, options));
   std::map<std::string_view, std::string> groups;
+  const ServerOptions compared = without_harmless_differences(options);
   for (const Setting& setting : server_settings())
     if (!setting.access_group.empty())
-      groups[setting.access_group] += compared_text(setting, options);
+      groups[setting.access_group] += compared_text(setting, compared);
   for (const auto& [group, values] : groups) {
     const std::string hash = base::to_hex(base::sha256(values)).substr(0, group_hash_digits);
     text += fmt::format(",{}={}", group, values.empty() ? unset_group : std::string_view(hash));

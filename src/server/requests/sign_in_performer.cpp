@@ -5,6 +5,7 @@
 #include <exception>
 #include <utility>
 
+#include "api/auth/proxy_sign_in.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "cli/common/output.hpp"
@@ -34,6 +35,15 @@ api::Answer answer_of_start(const oidc::Start& start) {
   http::Response response = api::json_response(200, std::move(body));
   response.headers.push_back({"Cache-Control", "no-store"});
   return {std::move(response)};
+}
+
+http::Response too_many_sign_ins(const http::Request& request, const std::string& source) {
+  std::string detail = "the password was not checked, because too many sign-ins from this address "
+                       "have failed or are still waiting; try again in a minute";
+  if (request.header("X-Forwarded-For") != nullptr && source == api::peer_of({}, request).source)
+    detail += ". Everybody behind this proxy shares that limit until an admin adds the proxy to "
+              "--proxy-addresses";
+  return api::problem(api::Problem::too_many_attempts, detail);
 }
 
 void count_sign_in(SignInCounts& counts, int status) {
@@ -108,9 +118,7 @@ std::optional<http::Response> SignInPerformer::refuse(const api::AskProvider& as
   };
   if (directory_ &&
       wrong_passwords_.are_too_many(source, now_ms, std::ranges::count_if(attempts_, is_in_flight)))
-    return api::problem(api::Problem::too_many_attempts,
-                        "the password was not checked, because too many sign-ins from this address "
-                        "have failed or are still waiting; try again in a minute");
+    return too_many_sign_ins(request, source);
   // Check that the cluster's command version supports sessions before calling the provider. An
   // authorization code can be redeemed only once, so a later failure would waste it.
   if (!ipam::encode({.body = ipam::SignIn{}}, replica_.deciding_version()))

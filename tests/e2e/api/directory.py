@@ -46,10 +46,10 @@ class PasswordSite:
         self.admin.post('/networks', {'cidr': NETWORK})
         self.admin.post('/grants', {'group': editors, 'role': 'editor'})
 
-    def restart(self, *options):
+    def restart(self, *options, proxy='127.0.0.1'):
         if self.server:
             self.server.kill()
-        self.server, client = start_server(self.env, '--proxy-addresses', '127.0.0.1', *options)
+        self.server, client = start_server(self.env, '--proxy-addresses', proxy, *options)
         self.port, self.admin = client.port, bearer(client.port, self.token)
 
     def attempt(self, name, password=None, source='192.0.2.1', origin=ORIGIN):
@@ -286,12 +286,45 @@ def directory_sign_in_check_names_the_step_that_failed(env):
 
 @test()
 def directory_sign_in_settings_are_compared_between_nodes(env):
-    configure(env, OpenLdap(env).settings)
+    configure(env, {**OpenLdap(env).settings, 'IPAM_LDAP_URL': 'ldaps://a.test,ldaps://b.test'})
     cluster = Cluster(env, 2).form()
     first, second = cluster.nodes
-    second.variables = {**env.variables, 'IPAM_LDAP_BASE': LAB}
-    cluster.start()
-    wait_until('node 1 warns', lambda: b'the LDAP configuration' in first.get('/health').body)
+    for settings, differs in (
+            ({'IPAM_LDAP_BASE': LAB}, True), ({'IPAM_LDAP_URL': 'ldaps://c.test'}, True),
+            ({'IPAM_LDAP_URL': 'ldaps://B.test:636,ldaps://a.test', 'IPAM_LDAP_BASE': BASE.upper(),
+              'IPAM_LDAP_BIND_DN': env.variables['IPAM_LDAP_BIND_DN'].upper()}, False)):
+        # The warning about the lifetime shows that the comparison has happened.
+        second.variables = {**env.variables, **settings, 'IPAM_SESSION_LIFETIME': '1h'}
+        cluster.start()
+        wait_until('node 1 warns', lambda: b'different settings' in first.get('/health').body)
+        check_equal(b'the LDAP configuration' in first.get('/health').body, differs, settings)
+        for node in cluster.nodes:
+            node.process.kill()
+
+
+@test()
+def directory_sign_in_check_mentions_referrals(env):
+    configure(env, OpenLdap(env, f'dn: {LAB}\nobjectClass: referral\nobjectClass: extensibleObject\n'
+                            'ou: lab\nref: ldaps://other.test/\n').settings)
+    says(look_up(env, 'alice', expect=0), 'referrals')
+    complains(look_up(env, 'nobody'), 1, 'referrals')
+
+
+@test()
+def directory_sign_in_points_out_a_misspelled_grant(env):
+    site = PasswordSite(env, OpenLdap(env).settings, NETOPS.upper())
+    check_refused(site.attempt('alice'), 403, 'FORBIDDEN', 'another spelling')
+    check(b'spelling' not in site.attempt('bob').body, 'a hint for bob')
+
+
+@test()
+def directory_sign_in_limit_points_out_an_untrusted_proxy(env):
+    site = PasswordSite(env, OpenLdap(env).settings)
+    for proxy, is_untrusted in (('127.0.0.1', False), ('127.0.0.2', True)):
+        site.restart(proxy=proxy)
+        responses = (site.attempt('nobody') for _ in range(2 * FAILURES_MAX + 1))
+        refusal = next(one for one in responses if one.status == 429)
+        check_equal(b'--proxy-addresses' in refusal.body, is_untrusted, repr(refusal))
 
 
 @test()
