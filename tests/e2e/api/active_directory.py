@@ -35,14 +35,18 @@ def change(dn, attribute, value):
 
 
 def start_domain(env, *names):
-    """alice is in the group netops only through the nested group routers, and bob is in neither."""
     controller = DomainController(env, with_bind=False).start()
+    add_people(env, controller, *names)
+    return controller
+
+
+def add_people(env, controller, *names):
+    """alice is in the group netops only through the nested group routers, and bob is in neither."""
     controller.modify(f'dn: {STAFF}\nobjectClass: organizationalUnit\n\n'
                       + ''.join(map(user, ('svc-ipam', 'alice', 'bob', *names)))
                       + group('routers', ALICE) + group('netops', f'CN=routers,{USERS}'))
     shutil.copy(CA_CERT, env.path('ldap-ca.pem'))
     Path(env.path('ldap.password')).write_text(PASSWORD + '\n')
-    return controller
 
 
 @test(900)
@@ -70,8 +74,8 @@ def directory_sign_in_at_samba_finds_people_and_all_their_groups(env):
     says(look_up(env, 'alice'), guid)
     for option, value, text in (('--ldap-url', f'ldaps://{ADDRESS}', f'valid only for {HOST}'),
                                 ('--ldap-url', f'ldaps://{HOST}:389', 'must serve LDAPS'),
-                                ('--ldap-base', 'DC=other', 'Check that --ldap-base exists'),
-                                ('--ldap-bind-dn', 'nobody', 'Check --ldap-bind-dn')):
+                                ('--ldap-base', 'DC=other', f'domain is {BASE}'),
+                                ('--ldap-bind-dn', 'svc-ipam', 'NAME@DOMAIN')):
         complains(look_up(env, 'alice', option, value), 1, text)
 
     personal_token(alice)

@@ -16,7 +16,7 @@ from operations.services import Machine
 from operations.tutorial import STEP
 
 GUIDE = 'docs/connect/active-directory-dns.md'
-KEYTAB = 'svc-ipam.keytab'
+KEYTAB = 'svc-ipam-dns.keytab'
 SECONDS_MAX = 120
 NOTAUTH, REFUSED, BADKEY = 9, 5, 17
 
@@ -94,7 +94,9 @@ class Domain:
 @test(seconds_max=600)
 def kerberos_guide_adds_renames_and_deletes_every_type(env):
     machine, controller = Machine(env, starts_bind=False), DomainController(env)
-    check_equal(machine.follow(prepare(controller)), 2, 'outputs that were compared')
+    machine.start('ipam')
+    guide = re.sub(r'For a cluster.*?\n```\n', '', prepare(controller), flags=re.S)
+    check_equal(machine.follow(guide), 2, 'outputs that were compared')
 
     def change(commands, name):
         env.run(['bash', '-e', '-c', commands])
@@ -281,10 +283,10 @@ def kerberos_errors_give_their_remedy(env):
     controller.named.kill()
     controller.start_named()
     domain.check_failure('dns zone transfer clients allow')
-    controller.tool('user', 'disable', 'svc-ipam')
+    controller.tool('user', 'disable', 'svc-ipam-dns')
     domain.check_failure('neither disabled nor locked')
-    controller.tool('user', 'enable', 'svc-ipam')
-    controller.tool('user', 'setpassword', 'svc-ipam', '--random-password')
+    controller.tool('user', 'enable', 'svc-ipam-dns')
+    controller.tool('user', 'setpassword', 'svc-ipam-dns', '--random-password')
     domain.check_failure('Export a new keytab', '--dry-run')
 
     env.variables['KRB5_TRACE'] = '/dev/stderr'
