@@ -304,8 +304,9 @@ def directory_sign_in_settings_are_compared_between_nodes(env):
 
 @test()
 def directory_sign_in_check_mentions_referrals(env):
-    configure(env, OpenLdap(env, f'dn: {LAB}\nobjectClass: referral\nobjectClass: extensibleObject\n'
-                            'ou: lab\nref: ldaps://other.test/\n').settings)
+    referral = (f'dn: {LAB}\nobjectClass: referral\nobjectClass: extensibleObject\n'
+                'ou: lab\nref: ldaps://other.test/\n')
+    configure(env, OpenLdap(env, referral).settings)
     says(look_up(env, 'alice', expect=0), 'referrals')
     complains(look_up(env, 'nobody'), 1, 'referrals')
 
