@@ -1,5 +1,6 @@
 // The entry point of the web UI. It shows the screen that the URL names.
 import {Refusal, onReload, onTokenWanted, readAt, screenOf} from './core/api.js';
+import {loadDefinitions, readDefinitions} from './core/custom-fields.js';
 import {focusSearch, readVrfs, readWho, showBar, showPlace} from './shell/bar.js';
 import {fill, linked, make, say} from './core/elements.js';
 import {watchHealth} from './shell/health.js';
@@ -60,7 +61,8 @@ async function show(changes) {
   /** @type {() => unknown} */
   const draw = () => isMoved && shown === wanted && showScreen(wanted, changes);
   // After a jump, the user is waiting for the address, so drawing its network must not delay it.
-  const showing = Promise.all([isJump ? panel.finally(nextPaint).then(draw, draw) : draw(), panel]);
+  const showing = Promise.all([isJump ? panel.finally(nextPaint).then(draw, draw) : draw(), panel,
+    changes === 'all' && followDefinitions()]);
   const [vrfs] = await Promise.allSettled([listing, showing]);
   if (shown !== wanted) return undefined;
   // A user who may not see the default VRF starts in the first one that is visible.
@@ -73,6 +75,14 @@ async function show(changes) {
   return shown === wanted ? networkPage.pane.choose(wanted.sel) : undefined;
 }
 
+/**
+ * Custom fields rarely change, so a reload does not wait for them, and is repeated if they have.
+ * @returns {Promise<void>}
+ */
+async function followDefinitions() {
+  if (await readDefinitions()) await show('all');
+}
+
 /** @param {Place} wanted @param {Changes | null} changes */
 const contextOf = (wanted, changes) =>
   ({place: wanted, changes, actions, isCurrent: () => shown === wanted});
@@ -81,8 +91,9 @@ const contextOf = (wanted, changes) =>
 async function showScreen(wanted, changes) {
   const screen = screenAt(wanted);
   document.title = titleAt(wanted);
-  const code = /** @type {import('./shell/screens.js').Code} */ (
-    screen.module === 'networks/network-page' ? networkPage : await screenOf(screen.module));
+  const [code] = /** @type {[import('./shell/screens.js').Code, unknown]} */ (await Promise.all([
+    screen.module === 'networks/network-page' ? networkPage : screenOf(screen.module),
+    loadDefinitions()]));
   if (shown !== wanted) return;
   const key = `${listedVrf(wanted)} ${wanted.at}`;
   if (current?.screen !== screen || current.key !== key || !current.element.isConnected) {
@@ -98,7 +109,7 @@ async function showScreen(wanted, changes) {
 const nextPaint = () => new Promise((done) => window.requestAnimationFrame(() => setTimeout(done)));
 
 async function loadSheet() {
-  const {Sheet} = await screenOf('addresses/sheet');
+  const [{Sheet}] = await Promise.all([screenOf('addresses/sheet'), loadDefinitions()]);
   sheet ??= new Sheet({close: () => go({sel: ''}), changed: actions.changed});
 }
 

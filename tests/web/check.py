@@ -11,6 +11,7 @@ Debian.
 """
 import argparse
 import concurrent.futures
+import functools
 import glob
 import json
 import os
@@ -102,10 +103,10 @@ def start_aged(env):
     return {'aged': {'url': url, 'api': url}}
 
 
-def start_for_filters(env):
-    """Starts a standalone server that will hold only the objects of the table of filters."""
-    url = f'http://127.0.0.1:{standalone.start_server(env, "--db", env.path("filters"))[1].port}'
-    return {'filters': {'url': url, 'api': url}}
+def start_own(name, env):
+    """Starts a standalone server that will hold only the objects of one part."""
+    url = f'http://127.0.0.1:{standalone.start_server(env, "--db", env.path(name))[1].port}'
+    return {name: {'url': url, 'api': url}}
 
 
 def start_wordless(env):
@@ -213,7 +214,9 @@ def main():
     env, guarded_env, disposable_env, relayed_env = environments
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
                 (start_standalone, env, {'alone', 'migration', 'demo'}),
-                (start_aged, env, {'aged'}), (start_for_filters, env, {'filters'}),
+                (start_aged, env, {'aged'}),
+                (functools.partial(start_own, 'filters'), env, {'filters'}),
+                (functools.partial(start_own, 'fields'), env, {'fields'}),
                 (form_relayed, relayed_env, {'relayed'}),
                 (start_wordless, env, {'wordless'}),
                 (start_disposable, disposable_env, {'outage', 'empty'})]
@@ -239,6 +242,7 @@ def main():
                        'clusterPicture': os.path.join(ROOT, 'docs/cluster.png'),
                        'screenshots': arguments.screenshots,
                        'filters': os.path.join(ROOT, 'tests/e2e/api/filter_table.json'),
+                       'fieldValues': os.path.join(ROOT, 'tests/data/field-values.json'),
                        'chromium': need('chromium'),
                        'axe': 'node_modules/axe-core/axe.min.js'}, file)
         processes = [] if arguments.no_lint else start_lint(env, scripts)

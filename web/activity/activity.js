@@ -16,7 +16,7 @@ const namesakesMax = 6; // the maximum number of allocations that are read for o
  * @param {string} vrf
  */
 function filterFor(text, vrf) {
-  if (!text || /^(net|alloc|res|vrf|vlan|label|token|node)-\d+$/.test(text))
+  if (!text || /^(net|alloc|res|vrf|vlan|label|field|token|node)-\d+$/.test(text))
     return {resource: text};
   if (parseAddress(text)) return {ip: text, vrf};
   const prefix = parsePrefix(text);

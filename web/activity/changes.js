@@ -1,6 +1,7 @@
 // A list of changes, newest first. Each write is one row with its user, its message and a button
 // that undoes it. A write that changed several objects can be expanded.
 import {Refusal, isPast, read, readNext, reload, screenOf, write} from '../core/api.js';
+import {attributeName} from '../core/custom-fields.js';
 import {counted, duration, fill, icon, localTime, make, unbroken} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {timeAgo, withLinks} from '../core/widgets.js';
@@ -16,7 +17,7 @@ const phrasesMax = 3; // The summary of a write names this many actions, and onl
 // The fields that are not listed for a new object. They are internal, or the sentence that
 // describes the change already includes them.
 const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', 'network_id',
-  'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug'];
+  'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug', 'key'];
 /** The filters that can hide some of a write's history entries. */
 const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
 /**
@@ -24,7 +25,8 @@ const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
  * this order.
  */
 const nouns = new Map([['vrf', 'VRF'], ['network', 'network'], ['ip', 'address'],
-  ['allocation', 'address'], ['reservation', 'reservation'], ['vlan', 'VLAN'], ['label', 'label']]);
+  ['allocation', 'address'], ['reservation', 'reservation'], ['vlan', 'VLAN'], ['label', 'label'],
+  ['custom_field', 'field']]);
 
 /**
  * Returns whether the action is a split or a merge. Such an action is the main change of its write,
@@ -38,9 +40,6 @@ const isReshaping = (/** @type {{name: string}} */ {name}) => /^network_(split|m
 const fieldLabels = new Map([['expires_at', 'lease ends'], ['quarantine_seconds', 'quarantine'],
   ['threshold_percent', 'warning threshold (%)']]);
 
-const labelOf = (/** @type {string} */ field) =>
-  fieldLabels.get(field) ?? field.replace(/^metadata\./, '').replaceAll('_', ' ');
-
 /** @param {string} field @param {unknown} value */
 function textOf(field, value) {
   if (field === 'expires_at') return localTime(String(value)).slice(0, 16);
@@ -50,9 +49,9 @@ function textOf(field, value) {
 
 /**
  * Shows the old and new values of an entry.
- * @param {Pick<Item, 'action' | 'changes'> & {details?: string}} entry
+ * @param {Pick<Item, 'action' | 'changes'> & {details?: string, kind?: string}} entry
  */
-function differences({action, changes, details}) {
+function differences({action, changes, details, kind}) {
   const isWhole = /_(created|allocated|deleted|released|expired)$/.test(action);
   // The flag `implicit` only says that nobody had edited the record before.
   const shown = (changes ?? []).filter((one) => one.field !== 'implicit');
@@ -60,7 +59,7 @@ function differences({action, changes, details}) {
     (one.field === 'name' && details?.includes(String(one.new ?? one.old))))).map((change) => {
     const [had, has] = [change.old, change.new].map((value) => value !== null && value !== '');
     return make('span', {class: 'difference'},
-        quiet(`${labelOf(change.field)}: `),
+        quiet(`${fieldLabels.get(change.field) ?? attributeName(kind, change.field)}: `),
         had && make('del', {}, textOf(change.field, change.old)), had && ' → ',
         has ? make('ins', {}, textOf(change.field, change.new)) : '(empty)');
   });
@@ -198,8 +197,8 @@ async function explainUndo(/** @type {Api.UndoReport} */ {objects, undone_revisi
       ({action, kind, name, id}) => {
     const changes = action === 'reverted' ? entryOf(id)?.changes ?? [] : [];
     return [changes.length > 0 ? name :
-      `${kind === 'vlan' ? '' : `The ${kind} `}${name} will be ${action}.`,
-      ...differences({action,
+      `${kind === 'vlan' ? '' : `The ${kind.replace('_', ' ')} `}${name} will be ${action}.`,
+      ...differences({action, kind,
         changes: changes.map((one) => ({...one, old: one.new, new: one.old}))})];
   });
 }

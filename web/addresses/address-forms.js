@@ -1,6 +1,7 @@
 // The forms that allocate, edit, move, renew and release addresses, and the forms for reservations.
 import {formatAddress, lastOf, parseAddress, parsePrefix, usableRange} from '../core/addresses.js';
 import {Refusal, isPast, missingRole, read, screenOf, write} from '../core/api.js';
+import {requiredBuiltIns} from '../core/custom-fields.js';
 import {hostName, localTime, make} from '../core/elements.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
@@ -31,10 +32,12 @@ export const networkLine = ({cidr, description}) =>
 
 /**
  * Returns `{hostname: text}` if the text has only characters that are valid in DNS. Otherwise
- * returns `{name: text}`, which sets the display name.
+ * returns `{name: text}`, which sets the display name, unless a hostname is required.
  * @param {string} text
+ * @returns {Values}
  */
-export const hostOf = (text) => ({[/^[A-Za-z0-9._-]*$/.test(text) ? 'hostname' : 'name']: text});
+export const hostOf = (text) => (/^[A-Za-z0-9._-]*$/.test(text) ||
+  requiredBuiltIns('allocation').includes('hostname') ? {hostname: text} : {name: text});
 
 /**
  * Returns the request fields `force` and `unique_hostname`. They depend on which warnings the user
@@ -116,6 +119,7 @@ export const attributes = [textField('owner', 'Owner'),
 const nameField = textField('name', 'Display name');
 const macField = {name: 'mac', label: 'MAC address', isMono: true,
   hint: 'Example: 00:00:5e:00:53:01',
+  isExempt: (/** @type {Values} */ {count}) => Number(count) > 1, // A block cannot have one.
   of: (/** @type {Api.Allocation} */ one) => one.metadata?.mac ?? ''};
 
 /**
@@ -142,7 +146,7 @@ async function makeAllocation(networkId, {hostname, ...values}, once) {
   // If the user entered a display name, send the hostname unchanged, so that the server rejects an
   // invalid one. Otherwise, hostOf() stores an invalid hostname as the display name.
   const body = bodyOf({...values, ...(values.name ? {hostname} : hostOf(hostname)),
-    network_id: networkId});
+    network_id: networkId}, 'allocation');
   await checkMac({mac: body.mac, network_id: networkId}, once);
   return (await write('POST', 'allocations', {...body, ...overridesOf(body, once.accepted)}, once)
       .catch((error) => explain(error, 'ip' in body))).data;
@@ -218,7 +222,7 @@ export const allocateFrom = (network, {id, start, end, reason, tags}) =>
 export const newAllocationForm = (networkId, ip, seen, done) =>
   form({button: 'Allocate this address', done, said: allocated,
     fields: newFields([]).map((field) =>
-      ({...field, value: {mac: seen?.mac, hostname: seen?.hostname}[field.name] ?? ''})),
+      ({...field, value: {mac: seen?.mac, hostname: seen?.hostname}[field.name] ?? field.value})),
     act: (values, once) => makeAllocation(networkId, {...values, ip}, once).catch((error) => {
       if (error instanceof Objection) error.button = 'Allocate anyway';
       throw error;
@@ -234,7 +238,8 @@ export function allocationForm(version, done) {
   const fields = withMetadata([textField('hostname', 'Hostname'), nameField, macField,
     textField('description', 'Description'),
     ...furtherFields({name: 'expires_at', label: 'Lease ends', type: 'datetime-local',
-      of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')})], 'allocation');
+      of: (one) => (one.expires_at ? localTime(one.expires_at).slice(0, 16) : '')}),
+  ], 'allocation', version.data);
   return form({button: 'Save', fields, version, done, current: () => read(path),
     said: (one) => `Saved ${one.ip}.`, act: async (values, once) => {
       const body = patchOf(values, version.data, fields);
@@ -314,14 +319,16 @@ function rangeOf(first, last, cidr) {
 const withoutPoolTag = (/** @type {{tags: string[]}} */ reservation) =>
   ({...reservation, tags: reservation.tags.filter((tag) => tag !== poolTag)});
 
-const reservationFields = (start = '') => withMetadata([
+/** @param {string} start @param {Api.Reservation} [stored] */
+const reservationFields = (start, stored) => withMetadata([
   ...halves(textField('start', 'First address', {value: start, required: true, isMono: true,
     hint: 'Or a range such as 10.0.0.100-200.'}),
   textField('end', 'Last address', {isMono: true, hint: 'Leave empty for one address.'})),
   textField('reason', 'Reason', {hint: 'Example: Switches'}),
   {name: 'dhcp', label: 'DHCP pool: a DHCP server leases these addresses', type: 'checkbox',
     of: ({tags}) => (tags.includes(poolTag) ? 'on' : '')},
-  {...tagsField(), of: (one) => tagsField().of?.(withoutPoolTag(one)) ?? ''}], 'reservation');
+  {...tagsField(), of: (one) => tagsField().of?.(withoutPoolTag(one)) ?? ''},
+], 'reservation', stored);
 
 /** @param {string[] | null | undefined} tags @param {unknown} isPool */
 const reservationTags = (tags, isPool) =>
@@ -333,7 +340,8 @@ const reservationTags = (tags, isPool) =>
  */
 export const reserve = (network, first) =>
   ask('Reserve addresses', 'Reserve', reservationFields(first), async ({dhcp, ...values}, once) => {
-    const body = bodyOf({...values, ...rangeOf(values.start, values.end, network.cidr)});
+    const body =
+      bodyOf({...values, ...rangeOf(values.start, values.end, network.cidr)}, 'reservation');
     return (await write('POST', `networks/${network.id}/reservations`,
         {...body, tags: reservationTags(body.tags, dhcp)}, once)).data;
   }, {said: ({start, end}) => `Reserved ${rangeText(start, end)}.`,
@@ -346,7 +354,7 @@ export const reserve = (network, first) =>
 export async function editReservation(network, {id}) {
   const path = `networks/${network.id}/reservations/${id}`;
   const version = await read(path);
-  const fields = reservationFields();
+  const fields = reservationFields('', version.data);
   return ask(`Edit the reservation of ${version.data.start}`, 'Save', fields,
       async ({start, end, dhcp, ...values}, once) => {
         const old = version.data;

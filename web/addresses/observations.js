@@ -5,7 +5,7 @@ import {orderOf} from './address-list.js';
 import {parseAddress} from '../core/addresses.js';
 import {Refusal, canWrite, newKey, read, screenOf, write} from '../core/api.js';
 import {counted, fill, hostName, icon, make, say} from '../core/elements.js';
-import {labelOf} from '../table/table-layout.js';
+import {labelOf} from '../core/custom-fields.js';
 import {actionButton, pairs, stateBadge} from '../core/widgets.js';
 
 const poolTag = 'dhcp';

@@ -5,8 +5,8 @@ import {Refusal, screenOf, write} from '../core/api.js';
 import {counted, hostName, make} from '../core/elements.js';
 
 const {Objection, ask} = await screenOf('forms/dialogs');
-const [{addressChoice, bodyOf, fullAddress, halves, invalid, tagsField}, {explain, hostOf,
-  networkLine, overridesOf, proposedRange}, {previewTable}] =
+const [{addressChoice, bodyOf, fullAddress, halves, invalid, tagsField, withCustomFields},
+  {explain, hostOf, networkLine, overridesOf, proposedRange}, {previewTable}] =
   await Promise.all([screenOf('forms/fields'), screenOf('addresses/address-forms'),
     screenOf('table/bulk')]);
 
@@ -73,7 +73,7 @@ async function preview({id, cidr}, {rows, ...shared}, accepted) {
   // Hosts with an address come first, so that no other host is given one of their addresses.
   const hosts = hostsIn(rows, cidr).sort((a, b) => Number(!a.values.ip) - Number(!b.values.ip));
   const operations = hosts.map(({values}) => {
-    const body = bodyOf({...values, ...shared, network_id: id});
+    const body = bodyOf({...values, ...shared, network_id: id}, 'allocation');
     return {op: 'allocation.create', ...body, ...overridesOf(body, accepted)};
   });
   try {
@@ -84,7 +84,7 @@ async function preview({id, cidr}, {rows, ...shared}, accepted) {
       ('ip' in one ? one : {...one, ...proposedRange(made[i].ip)}))};
   } catch (error) {
     const host = error instanceof Refusal && hosts[error.problem.operation];
-    if (!host) throw error;
+    if (!host || error.problem.field in shared) throw error;
     return explain(error, 'ip' in host.values, `Line ${host.line}: `).catch((explained) => {
       if (explained instanceof Objection) explained.button = 'Continue anyway';
       throw explained;
@@ -97,11 +97,12 @@ export async function pasteHosts(network) {
   /** @type {Record<string, string>} */
   let typed = {};
   for (;;) {
-    const plan = await ask('Paste hosts', 'Preview', [
+    const plan = await ask('Paste hosts', 'Preview', withCustomFields([
       {name: 'rows', label: 'Hosts', type: 'lines', rows: 9, required: true, isMono: true,
         hint: 'Example: 10.0.0.13, web-03, 00:00:5e:00:53:01, Shop'},
       ...halves(tagsField(), {name: 'owner', label: 'Owner'}),
-    ].map((field) => ({...field, value: typed[field.name]})),
+    ], 'allocation', {supplied: ['hostname', 'mac', 'description']})
+        .map((field) => ({...field, value: typed[field.name] ?? field.value})),
     (values, once) => preview(network, typed = values, once.accepted),
     {isWide: true, writes: true, subtitle: networkLine(network), holdsInput: () => 'rows' in typed,
       text: 'Enter one host per line. A line can have a name, an address, a MAC address and a ' +

@@ -1,9 +1,10 @@
 // The address panel, which shows the holder of an address, its observations and the available
 // actions.
 import {isPast, missingRole, permissionIn, read, screenOf} from '../core/api.js';
+import {customField, customFields, fieldEntries, isInvalid, labelOf, metadataValue}
+  from '../core/custom-fields.js';
 import {copy, fill, hostName, localTime, make, tagList, timeLeft} from '../core/elements.js';
 import {go, place} from '../core/place.js';
-import {labelOf} from '../table/table-layout.js';
 import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tenantLink,
   withLinks} from '../core/widgets.js';
 
@@ -18,6 +19,18 @@ const day = (/** @type {string | null | undefined} */ time) =>
   (time ? localTime(time).slice(0, 16) : '');
 const mono = (/** @type {string | null | undefined} */ text) =>
   text && make('span', {class: 'mono'}, text);
+
+/**
+ * Returns the status that an address had in NetBox (`status`) or phpIPAM (`tag`), with its field.
+ * @param {Api.Allocation | null} allocation
+ */
+function importedStatus(allocation) {
+  for (const key of ['status', 'tag']) {
+    const [field, value] = [customField('allocation', key), metadataValue(allocation ?? {}, key)];
+    if (field?.type === 'choice' && value && !isInvalid(field, value)) return {field, value};
+  }
+  return null;
+}
 
 export class Sheet {
   /**
@@ -108,9 +121,12 @@ export class Sheet {
     const copyButton = iconButton('copy', 'Copy', () => copy(ip), allocation ? 'do' : 'plain');
     copyButton.title = 'Copy the address (shortcut: y)';
     const {needs} = this;
+    const imported = importedStatus(allocation)?.value;
     return make('div', {class: 'sheet-head'},
         make('div', {class: 'line'}, back, make('h2', {class: 'mono'}, ip),
-            make('span', {class: 'tag status'}, status), make('span', {class: 'push'}),
+            imported ? make('span', {class: 'tag cut', title: `Allocated: ${imported}`}, imported) :
+              make('span', {class: 'tag status'}, status),
+            make('span', {class: 'push'}),
             !allocation && copyButton, iconButton('close', 'Close', close, 'plain desktop')),
         allocation && hostName(allocation) !== '' && make('p', {}, hostName(allocation)),
         allocation && make('div', {class: 'line sheet-actions'},
@@ -133,6 +149,7 @@ export class Sheet {
     const fields = {...allocation};
     /** @type {(label: string, value: unknown) => [string, import('../core/elements.js').Child]} */
     const entry = (label, value) => [label, text(value)];
+    const inHead = importedStatus(allocation)?.field;
     return make('section', {}, pairs([
       entry('Display name', allocation.hostname && allocation.name),
       ['MAC address', mono(mac)], entry('Description', allocation.description),
@@ -144,7 +161,9 @@ export class Sheet {
         `${timeLeft(allocation.expires_at)}, until ${day(allocation.expires_at)}`],
       ['Tags', allocation.tags.length > 0 && tagList(allocation.tags)],
       ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)],
-      ...Object.entries(metadata).map(([name, value]) => entry(labelOf(name), value)),
+      ...fieldEntries(customFields('allocation').filter((one) => one !== inHead), allocation),
+      ...Object.entries(metadata).filter(([name]) => !customField('allocation', name))
+          .map(([name, value]) => entry(labelOf(name), value)),
       ['Network', network && network.cidr !== place().cidr && networkLink(network)],
       ['Allocated on', day(allocation.allocated_at)]]));
   }

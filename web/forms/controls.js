@@ -11,12 +11,17 @@ import {fill, icon, make} from '../core/elements.js';
  * @property {string} name
  * @property {string} label
  * @property {string} [value]
- * @property {string | ((values: Values) => string)} [hint] is shown below the input
- * @property {string} [type] an input type, `lines`, or `pairs` for rows of keys and values
+ * @property {string | ((values: Values) => string | Node)} [hint] is shown below the input
+ * @property {string} [type] an input type, `lines`, `pairs` for rows of keys and values, or
+ *   `checks` for any number of the `options`
  * @property {number} [rows]
  * @property {boolean} [required]
+ * @property {(values: Values) => boolean} [isExempt] whether a required field may stay empty
  * @property {boolean} [checked]
  * @property {string[]} [options]
+ * @property {(option: string) => string} [optionName]
+ * @property {(values: Values) => boolean} [isShown]
+ * @property {boolean} [isDefined] whether the server checks the value against a custom field
  * @property {boolean} [isMore] puts the field under "More options"
  * @property {boolean} [isHalf] gives the field half a row
  * @property {boolean} [isMono]
@@ -32,7 +37,7 @@ import {fill, icon, make} from '../core/elements.js';
  * @property {HTMLElement} element the input with its label and its hint
  * @property {() => string} get
  * @property {(text: string) => void} set
- * @property {(values: Values) => void} showHint
+ * @property {(values: Values) => void} update adapts the input and its hint to the form's values
  */
 
 /**
@@ -69,21 +74,39 @@ function suggestionsFor(input, suggest) {
 }
 
 /** @param {Field} field @param {() => Values} values */
-function singleInput({name, label, type, required, options, isMono, suggest, rows = 2}, values) {
+function singleInput({name, label, type, required, options, optionName = String, isMono, suggest,
+  rows = 2}, values) {
   const common = {id: newKey(), name, required, class: isMono && 'mono'};
-  const input = options ?
-    make('select', common, ...options.map((value) => make('option', {value}, value))) :
+  const option = (/** @type {string} */ value) => make('option', {value}, optionName(value));
+  const input = options ? make('select', common, ...options.map(option)) :
     type === 'lines' ? make('textarea', {...common, ...plainText, rows}) :
-    make('input', {...common, ...plainText, type: type ?? 'text'});
+    // Without a maximum, a browser waits for six digits of a year.
+    make('input', {...common, ...plainText, type: type ?? 'text',
+      max: type === 'date' && '9999-12-31'});
   const box = type === 'checkbox' ? /** @type {HTMLInputElement} */ (input) : null;
   const caption = make('label', {for: input.id}, label);
   return {input, parts: box ? [box, caption] :
     [caption, input, suggest && suggestionsFor(input, () => suggest(values()))],
-  get: () => (box ? (box.checked ? 'on' : '') : input.value.trim()),
+  get: () => (box ? (box.checked ? 'on' : '') : options ? input.value : input.value.trim()),
   set: (/** @type {string} */ text) => {
+    // A stored value need not be among the options.
+    if (text && 'options' in input && ![...input.options].some(({value}) => value === text))
+      input.append(option(text));
     if (box) box.checked = text === 'on';
     else if (text || !options || options.includes('')) input.value = text;
   }};
+}
+
+/** Builds a checkbox for each option. The value lists the checked ones. @param {Field} field */
+function checkInputs({label, options = [], optionName = String}) {
+  const boxes = options.map((value) => make('input', {type: 'checkbox', value}));
+  const input = make('fieldset', {class: 'checks'}, make('legend', {}, label),
+      ...boxes.map((box) => make('label', {}, box, optionName(box.value))));
+  return {input, parts: [input],
+    get: () => boxes.filter(({checked}) => checked).map(({value}) => value).join(', '),
+    set: (/** @type {string} */ text) => {
+      for (const box of boxes) box.checked = text.split(', ').includes(box.value);
+    }};
 }
 
 /**
@@ -145,14 +168,18 @@ function pairInputs({label, suggestPair = async () => []}) {
  * @returns {Control}
  */
 export function controlOf(field, text, values = () => ({})) {
-  const {type, hint, isHalf} = field;
-  const {input, parts, get, set} =
-    type === 'pairs' ? pairInputs(field) : singleInput(field, values);
+  const {type, hint, isHalf, isShown, required, isExempt} = field;
+  const {input, parts, get, set} = type === 'pairs' ? pairInputs(field) :
+    type === 'checks' ? checkInputs(field) : singleInput(field, values);
   const note = make('p', {class: 'hint', id: newKey()});
   if (hint) input.setAttribute('aria-describedby', note.id);
   set(text);
-  return {field, get, set,
-    element: make('div', {class: `field${type === 'checkbox' ? ' check' : isHalf ? ' half' : ''}`},
-        ...parts, hint && note),
-    showHint: (now) => fill(note, typeof hint === 'function' ? hint(now) : hint)};
+  const element = make('div',
+      {class: `field${type === 'checkbox' ? ' check' : ''}${isHalf ? ' half' : ''}`},
+      ...parts, hint && note);
+  return {field, get, set, element, update: (now) => {
+    element.hidden = isShown?.(now) === false;
+    if (required) input.toggleAttribute('required', !isExempt?.(now));
+    fill(note, typeof hint === 'function' ? hint(now) : hint);
+  }};
 }

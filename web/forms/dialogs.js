@@ -137,7 +137,7 @@ class Inputs {
     details?.addEventListener('invalid', () => (details.open = true), true);
     this.element = make('div', {class: 'fields'}, ...this.controls.filter(
         (one) => !this.folded.includes(one)).map((one) => one.element), message?.element, details);
-    message?.showHint({});
+    message?.update({});
     this.showHints();
   }
 
@@ -164,7 +164,7 @@ class Inputs {
    */
   showHints() {
     const values = this.values();
-    for (const one of this.controls) one.showHint(values);
+    for (const one of this.controls) one.update(values);
     const filled = this.version ? [] : this.folded.filter(
         (one) => one.get() && one.get() !== one.field.options?.[0]);
     const names = this.folded.map(({field: {label}}, i) =>
@@ -173,6 +173,10 @@ class Inputs {
       `${field.label}: ${readable(field, get())}`).join(' · ') || (names.length > namedMax ?
       `${names.slice(0, namedMax - 2).join(', ')}, ${names.at(-1)} and more` : names.join(', ')));
   }
+
+  /** Returns the control of the custom field that an error is about. @param {Refusal} error */
+  refusedBy = ({problem}) =>
+    this.controls.find(({field}) => field.isDefined && field.name === problem.field);
 
   /** Fills in the fields that the user has not edited. @param {Values} values */
   propose(values) {
@@ -217,8 +221,9 @@ class Inputs {
  * Returns a preview element and a function that redraws it. If redraws overlap, only the newest
  * result is shown. `confirm` throws if the preview of the current values has become outdated.
  * @param {() => Promise<Node | null> | Node | null} draw
+ * @param {Inputs} inputs
  */
-function livePreview(draw) {
+function livePreview(draw, inputs) {
   const element = make('div', {class: 'outlook'});
   let runs = 0;
   let shownRun = 0;
@@ -232,7 +237,9 @@ function livePreview(draw) {
       if (run === runs) shownRun = run;
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      node = make('p', {class: 'quiet'}, `No preview: ${error.message}`);
+      const refused = inputs.refusedBy(error);
+      node = make('p', {class: 'quiet'}, refused?.get() === '' ?
+        `Fill in "${refused.field.label}" to see a preview.` : `No preview: ${error.message}`);
     }
     if (run === runs) fill(element, node);
   };
@@ -264,7 +271,7 @@ export function form({button, fields, version, current, said, back, act, done, d
   const accepted = new Set();
   const message = hasMessage ? controlOf(messageField, '') : undefined;
   const inputs = new Inputs(fields, version, message);
-  const outlook = preview && livePreview(() => preview(inputs.changes()));
+  const outlook = preview && livePreview(() => preview(inputs.changes()), inputs);
   const problem = make('div', {class: 'problem', role: 'alert'});
   const paused = make('p', {class: 'paused small', role: 'status'});
   const submit = make('button', {class: `do first${isDanger ? ' danger' : ''}`});
@@ -328,6 +335,7 @@ export function form({button, fields, version, current, said, back, act, done, d
       if (isKnown) key = newKey();
       if (isKnown) await deriveValues();
       isRepeat = !isKnown && (isRepeat || times > 1);
+      inputs.refusedBy(error)?.element.querySelector('label')?.control?.focus();
       if (error.status !== 412 || !current) return showError(error);
       return fill(problem, 'Someone else changed this record while you were editing it. ',
           `Click ${button} again to apply your changes to their version.`,
@@ -404,7 +412,8 @@ export function ask(title, button, fields, act, {text, subtitle, isWide, back, .
       element);
   // Focus the first input. A dialog without inputs focuses Cancel, so that an accidental Enter
   // changes nothing.
-  (element.querySelector(fields.length > 0 ? 'input, select, textarea' : '.cancel') ??
+  const inputs = '.field:not([hidden]) :is(input, select, textarea)';
+  (element.querySelector(fields.length > 0 ? inputs : '.cancel') ??
     element.querySelector('.first'))?.setAttribute('autofocus', '');
   dialog.addEventListener('cancel', cancel);
   const url = location.href;

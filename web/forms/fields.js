@@ -2,8 +2,10 @@
 // body of an API request.
 import {formatAddress, lastOf, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, read, screenOf} from '../core/api.js';
+import {customFields, labelOf, requiredBuiltIns} from '../core/custom-fields.js';
 
-const {rowsOf, textOfRows} = await screenOf('forms/controls');
+const [{rowsOf, textOfRows}, {customInputs, inRows, requiredInput}] =
+  await Promise.all([screenOf('forms/controls'), screenOf('forms/custom-inputs')]);
 
 const suggestionsMax = 500;
 // These metadata keys are edited in fields of their own, or are maintained by the server.
@@ -199,8 +201,51 @@ export function metadataField(fields, type) {
     })};
 }
 
-/** Adds the metadata rows under "More options". @param {Field[]} fields @param {Type} [type] */
-export const withMetadata = (fields, type) => [...fields, ...more([metadataField(fields, type)])];
+/**
+ * Returns the form's field for a built-in key, or a new one, and makes it required.
+ * @param {string} key
+ * @param {Field[]} fields
+ * @param {Type} type
+ * @param {object} [stored]
+ * @returns {Field}
+ */
+function requiredBuiltIn(key, fields, type, stored) {
+  const isLabel = key === 'site' || key === 'tenant' || key === 'role';
+  const plain = isLabel ? labelField(key) :
+    textField(key === 'description' && type === 'reservation' ? 'reason' : key, labelOf(key));
+  const field = fields.find(({name}) => name === plain.name) ?? plain;
+  return isLabel && (type === 'allocation' || type === 'reservation') ?
+    {...field, isMore: false, isDefined: true, hint: 'Required unless the network has one.'} :
+    requiredInput(field, stored);
+}
+
+/**
+ * Adds the custom fields and the required built-in fields above "More options".
+ * @param {Field[]} fields
+ * @param {Type} type
+ * @param {{stored?: object, supplied?: string[]}} options `stored` is the object that is being
+ *   edited. `supplied` lists the built-in keys whose values do not come from an input.
+ */
+export function withCustomFields(fields, type, {stored, supplied = []} = {}) {
+  const required = requiredBuiltIns(type).filter((key) => !supplied.includes(key))
+      .map((key) => requiredBuiltIn(key, fields, type, stored));
+  const requiredAs = (/** @type {Field} */ {name}) => required.find((one) => one.name === name);
+  const visible = fields.filter(({isMore}) => !isMore).map((one) => requiredAs(one) ?? one);
+  return [...visible,
+    ...inRows([...required.filter((one) => !visible.includes(one)), ...customInputs(type, stored)]),
+    ...fields.filter((one) => one.isMore && !requiredAs(one))];
+}
+
+/**
+ * Adds the custom fields, and rows for the other metadata under "More options".
+ * @param {Field[]} own
+ * @param {Type} type
+ * @param {object} [stored] the object that is being edited
+ */
+export function withMetadata(own, type, stored) {
+  const fields = withCustomFields(own, type, {stored});
+  return [...fields, ...more([metadataField(fields, type)])];
+}
 
 /**
  * Returns the block that a CIDR names, or null if the text means a single address. "10.0.0.5/24" is
@@ -308,6 +353,16 @@ export function patchOf(values, object = {}, fields = []) {
 export const inheritedFrom = (parent) => Object.fromEntries(
     Object.entries(parent?.metadata ?? {}).filter(([key]) => ['site', 'tenant'].includes(key)));
 
-/** Converts the values of a form to a request body. Empty values are omitted. */
-export const bodyOf = (/** @type {Values} */ values) =>
-  patchOf(Object.fromEntries(Object.entries(values).filter(([, text]) => text)));
+/**
+ * Converts the values of a form to a request body. Empty values are omitted, unless the user has
+ * cleared the default of a custom field, which the server would then add again.
+ * @param {Values} values
+ * @param {Type} [type] of the new object
+ */
+export function bodyOf(values, type) {
+  const body = patchOf(Object.fromEntries(Object.entries(values).filter(([, text]) => text)));
+  for (const field of customFields(type))
+    if (field.default && values[`metadata.${field.key}`] === '')
+      body.metadata = {[field.key]: '', ...body.metadata};
+  return body;
+}

@@ -1,6 +1,7 @@
 // The preview of an import: its options, the recognized columns, and the outcome of every row. Each
 // change of an option or a column repeats the dry run.
 import {Refusal, withQuery, write} from '../core/api.js';
+import {attributeName, builtInKeys, definitions} from '../core/custom-fields.js';
 import {counted, fill, icon, make} from '../core/elements.js';
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
@@ -79,9 +80,9 @@ const textOf = (/** @type {unknown} */ value) =>
   (Array.isArray(value) ? value.join(', ') : String(value ?? ''));
 
 /** Shows the value of a field, after its old value if it has one. */
-const difference = (/** @type {string} */ name, /** @type {unknown} */ before,
+const difference = (/** @type {string} */ label, /** @type {unknown} */ before,
     /** @type {unknown} */ after) => make('span', {},
-    make('span', {class: 'quiet'}, `${name.replace(/^metadata\./, '').replaceAll('_', ' ')}: `),
+    make('span', {class: 'quiet'}, `${label}: `),
     ...(textOf(before) ? [make('del', {}, textOf(before)), ' → '] : []),
     textOf(after) || '(empty)');
 
@@ -90,10 +91,13 @@ function detailsOf({outcome, object = '', fields = {}, values = {}, detail}) {
   if (detail) return [detail];
   const holder = textOf((fields.hostname ?? fields.name)?.[0]);
   const isTaken = outcome === 'conflict' && holder && object.startsWith('allocation');
+  const kind = object.split(' ')[0].toLowerCase();
   return [isTaken && `This address belongs to another host, ${holder}. `,
     outcome === 'conflict' && make('span', {class: 'quiet'}, 'Not applied: '),
-    ...Object.entries(values).map(([name, value]) => difference(name, null, value)),
-    ...Object.entries(fields).map(([name, [before, after]]) => difference(name, before, after))];
+    ...Object.entries(values).map(([name, value]) =>
+      difference(attributeName(kind, name), null, value)),
+    ...Object.entries(fields).map(([name, [before, after]]) =>
+      difference(attributeName(kind, name), before, after))];
 }
 
 export class Preview {
@@ -220,8 +224,10 @@ export class Preview {
     // revert that correction.
     if (columns.length > 0 || this.corrections.size === 0) this.known = columns;
     const focused = [...this.columns.children].findIndex((one) => one.matches(':focus-within'));
+    const defined = definitions.filter(({key}) => !builtInKeys.includes(key))
+        .map(({key}) => `metadata.${key}`);
     fill(this.columns, ...this.known.filter(({header}) => header).map(({header, field}) =>
-      menu(header, [...columnFields, `metadata.${header.toLowerCase()}`],
+      menu(header, [...columnFields, ...defined, `metadata.${header.toLowerCase()}`],
           this.corrections.get(header) ?? field, (value) => {
             this.corrections.set(header, value);
             void this.update();

@@ -6,7 +6,7 @@ import {fill, make} from '../core/elements.js';
 import {mapOfNetwork} from '../map/map.js';
 import {prefixOfNetwork, readVlans, usageOf, vlanOf} from '../networks/network-columns.js';
 import {go, linkTo} from '../core/place.js';
-import {labelOf} from '../table/table-layout.js';
+import {labelOf} from '../core/custom-fields.js';
 import {card, networkLink, pageHeader, pairs, siteLink, tenantLink, vlanLink, withLinks}
   from '../core/widgets.js';
 

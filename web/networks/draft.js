@@ -235,9 +235,9 @@ export function place(needs, free, drafts) {
  * @param {Api.Network} network
  * @param {Api.Network[]} networks
  * @param {Draft[]} drafts
- * @param {Record<string, string>} metadata that new subnets copy from the network
+ * @param {object} shared the request fields that all new subnets get
  */
-export function operationsOf(network, networks, drafts, metadata) {
+export function operationsOf(network, networks, drafts, shared = {}) {
   const byAddress = [...drafts].sort((a, b) => (a.prefix.value < b.prefix.value ? -1 : 1));
   return byAddress.flatMap(({kind, prefix, length, note}) => {
     const cidr = formatPrefix(prefix);
@@ -250,7 +250,7 @@ export function operationsOf(network, networks, drafts, metadata) {
         operation: {op: 'network.merge', ids: inside.map((one) => one.id)}};
     if (kind === 'free') return [];
     return {text: `Create ${cidr}${note && `: ${note}`}`,
-      operation: {op: 'network.create', vrf: network.vrf, cidr, metadata,
+      operation: {op: 'network.create', vrf: network.vrf, cidr, ...shared,
         ...(note && {description: note})}};
   });
 }

@@ -1,9 +1,9 @@
 // The Details tab of a network, which shows the attributes that are not in the page header.
 import {formatRange, lastOf, maskOf} from '../core/addresses.js';
+import {customField, customFields, fieldEntries, labelOf} from '../core/custom-fields.js';
 import {duration, fill, localTime, make, tagList} from '../core/elements.js';
 import {prefixOfNetwork, vlanOf} from './network-columns.js';
 import {isParent, usageText} from './network.js';
-import {labelOf} from '../table/table-layout.js';
 import {card, pairs, siteLink, stateBadge, tenantLink, withLinks} from '../core/widgets.js';
 
 /**
@@ -38,7 +38,7 @@ export function showDetails(element, network, ancestors, vlan) {
   const {site, tenant, role, ...metadata} = network.metadata ?? {};
   // Hide the VLAN name that an import has copied into the metadata, because the copy can be out of
   // date.
-  const isShownElsewhere = (/** @type {string} */ key) =>
+  const isShownElsewhere = (/** @type {string} */ key) => customField('network', key) ||
     key === 'vlan' || (Boolean(vlan?.name) && /^vlan[ _-]?name$/i.test(key));
   const others = Object.entries(metadata).filter(([key]) => !isShownElsewhere(key))
       .concat(inheritedSettings(network, ancestors));
@@ -54,6 +54,7 @@ export function showDetails(element, network, ancestors, vlan) {
       card('Network', [], pairs([['Description', text(network.description)],
         ['Status', labelOf(network.status)], ['Site', siteLink(site)],
         ['VLAN', vlanOf(network, vlan)], ['Tenant', tenantLink(tenant)], ['Role', role],
+        ...fieldEntries(customFields('network'), network),
         ['Tags', network.tags.length > 0 && tagList(network.tags)],
         ['Comments', text(network.comments)], ['Created', localTime(network.created_at)],
         ['ID', mono(network.id)]])),

@@ -1,6 +1,7 @@
 // The forms that create, edit and delete networks and VRFs.
 import {formatPrefix, parsePrefix} from '../core/addresses.js';
 import {Refusal, read, screenOf, write} from '../core/api.js';
+import {loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
@@ -75,6 +76,7 @@ const vrfNames = async (current) => [...new Set(
  * @param {Record<string, string>} preset initial values by field name
  */
 export async function makeNetwork(vrf, cidr, preset = {}) {
+  await loadDefinitions(); // The shortcut works before a screen is drawn.
   const vrfField = listedVrf() ? [] :
     [textField('vrf', 'VRF', {options: await vrfNames(vrf), value: vrf, required: true})];
   /** @type {{cidr: string, vrf?: string, parent?: Api.Network}} */
@@ -95,7 +97,8 @@ export async function makeNetwork(vrf, cidr, preset = {}) {
   const isNamed = vrf !== 'default' && vrfField.length === 0;
   return ask(isNamed ? `New network in VRF ${vrf}` : 'New network', 'Create', fields,
       async (values, once) => {
-        const body = bodyOf({vrf, ...values, gateway: fullAddress(values.gateway, values.cidr)});
+        const body =
+          bodyOf({vrf, ...values, gateway: fullAddress(values.gateway, values.cidr)}, 'network');
         await checkVlan(values.cidr, body, once);
         return /** @type {Api.Network} */ ((await write('POST', 'networks', body, once)).data);
       }, {said: (network) => `Created ${network.cidr}.`, derive: async (values) => {
@@ -122,7 +125,7 @@ export function carve(network) {
   const path = `networks/${network.id}/subnets`;
   /** @type {Values} */
   const inherited = subnetValues(network);
-  return ask(`Add subnets to ${network.cidr}`, 'Create', withMetadata([
+  const fields = withMetadata([
     ...halves({name: 'prefix_length', label: 'Prefix length', required: true, type: 'number'},
     {name: 'count', label: 'Number of subnets', type: 'number', value: '1'}),
     textField('description', 'Description'),
@@ -130,8 +133,10 @@ export function carve(network) {
         {name: 'gateway', label: 'Gateway', options: ['none', 'first address', 'last address']}),
     ...more([...halves(labelField('site'), labelField('tenant'), labelField('role'), groupField()),
       tagsField()]).map((field) => ({...field, value: inherited[field.name]})),
-  ], 'network'), async ({gateway, ...values}, once) => {
-    const body = bodyOf({...values, gateway: gateway === 'none' ? '' : gateway.split(' ')[0]});
+  ], 'network');
+  return ask(`Add subnets to ${network.cidr}`, 'Create', fields, async (values, once) => {
+    const gateway = values.gateway === 'none' ? '' : values.gateway.split(' ')[0];
+    const body = bodyOf({...values, gateway}, 'network');
     // An empty string prevents the subnets from copying the value of their parent.
     for (const key of Object.keys(inheritedFrom(network)))
       body.metadata = {[key]: '', ...body.metadata};
@@ -139,9 +144,11 @@ export function carve(network) {
     return /** @type {Api.Network[]} */ ((await write('POST', path, body, once)).data);
   }, {subtitle: network.description, isPreviewBinding: true,
     derive: async () => ({prefix_length: String(usualLength(network.cidr))}),
-    preview: async ({prefix_length, count}) => {
-      const body = {...bodyOf({prefix_length, count}), dry_run: true};
-      return prefix_length ? subnetList((await write('POST', path, body, {key: ''})).data) : null;
+    preview: async (values) => {
+      if (!values.prefix_length) return null;
+      const needed = fields.filter(({name, required}) => required || name === 'count');
+      const body = bodyOf(Object.fromEntries(needed.map(({name}) => [name, values[name]])));
+      return subnetList((await write('POST', path, {...body, dry_run: true}, {key: ''})).data);
     },
     said: (made) => (made.length === 1 ? `Created ${made[0].cidr}.` :
       `Created ${made.length} subnets, from ${made[0].cidr} to ${made.at(-1)?.cidr}.`)});
@@ -166,7 +173,7 @@ export async function editNetwork(version) {
             version.data.strategy ?? 'first'])]}),
     {name: 'pool', label: 'Allow the first and last addresses to be allocated', type: 'checkbox',
       of: (network) => (network.pool ? 'on' : '')}, ...attributes]),
-  ], 'network');
+  ], 'network', version.data);
   return ask(`Edit ${version.data.cidr}`, 'Save', fields, async (values, once) => {
     const body = patchOf(values, version.data, fields);
     body.gateway &&= fullAddress(body.gateway, body.cidr ?? version.data.cidr);

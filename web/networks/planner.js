@@ -7,7 +7,7 @@ import {counted, fill, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 
 const {ask, warningLines} = await screenOf('forms/dialogs');
-const {inheritedFrom} = await screenOf('forms/fields');
+const {bodyOf, inheritedFrom, withCustomFields} = await screenOf('forms/fields');
 const {barsOf, canDivide, draftsOf, halves, isPlannedIn64s, needsOf, operationsOf, partLengthOf,
   place, possible, prefixOf, rowsOf, textOf} = await screenOf('networks/draft');
 
@@ -65,8 +65,7 @@ function draw(element, network, networks, blocks, actions) {
   };
   const others = (/** @type {Prefix} */ prefix) =>
     drafts.filter((one) => !contains(prefix, one.prefix));
-  const inherited = inheritedFrom(network);
-  const steps = operationsOf(network, networks, drafts, inherited);
+  const steps = operationsOf(network, networks, drafts);
 
   const divide = (/** @type {Row} */ row) => {
     const {prefix, kind, note} = row;
@@ -107,17 +106,7 @@ function draw(element, network, networks, blocks, actions) {
   make('button', {class: 'do'}, 'Add to draft'));
 
   const apply = async () => {
-    const body = {operations: steps.map((step) => step.operation)};
-    const {warnings} = await write('POST', 'transactions', {...body, dry_run: true}, {key: ''});
-    const labels = Object.entries(inherited).map(([key, value]) => `the ${key} ${value}`);
-    const creates = labels.length > 0 && drafts.some(({kind}) => kind === 'new');
-    const done = await ask(`Apply changes to ${network.cidr}`, 'Apply', [],
-        async (_, once) => (await write('POST', 'transactions', body, once)).data,
-        {text: make('div', {}, make('ul', {}, ...steps.map((step) => make('li', {}, step.text))),
-            ...warningLines(warnings)),
-          subtitle: creates ? `New subnets get ${labels.join(' and ')}.` : '',
-          said: () => `Applied ${counted(steps.length, 'change')} to ${network.cidr}.`});
-    if (done) await actions.applied();
+    if (await confirm(network, networks, drafts)) await actions.applied();
   };
   // A block without a subnet can still contain allocations, reservations or the gateway.
   const free = blocks.map(prefixOf);
@@ -136,6 +125,41 @@ function draw(element, network, networks, blocks, actions) {
       make('button', {class: 'do first', 'data-writes': 'editor', disabled: steps.length === 0,
         onclick: apply}, 'Apply …')));
   if (focused) document.getElementById(focused)?.focus();
+}
+
+/**
+ * Opens the dialog that applies the drafts. It asks for the custom fields of the new subnets.
+ * @param {Api.Network} network
+ * @param {Api.Network[]} networks
+ * @param {Draft[]} drafts
+ */
+async function confirm(network, networks, drafts) {
+  const inherited = inheritedFrom(network);
+  const created = drafts.filter(({kind}) => kind === 'new');
+  const fields = created.length === 0 ? [] : withCustomFields([], 'network', {supplied:
+    [...Object.keys(inherited), ...(created.every(({note}) => note) ? ['description'] : [])]});
+  const requestOf = (/** @type {Record<string, string>} */ values) => {
+    const shared = bodyOf(values, 'network');
+    shared.metadata = {...inherited, ...shared.metadata};
+    return {operations:
+      operationsOf(network, networks, drafts, shared).map((step) => step.operation)};
+  };
+  const warningsOf = async (values = {}) => warningLines((await write('POST', 'transactions',
+      {...requestOf(values), dry_run: true}, {key: ''})).warnings);
+  // The dry run has to wait for the required values.
+  const needsValues = fields.some(({required}) => required);
+  const steps = operationsOf(network, networks, drafts);
+  const given = [...Object.entries(inherited).map(([key, value]) => `the ${key} ${value}`),
+    ...(fields.length > 0 ? ['the values below'] : [])];
+  return ask(`Apply changes to ${network.cidr}`, 'Apply', fields,
+      async (values, once) => (await write('POST', 'transactions', requestOf(values), once)).data,
+      {text: make('div', {}, make('ul', {}, ...steps.map((step) => make('li', {}, step.text))),
+          ...(needsValues ? [] : await warningsOf())),
+      preview: async (values) =>
+        (needsValues ? make('div', {}, ...await warningsOf(values)) : null),
+      subtitle: created.length > 0 && given.length > 0 ?
+        `New subnets get ${new Intl.ListFormat('en-GB').format(given)}.` : '',
+      said: () => `Applied ${counted(steps.length, 'change')} to ${network.cidr}.`});
 }
 
 /**

@@ -1,11 +1,14 @@
 // The screen of a VRF without networks. It offers three ways to start.
 import {commandLine, newKey, read, screenOf, shellWord, write} from '../core/api.js';
+import {definitions} from '../core/custom-fields.js';
 import {fill, icon, make} from '../core/elements.js';
 import {actionButton} from '../core/widgets.js';
 
 /** @param {HTMLElement} element @param {import('../shell/screens.js').Context} context */
 export async function show(element, {place: {vrf}, actions}) {
-  if (element.querySelector('.first-run')) return;
+  // A custom field could refuse the sample data.
+  const hasSample = vrf === 'default' && definitions.length === 0;
+  if (element.querySelector(`.first-run[data-sample=${hasSample}]`)) return;
   const key = newKey();
   const loadSample = async () => {
     const [{announce}, {data}] =
@@ -30,7 +33,7 @@ export async function show(element, {place: {vrf}, actions}) {
     await actions.changed();
   };
   const isDefault = vrf === 'default';
-  fill(element, make('div', {class: 'first-run'},
+  fill(element, make('div', {class: 'first-run', 'data-sample': String(hasSample)},
       make('div', {class: 'halves desktop', 'aria-hidden': 'true'},
           ...['10.0.0.0/9', '10.128.0.0/10', '/11', 'free'].map((text) => make('span', {}, text))),
       make('h1', {}, 'Start your address plan'),
@@ -46,7 +49,7 @@ export async function show(element, {place: {vrf}, actions}) {
               {text: 'Import a file', needs: 'editor',
                 act: async () =>
                   (await screenOf('import/import')).importText(vrf, actions.changed)}),
-          isDefault && choice('grid', 'Look around first',
+          hasSample && choice('grid', 'Look around first',
               'Explore the networks of a small company. One Undo removes it again.',
               {text: 'Load sample data', needs: 'catalog', act: loadSample})),
       make('p', {class: 'quiet'}, 'Or use the command line: ',

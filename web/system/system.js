@@ -1,19 +1,20 @@
 // The System screen: one scrolling page with a side menu for the health, the services, the grants,
-// the tokens and the backups. `#/vrf/V/system/SECTION` scrolls to a section.
+// the tokens, the custom fields and the backups. `#/vrf/V/system/SECTION` scrolls to a section.
 import {download, read, screenOf} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 import {checkHealth, troubledNodes} from '../shell/health.js';
 import {linkTo} from '../core/place.js';
 import {actionButton, card, pageHeader} from '../core/widgets.js';
 
-const [access, {redraw, repeatWhileShown, unlessRefused}, {isBroken, serverCard, servicesCard}] =
-  await Promise.all([screenOf('access/access'), screenOf('core/cards'),
-    screenOf('system/services')]);
+const [access, {redraw, repeatWhileShown, unlessRefused}, {isBroken, serverCard, servicesCard},
+  {FieldList}] = await Promise.all([screenOf('access/access'), screenOf('core/cards'),
+  screenOf('system/services'), screenOf('system/field-list')]);
 
 const refreshMs = 3000;
 /** @type {[string, string, import('../core/elements.js').Icon][]} */
 const sections = [['health', 'Health', 'nodes'], ['services', 'Services', 'sync'],
-  ['grants', 'Grants', 'user'], ['tokens', 'Tokens', 'key'], ['backups', 'Backups', 'save']];
+  ['grants', 'Grants', 'user'], ['tokens', 'Tokens', 'key'], ['fields', 'Custom fields', 'columns'],
+  ['backups', 'Backups', 'save']];
 
 /** @param {boolean} canBackUp */
 function backupsCard(canBackUp) {
@@ -46,6 +47,7 @@ class SystemScreen {
     this.menu = make('nav', {class: 'sections desktop', 'aria-label': 'Sections'});
     this.parts = Object.fromEntries(sections.map(([name]) => [name, make('div',
       {class: 'cards'})]));
+    this.fields = new FieldList(this.parts.fields);
     this.current = sections[0][0];
     /** The sections that have a problem. @type {Record<string, boolean>} */
     this.problems = {};
@@ -110,6 +112,7 @@ class SystemScreen {
     redraw(this.parts.grants, grants,
         (!isAdmin || caller.groups.length > 0) && access.ownAccessCard(caller, vrfsOf));
     redraw(this.parts.tokens, tokens);
+    void this.fields.show();
     redraw(this.parts.backups, backupsCard(isAdmin || caller.role === 'backup'));
     this.drawMenu();
   };

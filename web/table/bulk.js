@@ -1,11 +1,12 @@
 // The dialogs that edit, move, release or delete the selected rows of a table in one write. Each of
 // them lists the objects by address and name, so that a wrong selection is noticed.
 import {screenOf, write} from '../core/api.js';
+import {attributeName, metadataValue} from '../core/custom-fields.js';
 import {counted, make} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
-const [{ask}, {attributes}] =
-  await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/address-forms')]);
+const [{ask}, {attributes}, {bulkInputs}] = await Promise.all([screenOf('forms/dialogs'),
+  screenOf('addresses/address-forms'), screenOf('forms/custom-inputs')]);
 const {bodyOf, halves, invalid, labelField, metadataField, more, tagsField, tagsOf, textField,
   vlanField} = await screenOf('forms/fields');
 
@@ -66,9 +67,10 @@ function fieldsOf(type, objects) {
   }[type];
   const removed = {...tagsField('remove_tags', 'Remove tags'), hint: undefined};
   const keys = [...new Set(objects.flatMap(({metadata}) => Object.keys(metadata ?? {})))].sort();
-  return [...halves(tagsField('add_tags', 'Add tags'), removed, ...first),
+  const custom = bulkInputs(type);
+  return [...halves(tagsField('add_tags', 'Add tags'), removed, ...first), ...custom,
     ...more([...further.map((field) => ({...field, isHalf: field.type !== 'lines'})),
-      metadataField([...first, ...further], type),
+      metadataField([...first, ...custom, ...further], type),
       {name: 'remove_keys', label: 'Remove metadata keys',
         hint: 'Separate keys with commas. Example: tenant, rack',
         suggest: async () => keys.map((key) => [key])}])];
@@ -85,22 +87,29 @@ function changeOf({status, remove_keys: keys, ...values}) {
   return {add_tags, remove_tags, set: Object.keys(set).length > 0 ? set : undefined};
 }
 
-/** Describes what a change does to one object. @param {Item} one @param {Change} change */
-function effectsOn(one, {set: {metadata = {}, ...set} = {}, add_tags = [], remove_tags = []}) {
+/**
+ * Describes what a change does to one object.
+ * @param {Type} type
+ * @param {Item} one
+ * @param {Change} change
+ */
+function effectsOn(type, one,
+    {set: {metadata = {}, ...set} = {}, add_tags = [], remove_tags = []}) {
   const effect = (/** @type {string} */ name, /** @type {unknown} */ before,
       /** @type {unknown} */ after) => (String(before ?? '') === String(after ?? '') ? [] :
-    `${name.replaceAll('_', ' ')}: ${before ? `${before} → ` : ''}${after ?? '(removed)'}`);
+    `${attributeName(type, name)}: ${before ? `${before} → ` : ''}${after ?? '(removed)'}`);
   return [...Object.entries(set).flatMap(([name, value]) =>
     effect(name, name === 'vlan' ? one.metadata?.vlan : one[/** @type {keyof Item} */ (name)],
         value)),
-  ...Object.entries(metadata).flatMap(([key, value]) => effect(key, one.metadata?.[key], value)),
+  ...Object.entries(metadata).flatMap(([key, value]) =>
+    effect(`metadata.${key}`, metadataValue(one, key), value)),
   ...add_tags.filter((tag) => !one.tags?.includes(tag)).map((tag) => `add tag ${tag}`),
   ...remove_tags.filter((tag) => one.tags?.includes(tag)).map((tag) => `remove tag ${tag}`)];
 }
 
 /** @param {Type} type @param {Item[]} objects @param {Change} change */
 function outlookOf(type, objects, change) {
-  const effects = objects.map((one) => effectsOn(one, change));
+  const effects = objects.map((one) => effectsOn(type, one, change));
   const count = effects.filter(({length}) => length > 0).length;
   return make('div', {}, make('p', {class: 'small', role: 'status'},
       `${count.toLocaleString('en')} of ${countOf(type, objects)} will change.`),

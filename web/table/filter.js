@@ -103,12 +103,12 @@ async function readMatches({list, objects: given, columns}, filter, max, isObsol
  * @param {() => boolean} isObsolete whether the result is no longer needed
  * @returns {Promise<Found>}
  */
-export async function find({options, state: {filter, sort}}, isObsolete, max = objectsMax) {
+export async function find({options, layout, state: {filter, sort}}, isObsolete, max = objectsMax) {
   try {
     const found = await readMatches(options, filter, max, isObsolete);
     if (!sort) return found;
     const sortKey = sort.replace(/^-/, '');
-    const column = options.columns.find(({key}) => key === sortKey) ??
+    const column = layout.columnsWith([]).find(({key}) => key === sortKey) ??
       metadataColumn(sortKey.replace(/^metadata\./, ''));
     return {...found, objects: sorted(found.objects, column, sort === sortKey ? 1 : -1)};
   } catch (error) {

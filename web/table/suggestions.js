@@ -1,5 +1,6 @@
 // Suggests fields and values for the last term in the filter box of a table.
 import {read, screenOf} from '../core/api.js';
+import {customField} from '../core/custom-fields.js';
 import {fill, make} from '../core/elements.js';
 
 const {filterTerm} = await screenOf('core/cards');
@@ -8,7 +9,7 @@ const shownMax = 50;
 // Allocations and reservations inherit these fields, so the values of networks are offered too.
 const inherited = ['site', 'tenant', 'role', 'vlan', 'vlan_group'];
 // The groups are the earlier terms, and the field, operator and value of the last one.
-const lastTerm = /^((?:(?:[^\s"]|"[^"]*")*\s)*)([^\s"=!<>~]*)(?:(!?[=~])"?([^"]*))?$/;
+const lastTerm = /^((?:(?:[^\s"]|"[^"]*")*\s)*)("[^"]*"|[^\s"=!<>~]*)(?:(!?[=~])"?([^"]*))?$/;
 
 /** @typedef {Map<string, string[]>} Vocabulary the values of each field */
 
@@ -28,7 +29,13 @@ async function readVocabulary({type = 'allocation', filterFields}) {
   add('tag', own.tags);
   for (const one of [...own.metadata, ...outer?.metadata ?? []])
     if (one.key && inherited.includes(one.key)) add(one.key, one);
-  for (const one of own.metadata) add(`metadata.${one.key}`, one);
+  for (const one of own.metadata) {
+    // A custom field is among the filters. Its values in use could be invalid choices.
+    const [name, field] = [`metadata.${one.key}`, customField(type, one.key ?? '')];
+    if (!field) add(name, one);
+    else if (!['choice', 'boolean'].includes(field.type))
+      add(fields.has(name) ? name : field.key, one);
+  }
   return fields;
 }
 
@@ -37,22 +44,28 @@ async function readVocabulary({type = 'allocation', filterFields}) {
  * @param {import('./table.js').Table} table
  * @param {Vocabulary} fields
  */
-function completions({filter, rows, layout}, fields) {
-  const [all, before, key, operator, start] = lastTerm.exec(filter.value) ?? [];
+function completions({filter, rows, layout, options}, fields) {
+  const [all, before, typedKey, operator, start] = lastTerm.exec(filter.value) ?? [];
   if (all === undefined) return [];
+  const key = typedKey.replaceAll('"', '');
   const begins = (/** @type {string} */ text, /** @type {string} */ typed) =>
     text.toLowerCase().startsWith(typed.toLowerCase());
   if (!operator)
     return [...fields.keys()].filter((name) => begins(name, key) || begins(name, `metadata.${key}`))
         .map((name) => `${before}${name.includes(' ') ? `"${name}"` : name}=`);
-  const name = [key.toLowerCase(), key, `metadata.${key}`].find((one) => fields.has(one));
+  const defined = customField(options.type, key.replace(/^metadata\./, ''))?.key ?? key;
+  const name = [key.toLowerCase(), key, defined, `metadata.${key}`].find((one) => fields.has(one));
   if (!name) return [];
   // The server counts no values of fields such as the owner, so the table supplies them.
   const objects = [...layout.sample ?? [], ...rows.map((row) => row.object)];
-  const values = [...new Set([...fields.get(name) ?? [], ...objects.map((one) => one?.[name])])]
-      .filter((value) => typeof value === 'string' && value !== '' && !value.includes('"'));
-  return values.filter((value) => begins(value, start)).map((value) =>
-    `${before}${key}${operator}${filterTerm('', value).slice(1)}`);
+  const terms = (/** @type {string} */ field, /** @type {string[]} */ values = []) =>
+    [...new Set(values)].filter((value) =>
+      typeof value === 'string' && value !== '' && !value.includes('"') && begins(value, start))
+        .map((value) => `${before}${field}${operator}${filterTerm('', value).slice(1)}`);
+  // A custom field such as `status` needs the prefix, because a built-in field has its name.
+  const prefixed = `metadata.${name}`;
+  return [...terms(typedKey, [...fields.get(name) ?? [], ...objects.map((one) => one?.[name])]),
+    ...(customField(options.type, name) ? terms(prefixed, fields.get(prefixed)) : [])];
 }
 
 /**

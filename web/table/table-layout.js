@@ -1,11 +1,14 @@
 // Chooses the columns of a table and their widths. The choice depends only on the window and on a
 // fixed sample of the data. Filtering, scrolling or expanding a branch therefore does not change
 // the columns.
+import {customField, customFields, definitions, fieldLabel, labelOf, metadataValue, shownValue,
+  sortKeyOf} from '../core/custom-fields.js';
 import {make, tagList} from '../core/elements.js';
 import {siteLink, tenantLink, withLinks} from '../core/widgets.js';
 
 const checkWidth = 40;
 const cellPadding = 16;
+const markWidth = 14; // the room for the mark of an invalid value
 const growingWidthMin = 110;
 // The width that a column with `grows` must get before further columns are added.
 const growingWidthWanted = 240;
@@ -18,11 +21,13 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   width?: number, widthMin?: number, widthMax?: number, extraWidth?: number, grows?: boolean,
  *   isMono?: boolean, isNumber?: boolean, isBar?: boolean, isStandard?: boolean,
  *   isOptional?: boolean, isKept?: boolean, isDerived?: boolean, metadata?: string,
- *   phone?: 'below' | 'end', phoneWidth?: number}} Column
+ *   phone?: 'below' | 'end', phoneWidth?: number, isRequested?: boolean}} Column
  *   `value` is exported. `cell` and `order` replace it for display and for sorting.
  *   `isStandard`: the column appears if it fits.
  *   `isOptional`: the column appears only if the user chooses it.
  *   A column with neither flag appears if it fits and has a value in the sample.
+ *   `isRequested`: the column counts as standard if it has a value in the sample. Otherwise, it
+ *   appears only if room is left.
  *   `isKept`: the column is added to the user's choice, unless that choice contains `-KEY`.
  *   `isDerived`: the column is not exported.
  *   `phone`: the column also appears on narrow screens.
@@ -42,21 +47,22 @@ export const withVrf = ([first, ...others]) => /** @type {Column[]} */ ([first,
   {key: 'vrf', label: 'VRF', value: (one) => one.vrf, isKept: true, phone: 'end'},
   ...others.map((one) => (one.key === 'description' ? {...one, phone: undefined} : one))]);
 
-/** Turns a metadata key such as `switch_port` into "Switch port". @param {string} name */
-export const labelOf = (name) =>
-  name.replaceAll('_', ' ').replace(/^(vlan|mac|rir|dns|nat)\b|^./, (text) => text.toUpperCase());
-
 /**
  * @param {string} name a metadata key
  * @returns {Column}
  */
 export function metadataColumn(name, key = name) {
-  const value = (/** @type {{metadata?: Record<string, string>}} */ {metadata}) =>
-    (metadata && Object.hasOwn(metadata, name) ? metadata[name] : '');
+  const value = (/** @type {object} */ one) => metadataValue(one, name);
   const link = name === 'site' ? siteLink : name === 'tenant' ? tenantLink : withLinks;
   return {key, metadata: name, label: labelOf(name), value,
     cell: (one) => value(one) && link(value(one))};
 }
+
+/** @param {Api.CustomField} field @param {string} key @returns {Column} */
+const fieldColumn = (field, key) => ({...metadataColumn(field.key, key), label: fieldLabel(field),
+  cell: (one) => shownValue(field, one), isRequested: field.column,
+  order: (one) => sortKeyOf(field, metadataValue(one, field.key)),
+  isNumber: field.type === 'integer', extraWidth: field.type === 'text' ? 0 : markWidth});
 
 /** @param {Column} column @param {unknown} object */
 export const textOf = (column, object) => String(column.value(object) ?? '');
@@ -94,24 +100,32 @@ export class Layout {
     this.inputs = [];
     /** @type {Column[]} */
     this.shown = [];
-    /** The widths that the user has dragged. @type {Record<string, number>} */
-    this.widths = JSON.parse(localStorage.getItem(`ipam-widths-${options.name}`) ?? '{}');
+    /** The widths that the user has dragged. @type {Map<string, number>} */
+    this.widths = new Map(
+        Object.entries(JSON.parse(localStorage.getItem(`ipam-widths-${options.name}`) ?? '{}')));
   }
 
   /**
-   * Returns the table's configured columns, plus one column for each metadata key.
+   * Returns the table's configured columns, then the custom fields that ask for a column, and then
+   * the other fields and metadata keys in alphabetical order.
    * @param {Iterable<string>} keys
    */
   columnsWith(keys) {
-    const {columns} = this.options;
-    const more = [...new Set(keys)].filter((name) => !columns.some((one) => one.metadata === name));
-    return [...columns, ...more.sort().map((name) => metadataColumn(name,
-        columns.some((one) => one.key === name) ? `metadata.${name}` : name))];
+    const {columns, type} = this.options;
+    const fields = customFields(type);
+    const names = new Set([...fields.filter(({column}) => column).map(({key}) => key),
+      ...[...keys, ...fields.map(({key}) => key)].sort()]);
+    const more = [...names].filter((name) => !columns.some((one) => one.metadata === name));
+    return [...columns, ...more.map((name) => {
+      const key = columns.some((one) => one.key === name) ? `metadata.${name}` : name;
+      const field = customField(type, name);
+      return field ? fieldColumn(field, key) : metadataColumn(name, key);
+    })];
   }
 
   /** @param {State} state */
   measure(state) {
-    const inputs = [this.sample, this.options.columns, state.columns, state.sort];
+    const inputs = [this.sample, this.options.columns, state.columns, state.sort, definitions];
     if (inputs.every((one, i) => one === this.inputs[i])) return;
     this.inputs = inputs;
     /** @type {{metadata?: Record<string, string>}[]} */
@@ -145,7 +159,7 @@ export class Layout {
    * Returns the minimum width of a column, which applies if the window is too narrow.
    * @param {Measured} one
    */
-  leastOf = ({column, width}) => this.widths[column.key] ??
+  leastOf = ({column, width}) => this.widths.get(column.key) ??
     (column.grows ? Math.min(width, growingWidthMin) : width);
 
   /**
@@ -160,13 +174,16 @@ export class Layout {
       ((column.isStandard || !isEmpty) && (column.grows || column.phone))));
     const wantedOf = (/** @type {Measured} */ one) =>
       Math.max(this.leastOf(one), one.column.grows ? Math.min(one.width, growingWidthWanted) : 0);
-    for (const isStandard of [true, false]) {
-      const widthFor = isStandard ? this.leastOf : wantedOf;
+    /** @type {((one: Measured) => unknown)[]} */
+    const priorities = [
+      ({column, isEmpty}) => column.isStandard || (column.isRequested && !isEmpty),
+      ({column, isEmpty}) => !isEmpty && !column.isOptional,
+      ({column}) => column.isRequested];
+    for (const isWanted of priorities) {
+      const widthFor = isWanted === priorities[0] ? this.leastOf : wantedOf;
       let needed = [...shown].reduce((sum, one) => sum + widthFor(one), checkWidth);
       for (const one of this.measured) {
-        const isWanted = isStandard ? one.column.isStandard :
-          !one.isEmpty && !one.column.isOptional && !one.column.isStandard;
-        if (!isWanted || shown.has(one) || needed + widthFor(one) > room) continue;
+        if (!isWanted(one) || shown.has(one) || needed + widthFor(one) > room) continue;
         shown.add(one);
         needed += widthFor(one);
       }
@@ -199,7 +216,7 @@ export class Layout {
       if (isNarrow) return medium === 'side' ? 'minmax(0, max-content)' :
         `min(${column.phoneWidth ?? width}px, 50%)`;
       const grows = (hasGrowing ? column.grows : i === shown.length - 1) &&
-        !this.widths[column.key];
+        !this.widths.has(column.key);
       return grows ? `minmax(${this.leastOf(one)}px, ${width}fr)` : `${this.leastOf(one)}px`;
     });
     return {tracks: tracks.join(' '), first: this.leastOf(shown[0]),

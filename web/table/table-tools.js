@@ -65,7 +65,7 @@ export async function toggleMenu(table, button, menu) {
     close();
   };
   const reset = () => {
-    layout.widths = {};
+    layout.widths.clear();
     localStorage.removeItem(`ipam-widths-${options.name}`);
     localStorage.removeItem(`ipam-columns-${options.name}`);
     table.setState({columns: ''}, true);
@@ -119,8 +119,9 @@ export function resize(table, key, start) {
   document.addEventListener('pointermove', ({clientX, buttons}) => {
     if (buttons === 0) return dragging.abort();
     const {widths} = table.layout;
-    widths[key] = Math.max(columnWidthMin, Math.round(width + clientX - start.clientX));
-    localStorage.setItem(`ipam-widths-${table.options.name}`, JSON.stringify(widths));
+    widths.set(key, Math.max(columnWidthMin, Math.round(width + clientX - start.clientX)));
+    localStorage.setItem(`ipam-widths-${table.options.name}`,
+        JSON.stringify(Object.fromEntries(widths)));
     return table.arrange();
   }, {signal: dragging.signal});
 }

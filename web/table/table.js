@@ -319,7 +319,8 @@ export class Table {
 
   drawNames() {
     const {sort} = this.state;
-    const text = JSON.stringify([sort, this.columns.map(({key}) => key)]);
+    const text =
+      JSON.stringify([sort, this.columns.map((one) => [one.key, one.label, one.isNumber])]);
     if (this.names.dataset.shown === text) return;
     this.names.dataset.shown = text;
     const buttons = () => [...this.names.querySelectorAll('button')];

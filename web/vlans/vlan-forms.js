@@ -50,8 +50,8 @@ async function readGroup(values) {
     {group, vlan_count: 0, free_count: vidMax, ranges: all, used: [], free: all};
 }
 
-/** @param {boolean} isNew */
-const fieldsOf = (isNew) => withMetadata([
+/** @param {Api.Vlan} [stored] the VLAN that is being edited */
+const fieldsOf = (stored, isNew = !stored) => withMetadata([
   ...halves(textField('name', 'Name',
       {hint: isNew ? 'In a range, {vid} stands for each VID.' : ''}),
   textField('vid', 'VID', {required: !isNew,
@@ -60,7 +60,7 @@ const fieldsOf = (isNew) => withMetadata([
   ...more([...halves(textField('group', 'VLAN group', {suggest: labelField('vlan_group').suggest,
     hint: isNew ? 'By default, it is the site.' : ''}),
   textField('status', 'Status', {options: ['active', 'reserved', 'deprecated']}),
-  labelField('tenant'), labelField('role')), tagsField()])], 'vlan');
+  labelField('tenant'), labelField('role')), tagsField()])], 'vlan', stored);
 
 const nameFor = (/** @type {Values} */ {name}, /** @type {number} */ vid) =>
   name.replaceAll('{vid}', String(vid));
@@ -89,7 +89,7 @@ async function previewOf(values) {
  * @returns {Promise<{count: number, group: string, vlan?: Api.Vlan}>}
  */
 async function create(values, once) {
-  const body = bodyOf({...values, vid: ''});
+  const body = bodyOf({...values, vid: ''}, 'vlan');
   const vids = values.vid ? vidsOf(values.vid) : [];
   const withVid = (/** @type {number} */ vid) => ({...body, vid, name: nameFor(values, vid)});
   const {group, ranges, free} = await readGroup(values);
@@ -111,7 +111,7 @@ async function create(values, once) {
 /** Creates one VLAN, or a range of VLANs in one write. @param {string} group may be empty */
 export async function makeVlans(group) {
   const isSite = group && (await readOptional('labels', {kind: 'site', name: group})).length > 0;
-  const fields = fieldsOf(true).map((field) =>
+  const fields = fieldsOf().map((field) =>
     (field.name === (isSite ? 'metadata.site' : 'group') ? {...field, value: group} : field));
   return ask('New VLAN', 'Create', fields, create, {preview: previewOf,
     said: ({count, vlan}) => `Created ${vlan ? titleOf(vlan) : counted(count, 'VLAN')}.`});
@@ -120,7 +120,7 @@ export async function makeVlans(group) {
 /** @param {string} id */
 export async function editVlan(id) {
   const version = await read(`vlans/${id}`);
-  const fields = fieldsOf(false);
+  const fields = fieldsOf(version.data);
   return ask(`Edit ${titleOf(version.data)}`, 'Save', fields, async (values, once) =>
     (await write('PATCH', `vlans/${id}`, patchOf(values, version.data, fields), once)).data,
   {version, current: () => read(`vlans/${id}`), said: (vlan) => `Saved ${titleOf(vlan)}.`,

@@ -1,6 +1,7 @@
 // The VLAN screen: the groups on the left, and a table of VLANs on the right. Choosing a group
 // filters the table and shows its used and free VIDs. The selected VLAN appears below the table.
 import {isPast, read, screenOf} from '../core/api.js';
+import {customFields, fieldEntries} from '../core/custom-fields.js';
 import {counted, fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {Table, metadataColumn, tagsColumn} from '../table/table.js';
@@ -147,7 +148,8 @@ class VlanScreen {
     facts([[counted(count, 'network'), count === 0 ? quiet('None') :
       make('span', {}, networkLinks(vlan), others > 0 && `and ${others} more`)],
     ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)], ['Role', role],
-    ['Status', vlan.status], ['Description', vlan.description && withLinks(vlan.description)]]));
+    ['Status', vlan.status], ['Description', vlan.description && withLinks(vlan.description)],
+    ...fieldEntries(customFields('vlan'), vlan)]));
   }
 
   /** @param {string} id is empty if no VLAN is selected */

@@ -1,0 +1,117 @@
+// The definitions of the custom fields, and how their values are shown. main.js reads the
+// definitions before it draws a screen, so all other code can use them without waiting.
+import {Refusal, read} from './api.js';
+import {icon, make} from './elements.js';
+import {withLinks} from './widgets.js';
+
+/** @typedef {{metadata?: Record<string, string>}} Described */
+
+/** A field with one of these keys only makes an existing attribute required. */
+export const builtInKeys = ['hostname', 'description', 'owner', 'mac', 'site', 'tenant', 'role'];
+
+/**
+ * All fields in the order of creation. The array is replaced only when a field changes.
+ * @type {Api.CustomField[]}
+ */
+export let definitions = [];
+let [readsSent, newestRead] = [0, 0];
+/** @type {Promise<unknown> | null} */
+let firstRead = null;
+
+/** Reads the definitions, and returns whether they have changed. */
+export async function readDefinitions() {
+  const ticket = ++readsSent;
+  const {data} = await read('custom-fields').catch((error) => {
+    if (error instanceof Refusal && [403, 404].includes(error.status)) return {data: []};
+    throw error;
+  });
+  if (ticket < newestRead) return false;
+  newestRead = ticket;
+  if (JSON.stringify(data) === JSON.stringify(definitions)) return false;
+  definitions = data;
+  return true;
+}
+
+/** Resolves when the definitions have been read at least once. */
+export const loadDefinitions = () => (firstRead ??= readDefinitions().catch((error) => {
+  firstRead = null;
+  throw error;
+}));
+
+const definitionsFor = (/** @type {string | undefined} */ kind) =>
+  definitions.filter(({kinds}) => kinds.some((one) => one === kind));
+
+/** Returns the fields of a kind of object, without the built-in ones. @param {string} [kind] */
+export const customFields = (kind) =>
+  definitionsFor(kind).filter(({key}) => !builtInKeys.includes(key));
+
+/** @param {string | undefined} kind @param {string} key */
+export const customField = (kind, key) => customFields(kind).find((one) => one.key === key);
+
+/** Returns the built-in keys that a kind of object must have. @param {string} kind */
+export const requiredBuiltIns = (kind) => definitionsFor(kind)
+    .filter(({key, required}) => required && builtInKeys.includes(key)).map(({key}) => key);
+
+/** Turns a metadata key such as `switch_port` into "Switch port". @param {string} name */
+export const labelOf = (name) =>
+  name.replaceAll('_', ' ').replace(/^(vlan|mac|rir|dns|nat)\b|^./, (text) => text.toUpperCase());
+
+/** @param {Api.CustomField} field */
+export const fieldLabel = ({key, label}) => label || labelOf(key);
+
+/**
+ * Returns what a list of changes calls an attribute such as `owner` or `metadata.warranty`.
+ * @param {string | undefined} kind
+ * @param {string} name
+ */
+export const attributeName = (kind, name) =>
+  customFields(kind).find(({key}) => name === `metadata.${key}`)?.label ||
+  name.replace(/^metadata\./, '').replaceAll('_', ' ');
+
+/** @param {Described} object @param {string} key */
+export const metadataValue = ({metadata}, key) =>
+  (metadata && Object.hasOwn(metadata, key) ? metadata[key] : '');
+
+/**
+ * Returns the key by which a stored value is sorted, or an empty string if the value is unset or
+ * invalid. Like is_normal_value() in the server, it accepts only the stored spelling.
+ * @param {Api.CustomField} field
+ * @param {string} value
+ */
+export function sortKeyOf({type, choices}, value) {
+  switch (type) {
+    case 'integer':
+      return /^-?\d+$/.test(value) && String(BigInt.asIntN(64, BigInt(value))) === value ?
+        BigInt(value) : '';
+    case 'boolean': return ['true', 'false'].includes(value) ? value : '';
+    case 'date':
+      return value > '0001' && new Date(value).toJSON()?.slice(0, 10) === value ? value : '';
+    case 'choice': return choices.includes(value) ? choices.indexOf(value) : '';
+    default: return value;
+  }
+}
+
+/** @param {Api.CustomField} field @param {string} value */
+export const isInvalid = (field, value) => value !== '' && sortKeyOf(field, value) === '';
+
+/** @param {Api.CustomField} field @param {string} value */
+export const valueText = (field, value) =>
+  (field.type === 'boolean' && sortKeyOf(field, value) ? (value === 'true' ? 'Yes' : 'No') : value);
+
+/** Shows an object's value, with a mark if it is invalid. */
+export function shownValue(/** @type {Api.CustomField} */ field, /** @type {Described} */ object) {
+  const value = metadataValue(object, field.key);
+  if (isInvalid(field, value))
+    return make('span', {class: 'misfit warn', title: `${value} is not valid for this field.`},
+        make('span', {role: 'img', 'aria-label': 'Invalid:'}, icon('warn')), value);
+  return value && (field.type === 'text' ? withLinks(value) : valueText(field, value));
+}
+
+/**
+ * Returns the labels and values of an object, for `pairs()` or `facts()`.
+ * @param {Api.CustomField[]} fields
+ * @param {Described} object
+ * @returns {import('./widgets.js').Entries}
+ */
+export const fieldEntries = (fields, object) =>
+  fields.map((field) => [fieldLabel(field), shownValue(field, object)]);
