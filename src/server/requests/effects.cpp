@@ -142,6 +142,7 @@ class Executor::Effects {
 
   void preview(const ipam::Command& command) const {
     if (replica().is_replacing_state()) return fail(api::problem_installing_snapshot());
+    if (!ipam::encode(command, replica().deciding_version())) return fail(api::problem_too_new());
     Decided decided;
     decided.outcome = replica().preview(command, decided.warnings);
     runner().provide(std::move(decided));
