@@ -32,7 +32,6 @@ constexpr OverviewRow overview_groups[] = {
     {"vrf", "Manage VRFs, which are separate address spaces"},
     {"site", "Manage sites"},
     {"label", "Manage tenants, roles, VLAN groups and tags"},
-    {"field", "Define custom fields, such as an environment or a warranty date"},
     {"observation", "Compare discovered hosts with the allocations"},
     {"token", "Manage API tokens"},
     {"grant", "Give roles to groups of users"},
@@ -44,7 +43,7 @@ constexpr OverviewRow overview_topics[] = {
     {"Discovery:", "scan, adopt"},
     {"Automation:", "dns sync, dhcp sync, notify, cni gc, transaction apply"},
     {"Backups:", "backup, restore"},
-    {"Other:", "move, lease renew, whoami, completion, man, version, help"}};
+    {"Other:", "field, move, lease renew, whoami, completion, man, version, help"}};
 
 std::string main_overview(const std::vector<CommandSpec>& commands, std::size_t width) {
   std::string text =

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "api/catalog/record_handlers.hpp"
@@ -135,6 +136,11 @@ Task<http::Response> write_definition(Steps& steps, Write& write, bool may_deman
     add_warning(response, "REQUIRED_WITHOUT_DEFAULT",
                 fmt::format("The field {} is required and has no default, so scripts that create "
                             "these objects must now supply a value.", field->key));
+  for (const char* const name : {"name", "comments", "tags", "gateway", "reason", "status"})
+    if (field->key == name && response.status == 201)
+      add_warning(response, "BUILT_IN_NAME",
+                  fmt::format("This field is metadata.{0}, which is separate from the "
+                              "built-in {0}.", name));
   co_return response;
 }
 

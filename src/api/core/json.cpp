@@ -481,8 +481,8 @@ ipam::MetadataPatch Fields::metadata_patch(std::string_view name) {
     const std::string key(member.key().data(), member.key().size());
     const json::string* text = member.value().if_string();
     if (!text && !member.value().is_null()) {
-      refuse(name, fmt::format("a value of \"{}\" must be a string, not {}", name,
-                               kind_name(member.value())));
+      refuse(name, fmt::format("a value of \"{}\" must be a string, not {}: put the value of {} in "
+                               "quotes", name, kind_name(member.value()), quoted(key)));
       break;
     }
     if (key.empty() || key.size() > ipam::metadata_key_bytes_max)

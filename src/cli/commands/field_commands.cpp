@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/text.hpp"
 #include "base/try.hpp"
+#include "cli/common/quoted_list.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/record_options.hpp"
@@ -12,25 +12,13 @@
 namespace cli {
 namespace {
 
-// Reads the value of --choices, in which \, is a comma inside a choice.
-boost::json::array read_choices(std::string_view text) {
-  boost::json::array choices;
-  while (!text.empty()) {
-    std::string choice(base::take_until(text, ','));
-    while (choice.ends_with('\\') && !text.empty()) {
-      choice.back() = ',';
-      choice += base::take_until(text, ',');
-    }
-    if (!base::trim(choice).empty()) choices.emplace_back(base::trim(choice));
-  }
-  return choices;
-}
-
 std::string choices_as_option(const boost::json::object& definition) {
   std::string text;
   for (const auto& choice : client::elements_of(client::member(definition, "choices"))) {
     if (!text.empty()) text += ',';
-    for (const char c : client::string_of(choice)) text.append(c == ',' ? "\\" : "") += c;
+    std::string item;
+    for (const char c : client::string_of(choice)) item.append(c == '"' ? 2 : 1, c);
+    text += item.find_first_of(",\"") == std::string::npos ? item : fmt::format("\"{}\"", item);
   }
   return text;
 }
@@ -67,10 +55,15 @@ RecordPath definition_path(Context& context) {
       fmt::format("several fields have the key {}; use {}", name, fmt::join(ids, " or "))));
 }
 
-boost::json::object definition_body(const Arguments& arguments) {
+base::Result<boost::json::object, CommandError> definition_body(const Arguments& arguments) {
   boost::json::object body;
   if (const auto kinds = arguments.get("for")) body["kinds"] = json_list(*kinds);
-  if (const auto choices = arguments.get("choices")) body["choices"] = read_choices(*choices);
+  if (const auto text = arguments.get("choices")) {
+    const auto choices = split_quoted_list(*text);
+    if (!choices) return base::fail(usage("double quotes in --choices must enclose one choice"));
+    boost::json::array& list = body["choices"].emplace_array();
+    for (const std::string& choice : *choices) list.emplace_back(choice);
+  }
   for (const char* const name : {"type", "default", "label", "description"})
     if (const auto text = arguments.get(name)) body[name] = *text;
   for (const auto& [on, off] : {std::pair{"required", "optional"}, {"column", "no-column"}})
@@ -79,12 +72,13 @@ boost::json::object definition_body(const Arguments& arguments) {
 }
 
 CommandResult check_field_add(const Arguments& arguments) {
+  TRY_VOID(definition_body(arguments));
   if (arguments.has("for")) return base::Ok{};
   return base::fail(usage("say which objects have the field, as in --for network,allocation"));
 }
 
 CommandResult field_add(Context& context) {
-  boost::json::object body = definition_body(context.arguments);
+  boost::json::object body = *definition_body(context.arguments);
   body["key"] = context.arguments.positional(0);
   return add_record(context, definition_layout(), std::string("/custom-fields"), body);
 }
@@ -113,13 +107,14 @@ CommandResult check_field_edit(const Arguments& arguments) {
   for (const auto& [on, off] : {std::pair{"required", "optional"}, {"column", "no-column"}})
     if (arguments.has(on) && arguments.has(off))
       return base::fail(usage(fmt::format("--{} cannot be combined with --{}", on, off)));
-  if (!definition_body(arguments).empty()) return base::Ok{};
+  TRY(const auto body, definition_body(arguments));
+  if (!body.empty()) return base::Ok{};
   return base::fail(usage("'ipam field edit' needs something to change, such as --label"));
 }
 
 CommandResult field_edit(Context& context) {
   return edit_record(context, definition_layout(), definition_path(context),
-                     definition_body(context.arguments));
+                     *definition_body(context.arguments));
 }
 
 CommandResult field_delete(Context& context) {
@@ -131,7 +126,8 @@ std::vector<OptionSpec> definition_options(bool edits) {
       {{"for", 0, "A,B",
         "kinds of objects that have the field: network, allocation, reservation or vlan"},
        {"choices", 0, "A,B",
-        "all allowed values, which imply --type choice. Write a comma inside a value as \\,"}},
+        "all allowed values, which imply --type choice. Put a value with a comma in double "
+        "quotes"}},
       {"type", "default", "label", "description"});
   options.push_back({"required", 0, "", "refuse new objects that have no value"});
   if (edits) options.push_back({"optional", 0, "", "accept new objects that have no value"});

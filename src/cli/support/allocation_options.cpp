@@ -6,6 +6,7 @@
 
 #include "api/core/text.hpp"
 #include "base/text.hpp"
+#include "cli/common/quoted_list.hpp"
 #include "client/json.hpp"
 #include "ipam/model/address.hpp"
 #include "ipam/model/attributes.hpp"
@@ -26,25 +27,12 @@ bool continues_list(std::string_view pair, std::string_view item, bool removes) 
          (!removes || ipam::parse_address(item));
 }
 
-// Splits the value of --metadata like a row of CSV. A backslash cannot serve as an escape, because
-// scripts may already pass values that end in one. Returns nullopt if a quoted pair is malformed.
+// Splits the value of --metadata. Returns nullopt if a quoted pair is malformed.
 std::optional<std::vector<std::string>> split_metadata(std::string_view text, bool removes) {
+  auto items = split_quoted_list(text);
+  if (!items) return std::nullopt;
   std::vector<std::string> pairs;
-  while (!(text = base::trim(text)).empty()) {
-    std::string pair;
-    const bool is_quoted = text.starts_with('"');
-    while (text.starts_with('"')) {
-      const std::size_t close = text.find('"', 1);
-      if (close == std::string_view::npos) return std::nullopt;
-      pair += text.substr(1, close - 1);
-      text.remove_prefix(close + 1);
-      if (text.starts_with('"')) pair += '"';
-    }
-    const std::string_view rest = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(rest.size() + 1, text.size()));
-    if (is_quoted && !base::trim(rest).empty()) return std::nullopt;
-    pair += base::trim(rest);
-    if (pair.empty()) continue;
+  for (std::string& pair : *items) {
     if (!pairs.empty() && continues_list(pairs.back(), pair, removes)) pairs.back() += "," + pair;
     else pairs.push_back(std::move(pair));
   }

@@ -53,6 +53,8 @@ std::optional<Error> check_field_key(const std::string& key) {
         "key", fmt::format("key must have 1 to {} bytes, without double quotes, equals signs, "
                            "commas, control characters or surrounding spaces",
                            metadata_key_bytes_max));
+  if (key.starts_with("metadata.") || parse_id<CustomFieldId>(key))
+    return invalid_definition("key", "key must not begin with \"metadata.\" or look like an id");
   if (!is_maintained_key(key)) return std::nullopt;
   return invalid_definition(
       "key", fmt::format("ipam maintains the key \"{}\" itself; choose another key", key));
@@ -210,7 +212,9 @@ std::string_view value_of_field(const CustomField& field, const Object& object) 
   const std::string_view key = field.key;
   if constexpr (std::is_same_v<Object, Allocation>) {
     if (key == "hostname") return object.hostname;
-    if (key == "owner" && object.extras) return object.extras->owner;
+    // Clients of the NetBox API can give an owner only as metadata.
+    if (key == "owner" && object.extras && !object.extras->owner.empty())
+      return object.extras->owner;
   }
   if (key == "description") {
     if constexpr (std::is_same_v<Object, Reservation>)

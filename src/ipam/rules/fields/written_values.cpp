@@ -103,13 +103,12 @@ ValueReview review_values(const Catalog& catalog, const GivenValues& given,
                           const std::optional<PlanObject>& held, bool adds_defaults) {
   ValueReview review;
   auto& corrected = review.corrections.entries;
-  std::size_t size = given.entries != nullptr ? given.entries->size() : 0;
+  std::vector<const CustomField*> defaulted;
   for (const CustomField* const field : catalog.custom_fields(given.id.kind)) {
     const std::string* const value = given.find(field->key);
     const bool has_default = adds_defaults && !field->default_value.empty();
-    if (value == nullptr && has_default && size < given.entries_max) {
-      corrected[field->key] = field->default_value;
-      ++size;
+    if (value == nullptr && has_default) {
+      defaulted.push_back(field);
     } else if (value == nullptr || value->empty()) {
       if (has_default) corrected[field->key] = std::nullopt;
       review.is_doubtful |= field->is_required;
@@ -120,6 +119,13 @@ ValueReview review_values(const Catalog& catalog, const GivenValues& given,
       review.is_doubtful = true;
     }
   }
+  std::size_t size = given.entries != nullptr ? given.entries->size() : 0;
+  for (const bool is_required : {true, false})
+    for (const CustomField* const field : defaulted) {
+      if (field->is_required != is_required) continue;
+      if (size++ < given.entries_max) corrected[field->key] = field->default_value;
+      else review.is_doubtful = true;
+    }
   return review;
 }
 
@@ -147,11 +153,14 @@ std::string name_in_request(const CustomField& field, ObjectKind kind) {
   return field.key == "hostname" || field.key == "owner" ? field.key : "metadata." + field.key;
 }
 
-// Clients adopt a host by allocating its observed address with its observed MAC address.
+// Clients adopt a host by allocating its observed address with its observed MAC address. They send
+// no owner or expiry, and unlike the NetBox API, they do not override the observation.
 bool is_adoption(const AddressPlan& plan, const CommandBody& body, const Allocation& host) {
   const auto* const command = std::get_if<Allocate>(&body);
   if (command == nullptr || !command->options || !command->options->ip || command->count != 1)
     return false;
+  const AllocateOptions& options = *command->options;
+  if (options.overrides.observation || !options.owner.empty() || host.expires_at) return false;
   const VrfId vrf = plan.network(host.network_id)->network.vrf;
   const PackedObservation seen = plan.observations().find(vrf, host.first);
   return seen && seen.unpacked(vrf).mac == planned_mac_of(host);
@@ -213,7 +222,10 @@ bool copies_released_host(const AddressPlan& plan, const Allocate& copy, const O
   if (copy.options) moved.extras.set(*copy.options);
   for (const CustomField* const field : plan.catalog().custom_fields(ObjectKind::allocation))
     if (value_of_field(*field, host) != value_of_field(*field, moved)) return false;
-  return host.hostname == moved.hostname && planned_mac_of(host) == planned_mac_of(moved);
+  return host.last.value - host.first.value == copy.count - 1 && host.hostname == copy.hostname &&
+         host.description == copy.description && host.tags == copy.tags &&
+         host.extras.value_or_default().owner == moved.extras.value_or_default().owner &&
+         planned_mac_of(host) == planned_mac_of(moved);
 }
 
 }  // namespace
