@@ -23,6 +23,7 @@ from harness import Client, Environment, check_equal, free_port, wait_until  # n
 
 RECORD = HERE / 'instructions.json'
 RISE_MAX = 0.05
+FIELDS_RISE_MAX = 0.10
 ROUNDS = 3
 CONNECTIONS = 64
 REQUESTS = 32 * CONNECTIONS
@@ -95,6 +96,13 @@ def per_operation(counts: Counts, operations: int) -> Counts:
     return Counts({thread: round(count / operations) for thread, count in counts.items()})
 
 
+def allocations(body: bytes, keys: random.Random) -> list[Request]:
+    return [('POST', '/api/v1/allocations', body,
+             {'Content-Type': 'application/json',
+              'Idempotency-Key': str(uuid.UUID(int=keys.getrandbits(128)))})
+            for _ in range(REQUESTS)]
+
+
 def count_requests(env: Environment, profiles: str | None) -> dict[str, Counts]:
     server = Server(env, 'requests', profiles)
     server.client.post('/networks', {'cidr': '10.0.0.0/8'})
@@ -103,11 +111,8 @@ def count_requests(env: Environment, profiles: str | None) -> dict[str, Counts]:
     keys = random.Random(1)
 
     def allocate(_: int) -> None:
-        server.send(connections, [
-            ('POST', '/api/v1/allocations', b'{"network_id":"net-1","hostname":"bench"}',
-             {'Content-Type': 'application/json',
-              'Idempotency-Key': str(uuid.UUID(int=keys.getrandbits(128)))})
-            for _ in range(REQUESTS)], 201)
+        server.send(connections,
+                    allocations(b'{"network_id":"net-1","hostname":"bench"}', keys), 201)
 
     def look_up(_: int) -> None:
         server.send(connections, [('GET', f'/api/v1/addresses/10.0.{n >> 8}.{n & 255}', None, {})
@@ -117,6 +122,27 @@ def count_requests(env: Environment, profiles: str | None) -> dict[str, Counts]:
              for name, work in (('allocation', allocate), ('lookup', look_up))}
     server.process.kill()
     return found
+
+
+def count_values(env: Environment, profiles: str | None, name: str) -> Counts:
+    """Counts an allocation with two values of each type. For 'fields', the keys are defined."""
+    server = Server(env, name, profiles)
+    server.client.post('/networks', {'cidr': '10.0.0.0/8'})
+    samples = {'text': 'Rack 7', 'integer': '42', 'boolean': 'true', 'date': '2027-03-31',
+               'choice': 'test'}
+    values = {f'{kind}_{number}': samples[kind] for kind in samples for number in (1, 2)}
+    for key in values if name == 'fields' else ():
+        server.client.post('/custom-fields', {
+            'key': key, 'kinds': ['allocation'], 'type': key[:-2], 'required': True,
+            'choices': ['prod', 'staging', 'test'] if key.startswith('choice') else []})
+    connections = [http.client.HTTPConnection('127.0.0.1', server.port, timeout=SECONDS_MAX)
+                   for _ in range(CONNECTIONS)]
+    body = json.dumps({'network_id': 'net-1', 'hostname': 'bench', 'metadata': values}).encode()
+    keys = random.Random(1)
+    counts = server.least_counts(
+        name, lambda _: server.send(connections, allocations(body, keys), 201))
+    server.process.kill()
+    return per_operation(counts, REQUESTS)
 
 
 def count_import(env: Environment, profiles: str | None) -> Counts:
@@ -156,7 +182,8 @@ def count(binary: str, profiles: str | None) -> dict[str, Counts]:
     env = Environment('instructions', os.path.abspath(binary))
     try:
         return {**count_requests(env, profiles), 'imported row': count_import(env, profiles),
-                'loaded row': count_load(env, profiles)}
+                'loaded row': count_load(env, profiles),
+                **{f'ten {name}': count_values(env, profiles, name) for name in ('keys', 'fields')}}
     except Exception:
         env.print_logs(print)
         raise
@@ -173,7 +200,8 @@ def rises(found: dict[str, int], recorded: dict[str, int]) -> list[str]:
     """Returns a message for each count that is too far above its recorded value."""
     return [f'The count of "{name}" rose from {recorded[name]:,} to {total:,} instructions. '
             'Find the cause with --profiles, or accept the rise with --record.'
-            for name, total in found.items() if total > recorded[name] * (1 + RISE_MAX)]
+            for name, total in found.items()
+            if name in recorded and total > recorded[name] * (1 + RISE_MAX)]
 
 
 def main() -> int:
@@ -199,6 +227,10 @@ def main() -> int:
     if options.record:
         RECORD.write_text(json.dumps(totals(counts), indent=2) + '\n')
     problems = rises(totals(counts), json.loads(RECORD.read_text())) if options.check else []
+    share = counts['ten fields'].total() / counts['ten keys'].total() - 1
+    if options.check and share > FIELDS_RISE_MAX:
+        problems.append(f'Ten custom fields add {share:.0%} to an allocation. '
+                        'Find the cause with --profiles.')
     for problem in problems:
         print(problem, file=sys.stderr)
     return 1 if problems else 0

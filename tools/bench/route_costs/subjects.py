@@ -118,6 +118,13 @@ def new_service(subjects: Subjects) -> str:
     return str(subjects.site.admin.expect(200, 'PUT', '/services/dhcp', report).json()['id'])
 
 
+def new_field_key(subjects: Subjects) -> str:
+    """Deletes the fields of earlier requests, because their number is limited."""
+    for field in subjects.site.admin.get('/custom-fields').json():
+        subjects.site.admin.delete(f'/custom-fields/{field["id"]}')
+    return subjects.value('name')
+
+
 def first_custom_field(subjects: Subjects) -> str:
     client = Client(subjects.site.port, root='')
     response = client.request('GET', '/api/extras/custom-fields/', None,
@@ -136,6 +143,7 @@ CREATED = {
                         '{"start": "$first_ip", "end": "$last_ip"}'),
     'new_vrf': ('/vrfs', '{"name": "$other_name"}'),
     'new_vlan': ('/vlans', '{"vid": $vid, "name": "$other_name"}'),
+    'new_field': ('/custom-fields', '{"key": "$new_field_key", "kinds": ["network"]}'),
     'new_token': ('/tokens', '{"name": "$name", "role": "viewer"}'),
     'new_grant': ('/grants', '{"group": "$name", "role": "viewer"}'),
     **{f'new_{kind}': new_label(kind) for kind in ('site', 'tenant', 'role', 'tag', 'vlan_group')},
@@ -144,6 +152,8 @@ OTHERS: dict[str, Callable[[Subjects], str]] = {
     'custom_field': first_custom_field,
     'vid': lambda _: str(next(VIDS) % 3999 + 1),
     'sign_in': lambda new: json.dumps(new.site.begin(person(new.value('other_name'), 'team'))),
+    'new_field_key': new_field_key,
+    'defined_key': lambda new: new.after('new_field', '$name'),
     'new_halves': new_halves,
     'new_host_ip': lambda new: new.after('new_network', '$first_ip'),
     'new_link': lambda new: new.post('/networks/$backbone/subnets',

@@ -165,6 +165,9 @@ GET /vlans/$vlan
 GET /vlans/$backbone_vlan
 admin: GET /vlan-groups
 admin: GET /vlan-groups?group=$site
+GET /custom-fields?key=$defined_key
+GET /custom-fields/$new_field
+GET /custom-fields/$new_field/invalid
 GET /labels?limit=100
 GET /labels?kind=site&limit=10
 GET /labels?kind=tag&limit=10&count=true
@@ -325,6 +328,9 @@ admin: PATCH /labels/$new_used_tag {"name": "$name"}
 admin: POST /labels/$new_used_tag/merge {"into": "$new_tag"}
 admin: DELETE /labels/$new_site
 admin: DELETE /labels/$new_tag
+admin: POST /custom-fields {"key": "$new_field_key", "kinds": ["allocation"], "type": "date"}
+admin: PATCH /custom-fields/$new_field {"type": "date"}
+admin: DELETE /custom-fields/$new_field
 admin: POST /tokens {"name": "$name", "role": "viewer"}
 admin: DELETE /tokens/$new_token
 admin: POST /grants {"group": "$name", "role": "editor", "site": "$site"}
