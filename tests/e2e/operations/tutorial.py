@@ -98,3 +98,9 @@ def phpipam_guide_prints_what_it_shows(env):
 @test()
 def site_and_vlan_examples_build_on_each_other(env):
     check_equal(follow(env, 'docs/use/vlans.md'), 1, 'outputs that were compared')
+
+
+@test()
+def custom_field_examples_build_on_each_other(env):
+    follow(env, 'docs/use/custom-fields.md')
+    check('db-01' in env.ipam('list', '--where', 'environment=prod').stdout, 'nothing was repaired')

@@ -6,6 +6,7 @@
 
 #include "violation.hpp"
 #include "tests/unit/catalog_commands.hpp"
+#include "tests/unit/field_commands.hpp"
 #include "tests/unit/observation_commands.hpp"
 
 namespace simulation {
@@ -21,7 +22,7 @@ constexpr Time operation_timeout = 6 * second;
 
 NodeWorkload::NodeWorkload(NodeWorld& world, NodeCluster& cluster, std::uint64_t seed,
                            bool has_mutant)
-    : world_(world), cluster_(cluster), second_(seed ^ 0x7365636f6e64) {
+    : world_(world), cluster_(cluster), second_(seed ^ 0x7365636f6e64), fields_(~seed) {
   // Commands of later versions would only change the seeds that find a mutant.
   if (second_.chance(50) && !has_mutant) second_percent_ = 5 + second_.below(30);
   base::Random random(seed ^ 0x776f726b);
@@ -201,6 +202,9 @@ ipam::Command NodeWorkload::draw_command() {
     command = {.actor = "client", .body = draw_second_command()};
   if (world_.oracle.version_in_force() >= 3 && second_.chance(second_percent_))
     command = {.actor = "client", .body = draw_third_command()};
+  if (world_.oracle.version_in_force() >= 6 && fields_.chance(second_percent_ / 2))
+    command = {.actor = "client",
+               .body = unit::random_field_command(fields_, world_.oracle.machine())};
   return command;
 }
 

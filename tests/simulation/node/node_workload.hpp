@@ -64,6 +64,7 @@ class NodeWorkload {
   // Of commands of version 2, and of how many of 100 are: half of the seeds have none, and do what
   // they did before there were any.
   base::Random second_;
+  base::Random fields_;  // The same seeds also use custom fields.
   std::uint64_t second_percent_ = 0;
   std::map<std::uint64_t, Client> current_;
   std::uint64_t last_operation_ = 0, last_key_ = 0;

@@ -200,12 +200,14 @@ TEST_CASE("the routes that are said to answer 412 are those that do") {
     fill_for_conditions(world);
     world.perform(post("networks/net-1/reservations", R"({"start":"10.0.0.9"})"));
     world.perform(post("vlans", R"({"tags":["t"]})"));
+    world.perform(post("custom-fields", R"({"key":"rack","kinds":["vlan"]})"));
     std::string target = "/api/v1" + std::string(route.pattern);
     if (const std::size_t at = target.find("{id}"); at != std::string::npos)
       target.replace(at, 4, target.starts_with("/api/v1/vrfs")          ? "vrf-2"
                             : target.starts_with("/api/v1/networks")    ? "net-1"
                             : target.starts_with("/api/v1/vlans")       ? "vlan-1"
                             : target.starts_with("/api/v1/labels")      ? "label-1"
+                            : target.starts_with("/api/v1/custom")      ? "field-1"
                             : target.starts_with("/api/v1/allocations") ? "alloc-1"
                                                                         : "10.0.0.1");
     constexpr std::string_view inner = "{reservation_id}";

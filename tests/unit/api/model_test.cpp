@@ -18,6 +18,7 @@
 #include "ipam/pinned_view.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "tests/unit/catalog_commands.hpp"
+#include "tests/unit/field_commands.hpp"
 #include "tests/unit/rounds.hpp"
 
 using namespace api_test;
@@ -43,7 +44,7 @@ void add_objects(Objects& objects, const std::string& list) {
 }
 
 struct Lists {
-  Objects vrfs, networks, allocations, reservations, vlans, labels;
+  Objects vrfs, networks, allocations, reservations, vlans, labels, fields;
 
   static Lists read(World& world) {
     Lists lists;
@@ -52,6 +53,7 @@ struct Lists {
     add_objects(lists.allocations, succeed(world, get("allocations")));
     add_objects(lists.vlans, succeed(world, get("vlans")));
     add_objects(lists.labels, succeed(world, get("labels")));
+    add_objects(lists.fields, succeed(world, get("custom-fields")));
     for (const auto& [id, network] : lists.networks)
       add_objects(lists.reservations, succeed(world, get("networks/" + id + "/reservations")));
     return lists;
@@ -66,6 +68,7 @@ class WriteGenerator {
 
   http::Request next() {
     if (random_.chance(15)) return catalog_write();
+    if (random_.chance(4)) return field_write();
     const std::uint64_t kind = random_.below(100);
     if (kind < 10) return filtered_write();
     if (kind < 40) return network_write();
@@ -172,6 +175,18 @@ class WriteGenerator {
     }
   }
 
+  // The field has a default, so that the other writes succeed.
+  http::Request field_write() {
+    if (lists_.fields.empty())
+      return post("custom-fields", R"({"key":"stage","choices":["Value","1"],"default":"1",
+          "kinds":["network","allocation","reservation","vlan"]})");
+    const std::string path = "custom-fields/" + id_in(lists_.fields);
+    if (random_.chance(20)) return del(path);
+    if (random_.chance(50)) return patch_json(path, {{"required", random_.chance(50)}});
+    const json::object values = {{"stage", one_of(random_, {"value", "", "other"})}};
+    return patch_json("allocations/" + id_in(lists_.allocations), {{"metadata", values}});
+  }
+
   http::Request filtered_write() {
     const json::object site = {{"site", one_of(random_, {"north", "south"})}};
     switch (random_.below(7)) {
@@ -264,6 +279,7 @@ class WatchClient {
     REQUIRE(copy_.reservations == lists.reservations);
     REQUIRE(copy_.vlans == explicit_records(lists.vlans));
     REQUIRE(copy_.labels == explicit_records(lists.labels));
+    REQUIRE(copy_.fields == lists.fields);
     REQUIRE(copy_.vrfs.size() + 1 == lists.vrfs.size());  // The default VRF has no event.
     for (const auto& [id, vrf] : copy_.vrfs)
       REQUIRE(vrf.at("name") == lists.vrfs.at(id).at("name"));
@@ -289,7 +305,7 @@ class WatchClient {
     for (const auto& [kind, objects] :
          {std::pair<std::string, Objects*>{"vrf", &copy_.vrfs}, {"network", &copy_.networks},
           {"allocation", &copy_.allocations}, {"reservation", &copy_.reservations},
-          {"vlan", &copy_.vlans}, {"label", &copy_.labels}}) {
+          {"vlan", &copy_.vlans}, {"label", &copy_.labels}, {"custom_field", &copy_.fields}}) {
       if (type == kind + "_deleted") REQUIRE(objects->erase(string_in(change, "id")) == 1);
       if (type != kind + "_put") continue;
       const json::object& object = change.at(kind).as_object();
@@ -549,6 +565,7 @@ std::multiset<std::string> plan_without_ids(const ipam::StateMachine& state) {
   state.visit_reservations({}, add);
   for (const auto& entry : state.catalog().vlans()) add(entry.second);
   state.catalog().labels().visit({}, add);
+  for (const auto& entry : state.catalog().custom_fields()) add(entry.second);
   return lines;
 }
 
@@ -613,7 +630,9 @@ int run_undo_model(std::uint64_t seed) {
       auto plan = plan_without_ids(world.state);
       ++world.now;
       if (random.chance(25)) {
-        const auto body = unit::random_catalog_command(random, world.state.counters());
+        const auto body = random.chance(25)
+                              ? unit::random_field_command(random, world.state)
+                              : unit::random_catalog_command(random, world.state.counters());
         const api::Write write{{.body = body},
                                [](const ipam::Outcome&) { return http::Response(); }};
         world.perform(api::Action{0, write});
@@ -645,7 +664,7 @@ TEST_CASE("random writes keep lists, statistics, history and watches consistent"
         "network_merged", "network_deleted", "allocations_moved", "reservation_updated",
         "reservation_deleted", "ip_renewed", "ip_released", "ip_expired", "allocation_updated",
         "vlan_created", "vlan_updated", "vlan_deleted", "label_created", "label_updated",
-        "label_deleted"})
+        "label_deleted", "custom_field_created", "custom_field_updated", "custom_field_deleted"})
     CHECK_MESSAGE(actions[action] > 0, action);
 }
 

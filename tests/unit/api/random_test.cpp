@@ -163,6 +163,8 @@ class EdgeRequests {
     if (pattern.starts_with("/vlans")) replace("{id}", "vlan-" + number_below(counters.next_vlan));
     if (pattern.starts_with("/labels"))
       replace("{id}", "label-" + number_below(counters.next_label));
+    if (pattern.starts_with("/custom-fields"))
+      replace("{id}", "field-" + number_below(counters.next_custom_field));
     if (pattern.starts_with("/revisions"))
       replace("{id}", number_below(world_.revision().value() + 1));
     if (pattern.starts_with("/networks")) replace("{id}", network_id());

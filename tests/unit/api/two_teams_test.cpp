@@ -53,6 +53,10 @@ std::string with_ids(std::string_view text, Change change) {
 class Teams {
  public:
   explicit Teams(std::uint64_t seed) : random_(seed) {
+    // Imported hosts get no default, so both teams have objects that do not fit the field.
+    const auto field = post("custom-fields", R"({"key":"stage","kinds":["allocation"],
+                                                 "required":true,"default":"new"})");
+    for (World* world : {&both_, &alone_}) REQUIRE(world->perform(field).status == 201);
     for (World* world : {&both_, &alone_})
       REQUIRE(world->perform(post("vrfs", R"({"name":"blue"})")).status == 201);
     REQUIRE(both_.perform(post("vrfs", R"({"name":"red"})")).status == 201);
@@ -204,6 +208,7 @@ class Teams {
   std::vector<std::string> targets(const std::string& pattern) {
     const std::size_t at = pattern.find("{id}");
     if (at == std::string::npos) return {pattern};
+    if (pattern.starts_with("/custom")) return {std::string(pattern).replace(at, 4, "field-1")};
     std::vector<std::string> found;
     if (pattern.starts_with("/addresses")) {
       for (int i = 0; i < 18; ++i)

@@ -119,6 +119,7 @@ TEST_CASE("the last row of a long table still decides its widths") {
 
 TEST_CASE("a long list is sorted completely before --limit applies") {
   World world;
+  world.answer(200, "[]");  // There are no custom fields.
   world.answer(200, "[" + numbered_rows(many) + "]");
   CHECK(world.run({"list", "--sort=-id", "--limit", "2", "--output", "json"}) == 0);
   CHECK(world.out.starts_with(R"([{"id":"alloc-39999",)"));

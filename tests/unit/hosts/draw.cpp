@@ -134,6 +134,10 @@ const ipam::Grant& Draw::grant() {
   return pick("id", plan_->grants, [](const ipam::Grant&) { return false; });
 }
 
+const ipam::CustomField& Draw::custom_field() {
+  return pick("id", plan_->custom_fields, [](const ipam::CustomField&) { return false; });
+}
+
 const PastWrite& Draw::write(const std::string& field) {
   constexpr std::size_t recent_max = 12;
   const std::vector<PastWrite>& writes = scene_.writes;

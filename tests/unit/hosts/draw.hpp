@@ -60,6 +60,7 @@ class Draw {
   const ipam::Label& label(const std::string& field, std::optional<ipam::LabelKind> kind = {});
   const ipam::Token& token();
   const ipam::Grant& grant();
+  const ipam::CustomField& custom_field();
   const PastWrite& write(const std::string& field);
   // Decides at random whether to send an optional reference field. It always returns true for the
   // constructor's `foreign_field`.

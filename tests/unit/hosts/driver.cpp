@@ -40,6 +40,7 @@ std::string difference(const Plan& before, const Plan& after) {
   list(before.reservations, after.reservations);
   list(before.vlans, after.vlans);
   list(before.labels, after.labels);
+  list(before.custom_fields, after.custom_fields);
   for (const auto& [id, grant] : after.grants)
     if (!before.grants.contains(id)) text += " +" + ipam::to_string(id);
   return text;
@@ -68,10 +69,14 @@ Driver::Driver(std::uint64_t seed, ipam::CommandVersion version, Delegation dele
   scene_.plan = server_.plan();
   scene_.space = *ipam::parse_prefix(random.chance(75) ? "10.0.0.0/27" : "2001:db8::/123");
   scene_.has_huge_networks = random.chance(15);
+  // Without checks of grants, definitions would only end more runs before their rare faults.
+  const bool has_fields =
+      ipam::rules_of(version).has_custom_fields && delegation != Delegation::unchecked;
   // Each run favors a few routes, which makes long chains of their requests likely.
   std::uint64_t total = 0;
   for (const Generator& generator : all_generators()) {
-    if (scene_.has_delegation || !generator.needs_delegation)
+    const bool is_about_fields = generator.route().find("/custom-fields") != std::string::npos;
+    if (is_about_fields ? has_fields : scene_.has_delegation || !generator.needs_delegation)
       total += generator.weight * api_test::one_of(random, {1U, 1U, 2U, 2U, 6U});
     weights_.push_back(total);
   }
@@ -129,6 +134,9 @@ void Driver::step() {
 void Driver::set_up(const std::vector<Operation>& plan) {
   scene_.space = {spot_at(0).address, 27};
   for (const Operation& operation : plan) {
+    if (operation.text.starts_with("POST custom-fields") &&
+        !ipam::rules_of(server_.world().version).has_custom_fields)
+      continue;
     if (!perform(operation)) throw Violation("plan refused", last_request_);
     server_.world().now += 1000;
   }

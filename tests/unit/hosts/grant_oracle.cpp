@@ -107,6 +107,8 @@ class GrantJudge {
       throw Violation(rule, subject + " by " + step_.caller.actor);
     };
     if (before_.vrfs != after_.vrfs) refuse("delegate changed the catalog", "a VRF");
+    if (before_.custom_fields != after_.custom_fields)
+      refuse("delegate changed the catalog", "a custom field");
     const auto check_record = [&](const auto* old, const auto* now) {
       for (const auto* const record : {old, now})
         if (record != nullptr && !record->is_implicit)

@@ -336,6 +336,20 @@ Parts merge_label(Draw& draw) {
 
 Parts delete_label(Draw& draw) { return {nullptr, to_string(draw.label("id").id)}; }
 
+// Without its default, the field makes the server roll back each new object of its kind.
+Parts create_field(Draw& draw) {
+  const json::value kind = draw.one_of({"network", "allocation", "reservation", "vlan"});
+  return {json::object{
+      {"key", "stage"}, {"kinds", json::array(1, kind)}, {"required", true}, {"default", "new"}}};
+}
+
+Parts update_field(Draw& draw) {
+  const ipam::CustomField& field = draw.custom_field();
+  return {json::object{{"default", field.default_value.empty() ? "new" : ""}}, to_string(field.id)};
+}
+
+Parts delete_field(Draw& draw) { return {nullptr, to_string(draw.custom_field().id)}; }
+
 // ---- several changes in one write ----
 
 struct Operation {
@@ -620,6 +634,9 @@ std::vector<Generator> table() {
       {patch, "/labels/{id}", 15, update_label},
       {delete_, "/labels/{id}", 5, delete_label},
       {post, "/labels/{id}/merge", 10, merge_label},
+      {post, "/custom-fields", 10, create_field},
+      {patch, "/custom-fields/{id}", 20, update_field},
+      {delete_, "/custom-fields/{id}", 10, delete_field},
       {post, "/transactions", 70, transaction},
       {post, "/bulk", 30, bulk_change},
       {post, "/import", 40, import_file},

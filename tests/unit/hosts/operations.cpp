@@ -117,7 +117,7 @@ class List {
       members += fmt::format(R"(,"{}":"{}")", op == "reservation.create" ? "network_id" : "id", id);
     add(fmt::format(R"(POST transactions {{"operations":[{{"op":"{}"{}}}]}})", op, members),
         declarations);
-    if (op.starts_with("vrf") || op.starts_with("label")) return;
+    if (op.starts_with("vrf") || op.starts_with("label") || op.starts_with("custom")) return;
     if (op.ends_with("update") || op.ends_with("delete") || op == "allocation.release")
       bulk(op, fmt::format(R"("ids":["{}"],"set":{{{}}})", id, fields), declarations);
   }
@@ -298,6 +298,14 @@ void add_records(List& list) {
   list.forms("label.create", "POST labels", "", R"("kind":"tag","name":"new")");
   list.forms("label.update", "PATCH labels/{}", "@label(red)", R"("name":"pink")");
   list.forms("label.delete", "DELETE labels/{}", "@label(spare)", "");
+  const std::string kinds = R"("kinds":["network","allocation","reservation","vlan"])";
+  list.forms("custom_field.create", "POST custom-fields", "",
+             R"("key":"stage","required":true,)" + kinds);
+  list.forms("custom_field.update", "PATCH custom-fields/{}", "field-1", kinds);
+  list.forms("custom_field.delete", "DELETE custom-fields/{}", "field-1", "");
+  const std::string choice = kinds + R"(,"type":"choice","choices":["a"],"default":"a"})";
+  list.add(R"(POST custom-fields {"key":"tier",)" + choice);
+  list.add("PATCH custom-fields/field-1 {" + choice);
   list.add(R"(PATCH labels/@label(dhcp) {"name":"dynamic"})");
   list.add(R"-(POST labels/@label(dhcp)/merge {"into":"@label(red)"})-");
   list.add(R"-(POST labels/@label(red)/merge {"into":"@label(spare)"})-");
@@ -352,6 +360,7 @@ std::vector<Operation> tiny_plan(const std::vector<TinyNetwork>& networks, bool 
       {"type":"vlan","vid":1,"name":"office"}
       {"cidr":"~0/31","vrf":"blue"})");
   list.add(R"(POST labels {"kind":"tag","name":"spare"})");
+  list.add(R"(POST custom-fields {"key":"note","kinds":["vlan"]})");
   std::string rows;
   for (const TinyNetwork& one : networks)
     rows += fmt::format(

@@ -27,6 +27,7 @@ Plan::Plan(const ipam::StateMachine& state, Quarantines stored)
   state.for_each_allocation(into(allocations));
   state.visit_reservations({}, into(reservations));
   state.catalog().labels().visit({}, into(labels));
+  custom_fields = state.catalog().custom_fields();
   state.for_each_token(into(tokens));
   for (const auto& [vrf, unused] : vrfs)
     for (const ipam::Family family : {ipam::Family::ipv4, ipam::Family::ipv6})
@@ -111,7 +112,7 @@ std::set<Spot> Plan::protected_spots() const {
 bool Plan::operator==(const Plan& other) const {
   const auto objects = [](const Plan& plan) {
     return std::tie(plan.vrfs, plan.networks, plan.allocations, plan.reservations, plan.vlans,
-                    plan.labels, plan.tokens, plan.grants, plan.leasable);
+                    plan.labels, plan.custom_fields, plan.tokens, plan.grants, plan.leasable);
   };
   return objects(*this) == objects(other);
 }

@@ -69,6 +69,7 @@ struct Plan {
   std::map<ipam::ReservationId, ipam::Reservation> reservations;
   std::map<ipam::VlanId, ipam::Vlan> vlans;
   std::map<ipam::LabelId, ipam::Label> labels;
+  std::map<ipam::CustomFieldId, ipam::CustomField> custom_fields;
   std::map<ipam::TokenId, ipam::Token> tokens;
   std::map<ipam::GrantId, ipam::Grant> grants;
   std::set<Spot> leasable;  // the addresses that a DHCP server may give to its clients

@@ -36,6 +36,7 @@ bool changes_foreign_object(const api::Caller& caller, const Plan& before, const
          (loses_foreign_object(caller, before, after) ||
           loses_foreign_object(caller, after, before) || before.vrfs != after.vrfs ||
           before.tokens != after.tokens || before.grants != after.grants ||
+          before.custom_fields != after.custom_fields ||
           changes_permanent_record(before.vlans, after.vlans) ||
           changes_permanent_record(before.labels, after.labels));
 }

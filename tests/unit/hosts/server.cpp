@@ -39,6 +39,7 @@ class Tables {
     for (const auto& [key, row] : vrfs_) state.load_vrf(row);
     for (const auto& [key, row] : labels_) state.load_label(row);
     for (const auto& [key, row] : vlans_) state.load_vlan(row);
+    for (const auto& [key, row] : fields_) state.load_record(row);
     for (const auto& [key, row] : observations_) state.load_observation(row);
     for (const auto& [key, row] : networks_) state.load_network(row);
     for (const ipam::Allocation& row : active_allocations()) state.load_allocation(row);
@@ -57,6 +58,7 @@ class Tables {
  private:
   void note(const ipam::VrfPut& put) { vrfs_[put.vrf.id] = put.vrf; }
   void note(const ipam::LabelPut& put) { labels_[put.record.id] = put.record; }
+  void note(const ipam::RecordPut<ipam::CustomField>& put) { fields_[put.record.id] = put.record; }
   void note(const ipam::VlanPut& put) { vlans_[put.record.id] = put.record; }
   void note(const ipam::NetworkPut& put) { networks_[put.network.id] = put.network; }
   void note(const ipam::AllocationPut& put) { allocations_[put.allocation.id] = put.allocation; }
@@ -75,6 +77,7 @@ class Tables {
   }
 
   void note(const ipam::LabelDeleted& gone) { labels_.erase(gone.id); }
+  void note(const ipam::RecordDeleted<ipam::CustomField>& gone) { fields_.erase(gone.id); }
   void note(const ipam::VlanDeleted& gone) { vlans_.erase(gone.id); }
   void note(const ipam::ReservationDeleted& gone) { reservations_.erase(gone.id); }
   void note(const ipam::TokenRevoked& gone) { tokens_.erase(gone.id); }
@@ -101,6 +104,7 @@ class Tables {
   std::map<ipam::VrfId, ipam::Vrf> vrfs_;
   std::map<ipam::LabelId, ipam::Label> labels_;
   std::map<ipam::VlanId, ipam::Vlan> vlans_;
+  std::map<ipam::CustomFieldId, ipam::CustomField> fields_;
   std::map<Spot, ipam::Observation> observations_;
   std::map<ipam::NetworkId, ipam::Network> networks_;
   std::map<ipam::AllocationId, ipam::Allocation> allocations_;

@@ -25,6 +25,8 @@ void set_sample_value(Value& value) {
     value = {{"key", "sample"}};
   else if constexpr (std::is_same_v<Value, Address>)
     value = {Family::ipv4, 7};
+  else if constexpr (std::is_same_v<Value, bool>)
+    value = true;
   else
     value = static_cast<Value>(2);
 }
@@ -34,6 +36,10 @@ Record sample_of_kind() {
   Record record{};
   RecordKind<Record>::for_each_field(
       [&record](const auto& field) { set_sample_value(record.*field.member); });
+  if constexpr (std::is_same_v<Record, CustomField>) {
+    record.kinds = {"vlan"};
+    record.type = FieldType::choice;
+  }
   return record;
 }
 

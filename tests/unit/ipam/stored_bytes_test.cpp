@@ -370,6 +370,19 @@ TEST_CASE("the record of required authentication begins with version 5") {
   CHECK(encode(command, 5) == base::Bytes("\x05\0\x2d\0\0", 5));
 }
 
+TEST_CASE("custom fields begin with version 6") {
+  using namespace std::string_literals;
+  const CreateCustomField field{"k", {"vlan"}, FieldType::choice, {"x"}, true, "x", "l", "t", true};
+  const UpdateCustomField update{.id = CustomFieldId(7), .is_required = false};
+  for (const auto& [body, bytes] :
+       {std::pair<CommandBody, base::Bytes>{field, "\6\0\x2e\0\0\1k\1\4vlan\5\1\1x\1\1x\1l\1t\1"s},
+        {update, "\6\0\x2f\0\0\7\0\0\0\1\0\0\0\0\0"s},
+        {DeleteCustomField{update.id}, "\6\0\x30\0\0\7"s}}) {
+    CHECK_FALSE(encode({"", body}, 5));
+    CHECK(encode({"", body}, 6) == bytes);
+  }
+}
+
 TEST_CASE("the destination of a reservation begins with version 5") {
   const Command command{"", UpdateReservation{.id = {}, .destination = NetworkId(7)}};
   CHECK_FALSE(encode(command, 4));
