@@ -257,7 +257,7 @@ CommandError Client::error_of(const http::Request& request,
 CommandError Client::error_of(const client::Problem& problem) const {
   if (!problem.detail.empty())
     return {ExitCode::failed, printable(reworded(problem)), problem.status, problem.holder,
-            problem.can_force};
+            problem.can_force, problem.reason};
   const std::string_view phrase = http::reason_phrase(problem.status);  // may be empty
   return {ExitCode::failed,
           fmt::format("{} returned {}{}{}", server_name(), problem.status,

@@ -20,6 +20,7 @@ struct CommandError {
   // These repeat the members of the server's error.
   std::string holder = {};
   bool can_force = false;
+  std::string reason = {};
 };
 
 inline CommandError failed(std::string message) { return {ExitCode::failed, std::move(message)}; }

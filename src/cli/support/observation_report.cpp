@@ -72,10 +72,10 @@ boost::json::object report_body(const Arguments& arguments, SeenHosts hosts) {
 
 CommandResult send_report(Context& context, SeenHosts hosts, ReportTotals& totals) {
   const auto body = context.client.post("/observations", report_body(context.arguments, hosts));
-  // An older server refuses `partial` with 400, and a cluster with an older node with 503. Without
+  // An older server refuses `partial` with 400, and a mixed cluster with NOT_READY. Without
   // that mark, the hosts would make others silent, so they are left out. A plain IPv4 scan is still
   // recorded, because the clients of those versions recorded it too.
-  if (!body && (body.error().status == 400 || body.error().status == 503) &&
+  if (!body && (body.error().status == 400 || body.error().reason == "NOT_READY") &&
       std::ranges::any_of(hosts, &transfer::SeenHost::is_partial)) {
     const bool is_plain = !context.arguments.has("router") && !context.arguments.has("partial");
     std::vector<transfer::SeenHost> others(hosts.begin(), hosts.end());
