@@ -71,6 +71,7 @@ void read_kea_record(const CsvRecord& record, const std::vector<std::string>& he
   if (!record.error.empty() || record.cells.size() < header.size() || !lease.end_seconds)
     return findings.refuse(record.line, "this line is not a complete lease of Kea");
   if (is_one_of(cell("lease_type"), {"2", "IA_PD"})) return findings.ignore("delegated prefix");
+  if (is_one_of(cell("lease_type"), {"1", "IA_TA"})) return findings.ignore("temporary address");
   if (cell("valid_lifetime") == dhcp::kea_infinite_lifetime) lease.end_seconds.reset();
   if (dhcp::is_ended_kea_lease(cell("state"), cell("valid_lifetime")) ||
       dhcp::is_declined_kea_lease(cell("state")))
@@ -87,6 +88,8 @@ bool begins_dhcpd_lease(const dhcp::Statement& statement) {
 // `field` returns a property of the lease by its name, which is the same in CSV and in XML. IPv6
 // leases have no state.
 void read_windows_lease(std::uint64_t line, const auto& field, LeaseLog& log, Findings& findings) {
+  if (base::equal_ignoring_case(field("AddressType"), "IATA"))
+    return findings.ignore("temporary address");
   Lease lease{std::string(field("HostName")), std::string(field("ClientId"))};
   const std::string state = base::lower_case(field("AddressState"));
   lease.is_cancelled = !is_one_of(state, {"", "active", "activereservation"});
@@ -208,6 +211,8 @@ void parse_dnsmasq_leases(std::string_view text, Findings& findings, const TakeH
     const std::vector<std::string_view> words = dhcp::dnsmasq_lease_words(line);
     if (words.empty())
       findings.refuse(lines.number(), "this line is not a complete lease of dnsmasq");
+    else if (words[1].starts_with('T'))
+      findings.ignore("temporary address");
     else
       log.add(lines.number(), words[2], dhcp::dnsmasq_lease(words));
   }

@@ -105,6 +105,17 @@ TEST_CASE("Kea's IPv6 address leases are seen, but its delegated prefixes are no
         "kea\n2001:db8::1|00:00:5e:00:53:01|a|0\n");
 }
 
+TEST_CASE("leases of temporary addresses are not seen") {
+  for (const std::string text :
+       {"address,valid_lifetime,expire,lease_type,state\n"
+        "fd00::1,60,2000000001,0,0\nfd00::2,60,2000000001,1,0\n",
+        "0 7 fd00::1 * *\n0 T7 fd00::2 * *\n",
+        "IPAddress,AddressType,LeaseExpiryTime\nfd00::1,IANA,\nfd00::2,IATA,\n"}) {
+    const std::string seen = seen_in(text);
+    CHECK(seen.substr(seen.find('\n')) == "\nfd00::1|||0\n");
+  }
+}
+
 TEST_CASE("an IPv6 lease says nothing about the other hosts of its network") {
   const auto file = transfer::sightings::read_seen_file("0 1 fd00::1 * *", "auto", sightings_now);
   CHECK(file.hosts.at(0).is_partial);
