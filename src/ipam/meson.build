@@ -7,6 +7,7 @@ ipam_sources = files(
   'index/observations/address_plan_observations.cpp', 'index/observations/observation_table.cpp',
   'index/occupancy.cpp', 'index/packed_allocation.cpp', 'index/superseded.cpp',
   'index/lookups/term_index.cpp', 'index/access/token_table.cpp', 'index/withheld.cpp',
+  'index/texts/signatures.cpp', 'index/texts/text_block.cpp', 'index/texts/text_index.cpp',
   'keys/key_index.cpp',
   'keys/key_table.cpp', 'model/address.cpp', 'model/audit_chain.cpp',
   'model/catalog/label_references.cpp', 'model/catalog/label.cpp', 'model/addresses/mac.cpp',

@@ -287,6 +287,8 @@ void StateMachine::visit_networks_within(VrfId vrf, const Prefix& prefix,
   in->tree.visit_within(prefix, [&](const NetworkState& state) { return visit(state.network); });
 }
 
+TextIndex& StateMachine::text_index() const { return implementation_->plan.text_index(); }
+
 void StateMachine::visit_allocations(AllocationId from,
                                      const std::function<bool(const Allocation&)>& visit) const {
   visit_from(implementation_->plan.allocations(), from, visit);

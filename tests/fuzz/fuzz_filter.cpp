@@ -13,7 +13,7 @@
 
 namespace {
 
-// Each type has a field with the type's name as its key.
+// Each type has a field with the type's name as its key. There are enough hosts for the text index.
 ipam::StateMachine state_with_fields() {
   using enum ipam::FieldType;
   ipam::StateMachine state;
@@ -27,6 +27,17 @@ ipam::StateMachine state_with_fields() {
     state.apply(ipam::Revision(++revision), 1, {.body = field});
   }
   ASSERT(state.catalog().custom_fields().size() == revision);
+  ipam::CreateNetwork network;
+  network.prefix = *ipam::parse_prefix("10.0.0.0/24");
+  state.apply(ipam::Revision(++revision), 1, {.body = network});
+  ipam::AllocateOptions options;
+  options.metadata = {{"date", "2026-05-01"}, {"integer", "7"}, {"site", "London"}};
+  ipam::Allocate host;
+  host.network = ipam::NetworkId(1);
+  host.hostname = "Web-01.example";
+  host.description = "Straße in ÉVRY, 001C.C478.EC46";
+  host.options.set(options);
+  for (int i = 0; i < 200; ++i) state.apply(ipam::Revision(++revision), 1, {.body = host});
   return state;
 }
 
@@ -58,7 +69,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ASSERT(filter ? !filter->is_empty() : filter.error().status == 400);
   if (!filter) return 0;
   filter->resolve(state);
-  api::Candidates(ipam::Table::allocations, *filter).gather(state, state);
+  api::Candidates candidates(ipam::Table::allocations, *filter);
+  candidates.gather(state, state);
+  // No index may exclude a host that matches.
+  const ipam::Allocation host = state.allocation(ipam::AllocationId(1)).value();
+  ASSERT(candidates.next(state, 1) == 1 || !filter->admits_in(state, host));
   filter->admits(network);
   filter->admits(ipam::Allocation(), &network);
   filter->admits(ipam::Reservation(), &network);

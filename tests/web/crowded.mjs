@@ -25,9 +25,27 @@ await flow('however much others write, the page asks four times a second at most
       await longestTask(), 'ms');
 }, {hash});
 
-while (!(await api('search?q=absent')).next_cursor)
+while (Number((await api(`networks/${id}/stats`)).allocated_ips) <= 100_000)
   await Promise.all(Array.from({length: 20}, () => api('transactions', {operations})));
 const {ip} = await api('allocations', {network_id: id, hostname: 'newest'});
+
+await flow('the search box finds the last of many hosts and reads no history', async (page) => {
+  const box = page.getByRole('combobox', {name: 'Search'});
+  const options = page.locator('#found [role=option]');
+  let readsHistory = false;
+  page.on('request', (request) => (readsHistory ||= request.url().includes('all=true')));
+  await box.fill('ewest');
+  await untilEqual(() => options.allTextContents(), [`${ip}newest`]);
+  await box.fill('absent');
+  await options.getByText('newest').waitFor({state: 'detached'});
+  check(!readsHistory, 'the page looked for former hosts');
+}, {hash});
+
+// A search examines only a limited amount of the networks' text.
+for (let batch = 0; !(await api('search?q=absent')).next_cursor; ++batch) {
+  await api('transactions', {operations: Array.from({length: 50}, (_, i) =>
+    ({op: 'network.create', cidr: `fd77:${batch}:${i}::/64`, comments: 'x'.repeat(16_000)}))});
+}
 
 await flow('the search reads pasted text if it cannot examine every object', async (page) => {
   const box = page.getByRole('combobox', {name: 'Search'});

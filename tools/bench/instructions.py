@@ -103,16 +103,19 @@ def allocations(body: bytes, keys: random.Random) -> list[Request]:
             for _ in range(REQUESTS)]
 
 
-def count_requests(env: Environment, profiles: str | None) -> dict[str, Counts]:
+def count_requests(env: Environment, profiles: str | None,
+                   is_searched: bool = False) -> dict[str, Counts]:
     server = Server(env, 'requests', profiles)
     server.client.post('/networks', {'cidr': '10.0.0.0/8'})
     connections = [http.client.HTTPConnection('127.0.0.1', server.port, timeout=SECONDS_MAX)
                    for _ in range(CONNECTIONS)]
     keys = random.Random(1)
 
-    def allocate(_: int) -> None:
+    def allocate(number: int) -> None:
         server.send(connections,
                     allocations(b'{"network_id":"net-1","hostname":"bench"}', keys), 201)
+        if is_searched and number == 0:  # The first round is not counted.
+            server.client.get('/search?q=nowhere')
 
     def look_up(_: int) -> None:
         server.send(connections, [('GET', f'/api/v1/addresses/10.0.{n >> 8}.{n & 255}', None, {})

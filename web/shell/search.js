@@ -13,6 +13,8 @@ const resultsMax = 1000;
 const termsMax = 4; // the most search terms that are taken from a pasted text
 const sitesMax = 4;
 const tracesMax = 4;
+// Finding a former host reads the whole history, which takes too long with more hosts than this.
+const tracedHostsMax = 100000;
 const findingsMax = 2500; // the most observations that are searched for a MAC address
 const networksAtOnce = 6; // the number of parallel requests, which is a browser's limit per host
 
@@ -150,6 +152,8 @@ const readList = (path, query) => read(path, query).catch((error) => {
 async function traces(text, actions) {
   const isMac = macPattern.test(text);
   if (isPast() || (!isMac && !/^[\w.-]+$/.test(text))) return [];
+  const {total} = await read('allocations', {count: 'true', limit: 1});
+  if (Number(total) > tracedHostsMax) return [];
   const vrf = actions.vrf();
   /** @type {[{data: Api.Allocation[]}, {data: Api.Observation[]}]} */
   const [former, findings] = await Promise.all([
@@ -240,7 +244,6 @@ export class Search {
         ...named.map(labelPage), ...direct);
     found.push(...sites.filter(({id}) => !named.some((one) => one.id === id)).slice(0, sitesMax)
         .map(labelPage));
-    // Finding a former host reads the whole history, which takes too long in a large address plan.
     if (isComplete && objects.length <= 1)
       return [found.length > 0 ? found : await traces(text, this.actions), []];
     return [found, [{text: 'Show all results', open: () => go({view: 'search', cidr: '', q: text}),

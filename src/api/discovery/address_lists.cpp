@@ -7,6 +7,7 @@
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/finding.hpp"
+#include "api/filter/sparse_hosts.hpp"
 #include "api/filter/vrf_counts.hpp"
 #include "api/query/address_walk.hpp"
 
@@ -37,6 +38,7 @@ class AllocatedAddresses final : public AddressWalk {
   // walk can then skip all other addresses.
   Task<> prepare(Steps& steps, const ipam::PinnedView& plan) override {
     scans_.emplace(plan.current());
+    hosts_ = SparseHosts(filter(), caller().vrfs);
     // The conditions on VRFs and addresses are removed, because the walk applies them itself.
     const Filter rest = filter().without(object_fields::vrf_id).without(object_fields::addresses);
     Candidates candidates(ipam::Table::allocations, rest);
@@ -49,7 +51,7 @@ class AllocatedAddresses final : public AddressWalk {
       bool is_paused = candidates.is_indexing_hostnames();
       const auto collect = [&](const ipam::Allocation& allocation) {
         next_id = allocation.id.value();
-        is_paused = visits == visits_max;
+        is_paused = visits == visits_max || candidates.ends_step(next_id);
         if (is_paused) return false;
         ++visits;
         const ipam::Network* const network = caller().network(plan, allocation.network_id);
@@ -60,6 +62,7 @@ class AllocatedAddresses final : public AddressWalk {
       if (!is_paused) candidates.visit<ipam::Allocation>(plan.current(), plan, next_id, collect);
       if (!is_paused) {
         matches_ = std::move(matches);
+        hosts_ = SparseHosts();
         count_visits(list_visits_max - (visits_max - visits));
         co_return;
       }
@@ -77,12 +80,17 @@ class AllocatedAddresses final : public AddressWalk {
                                     const ipam::AddressRange& range) override {
     const bool needs_scan = !filter().required<std::string>(object_fields::discovery).empty();
     if (needs_scan && !scans_->newest_day(network)) return std::nullopt;
+    if (hosts_.collect(plan)) {
+      count_visits(list_visits_max);
+      return range.first;
+    }
     std::optional<ipam::Address> rest;
-    plan.visit_allocations_in(network.id, range.first.value, [&](const ipam::Allocation& one) {
+    hosts_.visit(plan, network.id, range.first.value, [&](const ipam::Allocation& one) {
       if (range.last < one.first) return false;
       const bool is_due = may_visit() && (!matches_ || one.first == range.first);
-      if (!is_due || (filter().admits(one, &network) &&
-                      !add({network.vrf, one.first}, text_of(plan, network, one))))
+      const bool is_match = is_due && filter().admits(one, &network);
+      if (is_match) hosts_.note_match(wants_texts());
+      if (!is_due || (is_match && !add({network.vrf, one.first}, text_of(plan, network, one))))
         rest = one.first;
       return !rest;
     });
@@ -109,6 +117,7 @@ class AllocatedAddresses final : public AddressWalk {
   std::optional<NetworkScans> scans_;
   // The VRFs and addresses of the matches, or nullopt if no index is used.
   std::optional<std::set<AddressPlace>> matches_;
+  SparseHosts hosts_;
 };
 
 class ObservedAddresses final : public AddressWalk {

@@ -16,6 +16,7 @@
 #include "api/export/export_rows.hpp"
 #include "api/export/matching_networks.hpp"
 #include "api/filter/filter_parameters.hpp"
+#include "api/filter/sparse_hosts.hpp"
 #include "api/query/past_plan.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
@@ -65,6 +66,12 @@ struct Selection {
     if (within) narrowest.require_overlap(*within);
     return {std::move(narrowest), vrf ? std::vector{*vrf} : caller.vrfs};
   }
+  SparseHosts sparse_hosts() const {
+    Filter narrowest = filter;
+    if (within) narrowest.require_overlap(*within);
+    if (network) narrowest.add({.field = object_fields::network_id, .any_of = {network->value()}});
+    return {narrowest, vrf ? std::vector{*vrf} : caller.vrfs};
+  }
   // An allocation or a reservation.
   bool covers(const auto& range) const {
     return !within || (within->contains(range.first) && within->contains(range.last));
@@ -92,6 +99,7 @@ class ExportSource final : public http::BodySource {
       : plan_(state),
         selection_(std::move(selection)),
         matching_(selection_.matching_networks()),
+        hosts_(selection_.sparse_hosts()),
         file_(std::move(file)) {
     if (!selection_.has_fields) return;
     for (const auto& [id, field] : state.catalog().custom_fields())
@@ -105,7 +113,8 @@ class ExportSource final : public http::BodySource {
     } else {
       piece.bytes = std::exchange(definitions_, {});
       const bool ends_pass = write_catalog(piece.bytes) && matching_.search(plan_) &&
-                             file_.prepare(piece_objects_max) && write_networks(piece.bytes);
+                             !hosts_.collect(plan_) && file_.prepare(piece_objects_max) &&
+                             write_networks(piece.bytes);
       if (ends_pass) next_ = {};
       const bool is_last = ends_pass && file_.end(piece.bytes);
       piece.after = is_last ? After::end : After::more;
@@ -171,14 +180,16 @@ class ExportSource final : public http::BodySource {
     if (!next_allocation_ && !write_reservations(out, network, left, from)) return false;
     if (next_allocation_) from = *next_allocation_;
     next_allocation_.reset();
-    plan_.visit_allocations_in(network.id, from, [&](const ipam::Allocation& allocation) {
+    hosts_.visit(plan_, network.id, from, [&](const ipam::Allocation& allocation) {
       if (left == 0 || is_full(out)) {
         next_allocation_ = allocation.first.value;
         return false;
       }
       --left;
-      if (selection_.admits(allocation, network))
+      if (selection_.admits(allocation, network)) {
+        hosts_.note_match(false);
         file_.write(out, vrf_of(network), network, allocation);
+      }
       return !selection_.within || selection_.within->contains(allocation.first);
     });
     if (!next_allocation_) next_ = ipam::NetworkId(network.id.value() + 1);
@@ -210,6 +221,7 @@ class ExportSource final : public http::BodySource {
   const ipam::PinnedView plan_;
   const Selection selection_;
   MatchingNetworks matching_;
+  SparseHosts hosts_;
   ExportFile file_;
   std::string definitions_;  // They begin the first piece.
   ipam::LabelId next_label_;

@@ -44,7 +44,7 @@ bool MatchingNetworks::search_table(const ipam::PinnedView& plan, Candidates& ca
   bool is_at_end = true;
   candidates.visit<Object>(plan.current(), plan, position_, [&](const Object& object) {
     position_ = object.id.value();
-    is_at_end = visits_++ < visits_end;
+    is_at_end = visits_++ < visits_end && !candidates.ends_step(position_);
     if (!is_at_end || !filter_.admits_in(plan, object)) return is_at_end;
     if constexpr (requires { object.network_id; })
       found_->insert(object.network_id);

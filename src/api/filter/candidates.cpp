@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "api/filter/sieve.hpp"
 #include "ipam/index/superseded.hpp"
 
 namespace api {
@@ -16,6 +17,9 @@ constexpr std::uint64_t ids_per_gathered_block = 64;
 // If the bitmap of gathered ids exceeds this many blocks (about 12 MB), the gathering is abandoned
 // and the walk visits every id.
 constexpr std::size_t gathered_blocks_max = 200'000;
+// The sieve examines complete blocks. If another index narrows the walk, the sieve is used only
+// once that index has yielded this many ids within the size of a block.
+constexpr std::size_t dense_ids_min = 64;
 
 template <class Stored>
 std::uint64_t next_superseded(const ipam::StateMachine& state, std::uint64_t from) {
@@ -136,33 +140,18 @@ std::vector<ipam::Term> vrf_terms(const Filter& filter, std::span<const ipam::Vr
 
 }  // namespace
 
-Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const ipam::VrfId> vrfs)
+Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const ipam::VrfId> vrfs,
+                       const Clue* clue)
     : table_(table) {
   const bool is_in_network = table != ipam::Table::networks;
   constexpr Group::Stage gathering = Group::Stage::gathering;
-  for (const Condition& condition : filter.conditions()) {
-    if (!condition.is_required()) continue;
-    if (auto prefixes = overlapped_prefixes(condition); !prefixes.empty())
-      groups_.push_back({.stage = gathering, .prefixes = std::move(prefixes)});
-    if (auto names = hostname_terms(condition); !names.empty()) {
-      // Only allocations have hostnames. For other tables, an empty group is added, which matches
-      // no id.
-      if (table == ipam::Table::allocations) hostnames_ = std::move(names);
-      else groups_.emplace_back();
-    }
-    std::vector<ipam::Term> terms;
-    const auto is_indexed = [&](const FilterValue& one) {
-      return add_terms(condition, one, terms);
-    };
-    if (!std::ranges::all_of(condition.any_of, is_indexed)) continue;
-    has_owner_ = has_owner_ || condition.field == object_fields::owner;
-    if (is_in_network && condition.field == object_fields::inherited)
-      groups_.push_back({terms, terms, {}, gathering});
-    else if (is_in_network && object_fields::reads_network(condition.field))
-      groups_.push_back({{}, terms, {}, gathering});
-    else
-      groups_.push_back({terms});
-  }
+  std::vector<Clue> clues;
+  if (clue != nullptr && table == ipam::Table::allocations) clues.push_back(*clue);
+  for (const Condition& condition : filter.conditions())
+    if (!use_indexes(condition) && table == ipam::Table::allocations)
+      clues.push_back(Clue::of_condition(condition));
+  if (Clue all = Clue::all_of(std::move(clues)); !all.is_empty())
+    sieve_ = std::make_shared<Sieve>(std::move(all));
   // Gather the objects of the filter's networks, unless the filter also names an owner or a
   // hostname. The owner and hostname indexes usually yield fewer allocations.
   std::vector<ipam::NetworkId> networks = filter.network_ids();
@@ -179,7 +168,36 @@ Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const 
     groups_.push_back({{}, in_vrfs, {}, gathering});
 }
 
+bool Candidates::use_indexes(const Condition& condition) {
+  const bool is_in_network = table_ != ipam::Table::networks;
+  constexpr Group::Stage gathering = Group::Stage::gathering;
+  if (!condition.is_required()) return false;
+  if (auto prefixes = overlapped_prefixes(condition); !prefixes.empty())
+    groups_.push_back({.stage = gathering, .prefixes = std::move(prefixes)});
+  if (auto names = hostname_terms(condition); !names.empty()) {
+    // Only allocations have hostnames. For other tables, an empty group is added, which matches
+    // no id.
+    if (table_ == ipam::Table::allocations) hostnames_ = std::move(names);
+    else groups_.emplace_back();
+    return true;
+  }
+  std::vector<ipam::Term> terms;
+  const auto is_indexed = [&](const FilterValue& one) {
+    return add_terms(condition, one, terms);
+  };
+  if (!std::ranges::all_of(condition.any_of, is_indexed)) return false;
+  has_owner_ = has_owner_ || condition.field == object_fields::owner;
+  if (is_in_network && condition.field == object_fields::inherited)
+    groups_.push_back({terms, terms, {}, gathering});
+  else if (is_in_network && object_fields::reads_network(condition.field))
+    groups_.push_back({{}, terms, {}, gathering});
+  else
+    groups_.push_back({terms});
+  return true;
+}
+
 void Candidates::gather(const ipam::StateMachine& state, const ipam::StateMachine& networks) {
+  if (sieve_) sieve_->begin_step(networks);
   index_hostnames(state);
   for (Group& group : groups_)
     if (!group.prefixes.empty()) locate_prefixes(group, state);
@@ -303,12 +321,39 @@ std::uint64_t Candidates::next_gathered(const Group& group, std::uint64_t from) 
   return ipam::number_max;
 }
 
+bool Candidates::is_sieve_due(std::uint64_t id) const {
+  if (!is_selective() || dense_count_ >= dense_ids_min) return true;
+  if (id < dense_id_ || id - dense_id_ > ipam::block_rows_max) {
+    dense_id_ = id;
+    dense_count_ = 0;
+  }
+  ++dense_count_;
+  return false;
+}
+
+bool Candidates::ends_step(std::uint64_t id) const { return sieve_ && id >= sieve_->step_end(); }
+
+void Candidates::end_step_at(std::uint64_t end) {
+  if (sieve_) sieve_->end_step_at(end);
+}
+
+std::uint64_t Candidates::skip_down(const ipam::StateMachine& state, std::uint64_t end) {
+  if (!sieve_) return end;
+  if (!is_sieve_due(end)) sieve_->end_step_at(0);
+  const std::uint64_t lowered = sieve_->skip_down(state, end);
+  const auto& versions = state.superseded()->versions<ipam::Allocation>().by_id;
+  const auto above = versions.lower_bound({ipam::AllocationId(end), 0});
+  if (above == versions.begin()) return lowered;
+  return std::max(lowered, std::prev(above)->second.id.value() + 1);
+}
+
 std::uint64_t Candidates::next(const ipam::StateMachine& state, std::uint64_t from) const {
   std::uint64_t id = hostnames_.empty() ? from : state.catalog().hostnames().next(hostnames_, from);
   for (const Group& group : groups_)
     if (group.stage == Group::Stage::complete && id < ipam::number_max)
       id = std::min(state.catalog().terms(table_).next(group.own_terms, id),
                     next_gathered(group, id));
+  if (sieve_ && is_sieve_due(id)) id = sieve_->next(state, id);
   if (id == from) return id;
   if (table_ == ipam::Table::networks)
     return std::min(id, next_superseded<ipam::NetworkVersion>(state, from));

@@ -1,6 +1,7 @@
 // Finds candidate ids for a Filter, so that a walk through the objects in id order can skip the
-// others. It uses the term index, the hostname index and the prefix trees. The caller must still
-// check every visited object against the filter. This code does no I/O.
+// others. It uses the term index, the hostname index and the prefix trees, and a sieve (sieve.hpp)
+// for the other conditions on allocations. The caller must still check every visited object against
+// the filter. This code does no I/O.
 //
 // The indexes describe the current state. An object that has changed since a PinnedView was opened
 // is therefore always a candidate.
@@ -14,6 +15,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <span>
 #include <type_traits>
 #include <vector>
@@ -22,6 +24,9 @@
 #include "ipam/index/catalog/catalog.hpp"
 
 namespace api {
+
+class Sieve;
+struct Clue;
 
 // Visits the objects of a StateMachine or a PinnedView in id order, starting at the id `from`.
 template <class Object, class Plan>
@@ -37,17 +42,21 @@ void visit_by_id(const Plan& plan, std::uint64_t from,
 class Candidates {
  public:
   Candidates() = default;  // Every id is a candidate.
-  // Only the objects in `vrfs` can match, unless that list is empty.
+  // Only the objects in `vrfs` can match, unless that list is empty. `clue` describes any
+  // further test that the caller applies.
   // REQUIRES: the filter is resolved, and the table is not that of VLANs.
-  Candidates(ipam::Table table, const Filter& filter, std::span<const ipam::VrfId> vrfs = {});
+  Candidates(ipam::Table table, const Filter& filter, std::span<const ipam::VrfId> vrfs = {},
+             const Clue* clue = nullptr);
 
-  // Whether the filter has a condition that lets the walk skip ids.
+  // Whether the filter has a condition whose ids an index can list.
   bool is_selective() const { return !groups_.empty() || !hostnames_.empty(); }
+  bool has_sieve() const { return sieve_ != nullptr; }
   // Returns true if the owner index or the hostname index narrows the walk.
   bool has_owner_or_hostname() const { return has_owner_ || !hostnames_.empty(); }
 
   // Gathers candidate ids for one short step. In a point-in-time read, `networks` has the networks
-  // of the earlier revision. Otherwise it is the same object as `state`.
+  // of the earlier revision. Otherwise it is the same object as `state`. A walk that calls this
+  // must do so in each step.
   void gather(const ipam::StateMachine& state, const ipam::StateMachine& networks);
   // Whether further steps of gather() can let the walk skip more ids.
   bool is_gathering() const;
@@ -58,13 +67,20 @@ class Candidates {
 
   // Returns the first id, starting at `from`, that may match, or ipam::number_max if none is left.
   std::uint64_t next(const ipam::StateMachine& state, std::uint64_t from) const;
+  // Returns true if the sieve did not get as far as this id. The walk should continue there in its
+  // next step.
+  bool ends_step(std::uint64_t id) const;
+  // A descending walk calls the first function before it visits a short range of ids, and the
+  // second one afterwards. That one lowers `end` over ids that the sieve excludes.
+  void end_step_at(std::uint64_t end);
+  std::uint64_t skip_down(const ipam::StateMachine& state, std::uint64_t end);
 
   // Like visit_by_id(), but skips most objects that cannot match the filter. `plan` is either
   // `state` or a PinnedView of it.
   template <class Object, class Plan>
   void visit(const ipam::StateMachine& state, const Plan& plan, std::uint64_t from,
              const std::function<bool(const Object&)>& take) const {
-    if (!is_selective()) return visit_by_id<Object>(plan, from, take);
+    if (!is_selective() && !has_sieve()) return visit_by_id<Object>(plan, from, take);
     for (from = next(state, from); from < ipam::number_max;) {
       // A lookup costs more than a visit, so a run of consecutive candidates gets fewer lookups.
       std::size_t run = 0;
@@ -105,6 +121,9 @@ class Candidates {
     std::map<std::uint64_t, std::uint64_t> blocks = {};
   };
 
+  // Returns false if no index can list the objects that meet the condition.
+  bool use_indexes(const Condition& condition);
+  bool is_sieve_due(std::uint64_t id) const;
   void locate_prefixes(Group& group, const ipam::StateMachine& state) const;
   void gather_group(Group& group, const ipam::StateMachine& state,
                     const ipam::StateMachine& networks, std::size_t visits) const;
@@ -117,6 +136,10 @@ class Candidates {
   std::vector<ipam::Term> hostnames_;
   bool has_all_hostnames_ = false;
   bool has_owner_ = false;
+  std::shared_ptr<Sieve> sieve_;
+  // The other indexes have yielded this many ids near `dense_id_`.
+  mutable std::size_t dense_count_ = 0;
+  mutable std::uint64_t dense_id_ = 0;
 };
 
 }  // namespace api

@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "api/core/text.hpp"
+#include "api/filter/folded_search.hpp"
 #include "base/assert.hpp"
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -20,8 +21,6 @@ namespace {
 bool compare_lowered(std::string_view own, Comparison comparison, std::string_view wanted) {
   const auto is_same = [](char one, char other) { return base::lower_case(one) == other; };
   if (own.size() < wanted.size()) return false;
-  if (comparison == Comparison::contains_folded)
-    return wanted.empty() || !std::ranges::search(own, wanted, is_same).empty();
   if (comparison == Comparison::starts_folded) own = own.substr(0, wanted.size());
   if (comparison == Comparison::ends_folded) own.remove_prefix(own.size() - wanted.size());
   return std::ranges::equal(own, wanted, is_same);
@@ -39,8 +38,8 @@ bool compare_texts(std::string_view own, Comparison comparison, std::string_view
   switch (comparison) {
     case Comparison::equal: return own == wanted;
     case Comparison::starts: return own.starts_with(wanted);
+    case Comparison::contains_folded: return has_folded(own, wanted);
     case Comparison::equal_folded:
-    case Comparison::contains_folded:
     case Comparison::starts_folded:
     case Comparison::ends_folded: return compare_folded(own, comparison, wanted);
     case Comparison::same_host:

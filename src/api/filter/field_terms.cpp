@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "api/core/text.hpp"
+#include "api/filter/clue.hpp"
 #include "api/filter/filter_names.hpp"
 #include "api/filter/object_fields.hpp"
 #include "base/unicode.hpp"
@@ -59,6 +60,26 @@ template <class Object>
 bool is_misfit(const ipam::CustomField& field, const Subject& subject) {
   const Object* const object = subject.as<Object>();
   return object != nullptr && !ipam::fits_field(field, *object, subject.network);
+}
+
+Predicate misfit_test(const ipam::CustomField& field) {
+  return [field, kinds = kinds_described_by(field)](const Subject& one) {
+    return (kinds & bit_of_kind(one.kind())) != 0 &&
+           (is_misfit<ipam::Network>(field, one) || is_misfit<ipam::Allocation>(field, one) ||
+            is_misfit<ipam::Reservation>(field, one) || is_misfit<ipam::Vlan>(field, one));
+  };
+}
+
+Clue clue_of_misfits(const ipam::CustomField& field) {
+  if (!ipam::applies_to(field, ipam::ObjectKind::allocation)) return Clue::any_of({});
+  if (ipam::is_built_in_key(field.key)) {
+    Field* const read = find_filter_key(field.key)->field;
+    return Clue::of_condition({read, field.key, Comparison::equal, {FilterValue(std::string())}});
+  }
+  const auto is_suspect = [field](std::string_view value) {
+    return value.empty() || !ipam::is_normal_value(field, value);
+  };
+  return Clue::of_text({is_suspect, ipam::TextPlace::metadata, field.key, field.is_required});
 }
 
 }  // namespace
@@ -129,13 +150,7 @@ Condition condition_of_misfits(const FilterScope& scope, const FilterTerm& term)
                       .is_negated = term.is_exclusion(),
                       .reads_surroundings = true};
   for (const auto* const defined : definitions_of(scope.catalog, listed::tagged, term.value))
-    condition.any_of.emplace_back(
-        Predicate([field = *defined, kinds = kinds_described_by(*defined)](const Subject& one) {
-          return (kinds & bit_of_kind(one.kind())) != 0 &&
-                 (is_misfit<ipam::Network>(field, one) || is_misfit<ipam::Vlan>(field, one) ||
-                  is_misfit<ipam::Allocation>(field, one) ||
-                  is_misfit<ipam::Reservation>(field, one));
-        }));
+    condition.any_of.emplace_back(with_clue(misfit_test(*defined), clue_of_misfits(*defined)));
   return condition;
 }
 

@@ -10,6 +10,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
+#include "api/filter/clue.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/finding.hpp"
 #include "api/filter/matching.hpp"
@@ -132,8 +133,9 @@ ParsedValue as_vlan_id(const GivenValue& given) {
 }
 
 ParsedValue as_search(const GivenValue& given) {
-  return FilterValue(Predicate(
-      [match = TextMatch(given.text)](const Subject& subject) { return match.in(subject); }));
+  const TextMatch match(given.text);
+  return FilterValue(
+      with_clue([match](const Subject& subject) { return match.in(subject); }, match.clue()));
 }
 
 ParsedValue as_decimal(const GivenValue& given) {

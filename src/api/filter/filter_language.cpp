@@ -10,6 +10,7 @@
 
 #include "api/core/problems.hpp"
 #include "api/core/text.hpp"
+#include "api/filter/clue.hpp"
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_names.hpp"
 #include "api/filter/matching.hpp"
@@ -153,6 +154,18 @@ bool has_filter_word(const Subject& subject, const TextMatch& word, bool is_past
                       word.in_mac(text_of(object_fields::observed_mac, "")));
 }
 
+// This must cover every place in which has_filter_word() looks.
+Clue clue_of_filter_word(const TextMatch& word) {
+  if (word.in(std::string_view())) return {};
+  const auto passes_on = [word](const ipam::Network& network) {
+    return std::ranges::any_of(ipam::metadata_of(network), [&word](const auto& entry) {
+      return (entry.first == ipam::site_key || entry.first == ipam::tenant_key) &&
+             word.in(entry.second);
+    });
+  };
+  return Clue::any_of({word.clue(), Clue::of_network(passes_on), word.clue_of_observations()});
+}
+
 TermCondition condition_of_word(const FilterTerm& term, const FilterScope& scope) {
   const std::string& word = term.value;
   if (word.empty()) return base::fail(std::string("the filter has an empty word"));
@@ -164,11 +177,12 @@ TermCondition condition_of_word(const FilterTerm& term, const FilterScope& scope
   if (!term.is_quoted && (scope.types & listed::addressed) != 0 &&
       ipam::parse_address(word.substr(0, slash)))
     return comparison_of({slash == std::string::npos ? "contains" : "within", "=", word}, scope);
-  const Predicate matches = [match = TextMatch::word(word),
-                             is_past = scope.is_past](const Subject& subject) {
+  const TextMatch match = TextMatch::word(word);
+  const Predicate matches = [match, is_past = scope.is_past](const Subject& subject) {
     return has_filter_word(subject, match, is_past);
   };
-  return Condition{.any_of = {matches}, .reads_surroundings = true};
+  return Condition{.any_of = {with_clue(matches, clue_of_filter_word(match))},
+                   .reads_surroundings = true};
 }
 
 }  // namespace

@@ -1,9 +1,13 @@
 #include "api/filter/matching.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "api/filter/clue.hpp"
 #include "api/filter/condition.hpp"
+#include "api/filter/folded_search.hpp"
 #include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 
 namespace api {
@@ -43,21 +47,20 @@ bool has_mac(std::string_view text, std::string_view digits) {
   return false;
 }
 
-// Whether `wanted` is a part of the MAC address in some notation, such as 4d05, 4d-05 or 2b3c.4d.
+// Returns the digits of `wanted` if it can be a part of a MAC address, such as 4d-05 or 2b3c.4d.
 // Dots count only next to a group of four digits, so that 10.20 remains a part of an IP address.
-bool is_part_of_mac(std::string_view wanted, std::string_view mac) {
-  if (mac.empty()) return false;
+std::string mac_part_of(std::string_view wanted) {
   std::string digits;
   std::size_t group = 0;
   std::size_t group_max = 0;
   for (const char c : wanted) {
-    if (!is_hex_digit(c) && !is_separator(c)) return false;
+    if (!is_hex_digit(c) && !is_separator(c)) return {};
     if (is_hex_digit(c)) digits += c;
     group = is_hex_digit(c) ? group + 1 : 0;
     group_max = std::max(group_max, group);
   }
-  if (wanted.find('.') != std::string_view::npos && group_max < mac_part_digits_min) return false;
-  return digits.size() >= mac_part_digits_min && has_mac(mac, digits);
+  if (wanted.find('.') != std::string_view::npos && group_max < mac_part_digits_min) return {};
+  return digits.size() >= mac_part_digits_min ? digits : std::string();
 }
 
 // Returns true if the text contains the address, and not merely as a part of a longer address.
@@ -76,6 +79,18 @@ bool has_address(std::string_view text, const ipam::Address& address) {
     if (word.size() > 1 && ipam::parse_address(word) == address) return true;
   }
   return false;
+}
+
+Clue clue_of_mentions(const ipam::Address& address) {
+  if (address.family == ipam::Family::ipv4) return Clue::of_part(ipam::to_string(address));
+  TextClue clue{[address](std::string_view text) {
+    return text.find(':') != std::string_view::npos && has_address(text, address);
+  }};
+  // Every notation has these groups. The last 32 bits can also be written as an IPv4 address.
+  const std::string start = ipam::to_string(ipam::Address{address.family, address.value >> 32});
+  for (const std::string_view group : base::split(start, ":"))
+    if (group != "0" && group.find('.') == std::string_view::npos) clue.needle.add_part(group);
+  return Clue::of_text(std::move(clue));
 }
 
 constexpr std::string_view decimal_digit_set = "0123456789";
@@ -101,7 +116,7 @@ bool has_whole_number(std::string_view text, std::string_view number) {
 TextMatch::TextMatch(const ipam::Address& address) : address_(address) {}
 
 TextMatch::TextMatch(std::string_view wanted)
-    : wanted_(base::fold_case(wanted)), mac_(mac_of(wanted_)) {}
+    : wanted_(base::fold_case(wanted)), mac_(mac_of(wanted_)), mac_part_(mac_part_of(wanted_)) {}
 
 TextMatch TextMatch::word(std::string_view wanted) {
   TextMatch match(wanted);
@@ -118,7 +133,9 @@ bool TextMatch::in(const Subject& subject) const {
   return label != nullptr && in(*label);
 }
 
-bool TextMatch::in_mac(std::string_view mac) const { return is_part_of_mac(wanted_, mac); }
+bool TextMatch::in_mac(std::string_view mac) const {
+  return !mac_part_.empty() && has_mac(mac, mac_part_);
+}
 
 bool TextMatch::in(const ipam::Label& label) const {
   for (const auto& [key, value] : label.metadata)
@@ -131,11 +148,29 @@ bool TextMatch::in(std::string_view text) const {
   if (text.empty()) return wanted_.empty();
   if (!mac_.empty()) return has_mac(text, mac_);
   if (is_number_) return has_whole_number(text, wanted_);
-  const auto found = std::search(text.begin(), text.end(), wanted_.begin(), wanted_.end(),
-                                 [](char a, char b) { return base::lower_case(a) == b; });
-  if (found != text.end() || wanted_.empty()) return true;
-  return std::ranges::any_of(text, [](char c) { return (c & 0x80) != 0; }) &&
-         base::fold_case(text).find(wanted_) != std::string::npos;
+  return has_folded(text, wanted_);
+}
+
+Clue TextMatch::clue() const {
+  if (address_) return clue_of_mentions(*address_);
+  if (mac_part_.empty() && mac_.empty()) return Clue::of_part(wanted_);
+  TextClue digits{[part = mac_.empty() ? mac_part_ : mac_](std::string_view text) {
+    return has_mac(text, part);
+  }};
+  digits.needle.add_part(wanted_);
+  if (!mac_.empty()) return Clue::of_text(std::move(digits));
+  digits.place = ipam::TextPlace::metadata;
+  digits.key = "mac";
+  return Clue::any_of({Clue::of_part(wanted_), Clue::of_text(std::move(digits))});
+}
+
+Clue TextMatch::clue_of_observations() const {
+  TextClue seen{[match = *this](std::string_view one) {
+    return match.in(one) || match.in_mac(one);
+  }};
+  seen.source = ipam::TextSource::observed;
+  seen.needle.add_part(wanted_);
+  return Clue::of_text(std::move(seen));
 }
 
 bool TextMatch::in(const ipam::Network& network) const {
@@ -175,7 +210,7 @@ bool TextMatch::in(const ipam::Allocation& allocation) const {
     for (const ipam::Attribute& one : ipam::attributes)
       if (in((*allocation.extras).*one.member)) return true;
     for (const auto& [key, value] : allocation.extras->metadata)
-      if (in(value) || (key == "mac" && is_part_of_mac(wanted_, value))) return true;
+      if (in(value) || (key == "mac" && in_mac(value))) return true;
   }
   return in(ipam::to_string(allocation.first)) || in(ipam::to_string(allocation.last));
 }

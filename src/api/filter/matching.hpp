@@ -24,6 +24,7 @@ bool among(const std::vector<Value>& wanted, const Other& value) {
   return any(wanted, [&value](const Value& one) { return one == value; });
 }
 
+struct Clue;
 struct Subject;
 
 class TextMatch {
@@ -50,9 +51,15 @@ class TextMatch {
   // In its name, group, description, a tag or a value of its metadata, or equal to its id or VID.
   bool in(const ipam::Vlan& vlan) const;
 
+  // Returns a clue to the allocations for which in() is true.
+  Clue clue() const;
+  // Returns a clue to those whose observed hostname or MAC address matches.
+  Clue clue_of_observations() const;
+
  private:
   std::string wanted_;  // in lower case
   std::string mac_;     // its 12 digits, where it is one
+  std::string mac_part_;  // its digits, if it can be a part of a MAC address
   std::optional<ipam::Address> address_;
   bool is_number_ = false;
 };

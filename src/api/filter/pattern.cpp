@@ -1,8 +1,11 @@
 #include "api/filter/pattern.hpp"
 
+#include <algorithm>
 #include <string>
 
+#include "api/filter/folded_search.hpp"
 #include "base/ascii.hpp"
+#include "base/text.hpp"
 #include "base/unicode.hpp"
 
 namespace api {
@@ -17,6 +20,10 @@ std::optional<TextPattern> TextPattern::parse(std::string_view text) {
     else pattern.literals_[c].set(pattern.end_++);
     if (pattern.end_ > pattern_characters_max) return std::nullopt;
   }
+  for (const std::string_view part : base::split(folded, "*?"))
+    if (!part.empty()) pattern.parts_.emplace_back(part);
+  pattern.is_one_part_ = pattern.parts_.size() == 1 && pattern.question_marks_.none() &&
+                         folded.starts_with('*') && folded.ends_with('*');
   return pattern;
 }
 
@@ -26,6 +33,11 @@ TextPattern::Positions TextPattern::after_literal(const Positions& reached, char
 }
 
 bool TextPattern::matches(std::string_view text) const {
+  for (const std::string& part : parts_)
+    if (!has_folded(text, part)) return false;
+  // Outside ASCII, a part could end in the middle of a folded character.
+  if (is_one_part_ && std::ranges::all_of(text, [](char c) { return (c & 0x80) == 0; }))
+    return true;
   Positions reached(1);
   while (!text.empty() && reached.any()) {
     const std::string_view before = text;

@@ -6,7 +6,9 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace api {
 
@@ -20,6 +22,8 @@ class TextPattern {
   static std::optional<TextPattern> parse(std::string_view text);
 
   bool matches(std::string_view text) const;
+  // Returns the case-folded strings between the wildcards. A match contains all of them.
+  const std::vector<std::string>& parts() const { return parts_; }
 
  private:
   // Position n lies after n characters of the pattern. Stars are not counted.
@@ -27,6 +31,8 @@ class TextPattern {
 
   Positions after_literal(const Positions& reached, char32_t folded) const;
 
+  std::vector<std::string> parts_;
+  bool is_one_part_ = false;  // The pattern has the common form *PART*.
   std::map<char32_t, Positions> literals_;
   Positions question_marks_;
   Positions stars_;

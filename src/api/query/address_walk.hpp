@@ -60,7 +60,7 @@ class AddressWalk {
 
   // Counts one visit. Returns false if the step or the page is full.
   bool may_visit();
-  // Counts the visits of the last step of prepare(), in which the walk begins.
+  // Counts other work of this step, such as the last visits of prepare().
   void count_visits(std::size_t visits) { step_visits_ += visits; }
   bool wants_texts() const { return body_->wants_texts(); }
   // Adds an item to the page. Returns false, without adding the item, if the page is full.

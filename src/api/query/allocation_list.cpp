@@ -8,6 +8,7 @@
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/sparse_hosts.hpp"
 #include "api/filter/vrf_counts.hpp"
 #include "api/query/past_plan.hpp"
 
@@ -30,6 +31,7 @@ struct AllocationSource {
   bool by_address = false;
   ipam::Family family = ipam::Family::ipv4;  // This is the family of a list in address order.
   Candidates candidates = {};
+  SparseHosts hosts = {};  // Only a list in address order uses this.
   // A filtered list of the current revision reads this view, so that concurrent writes do not send
   // it to state.db for the many ids that it skips. If the view is lost, it continues without it.
   std::shared_ptr<const ipam::PinnedView> pinned = {};
@@ -39,6 +41,10 @@ struct AllocationSource {
   Task<> refresh(Steps& steps) {
     if (pinned && !pinned->is_valid()) pinned.reset();
     if (!pinned && filter.needs_network()) plan = co_await plan_at(steps, at);
+  }
+
+  bool collect_hosts(const ipam::StateMachine& state) {
+    return pinned ? hosts.collect(*pinned) : hosts.collect(state, state, plan ? *plan : state);
   }
 };
 
@@ -53,6 +59,10 @@ class AllocationWalk {
     }
     while (walk.position_) {
       co_await source.refresh(steps);
+      if (source.collect_hosts(steps.state())) {
+        co_await body.end_step(steps);
+        continue;
+      }
       walk.open_window();
       if (source.ip) co_await walk.read_holders();
       else if (source.from_memory) co_await walk.read_active();
@@ -126,6 +136,7 @@ class AllocationWalk {
   // Reads the window from memory, and then what has since changed from state.db.
   Task<> read_active() {
     scan_memory();
+    if (descending_) begin_ = source_.candidates.skip_down(steps_.state(), id_of(begin_).value());
     if (source_.pinned || steps_.view().applied == seen_) {
       if (descending_) skip_unused();
       co_return;
@@ -177,20 +188,22 @@ class AllocationWalk {
     const ipam::StateMachine& state = steps_.state();
     if (source_.by_address) source_.candidates.index_hostnames(state);
     else source_.candidates.gather(state, source_.plan ? *source_.plan : state);
+    if (descending_) source_.candidates.end_step_at(id_of(*end_).value());
     const std::size_t enough = found_.size() + body_.room();
     if (scan_by_owner()) return;
     std::size_t visits = 0;
     const Visit visit = [&](const ipam::Allocation& allocation) {
       if (!descending_ &&
-          (visits++ == list_visits_max || found_.size() >= enough || bytes_ > list_step_bytes))
+          (visits++ == list_visits_max || found_.size() >= enough || bytes_ > list_step_bytes ||
+           (!source_.by_address && source_.candidates.ends_step(allocation.id.value()))))
         end_ = key_of(allocation);
       if (end_ && key_of(allocation) >= *end_) return false;
       keep(allocation);
       return true;
     };
     if (!source_.by_address) visit_candidates(id_of(begin_).value(), visit);
-    else if (!source_.pinned) state.visit_allocations_in(*source_.network_id, begin_, visit);
-    else source_.pinned->visit_allocations_in(*source_.network_id, begin_, visit);
+    else if (!source_.pinned) source_.hosts.visit(state, *source_.network_id, begin_, visit);
+    else source_.hosts.visit(*source_.pinned, *source_.network_id, begin_, visit);
   }
 
   // A list in address order normally walks its network. If the owner or the hostname has few
@@ -246,6 +259,7 @@ class AllocationWalk {
     if (source_.from && allocation.first < *source_.from) return;
     const Key key = key_of(allocation);
     if (descending_ ? key >= *position_ : key < *position_) return;
+    source_.hosts.note_match(body_.wants_texts() && body_.page().limit);
     std::string text = body_.wants_texts() ? allocation_json(allocation) : std::string();
     bytes_ += text.size();
     found_.emplace(key, std::move(text));
@@ -323,8 +337,10 @@ Task<http::Response> read_allocation_page(Steps& steps, AllocationSource source,
   // The list walks a network itself, so its allocations need not be gathered.
   source.candidates =
       Candidates(ipam::Table::allocations, source.filter.without(object_fields::network_id));
+  if (source.by_address) source.hosts = SparseHosts(source.filter, {});
   if (source.from_memory && source.at == steps.view().applied &&
-      (source.candidates.is_selective() || source.filter.needs_network())) {
+      (source.candidates.is_selective() || source.candidates.has_sieve() ||
+       source.filter.needs_network())) {
     source.pinned = std::make_shared<const ipam::PinnedView>(steps.state());
     source.plan.reset();
   }

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "api/filter/clue.hpp"
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_language.hpp"
 #include "api/filter/filter_parameters.hpp"
@@ -60,6 +61,18 @@ SearchTerms::SearchTerms(std::string_view text, bool is_broad, const ipam::Catal
     complaint_ = terms ? add_meanings(*terms, true) : terms.error();
   }
   if (!is_broad || !complaint_.empty()) add_meanings(split_exact_search(text), false);
+}
+
+Clue SearchTerms::clue() const {
+  std::vector<Clue> readings(1, whole_.clue());
+  for (const Meaning& meaning : meanings_) {
+    std::vector<Clue> terms(1, Clue::of_places(meaning.filter.conditions()));
+    for (const Condition& one : meaning.filter.conditions())
+      terms.push_back(Clue::of_condition(one));
+    for (const TextMatch& word : meaning.words) terms.push_back(word.clue());
+    readings.push_back(Clue::all_of(std::move(terms)));
+  }
+  return Clue::any_of(std::move(readings));
 }
 
 bool SearchTerms::describes(const ipam::Label& site) const {

@@ -36,6 +36,9 @@ class SearchTerms {
     for (Meaning& meaning : meanings_) meaning.filter.resolve(state);
   }
 
+  // Returns a clue to the allocations that match. REQUIRES: the terms are resolved.
+  Clue clue() const;
+
   template <class Object>
   bool matches(const ipam::PinnedView& plan, const Object& object) const {
     const auto is_in = [&object](const TextMatch& word) { return word.in(object); };

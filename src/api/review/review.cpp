@@ -56,7 +56,7 @@ struct MatchProbe {
     bool is_paused = false;
     const std::function<bool(const Object&)> take = [&](const Object& object) {
       position = object.id.value();
-      is_paused = visits++ + view.visits() >= list_visits_max;
+      is_paused = visits++ + view.visits() >= list_visits_max || candidates.ends_step(position);
       if (is_paused) return false;
       if constexpr (is_record)
         is_found = view.show(object, &object).has_value();
@@ -72,7 +72,7 @@ struct MatchProbe {
       candidates.gather(state, state);
       candidates.visit<Object>(state, state, position, take);
     }
-    step_visits += probe_lookup_visits + visits + view.visits();
+    step_visits += is_paused ? list_visits_max : probe_lookup_visits + visits + view.visits();
     return is_paused;
   }
 };

@@ -100,7 +100,7 @@ bool scan_bulk_step(BulkChange& change, Candidates& candidates, const ipam::Pinn
   bool is_paused = false;
   candidates.visit<Object>(plan.current(), plan, position, [&](const Object& object) {
     position = object.id.value();
-    is_paused = visits++ == list_visits_max;
+    is_paused = visits++ == list_visits_max || candidates.ends_step(position);
     if (!is_paused && change.selects(plan, object)) change.ids.insert(position);
     return !is_paused && change.ids.size() <= ipam::operations_max;
   });

@@ -2,6 +2,7 @@
 // id, words or filters find.
 #include <fmt/format.h>
 
+#include <type_traits>
 #include <utility>
 
 #include "api/catalog/few_records.hpp"
@@ -11,6 +12,7 @@
 #include "api/core/route_table.hpp"
 #include "api/core/warnings.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/clue.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/search_text.hpp"
 #include "api/query/search_terms.hpp"
@@ -23,7 +25,8 @@ constexpr std::uint64_t search_limit_default = 100;
 constexpr std::uint64_t search_limit_max = 1000;  // bounds the memory of one answer
 constexpr std::size_t search_bytes_max = 1024;  // the longest text that could be found
 // Objects that one request looks at, one with much text counted as several; then it gives a cursor.
-// So a search for what is not there does not hold up the node.
+// So a search for what is not there does not hold up the node. The allocations that the text index
+// excludes are not counted.
 constexpr std::uint64_t search_visits_max = 100'000;
 constexpr std::size_t bytes_per_visit = 256;
 constexpr std::uint64_t search_step_visits = 4000;
@@ -78,19 +81,28 @@ class Search {
       vlans_.emplace();
     else
       vlans_ = few_vlans(plan.current(), wanted_.caller, wanted_.filter);
+    Clue clue;
+    if (const auto address = ipam::parse_address(wanted_.text)) clue = TextMatch(*address).clue();
+    else if (!ipam::parse_prefix(wanted_.text)) clue = terms_.clue();
     for (std::size_t i = 0; i < candidates_.size(); ++i)
-      candidates_.at(i) = Candidates(ipam::tables.at(i), wanted_.filter, wanted_.caller.vrfs);
+      candidates_.at(i) =
+          Candidates(ipam::tables.at(i), wanted_.filter, wanted_.caller.vrfs, &clue);
     json_.begin_object();
     json_.key("results");
     json_.begin_array();
   }
 
   // Returns false and sets the cursor to this object if the step or the response is full.
-  bool may_visit(const auto& object) {
-    const bool is_seen = is_counted(object);
-    is_full_ = is_seen &&
-               (left_ == 0 || visits_ >= search_visits_max || body_.size() >= search_answer_bytes);
-    if (is_full_ || step_visits_ >= search_step_visits) {
+  template <class Object>
+  bool may_visit(const Object& object, bool is_match = true) {
+    const bool is_sifted = std::is_same_v<Object, ipam::Allocation> && hosts().has_sieve();
+    const bool is_seen = (is_match || !is_sifted) && is_counted(object);
+    // What else passes the sieve depends on other teams, so it must not affect a limited caller.
+    const bool is_charged = is_seen || (is_sifted && !wanted_.caller.is_limited());
+    is_full_ = (is_charged && visits_ >= search_visits_max) ||
+               (is_seen && (left_ == 0 || body_.size() >= search_answer_bytes));
+    if (is_full_ || step_visits_ >= search_step_visits ||
+        (is_sifted && hosts().ends_step(object.id.value()))) {
       cursor_ = ipam::to_string(object.id);
       return false;
     }
@@ -98,7 +110,7 @@ class Search {
     if constexpr (requires { ipam::text_bytes(object); })
       visits += ipam::text_bytes(object) / bytes_per_visit;
     step_visits_ += visits;
-    if (is_seen) visits_ += visits;
+    if (is_charged) visits_ += visits;
     return true;
   }
 
@@ -172,6 +184,10 @@ class Search {
   }
 
  private:
+  const Candidates& hosts() const {
+    return candidates_.at(static_cast<std::size_t>(ipam::Table::allocations));
+  }
+
   // Sites are not among the results, because released clients know only four types of results.
   void write_sites() {
     const ipam::Catalog& catalog = plan_.current().catalog();
@@ -211,6 +227,9 @@ class Search {
     // The name of an implicit VLAN may come from a VRF that a limited caller cannot read.
     if (vlan.is_implicit && (!wanted_.is_broad || wanted_.caller.is_limited())) return false;
     return terms_.matches(plan_, vlan) && is_wanted(vlan);
+  }
+  bool is_counted(const ipam::Allocation& host) const {
+    return hosts().is_selective() || hosts().has_sieve() ? is_wanted(host) : may_see(host);
   }
   bool is_counted(const auto& object) const {
     return candidates_.back().is_selective() ? is_wanted(object) : may_see(object);
@@ -268,8 +287,9 @@ void search_address(Search& search, const ipam::PinnedView& plan, const WantedSe
 template <bool has_vlans, class Matches>
 void search_all(Search& search, const WantedSearch& wanted, const Matches& matches) {
   const auto visit = [&](const auto& object) {
-    if (!search.may_visit(object)) return false;
-    if (matches(object)) search.found(object);
+    const bool is_match = matches(object);
+    if (!search.may_visit(object, is_match)) return false;
+    if (is_match) search.found(object);
     return true;
   };
   const auto from = [](const auto& id) { return id ? id->value() : 1; };

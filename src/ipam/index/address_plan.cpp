@@ -5,6 +5,7 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/digest.hpp"
 
 namespace ipam {
@@ -376,8 +377,10 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
   NetworkState& state = network->second;
   before_change(&state);
   take(state, allocation.first.value, allocation.last.value);
-  const bool is_new = state.allocations.insert(allocations_.add(allocation));
+  const PackedAllocation added = allocations_.add(allocation);
+  const bool is_new = state.allocations.insert(added);
   ASSERT(is_new);
+  if (text_index_) text_index_->note_write(id, added);
   state.allocated += allocation.last.value - allocation.first.value + 1;
   ++vrfs_.at(state.network.vrf).allocation_count;
   if (state.hostnames && !allocation.hostname.empty())
@@ -411,6 +414,7 @@ void AddressPlan::replace_allocation(const Allocation& allocation) {
   const PackedAllocation after = allocations_.make(allocation);
   state.allocations.replace(after);  // while the one before can still be read
   allocations_.replace(after);
+  if (text_index_) text_index_->note_write(id, after);
   if (journal_.is_open())
     journal_.note([before = std::move(before)](AddressPlan& plan) {
       plan.replace_allocation(before);
@@ -429,6 +433,7 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   const bool was_there = state.allocations.erase(removed.first.value);
   ASSERT(was_there);  // what stays behind would be read after it is gone
   allocations_.remove(id);
+  if (text_index_) text_index_->note_write(id, {});
   state.allocated -= removed.last.value - removed.first.value + 1;
   --vrfs_.at(state.network.vrf).allocation_count;
   give_back(state, removed.first.value, removed.last.value);

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/index/address_plan.hpp"
+#include "ipam/index/texts/text_index.hpp"
 
 namespace ipam {
 
@@ -117,6 +118,7 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
   from.for_each_within(prefix, [&](NetworkState& state) { movers.push_back(&state); });
   steps_ += movers.size();
   for (const NetworkState* const mover : movers) before_change(mover);
+  if (text_index_) text_index_->forget_observations();
   before_change(from.parent_of(prefix));
   before_change(to.parent_of(prefix));
   for (NetworkState* const mover : movers) from.erase(mover->network.prefix);

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/bytes.hpp"
+#include "ipam/index/texts/stored_texts.hpp"
 #include "ipam/model/binary.hpp"
 
 namespace ipam {
@@ -27,6 +28,26 @@ std::uint64_t read_varint(const char*& at) {
 base::BytesView rest_at(const char* at) {
   const std::uint64_t size = read_varint(at);
   return {at, size};
+}
+
+// Most sizes fit into one byte. A search reads so many that the call would cost more than the work.
+[[gnu::always_inline]] inline std::size_t read_size(const char*& at) {
+  const auto byte = static_cast<unsigned char>(*at);
+  if (byte >= 0x80) return read_varint(at);
+  ++at;
+  return byte;
+}
+
+[[gnu::always_inline]] inline std::string_view read_packed_string(const char*& at) {
+  const std::size_t size = read_size(at);
+  at += size;
+  return {at - size, size};
+}
+
+const char* after_two_varints(const char* at) {
+  while ((*at++ & 0x80) != 0) {}
+  while ((*at++ & 0x80) != 0) {}
+  return at;
 }
 
 }  // namespace
@@ -89,6 +110,34 @@ void PackedAllocation::unpack(Allocation& allocation) const {
   allocation.status = AllocationStatus::allocated;
   allocation.released_at = std::nullopt;
   ASSERT(reader.at_end());
+}
+
+bool PackedAllocation::read_texts(StoredTexts& texts) const {
+  const char* at = after_two_varints(after_addresses());
+  if (read_size(at) > indexed_bytes_max) return false;
+  StoredText* out = texts.texts_.data();
+  const auto read = [&](TextPlace place, std::string_view key) __attribute__((always_inline)) {
+    const std::string_view value = read_packed_string(at);
+    // Even an empty metadata value replaces an inherited one.
+    if (!value.empty() || place == TextPlace::metadata || place == TextPlace::tag)
+      *out++ = {place, key, value};
+  };
+  const std::size_t room = texts.texts_.size() - 2 - attributes.size();
+  read(TextPlace::hostname, {});
+  at = after_two_varints(at);
+  if (flags() & has_description) read(TextPlace::description, {});
+  const std::size_t tags = flags() & has_tags ? read_size(at) : 0;
+  if (tags > room) return false;
+  for (std::size_t i = 0; i < tags; ++i) read(TextPlace::tag, {});
+  if (flags() & has_extras) {
+    read(TextPlace::attribute, attributes.front().name);
+    const std::size_t entries = read_size(at);
+    if (tags + entries > room) return false;
+    for (std::size_t i = 0; i < entries; ++i) read(TextPlace::metadata, read_packed_string(at));
+    for (const Attribute& one : attributes_after_owner) read(TextPlace::attribute, one.name);
+  }
+  texts.count_ = static_cast<std::size_t>(out - texts.texts_.data());
+  return true;
 }
 
 AllocationTable::~AllocationTable() {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "api/filter/clue.hpp"
 #include "base/assert.hpp"
 #include "ipam/pinned_view.hpp"
 #include "netbox/core/range_fields.hpp"
@@ -110,12 +111,20 @@ api::Predicate search_prefixes(const std::string& text) {
   };
 }
 
+// The final dot of a DNS name and the prefix length of an address are not stored with them.
+api::Clue clue_of_shown_text(std::string_view text) {
+  if (text.ends_with('.')) text.remove_suffix(1);
+  const std::string_view start = text.substr(0, text.find('/'));
+  return api::Clue::of_part(ipam::parse_address(start) ? start : text);
+}
+
 api::Predicate search_addresses(const std::string& text) {
-  return [search = api::FilterValue(text), text](const api::Subject& one) {
+  const auto matches = [search = api::FilterValue(text), text](const api::Subject& one) {
     const ipam::Allocation& held = *one.as<ipam::Allocation>();
     return contains_search(dns_name_in(one), search) || contains_search(held.description, search) ||
            interface_text(held.first, shown_length(one)).starts_with(text);
   };
+  return api::with_clue(matches, clue_of_shown_text(text));
 }
 
 api::Predicate search_ranges(const std::string& text) {
@@ -271,6 +280,22 @@ constexpr FilterRow vrf_filters[] = {
 api::FieldValue first_address_field(const api::Subject& subject, const std::string&) {
   const ipam::Address first = addresses_of(subject).first;
   return api::AddressSpan{first, first, shown_length(subject)};
+}
+
+api::Clue clue_of_dns_names(const api::Filter& filter) {
+  std::vector<api::Clue> all;
+  for (const api::Condition& one : filter.conditions()) {
+    if (one.field != dns_name_field || !one.is_required() ||
+        one.comparison == api::Comparison::same_host)
+      continue;
+    std::vector<api::Clue> values;
+    for (const api::FilterValue& value : one.any_of) {
+      const auto* const text = std::get_if<std::string>(&value);
+      values.push_back(text != nullptr ? clue_of_shown_text(*text) : api::Clue());
+    }
+    all.push_back(api::Clue::any_of(std::move(values)));
+  }
+  return api::Clue::all_of(std::move(all));
 }
 
 FilterTable filters_of(Listed listed) {

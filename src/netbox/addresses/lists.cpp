@@ -7,6 +7,7 @@
 
 #include "api/catalog/few_records.hpp"
 #include "api/filter/candidates.hpp"
+#include "api/filter/sparse_hosts.hpp"
 #include "netbox/addresses/address_filters.hpp"
 #include "netbox/addresses/aggregates.hpp"
 #include "netbox/core/counted_walk.hpp"
@@ -52,12 +53,14 @@ class List : public CountedWalk {
 
   void begin() override {
     if (listed_ == Listed::vrfs) return;
+    const api::Clue names = clue_of_dns_names(filter());
     // If the list is ordered by address, choose the candidates without the filter's address
     // condition. The walk by address applies that condition itself.
     candidates_ = api::Candidates(
         table(), is_by_id() ? filter() : filter().without(api::object_fields::addresses),
-        caller().vrfs);
+        caller().vrfs, &names);
     if (is_by_id()) return;
+    if (candidates_.has_sieve()) hosts_ = api::SparseHosts(filter(), caller().vrfs, &names);
     choose_windows();
     const auto ids = few_ids();
     if (!ids) return;
@@ -82,6 +85,7 @@ class List : public CountedWalk {
   void walk_from(const ListPosition& from) override {
     if (is_by_id()) return walk_by_id(from.id);
     candidates_.index_hostnames(plan().current());
+    if (hosts_.collect(plan())) charge(api::list_visits_max);
     if (!places_) return walk_by_address(from);
     for (auto it = places_->lower_bound(from); it != places_->end() && reaches(it->first); ++it)
       visit_one(it->second, [this](const auto& object) { offer(object); });
@@ -111,6 +115,7 @@ class List : public CountedWalk {
 
   void walk_by_id(std::uint64_t from) {
     const auto visit = [this](const auto& object) {
+      if (candidates_.ends_step(object.id.value())) charge(api::list_visits_max);
       if (!reaches({object.id.value()})) return false;
       offer(object);
       return true;
@@ -236,7 +241,7 @@ class List : public CountedWalk {
         if (listed_ == Listed::ranges)
           plan().visit_reservations_in(network->id, at.value, visit);
         else
-          plan().visit_allocations_in(network->id, at.value, visit);
+          hosts_.visit(plan(), network->id, at.value, visit);
       }
       if (end == last) return;
       at.value = end + 1;
@@ -266,8 +271,10 @@ class List : public CountedWalk {
   void offer(const ipam::Allocation& held) { offer(held, *plan().network(held.network_id)); }
   void offer(const ipam::Allocation& held, const ipam::Network& network) {
     // Skip allocations of several addresses, because a NetBox IP address is a single address.
-    if (held.first == held.last && admits(held, network) && counts(held.id.value()))
-      show(display_.address(plan(), held));
+    if (held.first != held.last || !admits(held, network)) return;
+    const bool is_shown = counts(held.id.value());
+    hosts_.note_match(is_shown);
+    if (is_shown) show(display_.address(plan(), held));
   }
   void offer(const ipam::Vrf& vrf) {
     if (vrf.id == ipam::vrf_default || !caller().may_see(vrf.id)) return;
@@ -281,6 +288,7 @@ class List : public CountedWalk {
   // True if the filter uses `depth` or `children`, so that a match depends on other networks.
   const bool reads_nesting_;
   api::Candidates candidates_;
+  api::SparseHosts hosts_;
   // The list positions and ids of all objects that can match. It is set only if there are few of
   // them.
   std::optional<std::map<ListPosition, std::uint64_t>> places_;

@@ -6,12 +6,14 @@
 TEST_CASE("--where can be repeated, and an unknown name is a metadata key") {
   World world;
   world.answer(200, "[]");
+  world.answer(200, "[]");
   CHECK(world.run({"network", "list", "--where", "site=New York", "--where", "rack no=7"}) == 0);
-  CHECK(world.requests.at(0) == "GET /api/v1/networks?site=New%20York&metadata.rack%20no=7");
+  CHECK(world.requests.at(0) == "GET /api/v1/custom-fields?key=no");
+  CHECK(world.requests.at(1) == "GET /api/v1/networks?site=New%20York&metadata.rack%20no=7");
   CHECK(world.run({"list", "--where", ""}) == 2);
   world.answer(201, "{}");
   CHECK(world.run({"allocate", "--where", "site=London", "--vrf", "blue"}) == 0);
-  CHECK(world.requests.at(1) ==
+  CHECK(world.requests.at(2) ==
         R"(POST /api/v1/allocations {"where":{"site":["London"],"vrf":["blue"]}})");
 }
 

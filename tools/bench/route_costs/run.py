@@ -134,7 +134,7 @@ def check_canaries(small: MeasuredServer, large: MeasuredServer) -> Iterator[str
     prove nothing."""
     if 'GET /api/v1/new' not in without_request({*declared_routes(small), 'GET /api/v1/new'}, []):
         yield 'CANARY: a route without a request was not noticed'
-    scan = parse('GET /allocations?q=nowhere => nothing')
+    scan = parse('GET /allocations?filter=allocated_at<2000-01-01 => nothing')
     result = compare(small, large, scan, 'admin', False)
     if not result.grows():
         yield f'CANARY: a search through all allocations did not grow: {result}'

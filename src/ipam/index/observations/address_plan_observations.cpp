@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "ipam/index/address_plan.hpp"
+#include "ipam/index/texts/text_index.hpp"
 
 namespace ipam {
 namespace {
@@ -105,6 +106,9 @@ void AddressPlan::put_observation(const Observation& observation) {
       });
   }
   observations_.put(observation);
+  if (text_index_ && state != nullptr)
+    if (const PackedAllocation host = state->first_allocation_in(address.value, address.value))
+      text_index_->note_observation(host.id());
   if (state != nullptr) refresh_unobserved(*state, address.value, address.value);
 }
 
