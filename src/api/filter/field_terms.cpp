@@ -41,21 +41,6 @@ unsigned kinds_described_by(const ipam::CustomField& field) {
   return kinds;
 }
 
-Condition condition_of_ranks(const ipam::CustomField& field, std::string_view operation,
-                             std::int64_t bound) {
-  RankRange range{std::make_shared<const ipam::CustomField>(field),
-                  operation.starts_with('<') ? INT64_MIN : bound,
-                  operation.starts_with('>') ? INT64_MAX : bound};
-  Condition condition{object_fields::metadata, field.key};
-  condition.kinds = kinds_described_by(field);
-  // No integer lies beyond the lowest or the highest one.
-  if (!operation.ends_with('=') && range.first == range.last) condition.kinds = 0;
-  else if (operation == "<") --range.last;
-  else if (operation == ">") ++range.first;
-  condition.any_of.emplace_back(std::move(range));
-  return condition;
-}
-
 template <class Object>
 bool is_misfit(const ipam::CustomField& field, const Subject& subject) {
   const Object* const object = subject.as<Object>();
@@ -111,6 +96,21 @@ IsField field_names_in(const FilterScope& scope) {
 std::string hint_at_hidden_field(const FilterScope& scope, std::string_view name) {
   if (fields_of_key(scope, name).empty()) return "";
   return fmt::format(". To compare the custom field, write metadata.{}", name);
+}
+
+Condition condition_of_ranks(const ipam::CustomField& field, std::string_view operation,
+                             std::int64_t bound) {
+  RankRange range{std::make_shared<const ipam::CustomField>(field),
+                  operation.starts_with('<') ? INT64_MIN : bound,
+                  operation.starts_with('>') ? INT64_MAX : bound};
+  Condition condition{object_fields::metadata, field.key};
+  condition.kinds = kinds_described_by(field);
+  // No integer lies beyond the lowest or the highest one.
+  if (!operation.ends_with('=') && range.first == range.last) condition.kinds = 0;
+  else if (operation == "<") --range.last;
+  else if (operation == ">") ++range.first;
+  condition.any_of.emplace_back(std::move(range));
+  return condition;
 }
 
 void add_typed_equality(const FilterScope& scope, std::string_view value, Condition& condition) {

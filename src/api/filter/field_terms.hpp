@@ -2,6 +2,7 @@
 // does no I/O.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,9 @@ IsField field_names_in(const FilterScope& scope);
 // If a built-in name hides a field, returns a sentence to append to the error about its value.
 std::string hint_at_hidden_field(const FilterScope& scope, std::string_view name);
 
+// Compares the rank_in_field() of a value with `bound`. The operation is =, <, <=, > or >=.
+Condition condition_of_ranks(const ipam::CustomField& field, std::string_view operation,
+                             std::int64_t bound);
 // Lets a condition on a metadata key also match the other spellings of the value, such as `true`
 // for `yes`.
 void add_typed_equality(const FilterScope& scope, std::string_view value, Condition& condition);

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "api/filter/field_terms.hpp"
 #include "base/assert.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -181,24 +182,19 @@ api::Predicate label_lookup(const FilterRow& row, api::Condition names) {
 base::Result<api::Condition, std::string> typed_bound(const ipam::CustomField& field,
                                                       Comparison comparison, bool is_negated,
                                                       std::span<const std::string> texts) {
-  const auto rank_of = [field](std::string_view text) {
-    std::string value = ipam::normalized_value(field, text).value_or("");
-    if (field.type == ipam::FieldType::date) std::erase(value, '-');
-    return base::parse_integer<std::int64_t>(value);
-  };
-  api::Condition condition{.is_negated = is_negated};
+  using enum Comparison;
+  std::string operation(1, comparison == less || comparison == at_most ? '<' : '>');
+  if (comparison == at_most || comparison == at_least) operation += '=';
+  api::Condition condition{api::object_fields::metadata, field.key};
+  condition.any_of.emplace_back(api::Nothing());
+  condition.is_negated = is_negated;
+  condition.kinds = 0;  // Only the alternatives can match.
   for (const std::string& text : texts) {
-    const auto bound = rank_of(text);
+    const auto bound = api::rank_in_field(field, text);
     if (!bound)
       return base::fail(
           fmt::format("must be {}, not {}", ipam::allowed_values(field), api::quoted(text)));
-    condition.any_of.emplace_back(api::Predicate([=, key = field.key](const api::Subject& subject) {
-      using enum Comparison;
-      const auto own =
-          rank_of(std::get<std::string_view>(api::object_fields::metadata(subject, key)));
-      if (own == bound) return comparison == at_most || comparison == at_least;
-      return own && (*own < *bound) == (comparison == less || comparison == at_most);
-    }));
+    condition.alternatives.push_back(api::condition_of_ranks(field, operation, *bound));
   }
   return condition;
 }
