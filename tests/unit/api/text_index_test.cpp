@@ -277,6 +277,7 @@ TEST_CASE("text index: it is built in steps, and then excludes hosts without rea
   };
   for (const char* const target : {"search?q=t-11999", "allocations?filter=metadata.units>11998"}) {
     CHECK(steps_of(target) >= 5);
+    steps_of(target);  // The second search completes the index.
     CHECK(steps_of(target) <= 1);
   }
   for (const char* const target :

@@ -1,6 +1,7 @@
 #include "ipam/index/texts/text_block.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <limits>
 #include <utility>
 
@@ -133,6 +134,10 @@ std::size_t TextBlock::bytes_per_row(TextSource source, TextReader& reader) cons
 
 Rows TextBlock::find(const Needle& needle, TextSource source, TextReader& reader) {
   if (needle.is_empty() || size() < signed_rows_min) return Rows::all();
+  // Signing a host takes longer than a simple filter without the index would. Every other block
+  // therefore waits for its second search, so that two searches share the work.
+  const bool is_first = !std::exchange(was_searched_, true);
+  if (is_first && std::popcount(first_id_ / block_rows_max) % 2 == 1) return Rows::all();
   Texts& summary = source == TextSource::own ? own_ : observed_;
   // The bits of earlier values stay set, so many edits call for new signatures.
   if (summary.added_rows > size() + size() / 2) summary = Texts();

@@ -109,6 +109,7 @@ class TextBlock {
   std::vector<std::uint16_t> offsets_;
   std::vector<NetworkId> networks_;
   std::size_t removals_ = 0;
+  bool was_searched_ = false;
   Texts own_;
   Texts observed_;
   std::vector<Numbers> numbers_;  // The oldest comes first.
