@@ -19,9 +19,10 @@ void fill_for_several_steps(World& world) {
   for (int i = 0; i < 260; ++i)
     reservations += fmt::format("10.1.{0}.{1},10.1.{0}.{1},r\n", 100 + i / 200, i % 200);
   succeed(world, post("import?format=csv", reservations));
+  // The comments are too long for the text index, so a search must visit these hosts.
   succeed(world, post("allocations", fmt::format(R"({{"network_id":"net-2","count":1000,)"
                                                  R"("contiguous":false,"comments":"{}"}})",
-                                                 std::string(1000, 'c'))));
+                                                 std::string(2100, 'c'))));
   succeed(world, post("allocations", R"({"network_id":"net-264","hostname":"database"})"));
   succeed(world, post("allocations", R"({"network_id":"net-263","hostname":"database-2"})"));
 }
