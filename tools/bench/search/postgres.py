@@ -20,7 +20,9 @@ class Postgres:
         self.user = 'nobody' if os.geteuid() == 0 else None  # It refuses to run as root.
         if self.user:
             shutil.chown(self.folder, self.user)
-        self.run('initdb', '--username=bench', '--auth=trust', '--locale=C.UTF-8', '--no-sync')
+        # ILIKE and lower() are fastest in the C locale.
+        self.run('initdb', '--username=bench', '--auth=trust', '--locale=C', '--encoding=UTF8',
+                 '--no-sync')
         options = ' '.join(f'-c {setting}' for setting in SETTINGS)
         self.run('pg_ctl', 'start', '--log=log', '-o', f'{options} -k {self.folder}')
         self.session = subprocess.Popen(
