@@ -152,7 +152,7 @@ std::vector<Command> field_commands() {
       {{"field list",
         "List custom fields.",
         {},
-        {{"for", 0, "KIND", "list only the fields of this kind of object",
+        {{"for", 0, "KIND", "list only the fields for network, allocation, reservation or vlan",
           {"network", "allocation", "reservation", "vlan"}},
          at_option()},
         {"ipam field list --for allocation"}},

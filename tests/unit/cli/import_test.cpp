@@ -292,6 +292,7 @@ TEST_CASE("import sends what a file gives though it is what a new object has, or
       "allocation,,10.0.0.5,,x,,Bonn\n";
   const auto sent_with = [&](std::vector<std::string> arguments) {
     world.in = csv;
+    world.answer(200, "[]");  // A column's title could be the label of a custom field.
     world.answer(200, R"({"created":0,"updated":2,"unchanged":0,"skipped":0,"refused":[]})");
     arguments.insert(arguments.begin(), {"import", "--on-conflict", "update"});
     CHECK(world.run(arguments) == 0);
