@@ -13,9 +13,11 @@
 #include "api/core/warnings.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/field_terms.hpp"
+#include "api/filter/filter_names.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/review/doubts.hpp"
 #include "base/unicode.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 
 namespace api {
@@ -104,6 +106,10 @@ class TermReview {
   // Returns an empty string if the term gives no cause for a warning.
   Task<std::string> warning() {
     if (is_misfit_term(scope(), term_)) co_return std::string();
+    // An empty result must not suggest that all objects fit.
+    if (term_.key == misfit_filter && term_.operation == "=" && !review_.has_matches &&
+        !scope().catalog->custom_fields().empty() && fields_of_name(scope(), term_.key).empty())
+      co_return fmt::format("No custom field has the key '{}'.", term_.value);
     corrections_ = doubt_.corrections();
     if (std::string text = field_warning(); !text.empty()) co_return text;
     if (key_ != nullptr && !term_.is_pattern() && !term_.value.empty())
