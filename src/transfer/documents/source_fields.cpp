@@ -96,6 +96,7 @@ SourceField phpipam_field_of(const boost::json::object& column, std::string key,
   else if (type.ends_with("zerofill")) source.other_type = type;  // Its leading zeros must stay.
   else if (is_one_of(name, {"int", "tinyint", "smallint", "mediumint", "bigint"}))
     field.type = ipam::FieldType::integer;
+  else if (name == "text") source.other_type = "long text";
   else if (name != "varchar") source.other_type = name;
   if (name == "enum") add_enum_choices(source, type);
   field.is_required = text_in_definition(column, "Null") == "NO";

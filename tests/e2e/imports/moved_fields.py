@@ -136,12 +136,13 @@ def moved_fields_stay_apart_from_built_in_ones(env):
 @test()
 def moved_fields_need_the_option_once_there_are_networks(env):
     source = NetboxWithFields(env)
-    env.ipam('network', 'add', '172.31.0.0/24')
+    env.ipam('network', 'add', '172.31.0.0/24', '--metadata', 'environment=lab')
     check_says(source.run().stdout, 'with --custom-fields', 'custom fields: 0 of 23')
     check_equal(defined(env), [], 'the fields')
     check('"active"' not in env.ipam('export').stdout, 'the status active was stored')
     env.ipam('field', 'add', 'mtu', '--for', 'network')
-    check_says(source.run('--custom-fields').stdout, 'custom fields: 16 of 23')
+    check_says(source.run('--custom-fields').stdout, 'custom fields: 16 of 23',
+               '"environment" does not fit 1 of the objects; `ipam search invalid=environment`')
     source.choices[0] = {'id': 'a, "b"'}
     source.copy(DEFINITIONS, 4, 90, name='added', label='<b>\x1b' + 'ü' * 99, default='x')
     del source.lists[DEFINITIONS][source.fields['review']['id']]

@@ -123,6 +123,18 @@ void FieldImport::warn_of_losses() {
                      fmt::join(as_text, ", ")));
 }
 
+// Objects that were there before a definition keep their values, and no row warns of them.
+void FieldImport::warn_of_misfits(const std::string& id, const std::string& key) {
+  const auto body = context_.client.get_after_work("/custom-fields/" + id + "/invalid");
+  const auto misfits = body ? context_.client.object(*body) : base::fail(body.error());
+  if (!misfits)
+    warn(fmt::format("the values of the field {:?} could not be checked: {}", key,
+                     misfits.error().message));
+  else if (const std::string total = client::text_of(*misfits, "total"); total != "0")
+    warn(fmt::format("the field {:?} does not fit {} of the objects; `ipam search {}` lists them",
+                     key, total, shell_word(client::text_of(*misfits, "filter"))));
+}
+
 SourceList FieldImport::report() {
   SourceList list{field_list_name};
   const auto stored = read_stored_fields(context_.client);
@@ -133,9 +145,11 @@ SourceList FieldImport::report() {
   const bool would_arrive = has_rows_ && context_.arguments.has("dry-run");
   std::vector<std::string> commands;
   for (const transfer::SourceField& source : fields_) {
+    const auto* const held = arrived_field(*stored, source.field);
+    if (held != nullptr && context_.arguments.has("custom-fields"))
+      warn_of_misfits(held->first, source.field.key);
     if (source.is_status) continue;
     ++list.count;
-    const auto* const held = arrived_field(*stored, source.field);
     if (!source.obstacle.empty() || (held == nullptr && !would_arrive)) {
       ++list.left_out;
     } else if (held != nullptr && source.field.is_required && !held->second.is_required) {

@@ -35,6 +35,7 @@ class FieldImport {
 
  private:
   void warn_of_losses();
+  void warn_of_misfits(const std::string& id, const std::string& key);
   void warn(std::string text) { findings_.add_warning({0, std::move(text)}); }
 
   Context& context_;
