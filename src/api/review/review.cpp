@@ -106,9 +106,7 @@ class TermReview {
   // Returns an empty string if the term gives no cause for a warning.
   Task<std::string> warning() {
     if (is_misfit_term(scope(), term_)) co_return std::string();
-    // An empty result must not suggest that all objects fit.
-    if (term_.key == misfit_filter && term_.operation == "=" && !review_.has_matches &&
-        !scope().catalog->custom_fields().empty() && fields_of_name(scope(), term_.key).empty())
+    if (!review_.has_matches && names_unknown_field())
       co_return fmt::format("No custom field has the key '{}'.", term_.value);
     corrections_ = doubt_.corrections();
     if (std::string text = field_warning(); !text.empty()) co_return text;
@@ -143,6 +141,15 @@ class TermReview {
 
  private:
   FilterScope scope() const { return scope_in_step(review_.scope, steps_); }
+
+  // The empty result of `invalid=TYPO` would suggest that all objects fit. The CLI sends such a
+  // term as an exact filter on metadata.
+  bool names_unknown_field() const {
+    const FilterTerm meant{std::string(misfit_filter), "=", term_.value};
+    return (term_.key == meant.key || term_.key == "metadata." + meant.key) &&
+           term_.operation == "=" && !scope().catalog->custom_fields().empty() &&
+           fields_of_name(scope(), term_.key).empty() && !is_misfit_term(scope(), meant);
+  }
 
   // Warns of a value that the term's custom field does not allow. An old object may still have it.
   std::string field_warning() const {

@@ -101,7 +101,8 @@ TEST_CASE("field filters: warnings and errors lead to the choice or the field th
   says("allocations?status=dhcp", "write metadata.status");
   says("allocations?filter=status=dhcp", "write metadata.status");
   says("search?broad=true&q=status=dhcp", "write metadata.status");
-  for (const std::string list : {"allocations?filter=", "allocations?metadata.", "search?q="})
+  for (const std::string list :
+       {"allocations?filter=", "allocations?metadata.", "search?broad=true&q="})
     says(list + "invalid=stgae", "No custom field has the key 'stgae'");
   says("allocations?tag=Used", "Try 'metadata.tag=");
   says("fields?type=allocation", R"({"name":"stage","values":["test","prod","old"]})");
