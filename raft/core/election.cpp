@@ -9,7 +9,7 @@
 namespace raft {
 namespace {
 
-// Returns true if this data directory voted in the last joint configuration up to `commit`. A
+// Returns true if this data directory was in the last joint configuration up to `commit`. A
 // leader commits its own removal, so after a restart only its log shows that it was a member.
 bool was_outgoing_voter(const Log& log, Index commit, NodeId id, std::uint64_t incarnation) {
   for (Index index = commit; index >= log.first_index(); index = index - 1) {

@@ -170,7 +170,8 @@ NodeId Driver::transfer_to(NodeId target, HandOverCause cause) {
 void Driver::leave_stalled_storage(HandOverCause cause) {
   if (!core_.is_leader() || now_ticks_ < stall_retry_tick_) return;
   // Creating a snapshot may keep the host busy, and a successor would have to start it again.
-  const bool may_be_busy = sender_.active() && storage_watch_.began_during_snapshot();
+  const bool may_be_busy = sender_.active() && core_.awaits_snapshot(sender_.peer()) &&
+                           storage_watch_.began_during_snapshot();
   if (cause == HandOverCause::state_stalled && may_be_busy && !host_behind_) return;
   const unsigned patience_ticks = options_.core.election_timeout_ticks;
   const NodeId target = successor(core_, patience_ticks, [this](const ProgressStatus& peer) {
@@ -755,6 +756,7 @@ void Driver::advance_snapshots() {
   const NodeId peer = sender_.peer();
   const std::uint64_t progress_id = core_.progress_id(peer);
   if (sender_.active() && progress_id != 0 && !core_.awaits_snapshot(peer)) sender_.finish();
+  sender_.keep_waiting_if([this](NodeId waiting) { return core_.awaits_snapshot(waiting); });
   sender_.advance(core_.term(), progress_id);
   if (const auto failed = sender_.take_failed()) core_.on_snapshot_sent(*failed, Index(), false);
   if (!installing_) receiver_.on_committed(core_.commit());

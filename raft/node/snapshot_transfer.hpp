@@ -56,6 +56,11 @@ class SnapshotSender {
         pacing_(chunk_bytes, resend_ticks, give_up_ticks / 4) {}
 
   void want(NodeId peer);
+  // Drops the waiting peers that have caught up or left, so that no snapshot is created for them.
+  template <class Predicate>
+  void keep_waiting_if(Predicate needs_snapshot) {
+    std::erase_if(waiting_, [&](NodeId waiting) { return !needs_snapshot(waiting); });
+  }
   bool active() const { return state_ != State::idle; }
   NodeId peer() const { return peer_; }
   std::optional<SnapshotProgress> progress() const {

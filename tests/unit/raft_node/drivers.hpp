@@ -42,6 +42,8 @@ struct TestNode {
   std::unique_ptr<Driver> driver;
   bool disk_held = false;   // on_persisted() is not called until released
   bool state_held = false;  // on_state_durable() is not called
+  bool snapshot_held = false;  // on_snapshot_made() is not called
+  int snapshots_begun = 0;
   bool writing = false;
   bool down = false;
   std::int64_t wall_offset_ms = 0;
@@ -283,6 +285,8 @@ class TestCluster {
 
   void perform(TestNode& node, SnapshotWork& work) {
     if (std::holds_alternative<MakeSnapshot>(work)) {
+      ++node.snapshots_begun;
+      if (node.snapshot_held) return;
       base::ByteWriter writer(node.made = {});
       for (const std::string& command : node.state) writer.string(command);
       node.made += std::string(3 * snapshot_chunk_bytes / 2, '\0');  // more than one chunk

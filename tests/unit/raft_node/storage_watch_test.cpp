@@ -16,6 +16,20 @@ std::uint64_t leader_in(TestCluster& cluster) {
   return 0;
 }
 
+// Makes node 1 the leader. It begins a snapshot for node 3, and does not finish it.
+void begin_endless_snapshot(TestCluster& cluster) {
+  cluster.log_entries_kept = 10;
+  for (const std::uint64_t id : {1, 2, 3}) cluster.add(id, raft::test::voters({1, 2, 3}));
+  cluster.elect(1);
+  cluster.isolate(3);
+  cluster.tick(30);
+  cluster.write(1, 60);
+  cluster.nodes.at(1).snapshot_held = true;
+  cluster.cut.clear();
+  cluster.tick(5);
+  REQUIRE(cluster.nodes.at(1).snapshots_begun == 1);
+}
+
 // Runs the cluster for `ticks` ticks. Every disk write of the nodes in `slow` takes `write_ticks`
 // ticks.
 void run_with_slow_disks(TestCluster& cluster, const std::vector<std::uint64_t>& slow,
@@ -47,6 +61,32 @@ TEST_CASE("a leader that cannot save its state transfers leadership to a voter t
     CHECK(leader_in(cluster) == 1);
     cluster.tick(10);
     CHECK(leader_in(cluster) == sound);
+  }
+}
+
+TEST_CASE("a snapshot keeps a stalled leader in office only while a member needs it") {
+  TestCluster cluster{};
+  begin_endless_snapshot(cluster);
+  cluster.nodes.at(1).state_held = true;
+  cluster.write(1, 1);
+  cluster.tick(2 * state_stall_limit);
+  CHECK(leader_in(cluster) == 1);
+  cluster.nodes.at(1).driver->change_members(1, {MemberAction::remove, NodeId(3), ""});
+  cluster.tick(2 * state_stall_limit);
+  CHECK(leader_in(cluster) == 2);
+}
+
+TEST_CASE("a failed snapshot is repeated only if a member still needs it from this node") {
+  for (const std::uint64_t next_leader : {1, 2}) {
+    TestCluster cluster{};
+    begin_endless_snapshot(cluster);
+    Driver& first = *cluster.nodes.at(1).driver;
+    first.on_snapshot_made(std::nullopt, 0);
+    cluster.tick(5);
+    REQUIRE(first.core().awaits_snapshot(NodeId(3)));
+    cluster.elect(next_leader);
+    cluster.tick(100);
+    CHECK(cluster.nodes.at(1).snapshots_begun == (next_leader == 1 ? 2 : 1));
   }
 }
 
