@@ -304,6 +304,8 @@ const std::string& Draw::earlier_export(const std::string& format, std::size_t a
     intent.exported = exports.plan;
   else
     intent.other_claim = {.overrides = of_stated_address};
+  // The database cannot recognize the versions that it lost, so the import brings their hosts back.
+  if (exports.is_lost) intent.other_claim = {.overrides = of_stated_address};
   return exports.files.at(format);
 }
 

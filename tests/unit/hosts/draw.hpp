@@ -22,6 +22,7 @@ inline constexpr std::array export_formats = {"json", "csv",     "xlsx",  "kea",
 struct Exports {
   std::shared_ptr<const Plan> plan;
   std::map<std::string, std::string> files = {};  // by format
+  bool is_lost = false;  // A restore has since gone back to an earlier address plan.
 };
 
 // The state that all simulated clients of one run share.

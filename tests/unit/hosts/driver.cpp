@@ -400,6 +400,9 @@ void Driver::restart() {
 void Driver::restore() {
   note("restore of the last backup");
   const std::shared_ptr<const Plan> lost = std::exchange(scene_.plan, backup_->scene.plan);
+  for (auto& exports : scene_.exports)
+    if (exports->plan != scene_.plan && std::ranges::count(backup_->scene.exports, exports) == 0)
+      exports = std::make_shared<const Exports>(Exports{exports->plan, exports->files, true});
   server_.restore(backup_->data);
   oracle_ = backup_->oracle;
   oracle_.grant_grace(backup_->time, server_.world().now + grace_ms);

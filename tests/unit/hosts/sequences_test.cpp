@@ -82,6 +82,17 @@ class Sequences {
   std::set<std::vector<std::uint64_t>> known_;
 };
 
+void run_mixed(Report& report, std::uint64_t seed) {
+  Driver driver(seed, ipam::command_version_latest);
+  report.passes(driver, seed, [&] {
+    driver.set_up(tiny_plans()[seed % tiny_plans().size()]);
+    for (int step = 0; step < 20; ++step) {
+      driver.perform_any();
+      driver.step();
+    }
+  });
+}
+
 }  // namespace
 
 TEST_CASE("pairs of operations free only what they declare") {
@@ -122,16 +133,14 @@ TEST_CASE("long sequences of operations free only what they declare") {
 
 TEST_CASE("mixed runs of operations and random requests free only what they declare") {
   Report report;
-  report.run_seeds(unit::rounds(200U), "mixed*", [&](std::uint64_t seed) {
-    Driver driver(seed, ipam::command_version_latest);
-    report.passes(driver, seed, [&] {
-      driver.set_up(tiny_plans()[seed % tiny_plans().size()]);
-      for (int step = 0; step < 20; ++step) {
-        driver.perform_any();
-        driver.step();
-      }
-    });
-  });
+  report.run_seeds(unit::rounds(200U), "mixed*",
+                   [&](std::uint64_t seed) { run_mixed(report, seed); });
+}
+
+TEST_CASE("an export may bring back the hosts that a restore lost") {
+  Report report;
+  run_mixed(report, 813121867);
+  report.check("mixed*");
 }
 
 // Command version 4 keeps these faults, so that old Raft logs replay unchanged.
