@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-groups=(-Dunity=on -Dunity_size=50)
+groups=(-Dunity=on -Dunity_size=38)
 warnings=()
 [ "${IPAM_WERROR:-}" != 1 ] || warnings=(-Dwerror=true)
 level=1
