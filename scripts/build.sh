@@ -12,6 +12,7 @@ case ${1:-} in
   --optimized)
     level=2
     groups=(-Dunity=on -Dunity_size=100)
+    export IPAM_JOB_MIB=2560
     instrument=(-Db_pgo=generate -Db_lto=false)
     set -- "${2:-build-optimized}"
     ;;
@@ -33,7 +34,7 @@ One compiler runs for each processor and 1.5 GiB of available memory, unless IPA
 
 --optimized makes a faster binary with -O2, profile-guided and link-time optimization, in BUILD_DIR
 (default: build-optimized). It builds ipam, runs a mixed load on loopback, and builds it again, so
-it takes several times as long. It requires g++.
+it takes several times as long. It requires g++, and 2.5 GiB for each compiler.
 TEXT
     exit 0
     ;;

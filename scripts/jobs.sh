@@ -6,8 +6,8 @@
 set -euo pipefail
 
 root=${1:-}
-# The largest groups of sources need about 1.4 GiB.
-job_bytes=$((1536 * 1024 * 1024))
+# The largest groups of sources need about 1.5 GiB. A build with larger groups sets IPAM_JOB_MIB.
+job_bytes=$((${IPAM_JOB_MIB:-1536} * 1024 * 1024))
 
 if [ -n "${IPAM_JOBS:-}" ]; then
   if [[ ! $IPAM_JOBS =~ ^[1-9][0-9]*$ ]]; then

@@ -44,7 +44,7 @@ def trusted_certificates_of_other_systems_are_found(env):
 def compilers_fit_into_the_available_memory(env):
     root = pathlib.Path(env.path('machine'))
 
-    def jobs(available_gib, groups='', files=None, override='', expect=0):
+    def jobs(available_gib, groups='', files=None, override='', expect=0, mib=''):
         shutil.rmtree(root, ignore_errors=True)
         contents = {'proc/meminfo': f'MemAvailable: {available_gib * 2**20} kB',
                     'proc/self/cgroup': groups,
@@ -53,7 +53,7 @@ def compilers_fit_into_the_available_memory(env):
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(f'{text}\n')
         # nproc reports OMP_NUM_THREADS as the number of processors.
-        return env.run(['env', 'OMP_NUM_THREADS=16', f'IPAM_JOBS={override}',
+        return env.run(['env', 'OMP_NUM_THREADS=16', f'IPAM_JOBS={override}', f'IPAM_JOB_MIB={mib}',
                         f'{ROOT}/scripts/jobs.sh', str(root)], expect=expect).stdout.strip()
 
     check_equal([jobs(64), jobs(7), jobs(1)], ['16', '4', '1'], 'jobs without a control group')
@@ -63,5 +63,6 @@ def compilers_fit_into_the_available_memory(env):
     check_equal(jobs(64, '0::/a/b', nested), '3', 'jobs below a limited group')
     check_equal(jobs(64, '5:cpu:/\n4:memory:/docker/1', {'memory/memory.limit_in_bytes': 3 * GIB}),
                 '2', 'jobs with control groups of version 1')
+    check_equal(jobs(7, mib=2560), '2', 'jobs of the optimized build')
     check_equal(jobs(1, override='6'), '6', 'jobs with an override')
     jobs(64, override='0', expect=2)
