@@ -423,7 +423,7 @@ const SchemaText schemas[] = {
 "columns":{"type":"array","items":{"type":"object"}},
 "warnings":{"type":"array","items":{"type":"object"}},
 "errors":{"type":"array","items":{"type":"object","properties":{"position":{"type":"integer"},
-"source":{"type":"string"},
+"source":{"type":"string"},"reason":{"type":"string"},
 "detail":{"type":"string"}}}}}})"},
 };
 

@@ -3,6 +3,7 @@ import concurrent.futures
 import json
 import time
 
+from api.openapi import complaint
 from cli.standalone import start_server
 from harness import check, check_equal, test
 
@@ -67,6 +68,9 @@ def repeated_imports_name_replaced_hosts(env):
     refusal = plan.client.request('POST', '/import?on_conflict=skip&strict=true',
                                   {'ip': '10.9.0.1'})
     check_equal(refusal.json()['reason'], 'IMPORT_NOT_CLEAN', 'the reason')
+    check_equal(complaint(plan.client.get('/openapi.json').json(),
+                          {'$ref': '#/components/schemas/Problem'}, refusal.json()),
+                '', 'differences from the OpenAPI document')
     check_equal(plan.export(), before, 'the address plan')
     check_equal(plan.client.get('/labels').json(), [], 'the labels')
     check_has(plan.load(rows, *UPDATE), '"Database"', '"ops"', MAC)
