@@ -53,7 +53,7 @@ tests:
           - exp_labels: {severity: warning, job: ipam, instance: a, port: http}
             exp_annotations:
               summary: "The certificate of a (port http) expires in 23h 57m 0s"
-              description: "Replace the certificate and key. If the node issues its own, its log says why the renewal fails. See docs/run/tls.md."
+              description: "Replace the certificate and key, and restart the node if systemd passes them to it. If the node issues its own certificate, its log says why the renewal fails. See docs/run/tls.md."
       - eval_time: 1m
         alertname: IpamNoLeader
       - eval_time: 3m

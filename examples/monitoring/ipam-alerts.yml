@@ -265,7 +265,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.instance }} (port {{ $labels.port }}) expires in {{ $value | humanizeDuration }}"
-          description: "Replace the certificate and key. If the node issues its own, its log says why the renewal fails. See docs/run/tls.md."
+          description: "Replace the certificate and key, and restart the node if systemd passes them to it. If the node issues its own certificate, its log says why the renewal fails. See docs/run/tls.md."
 
       - alert: IpamClientSecretFails
         expr: increase(ipam_client_secret_failures_total[1h]) > 0
