@@ -87,8 +87,12 @@ struct Intent {
   bool skips_what_is_foreign = false;
 
   const Claim* claim_of(const ipam::Allocation& host) const {
-    const Claim* const named = lookup(claims, host.hostname);
-    return named == nullptr && other_claim ? &*other_claim : named;
+    if (const Claim* const named = lookup(claims, host.hostname)) return named;
+    const auto is_host = [&](const auto& entry) {
+      return entry.second.first == host.first && entry.second.hostname == host.hostname;
+    };
+    if (exported && std::ranges::none_of(exported->allocations, is_host)) return nullptr;
+    return other_claim ? &*other_claim : nullptr;
   }
 };
 
