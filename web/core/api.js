@@ -287,7 +287,8 @@ async function send(method, path, headers, body, signal) {
     warningReasons: Object.fromEntries(
         header('X-Ipam-Warning-Reason')?.split(',').map((one) => one.trim().split('=')) ?? []),
     warnings: [...(header('Warning') ?? '').matchAll(/"((?:\\.|[^"\\])*)"/g)]
-        .map(([, one]) => one.replaceAll('\\', ''))};
+        .map(([, one]) => one.replace(/\\(?:u([\da-f]{4})|(.))/g,
+            (_, code, plain) => plain ?? String.fromCharCode(parseInt(code, 16))))};
 }
 
 /** Sends a GET request that is never repeated and never opens the sign-in page. */

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <span>
 #include <utility>
@@ -16,15 +17,36 @@ namespace {
 
 // By default, nginx refuses a response whose headers exceed 4 KiB.
 constexpr std::size_t warning_bytes_max = 2800;
+// An escape takes six bytes, so names in other scripts could otherwise displace later warnings.
+constexpr std::size_t escaped_bytes_max = 1000;
 
-http::Header warning_header(std::string_view text) {
+std::size_t warning_bytes(const http::Response& response) {
+  std::size_t bytes = 0;
+  for (const http::Header& header : response.headers)
+    if (header.name == "Warning") bytes += header.name.size() + header.value.size();
+  return bytes;
+}
+
+std::string unicode_escape(std::uint32_t c) {
+  if (c < 0x10000) return fmt::format("\\u{:04x}", c);
+  return fmt::format("\\u{:04x}\\u{:04x}", 0xd800 + ((c - 0x10000) >> 10), 0xdc00 + (c & 0x3ff));
+}
+
+void append_header(http::Response& response, std::string_view text) {
+  const std::size_t earlier_bytes = warning_bytes(response);
   std::string value = "299 - \"";
   while (!text.empty()) {
     const char32_t c = base::take_code_point(text);
-    if (c == '"') value += '\\';
-    value += c >= ' ' && c <= '~' && c != '\\' ? static_cast<char>(c) : '?';
+    if (c == '"' || c == '\\') value += '\\';
+    if (c >= ' ' && c <= '~')
+      value += static_cast<char>(c);
+    else if (c >= 0xa0 && !base::is_invisible(c) &&
+             earlier_bytes + value.size() < escaped_bytes_max)
+      value += unicode_escape(c);
+    else
+      value += '?';
   }
-  return {"Warning", value + '"'};
+  response.headers.push_back({"Warning", value + '"'});
 }
 
 // Returns a sentence with one range for each address family, which covers all addresses in the
@@ -88,26 +110,26 @@ std::vector<std::vector<std::size_t>> group_warnings(const std::vector<std::stri
 void add_warnings(http::Response& response, const std::vector<std::string>& warnings) {
   if (warnings.empty()) return;
   const std::vector<std::string> texts = with_repeats_counted(warnings);
-  std::size_t bytes = 0;
   std::size_t omitted = texts.size();
   for (const std::string& text : texts) {
-    http::Header header = warning_header(text);
-    bytes += header.name.size() + header.value.size();
-    if (bytes > warning_bytes_max) break;
-    response.headers.push_back(std::move(header));
+    append_header(response, text);
+    if (warning_bytes(response) > warning_bytes_max) {
+      response.headers.pop_back();
+      break;
+    }
     --omitted;
   }
   if (omitted > 0)
-    response.headers.push_back(warning_header(fmt::format(
+    append_header(response, fmt::format(
         "{} of {} warnings did not fit.{} To see all of them, change fewer objects at once.",
-        omitted, texts.size(), summary_of_addresses(std::span(texts).last(omitted)))));
+        omitted, texts.size(), summary_of_addresses(std::span(texts).last(omitted))));
 }
 
 void add_warning(http::Response& response, std::string_view reason, std::string_view text) {
   const auto index = std::ranges::count_if(
       response.headers, [](const http::Header& header) { return header.name == "Warning"; });
   response.headers.push_back({"X-Ipam-Warning-Reason", fmt::format("{}={}", index, reason)});
-  response.headers.push_back(warning_header(text));
+  append_header(response, text);
 }
 
 }  // namespace api

@@ -13,8 +13,8 @@ namespace api {
 // Adds a warning that programs can recognize by its reason, which is never renamed.
 void add_warning(http::Response& response, std::string_view reason, std::string_view text);
 
-// Adds a Warning header (RFC 7234 §5.5) for each text. Quotes are escaped. Backslashes and
-// characters outside printable ASCII become question marks.
+// Adds a Warning header (RFC 7234 §5.5) for each text, as a JSON string in ASCII. Control
+// characters and invisible characters become question marks.
 // A last header counts the texts that do not fit.
 void add_warnings(http::Response& response, const std::vector<std::string>& warnings);
 

@@ -8,6 +8,7 @@
 #include "base/ascii.hpp"
 #include "cli/client/advice.hpp"
 #include "cli/common/output.hpp"
+#include "client/json.hpp"
 #include "client/resend.hpp"
 #include "ipam/model/model.hpp"
 
@@ -166,12 +167,12 @@ base::Result<std::string, CommandError> Client::send(http::Request request) {
 }
 
 void Client::note_warning(const http::Response& response) {
-  // The header has a code, an agent and the text in quotes (RFC 7234 §5.5).
+  // The header has a code, an agent and the text (RFC 7234 §5.5), which is a JSON string.
   for (const http::Header& header : response.headers) {
     if (!base::equal_ignoring_case(header.name, "Warning")) continue;
-    const std::size_t begin = header.value.find('"') + 1;
-    std::string text = header.value.substr(begin, header.value.rfind('"') - begin);
-    std::erase(text, '\\');  // A backslash only ever escapes a quote.
+    const std::size_t begin = std::min(header.value.find('"'), header.value.size());
+    std::string text = client::string_of(client::parse_or_null(header.value.substr(begin)));
+    if (text.empty()) text = header.value;  // A proxy has added this header or joined several.
     // A command may send a dry run before its write.
     if (std::ranges::count(server_warnings_, text) == 0)
       server_warnings_.push_back(std::move(text));

@@ -257,3 +257,14 @@ TEST_CASE("warnings fit into the headers that a proxy accepts") {
   CHECK(response.headers.size() == 28);
   CHECK(response.headers.back().value.find("973 of 1000") != std::string::npos);
 }
+
+TEST_CASE("a warning keeps names in other scripts, as far as their escapes fit") {
+  std::string long_name;
+  for (int i = 0; i < 600; ++i) long_name += "ж";
+  http::Response response;
+  api::add_warnings(response, {"Zürich 𠮷 CORP\\net \u0085\u200b", long_name, "10.0.0.1 is free"});
+  REQUIRE(response.headers.size() == 3);
+  CHECK(response.headers[0].value == R"(299 - "Z\u00fcrich \ud842\udfb7 CORP\\net ??")");
+  CHECK(response.headers[1].value.starts_with(R"(299 - "\u0436)"));
+  CHECK(response.headers[2].value == R"(299 - "10.0.0.1 is free")");
+}
