@@ -3,6 +3,7 @@ import csv
 import fnmatch
 import itertools
 import json
+import re
 from pathlib import Path
 from urllib.parse import urlencode
 
@@ -113,7 +114,8 @@ def a_search_takes_a_filter_and_finds_a_site_by_its_postal_address(env):
 
 
 def warning_of(response):
-    return response.headers.get('warning', '').replace('\\', '')
+    texts = re.findall(r'"(?:\\.|[^"\\])*"', response.headers.get('warning', ''))
+    return ' '.join(json.loads(text) for text in texts)
 
 
 @test()

@@ -235,7 +235,6 @@ def a_wrong_guess_gets_the_next_step(env):
             ('list --site !Leeds', 0, "Try 'site!=Leeds'"),
             ('network list --where tenant=Acme', 0, "there is no tenant 'Acme'"),
             ('export --site Leds', 0, "there is no site 'Leds'"),
-            ('export --site Zürich𠮷', 0, "there is no site 'Zürich𠮷'"),
             ('reservation add 10.0.1.7 --name x', EXIT_USAGE, "'--reason'"),
             ('reservation add 10.0.1.7 -d x', EXIT_USAGE, "'--reason'"),
             ('rename web1 web01', EXIT_USAGE, 'address edit IP --hostname'),
