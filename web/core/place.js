@@ -96,3 +96,16 @@ export function linkTo(change) {
 }
 
 export const go = (/** @type {Partial<Place>} */ change) => void (location.hash = linkTo(change));
+
+let navigations = 0;
+
+/**
+ * Begins a navigation that must first wait for a response. The returned function checks that the
+ * user has not gone elsewhere since.
+ */
+export function beginNavigation() {
+  ++navigations;
+  const state = () => `${navigations} ${location.hash.split('?')[0]} ${place().sel}`;
+  const before = state();
+  return () => state() === before;
+}

@@ -2,6 +2,7 @@
 import {formatAddress, formatPrefix, prefixOf} from '../core/addresses.js';
 import {read} from '../core/api.js';
 import {fill, hostName} from '../core/elements.js';
+import {beginNavigation} from '../core/place.js';
 import {zoomOf} from './map.js';
 
 const zoomedMin = 256n; // A click on a cell zooms to at least this many addresses.
@@ -42,8 +43,10 @@ export async function open(map, cell) {
   const block = prefixOf(first, last);
   // Look up the subnet on the server, because the map has loaded only the network's first subnets.
   if (block && shown.data.delegated?.[cell]) {
+    const isWanted = beginNavigation();
     /** @type {{data: Api.Network[]}} */
     const {data} = await read('networks', {vrf: network.vrf, contains: formatPrefix(block)});
+    if (!isWanted()) return undefined;
     const inner = data.find(({parent_id: parent}) => parent === network.id);
     if (inner) return actions.openNetwork(inner.cidr);
   }

@@ -95,6 +95,7 @@ export class AddressMap {
     this.isCalm = matchMedia('(prefers-reduced-motion: reduce)');
     const input = () => screenOf('map/map-input');
     this.canvas = make('canvas', {tabindex: 0, role: 'img', 'aria-roledescription': 'map',
+      'aria-label': 'Loading',
       onclick: async (/** @type {MouseEvent} */ {offsetX, offsetY}) =>
         (await input()).open(this, this.grid?.cellAt(offsetX, offsetY) ?? -1),
       onmousemove: async (/** @type {MouseEvent} */ {offsetX, offsetY}) =>

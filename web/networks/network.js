@@ -6,7 +6,7 @@ import {copy, fill, icon, make, tagList} from '../core/elements.js';
 import {AddressMap} from '../map/map.js';
 import {freeText, nextAddressOf, prefixOfNetwork, readVlans, usageOf,
   vlanOf} from './network-columns.js';
-import {go, linkTo, place} from '../core/place.js';
+import {beginNavigation, go, linkTo, place} from '../core/place.js';
 import {phone} from '../table/table.js';
 import {NetworkTable} from './tree.js';
 import {earlierTimeAction, facts, networkLink, pageHeader, siteLink,
@@ -293,23 +293,29 @@ export class NetworkPane {
   }
 
   // ---- actions ----
-  /** @template Result @param {Promise<Result>} done */
-  async after(done) {
+  /**
+   * @template Result
+   * @param {Promise<Result>} done
+   * @param {(result: NonNullable<Result>) => unknown} [open]
+   */
+  async after(done, open) {
     const result = await done;
-    if (result) await this.actions.changed();
+    if (!result) return result;
+    const isWanted = beginNavigation();
+    await this.actions.changed();
+    if (isWanted()) open?.(result);
     return result;
   }
   async allocate(/** @type {string} */ ip) {
     const {allocate} = await screenOf('addresses/address-forms');
-    const made = await this.after(allocate(this.network, ip));
-    if (made) this.actions.openAddress(made.ip);
+    await this.after(allocate(this.network, ip), (made) => this.actions.openAddress(made.ip));
   }
   paste = async () => this.after((await screenOf('addresses/paste')).pasteHosts(this.network));
   /** Creates subnets. A single new subnet is opened, and several are shown in their parent's
    * list. */
   async carve() {
-    const made = await this.after((await screenOf('networks/network-forms')).carve(this.network));
-    if (made) this.actions.choose(made.length === 1 ? made[0].cidr : this.network.cidr);
+    await this.after((await screenOf('networks/network-forms')).carve(this.network),
+        (made) => this.actions.choose(made.length === 1 ? made[0].cidr : this.network.cidr));
   }
   reserve = async (/** @type {string} */ start) =>
     this.after((await screenOf('addresses/address-forms')).reserve(this.network, start));

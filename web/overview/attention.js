@@ -4,7 +4,7 @@ import {shortNumber} from '../core/addresses.js';
 import {read, screenOf} from '../core/api.js';
 import {counted, icon, make, sentence, unbroken} from '../core/elements.js';
 import {checkHealth, lastHealth, nodeStates, troubledNodes} from '../shell/health.js';
-import {go, linkTo, listedVrf} from '../core/place.js';
+import {beginNavigation, go, linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink, stateBadge, timeAgo} from '../core/widgets.js';
 
 const {countTag, numberText, redraw, repeatWhileShown, unlessRefused} =
@@ -80,8 +80,10 @@ export const isFilling = (network) => network.threshold_reached ||
 
 /** Opens the parent of a network, which shows the free blocks around it. */
 async function findSpace(/** @type {Api.FullNetwork} */ {network_id: id, cidr, vrf}) {
+  const isWanted = beginNavigation();
   const {data: {parent_id: parent}} = await read(`networks/${id}`);
-  go({vrf, view: 'net', cidr: parent ? (await read(`networks/${parent}`)).data.cidr : cidr});
+  const outer = parent ? (await read(`networks/${parent}`)).data.cidr : cidr;
+  if (isWanted()) go({vrf, view: 'net', cidr: outer});
 }
 
 /** @param {Api.FullNetwork} network @returns {Problem} */

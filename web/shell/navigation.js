@@ -1,7 +1,7 @@
 // The actions that lead from any screen to a network or an address.
 import {Refusal, read, reload, screenOf} from '../core/api.js';
 import {isParent} from '../networks/network.js';
-import {go, isNetworkView, linkTo, place} from '../core/place.js';
+import {beginNavigation, go, isNetworkView, linkTo, place} from '../core/place.js';
 
 /** Opens a network, or the overview of the VRF if `cidr` is empty. */
 const choose = (/** @type {string} */ cidr, vrf = place().vrf) =>
@@ -9,7 +9,9 @@ const choose = (/** @type {string} */ cidr, vrf = place().vrf) =>
 
 /** Shows an address in the most specific network that contains it. */
 async function openAddress(/** @type {string} */ ip, vrf = place().vrf) {
+  const isWanted = beginNavigation();
   const {data: {network, ip: sel}} = await read(`addresses/${ip}`, {vrf});
+  if (!isWanted()) return;
   const now = place();
   const isHere = isNetworkView(now.view) && now.vrf === vrf && now.cidr === network?.cidr;
   const isListed = (network && isParent(network)) || (isHere && now.view === 'addresses');
@@ -34,24 +36,30 @@ export const actions = {choose, openAddress, makeNetwork, changed: reload, vrf: 
  * @param {string} vrf
  */
 export async function followLink(name, vrf) {
-  if (name.startsWith('vlan-')) return location.replace(linkTo({vrf, view: 'vlans', cidr: name}));
+  const isWanted = beginNavigation();
+  const target = await placeOfLink(name, vrf);
+  if (isWanted()) location.replace(linkTo(target));
+}
+
+async function placeOfLink(/** @type {string} */ name, /** @type {string} */ vrf) {
+  if (name.startsWith('vlan-')) return {vrf, view: 'vlans', cidr: name};
   try {
     if (name.startsWith('alloc-')) {
       const {data} = await read(`allocations/${name}`);
       const {data: network} = await read(`networks/${data.network_id}`);
-      return location.replace(linkTo({vrf: network.vrf, cidr: network.cidr, sel: data.ip,
-        view: isParent(network) ? 'addresses' : 'net'}));
+      return {vrf: network.vrf, cidr: network.cidr, sel: data.ip,
+        view: isParent(network) ? 'addresses' : 'net'};
     }
     if (name.startsWith('net-')) {
       const {data} = await read(`networks/${name}`);
-      return location.replace(linkTo({vrf: data.vrf, view: 'net', cidr: data.cidr}));
+      return {vrf: data.vrf, view: 'net', cidr: data.cidr};
     }
   } catch (error) {
     if (!(error instanceof Refusal) || error.status !== 404) throw error;
-    return location.replace(linkTo({vrf, view: 'activity', cidr: name}));
+    return {vrf, view: 'activity', cidr: name};
   }
-  if (name.includes('/')) return location.replace(linkTo({vrf, view: 'net', cidr: name}));
+  if (name.includes('/')) return {vrf, view: 'net', cidr: name};
   const {data: {network}} = await read(`addresses/${name}`, {vrf});
-  return location.replace(linkTo({vrf, cidr: network?.cidr ?? '', sel: name,
-    view: network && isParent(network) ? 'addresses' : 'net'}));
+  return {vrf, cidr: network?.cidr ?? '', sel: name,
+    view: network && isParent(network) ? 'addresses' : 'net'};
 }
