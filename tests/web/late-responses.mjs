@@ -64,3 +64,17 @@ await flow('the map has an accessible name while it loads', async (page) => {
   await heading(page, cidr);
   check(await page.locator('canvas').getAttribute('aria-label'), 'it has none');
 }, options);
+
+const service = await api('services/late-dns', {kind: 'dns', state: 'ok', vrf: 'default'}, 'PUT');
+
+await flow('the address panel shows synchronizers that are read after it', async (page) => {
+  const panel = page.getByRole('complementary');
+  await page.route('**/api/v1/services', async (route) => {
+    await panel.getByText('Show all changes').waitFor();
+    await route.continue();
+  });
+  await page.reload();
+  await panel.getByText('No record without a hostname').waitFor();
+}, {...options, hash: `${options.hash}?sel=${host.ip}`});
+
+await api(`services/${service.id}`, undefined, 'DELETE');

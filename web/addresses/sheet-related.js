@@ -96,10 +96,15 @@ export class Related {
     this.readAt = 0;
     /** @type {Promise<[Other[], Api.HistoryItem[]]>} */
     this.reading = Promise.resolve([[], []]);
+    /** @type {(() => Promise<void>) | null} */
+    this.redraw = null;
+    // The health check reads the states of the synchronizers.
+    window.addEventListener('ipam-status', () => void this.redraw?.());
   }
 
   /** @param {string} vrf @param {Api.AddressInfo} data */
-  async show(vrf, {ip, allocation, history}) {
+  async show(vrf, data) {
+    const {ip, allocation, history} = data;
     const host = allocation ?? history[0];
     const key = JSON.stringify([vrf, ip, isPast(), allocation?.revision, history[0]?.id]);
     if (!this.key.startsWith(JSON.stringify([vrf, ip]).slice(0, -1))) fill(this.element);
@@ -108,6 +113,13 @@ export class Related {
       this.reading = Promise.all([readOthers(host), isPast() || history.length === 0 &&
         !allocation ? [] : listOf(read('history', {ip, vrf, limit: changesMax}))]);
     }
+    this.redraw = () => this.draw(vrf, data, host);
+    await this.redraw();
+  }
+
+  /** @param {string} vrf @param {Api.AddressInfo} data @param {Api.Allocation} host */
+  async draw(vrf, {ip, allocation, history}, host) {
+    const {key} = this;
     const [others, changes] = await this.reading;
     if (key !== this.key) return;
     const holders = history.filter(({id}) => id !== allocation?.id).slice(0, holdersMax);
