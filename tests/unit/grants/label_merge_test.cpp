@@ -134,5 +134,6 @@ TEST_CASE("a write that creates a label in another case gets a warning") {
   CHECK(!warning(post("vlans", R"({"vid":5,"metadata":{"site":"OsLo"}})")).empty());
   CHECK(warning(post("labels", R"({"kind":"tenant","name":"oslo"})")).empty());
   CHECK(warning(network(5, "Ж\\\"\\n")).empty());
-  CHECK(warning(network(6, "ж\\\"\\n")).find(R"(the site ?\"? differs)") != std::string::npos);
+  CHECK(warning(network(6, "ж\\\"\\n")).find(R"(the site \u0436\"? differs)") !=
+        std::string::npos);
 }
