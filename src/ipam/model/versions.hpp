@@ -11,7 +11,7 @@ namespace ipam {
 using CommandVersion = std::uint8_t;
 inline constexpr CommandVersion command_version_first = 1;
 // All earlier versions are released, so their rules must not change.
-inline constexpr CommandVersion command_version_latest = 6;
+inline constexpr CommandVersion command_version_latest = 7;
 
 // A rule that begins with `has_` says that the version can encode a command or a field. Such a rule
 // exists only if the proposing node does something else without it.
