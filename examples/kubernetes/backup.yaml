@@ -1,5 +1,5 @@
 # Backs up the cluster of statefulset.yaml every night, and keeps the newest 14 backups in a volume.
-# docs/run/containers.md explains the token and how to fetch a backup.
+# docs/run/kubernetes.md explains the token and how to fetch a backup.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -1,5 +1,5 @@
 # A temporary pod that mounts one volume at /data and runs no server. The commands in
-# docs/run/containers.md fill in the name of the volume's claim.
+# docs/run/kubernetes.md fill in the name of the volume's claim.
 apiVersion: v1
 kind: Pod
 metadata:

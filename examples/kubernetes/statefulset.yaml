@@ -1,4 +1,4 @@
-# A three-node ipam cluster on Kubernetes. docs/run/containers.md explains how to deploy, scale, back
+# A three-node ipam cluster on Kubernetes. docs/run/kubernetes.md explains how to deploy, scale, back
 # up and recover it.
 #
 # Token authentication is off, so anyone who can reach the service can change all data. To require

@@ -26,7 +26,7 @@ class TokenClient(Client):
 
 class Compose(Reader):
     def __init__(self, folder):
-        super().__init__(folder, 'cluster')
+        super().__init__(folder, 'cluster', 'containers')
         self.prelude = f'export COMPOSE_PROJECT_NAME={self.name} COMPOSE_FILE={FILE}\n'
         if not shutil.which('docker-compose'):
             self.prelude += 'docker-compose() { docker compose "$@"; }\n'
@@ -112,7 +112,7 @@ def follow_guide(compose):
     compose.allocate(3)
     check_equal(Client(compose.ports[0]).request('GET', '/networks').status, 401, 'without a token')
     compose.client().get('/networks')
-    compose.check_all_followed('Docker Compose')
+    compose.check_all_followed()
 
 
 def rehearse(folder):

@@ -20,7 +20,7 @@ done'''
 
 class Kubernetes(Reader):
     def __init__(self, folder, context, image):
-        super().__init__(folder, 'kubernetes')
+        super().__init__(folder, 'kubernetes', 'kubernetes')
         self.image = image
         self.prelude = (f'kubectl() {{ command kubectl --context {shlex.quote(context)} '
                         f'--namespace {self.name} "$@"; }}\n')
@@ -111,7 +111,7 @@ def follow_guide(cluster):
     cluster.follow('Restore on Kubernetes')
     cluster.follow('Add the empty pods')
     cluster.check_cluster(3, latest)
-    cluster.check_all_followed('Kubernetes')
+    cluster.check_all_followed()
 
 
 def rehearse(folder):

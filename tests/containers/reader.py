@@ -1,4 +1,4 @@
-"""Follows docs/run/containers.md in a private copy of an example."""
+"""Follows a guide of docs/run in a private copy of an example."""
 import json
 import os
 import pathlib
@@ -16,7 +16,8 @@ NETWORK = '100.64.0.0/14'
 class Reader:
     """A subclass defines ipam(node, arguments), which runs a command in that node's container."""
 
-    def __init__(self, folder, example):
+    def __init__(self, folder, example, page):
+        self.page = page
         self.folder = pathlib.Path(folder, example)
         shutil.copytree(os.path.join(ROOT, 'examples', example), self.folder,
                         ignore=shutil.ignore_patterns('.env', '*.db', '*.override.*'))
@@ -42,16 +43,15 @@ class Reader:
 
     def block(self, section, number=0):
         print(f'{time.strftime("%T")} {section}', flush=True)
-        text = blocks('containers', section)[number]
+        text = blocks(self.page, section)[number]
         self.followed.add(text)
         return text
 
     def follow(self, section, number=0, **options):
         return self.run(self.block(section, number), **options)
 
-    def check_all_followed(self, chapter):
-        guide = pathlib.Path(ROOT, 'docs/run/containers.md').read_text()
-        text = guide.split(f'\n## {chapter}\n')[1].split('\n## ')[0]
+    def check_all_followed(self):
+        text = pathlib.Path(ROOT, 'docs/run', f'{self.page}.md').read_text()
         check_equal(len(self.followed), text.count('```') // 2, 'blocks that were run')
 
     def check_refuses_damaged_backup(self, section):

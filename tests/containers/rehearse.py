@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs every block of docs/run/containers.md with the real Docker and Kubernetes.
+"""Runs every block of the guides to containers with the real Docker and Kubernetes.
 
 usage: tests/containers/rehearse.py [compose] [kubernetes]
 
