@@ -35,7 +35,7 @@ MODULES = (
     'cluster.membership', 'cluster.observations', 'cluster.own_revisions', 'cluster.peers',
     'cluster.repairs', 'cluster.restarts', 'cluster.rolling', 'cluster.slow_disks',
     'cluster.unfit_nodes',
-    'compat.people', 'compat.promises', 'compat.rolling_update', 'compat.rules',
+    'compat.created', 'compat.people', 'compat.promises', 'compat.rolling_update', 'compat.rules',
     'harness.runner',
     'imports.from_netbox',
     'imports.ansible_export', 'imports.round_trips', 'imports.tables',

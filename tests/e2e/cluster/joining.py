@@ -15,7 +15,8 @@ def shell(env, script, expect=0):
 
 def https(node, path, *options):
     """Returns the status and the body. The client has the node's clock."""
-    done = node.env.run(['curl', '--silent', '--cacert', 'node1/ca.pem', '-w', '%{http_code}',
+    authority = f'{node.cluster.nodes[0].directory}/ca.pem'
+    done = node.env.run(['curl', '--silent', '--cacert', authority, '-w', '%{http_code}',
                          f'https://127.0.0.1:{node.http_port}/api/v1{path}', *options],
                         expect=None, env=node.variables)
     return done.stdout[-3:], done.stdout[:-3]

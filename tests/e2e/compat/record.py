@@ -14,7 +14,7 @@ sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
 import harness  # noqa: E402
 from api.browsers import Site  # noqa: E402
-from compat import people, replay, script, stored  # noqa: E402
+from compat import created, people, replay, script, stored  # noqa: E402
 from compat.promises import PARTS, RELEASES  # noqa: E402
 
 
@@ -50,14 +50,15 @@ def record_commands(env: Any, folder: str) -> None:
 
 
 def record_data(env: Any, folder: str) -> None:
+    secured = created.record(env)
     site = Site(env)
     credentials = {'alone': people.record(env, site, [stored.Alone(env, 'alone')]),
                    'cluster': people.record(env, site, stored.form_cluster(env).nodes)}
-    facts = {**stored.record(env, script.REQUESTS), 'people': credentials}
+    facts = {**stored.record(env, script.REQUESTS), 'people': credentials, 'created': secured}
     with open(env.path('facts.json'), 'w', encoding='utf-8') as file:
         json.dump(facts, file, ensure_ascii=False)
     with tarfile.open(f'{folder}/data.tar.gz', 'w:gz') as archive:
-        for name in ('facts.json', 'backup.db', 'alone', 'node1', 'node2', 'node3'):
+        for name in ('facts.json', 'backup.db', 'alone', 'node1', 'node2', 'node3', *created.FILES):
             archive.add(env.path(name), name, filter=of_nobody)
 
 

@@ -346,6 +346,43 @@ REQUESTS: List[Request] = [
     ask('POST /bulk', {'op': 'allocation.release', 'where': {'filter': 'hostname=nas'},
                        'dry_run': True}),
 
+    # Custom fields were added in 7a524b8.
+    ask('POST /custom-fields', {'key': 'environment', 'kinds': ['network', 'allocation'],
+                                'choices': ['prod', 'test'], 'column': True}),
+    ask('POST /custom-fields', {'key': 'environment', 'kinds': ['network']}),
+    ask('POST /custom-fields', {'key': 'warranty', 'kinds': ['allocation'], 'type': 'date'}),
+    ask('POST /custom-fields', {'key': 'mtu', 'kinds': ['vlan'], 'type': 'integer',
+                                'required': True, 'default': '1500'}),
+    ask('POST /custom-fields', {'key': 'dns.sync', 'kinds': ['network']}),
+    ask('POST /transactions', {'operations': [
+        {'op': 'custom_field.create', 'key': 'gone', 'kinds': ['reservation'], 'type': 'boolean'},
+        {'op': 'custom_field.update', 'id': '$0.id', 'default': 'yes'}]}),
+    ask('PATCH /custom-fields/field-2', {'label': 'Warranty', 'description': 'Its last day'}),
+    ask('DELETE /custom-fields/field-4'), ask('GET /custom-fields/field-4'),
+    ask('GET /custom-fields?for=allocation'), ask('GET /custom-fields/field-3/invalid'),
+    ask('POST /vlans', {'vid': 400, 'name': 'backup'}),
+    ask('POST /vlans', {'vid': 401, 'metadata': {'mtu': ''}}),
+    ask('POST /networks', {'cidr': '10.60.0.0/16', 'metadata': {'environment': 'staging'}}),
+    ask('POST /networks', {'cidr': '10.60.0.0/16', 'metadata': {'environment': 'PROD'}}),
+    ask('GET /vlans?filter=invalid%3Dmtu'), ask('GET /api/ipam/vlans/?vid=400', Host=HOST),
+
+    # Repeatable requests, patterns, ranges, strict imports and partial scans
+    *2 * [ask('POST /networks/10.60.0.0/16/subnets',
+              {'prefix_length': 24, 'description': 'Printers', 'reuse': True})],
+    *2 * [ask('POST /allocations', {'cidr': '10.60.0.0/24', 'hostname': 'printer-1', 'reuse': True,
+                                    'metadata': {'warranty': '2030-01-31'}})],
+    ask('GET /allocations?filter=warranty%3C2031-01-01'),
+    ask('GET /allocations?filter=hostname~printer-*'),
+    ask('GET /addresses?filter=ip%3D10.60.0.1-9'),
+    ask('POST /import?format=hosts&strict=true', '10.60.0.5 printer-5\n', Content_Type=PLAIN),
+    ask('POST /import?format=hosts&strict=true&on_conflict=skip', '10.60.0.5 another\n',
+        Content_Type=PLAIN),
+    ask('POST /observations', {'hosts': [
+        {'ip': '10.60.0.7', 'mac': '00:1c:c4:78:ec:48', 'partial': True}]}),
+    ask('GET /networks/10.60.0.0/24/observations'), ask('GET /networks/10.60.0.0/24/free'),
+    ask('GET /export?format=json&within=10.60.0.0/16'),
+    ask('POST /sign-in/password', {'user': 'nobody', 'password': 'wrong'}),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -436,3 +473,18 @@ COMMANDS += [f'./ipam {words} --db fourth' for words in (
     'reservation list 10.8.0.0/25', 'allocate 10.8.0.0/25 -H web --metadata \'"rack=7,8"\'',
     'network list --where "site!=Leeds used<80"', 'list --where "web family=4" --output json',
     'release --where "hostname!=db" --dry-run', 'token list --all', 'export --output csv')]
+
+# These commands were added in 7a524b8.
+COMMANDS += [f'./ipam {words} --db fifth' for words in (
+    'field add environment --for network,allocation --choices prod,test --required',
+    'network add 10.9.0.0/16', 'field edit environment --default test --column',
+    'network add 10.9.0.0/16', 'field list', 'field show environment --output json',
+    *2 * ['network carve 10.9.0.0/16 --prefix-length 24 -d Printers --reuse'],
+    *2 * ['allocate 10.9.0.0/24 -H printer-1 -T 3600 --reuse'],
+    'allocation edit 10.9.0.1 --permanent', 'list --where "hostname~printer-* environment=test"',
+    'import <(echo "10.9.0.1 another") -f hosts --strict --on-conflict skip',
+    'observation import <(echo "10.9.0.7 dev eth0 lladdr 00:1c:c4:78:ec:48 STALE") --partial',
+    'map 10.9.0.0/24', 'field delete environment')]
+# The output has a random cluster ID, so the created files are compared instead.
+COMMANDS += 2 * ['./ipam cluster create localhost:5001 --name ipam.example.com --data-dir created '
+                 '> /dev/null && ls created']

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ipam/rules/imports/cells.hpp"
 #include "ipam/rules/upkeep/unsaved_records.hpp"
 #include "log_file.hpp"
 #include "random_values.hpp"
@@ -23,6 +24,7 @@ class RandomCommands : RandomValues {
         ReleaseNetwork, StepClock, RecordRefusal, DeleteVlan, DeleteLabel, ForgetObservations,
         CutAudit, SaveRecords, DeleteGrant, CreatePersonalToken, RevokeOwnToken, RevokePerson,
         RequireAuthentication>(1);
+    add<CreateCustomField, UpdateCustomField, DeleteCustomField>(2);
   }
 
   Command next(CommandVersion version) {
@@ -166,6 +168,7 @@ class RandomCommands : RandomValues {
     if (chance(20)) it.gateway = number<GatewayPosition>(1, 2);
     if (chance(20)) it.where = selector();
     if (it.where) it.parent = {};
+    it.reuses = chance(50);
   }
   void fill(SplitNetwork& it) {
     it.id = id<Network>();
@@ -200,7 +203,8 @@ class RandomCommands : RandomValues {
       it.scattered = chance(10);
     }
     it.unique_hostname = chance(5);
-    if (chance(40)) it.owner = group();
+    it.reuses = chance(25);
+    if (chance(40)) it.owner = chance(90) ? group() : "cni/node";
     if (chance(25)) it.metadata = metadata();
     if (chance(5)) it.name = name();
     if (chance(5)) it.expires_at = deadline();
@@ -259,7 +263,7 @@ class RandomCommands : RandomValues {
     it = {id<Reservation>(), chance(10) ? id<Network>() : NetworkId()};
   }
 
-  // ---- VLANs, labels and observations ----
+  // ---- VLANs, labels, custom fields and observations ----
   void fill(CreateVlan& it) {
     it = {chance(60) ? name() : "", number(0, 3), {}, text(), number<VlanStatus>(1, 3)};
     if (it.vid == 0 && chance(50)) it.ranges.push_back({2, 3});
@@ -287,19 +291,63 @@ class RandomCommands : RandomValues {
     if (chance(40)) it = {.id = it.id, .into = id<Label>()};
   }
   void fill(DeleteLabel& it) { it.id = id<Label>(); }
+  void fill(CreateCustomField& it) {
+    it = {.key = field_key(), .kinds = field_kinds(), .is_required = chance(40)};
+    it.description = text();
+    if (chance(30)) {
+      it.key = pick({"hostname", "owner", "mac", "site", "description", "vlan"});
+      if (chance(90)) return;
+    }
+    it.type = number<FieldType>(1, 5);
+    if (it.type == FieldType::choice) it.choices = {"prod", field_value()};
+    if (chance(40)) it.default_value = field_value();
+    it.label = text();
+    it.has_column = chance(30);
+  }
+  void fill(UpdateCustomField& it) {
+    it.id = id<CustomField>();
+    if (chance(25)) it.kinds = field_kinds();
+    if (chance(25)) it.type = number<FieldType>(1, 5);
+    if (it.type || chance(10)) it.choices.emplace();
+    if (it.type == FieldType::choice) *it.choices = {"prod", field_value()};
+    if (chance(50)) it.is_required = chance(40);
+    if (chance(25)) it.default_value = field_value();
+    if (chance(20)) it.label = text();
+    if (chance(20)) it.description = text();
+    if (chance(20)) it.has_column = chance(50);
+  }
+  void fill(DeleteCustomField& it) { it.id = id<CustomField>(); }
   void fill(Observe& it) {
     it.vrf = vrf();
     for (auto left = number(1, 6); left > 0; --left)
       it.sightings.push_back({address_in(prefix_of(id<Network>())),
                               day_of(now()) + 1 - pick<Day>({0, 1, 1, 1, 2, 31, 32}), number(0, 3),
-                              hostname()});
+                              hostname(), chance(25)});
   }
   void fill(ForgetObservations& it) { it = {vrf(), prefix()}; }
 
   // ---- commands that change several objects ----
+  // Moves one or two hosts, with the operations in any order, and may allocate where they were.
+  void add_moves(Transaction& it) {
+    Allocation host;
+    for (auto left = number(1, 2); left > 0; --left) {
+      host = pick(all<Allocation>());
+      AllocateOptions options;
+      if (chance(80)) static_cast<AllocationExtras&>(options) = host.extras.value_or_default();
+      const Allocate copy{id<Network>(), 1, host.hostname, host.description, host.tags, {},
+                          options};
+      for (const CommandBody& body : {CommandBody(copy), CommandBody(Release{host.id})})
+        it.operations.insert(it.operations.begin() + number(0, it.operations.size()),
+                             Operation{body, {}});
+    }
+    if (chance(50))
+      it.operations.push_back({Allocate{host.network_id, 1, hostname(), text(), tags(), {}}, {}});
+  }
   void fill(Transaction& it) {
     it.omits_results = chance(20);
-    if (chance(30)) {
+    if (chance(35)) {
+      add_moves(it);
+    } else if (chance(30)) {
       it.operations.push_back({make<CreateNetwork>(), {}});
       it.operations.push_back(
           {make<Allocate>(), {{OperationField::network_id, 0, ResultField::id}}});
@@ -324,8 +372,10 @@ class RandomCommands : RandomValues {
   }
   void fill(Import& it) {
     it.on_conflict = number<OnConflict>(1, 3);
+    it.is_strict = chance(15);
     const auto add_row = [&](const CommandBody& body) { it.rows.push_back({body, {}}); };
     if (chance(10)) add_row(make<CreateVrf>());
+    if (has_kind(CreateCustomField()) && chance(10)) add_row(make<CreateCustomField>());
     if (has_kind(CreateLabel()) && chance(15)) add_row(make<CreateLabel>());
     if (has_kind(CreateVlan()) && chance(15)) add_row(make<CreateVlan>());
     if (chance(40)) add_row(make<CreateNetwork>());
@@ -341,11 +391,44 @@ class RandomCommands : RandomValues {
       if (chance(40)) terms.resets = {pick({"description", "tags", "metadata", "metadata.site"})};
       if (chance(30)) terms.derived = {pick({"description", "hostname", "metadata.mac"})};
       if (chance(15)) terms.derived.push_back(pick({"gateway", "tags", "expires_at"}));
+      if (chance(10)) terms.resets.emplace_back("expires_at");
       terms.is_generated = chance(30);
       if (chance(1)) terms.netbox_id = NetboxId{number(1, 200), chance(10)};
       if (terms.netbox_id) terms.highest_netbox_id = 200;
     }
     if (!writes_.empty() && chance(40)) add_exported_rows(it);
+    if (chance(30)) add_dhcp_rows(it);
+    if (chance(50)) add_returning_host(it);
+  }
+  // Adds what a DHCP server may say about existing objects: another router and a larger pool.
+  void add_dhcp_rows(Import& it) {
+    it.terms.resize(it.rows.size());
+    const Network network = pick(all<Network>());
+    CreateNetwork row{network.prefix, "", {}, 0, network.vrf};
+    NetworkExtras extras;
+    extras.gateway = address_in(network.prefix);
+    row.extras = extras;
+    it.rows.push_back({row, {}});
+    it.terms.push_back({.is_generated = chance(70)});
+    if (chance(30)) it.terms.back().derived = {"gateway"};
+    if (const Reservation pool = pick(all<Reservation>()); pool.id) {
+      it.rows.push_back({range_row(pool), {}});
+      it.terms.push_back({.is_generated = chance(50)});
+    }
+  }
+  CommandBody range_row(const Reservation& range) {
+    return CreateReservation{{}, range.first, after(range.last, 2), text(), range.tags, metadata()};
+  }
+  void add_returning_host(Import& it) {
+    for (Address ip = space_.base; ip.value <= space_.last().value; ++ip.value) {
+      const auto* const quarantine = state_.quarantine_of(ip, vrf_default);
+      if (quarantine == nullptr) continue;
+      it.terms.resize(it.rows.size());
+      it.rows.push_back({host_row(ip), {}});
+      it.terms.push_back(
+          {.former_holder = chance(80) ? quarantine->allocation_id : any_id<AllocationId>()});
+      return;
+    }
   }
   // Adds edited rows of an export that was made after one of the recent writes.
   void add_exported_rows(Import& it) {
@@ -361,8 +444,17 @@ class RandomCommands : RandomValues {
       } else if (const auto* host = std::get_if<Allocation>(&object)) {
         terms.stamp = export_stamp_of(*host);
         it.rows.push_back({host_row(host->first), {}});
+      } else if (const auto* range = std::get_if<Reservation>(&object)) {
+        terms.stamp = export_stamp_of(*range);
+        it.rows.push_back({range_row(*range), {}});
       }
-      if (terms.stamp) it.terms.push_back(terms);
+      if (!terms.stamp) continue;
+      if (it.on_conflict == OnConflict::update && chance(80)) {
+        Cells& seen = terms.seen.emplace();
+        for (const CellDifference& cell : differing_cells(object, it.rows.back().body, terms))
+          seen.emplace(cell.name, cell.held);
+      }
+      it.terms.push_back(terms);
     }
   }
   void fill(Undo& it) {

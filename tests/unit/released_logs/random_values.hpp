@@ -89,6 +89,17 @@ class RandomValues {
   std::string person() { return pick({"user-a", "user-b"}); }
   std::string hostname() { return pick({"", "web", "WEB", "db.example.com"}); }
   std::string text() { return chance(1) ? std::string(1025, 'x') : pick({"", "old", "new"}); }
+  std::string field_key() { return pick({"tier", "rack"}); }
+  std::string field_value() {
+    return pick({"", "1", "1", "0", "+07", "Yes", "prod", " PROD", "2024-02-29", "2023-02-29"});
+  }
+  std::vector<std::string> field_kinds() {
+    std::vector<std::string> kinds;
+    if (chance(70)) kinds.emplace_back("allocation");
+    for (const char* const kind : {"network", "reservation", "vlan"})
+      if (chance(35)) kinds.emplace_back(kind);
+    return kinds;
+  }
   base::Sha256 hash() { return base::sha256(std::to_string(number(1, 100))); }
   std::vector<std::string> tags() {
     std::vector<std::string> tags;
@@ -99,12 +110,16 @@ class RandomValues {
   Metadata metadata() {
     Metadata metadata;
     if (chance(40)) return metadata;
+    if (chance(30))
+      return {{pick({"site", "vlan_group"}), pick({"oslo", "rome"})}, {"vlan", "1"},
+              {"vlan_name", name()}};
     for (const char* const key : {"site", "site", "tenant", "role", "vlan_group", "vlan_name"})
       if (chance(20)) metadata[key] = name();
     if (chance(40)) metadata["vlan"] = pick({"1", "2", "02", "3", "none"});
     if (chance(10)) metadata["mac"] = "00:00:00:00:00:01";
     if (chance(5)) metadata["dns.sync"] = "off";
     if (chance(5)) metadata["vid_ranges"] = "2-3";
+    if (chance(40)) metadata[field_key()] = field_value();
     return metadata;
   }
   MetadataPatch patch() {
