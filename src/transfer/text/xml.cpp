@@ -74,6 +74,12 @@ bool XmlParser::feed(std::string_view bytes, bool is_last) {
   return !is_stopped_;
 }
 
-std::uint64_t XmlParser::line() const { return XML_GetCurrentLineNumber(parser_.get()); }
+std::uint64_t XmlParser::line() const {
+#if XML_MAJOR_VERSION > 2 || XML_MINOR_VERSION >= 9
+  return XML_GetCurrentLineNumber64(parser_.get());
+#else
+  return XML_GetCurrentLineNumber(parser_.get());
+#endif
+}
 
 }  // namespace transfer
