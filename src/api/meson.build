@@ -70,6 +70,7 @@ api_sources = files(
   'discovery/false_answers.cpp',
   'discovery/observation_reads.cpp',
   'discovery/report_route.cpp',
+  'discovery/report_coverage.cpp',
   'discovery/report_comparison.cpp',
   'history/audit.cpp',
   'history/forecast.cpp',

@@ -34,7 +34,7 @@ struct RecordEstimate {
   std::size_t operator()(const Transaction& all) const { return sum(all.operations); }
   std::size_t operator()(const Import& all) const { return sum(all.rows); }
   std::size_t operator()(const Undo& undo) const { return undo.reversals.size(); }
-  std::size_t operator()(const Observe& observe) const { return observe.sightings.size(); }
+  std::size_t operator()(const Observe& observe) const { return observe.size(); }
   template <class Body>
     requires(Body::traits.cost == CommandCost::one_record)
   std::size_t operator()(const Body&) const {

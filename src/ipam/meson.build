@@ -39,7 +39,8 @@ ipam_sources = files(
   'undo/undo_ranges.cpp', 'undo/undo_references.cpp', 'estimated_records.cpp',
   'rules/addresses/reuse.cpp', 'rules/imports/cells.cpp',
   'model/catalog/field_values.cpp', 'rules/fields/definitions.cpp',
-  'rules/fields/written_values.cpp')
+  'rules/fields/written_values.cpp', 'model/addresses/sighting_rules.cpp',
+  'rules/addresses/aging.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.
 ipam_variant_sources = files(
   'model/change.cpp', 'model/command.cpp', 'model/command_header.cpp',

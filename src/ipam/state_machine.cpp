@@ -15,6 +15,7 @@
 #include "ipam/rules/access/footprint.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/access/scope.hpp"
+#include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/fields/written_values.hpp"
@@ -102,6 +103,7 @@ Outcome Decision::decide_any(const CommandBody& body) {
 Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& command,
                             CommandVersion version) {
   Counters& counters = implementation_->counters;
+  const Day day_before = implementation_->plan.today();
   counters.now = date_of(timestamp);
   Digest digest(counters.digest);
   digest.add(revision.value());
@@ -127,6 +129,9 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     key.emplace(command, version, plan.tokens().find(command.token));
   applied.changes.reserve(changes_per_operation + (key ? changes_per_key : 0));
   keys.expire(clock, applied.changes);
+  // While a boot guard is set, the clock may be wrong.
+  if (plan.today() != day_before && !command.boot_guard && rules_of(version).observations_age)
+    forget_outdated(implementation_->plan, applied.changes);
   const bool is_known = key && keys.replay(*key, clock, applied);
   if (!is_known && beyond_limits) {
     applied.outcome = std::move(*beyond_limits);
@@ -397,6 +402,17 @@ void StateMachine::load_observation(const Observation& observation) {
   plan.put_observation(one);
 }
 
+void StateMachine::load_departure(const Departure& departure) {
+  implementation_->plan.add_departure(departure);
+}
+
+void StateMachine::load_pool_use(const PoolUse& use) {
+  if (network(use.network_id) == nullptr)
+    throw std::runtime_error(
+        fmt::format("the pools of {}: the network does not exist", to_string(use.network_id)));
+  implementation_->plan.put_pool_use(use);
+}
+
 void StateMachine::load_outcome(StoredOutcome stored) {
   const auto refuse = [&](std::string_view reason) {
     throw std::runtime_error(fmt::format("idempotency key {:?}: {}", stored.key, reason));
@@ -467,6 +483,8 @@ std::uint64_t StateMachine::digest() const {
         digest.add(observation);
         return true;
       });
+  for (const auto& [key, one] : implementation_->plan.departures().all()) digest.add(one);
+  for (const auto& [id, use] : implementation_->plan.pool_uses()) digest.add(use);
   return digest.value();
 }
 

@@ -21,6 +21,7 @@ class GrantTable;  // grant_table.hpp
 class Permissions;  // permissions.hpp
 struct PartUse;  // occupancy.hpp
 class RecentChanges;  // recent_changes.hpp
+struct SightingContext;  // sighting_rules.hpp
 class Superseded;  // superseded.hpp
 class TextIndex;  // text_index.hpp
 
@@ -146,6 +147,12 @@ class StateMachine {
   void visit_observations(VrfId vrf, const Address& from,
                           const std::function<bool(const Observation&)>& visit) const;
   std::size_t observation_count() const;
+  // Counts the network's own free addresses that a recent observation withholds. It costs as much
+  // as AddressPlan::allocatable(). REQUIRES: the network exists.
+  std::uint64_t observed_count(NetworkId id) const;
+  // REQUIRES: `id` is the most specific network of the address.
+  SightingContext sighting_context(NetworkId id, const Address& address, Revision began_at) const;
+  PoolUse pool_use(NetworkId id) const;
 
   // The VLANs and labels, and the indexes of tags and documented metadata keys.
   const Catalog& catalog() const;
@@ -200,6 +207,8 @@ class StateMachine {
   void load_token(Token token);  // throws like them
   void load_grant(Grant grant);  // after the labels; throws like them
   void load_observation(const Observation& observation);  // after the VRFs; throws like them
+  void load_departure(const Departure& departure);
+  void load_pool_use(const PoolUse& use);  // after the networks; throws like them
   void load_outcome(StoredOutcome stored);
   void load_clock_offset(const ClockOffset& offset);
   // The keys follow the offsets, in revision order. The record's outcome can be left empty.

@@ -6,6 +6,7 @@
 #include "ipam/index/occupancy.hpp"
 #include "ipam/rules/addresses/taking.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/state_machine_implementation.hpp"
 
 namespace ipam {
@@ -311,6 +312,20 @@ void StateMachine::visit_observations(VrfId vrf, const Address& from,
   implementation_->plan.observations().visit(
       vrf, from, ~U128{0}, [&](PackedObservation one) { return visit(one.unpacked(vrf)); });
 }
+
+std::uint64_t StateMachine::observed_count(NetworkId id) const {
+  const AddressPlan& plan = implementation_->plan;
+  const NetworkState& state = *plan.network(id);
+  return static_cast<std::uint64_t>(state.free.free_count() - plan.allocatable(state).free_count());
+}
+
+SightingContext StateMachine::sighting_context(NetworkId id, const Address& address,
+                                               Revision began_at) const {
+  const AddressPlan& plan = implementation_->plan;
+  return plan.sighting_context(*plan.network(id), address, began_at);
+}
+
+PoolUse StateMachine::pool_use(NetworkId id) const { return implementation_->plan.pool_use(id); }
 
 std::size_t StateMachine::observation_count() const {
   return implementation_->plan.observations().size();

@@ -1,15 +1,48 @@
 #include "api/discovery/report_comparison.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 #include "api/core/handlers.hpp"
 #include "api/core/render.hpp"
 #include "api/discovery/false_answers.hpp"
 #include "api/filter/finding.hpp"
-#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "base/stable_sort.hpp"
 
 namespace api {
+namespace {
+
+bool is_cached(const ipam::Sighting& sighting) {
+  return sighting.evidence == ipam::Evidence::cache;
+}
+
+// Puts the strongest evidence for an address last, so that it prevails, and names the rivals.
+void arrange_sightings(std::vector<ipam::Sighting>& sightings, bool is_leasable) {
+  if (sightings.size() < 2) return;
+  base::stable_sort(sightings, [](const ipam::Sighting& a, const ipam::Sighting& b) {
+    return evidence_of(a) < evidence_of(b);
+  });
+  ipam::Sighting* previous = nullptr;
+  for (ipam::Sighting& sighting : sightings) {
+    if (!is_leasable || evidence_of(sighting) != ipam::seen_by_reply) continue;
+    if (previous != nullptr && previous->day == sighting.day && previous->mac != sighting.mac)
+      previous->rival = sighting.mac;
+    previous = &sighting;
+  }
+}
+
+bool differs_only_in_evidence(ipam::Observation next, const ipam::Observation& known) {
+  next.evidence = known.evidence;
+  return next == known;
+}
+
+}  // namespace
+
+void ReportComparison::Answers::add(const ipam::Sighting& sighting, bool is_in_pool) {
+  const auto other = claims.lower_bound({sighting.address, 0});
+  if (other == claims.end() || other->first != sighting.address) ++addresses;
+  if (claims.emplace(sighting.address, sighting.mac).second && (sighting.mac != 0 || !is_in_pool))
+    ++by_mac[sighting.mac];
+}
 
 // Each phase finishes before the next begins, because judge() needs all answers from a network.
 // Entries are freed one by one, so that no step has to free all of them.
@@ -18,6 +51,7 @@ Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
   if (vrf == nullptr || !caller_.may_see(vrf->id)) co_return vrf_not_found(report_.vrf);
   vrf_ = vrf->id;
   today_ = ipam::day_of(report_.now.value_or(steps.state().counters().now));
+  has_evidence_ = ipam::rules_of(steps.view().version).has_evidence;
   std::size_t visits = 0;
   for (ipam::Sighting& sighting : report_.sightings) {
     locate(steps.state(), std::move(sighting));
@@ -31,6 +65,7 @@ Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
     compare(steps.state(), it->first, it->second);
     if (++visits % list_visits_max == 0) co_await steps.yield();
   }
+  if (has_evidence_) co_await coverage_.conclude(steps, today_, report_.is_split, changes_);
   if (has_changes()) co_return std::nullopt;
   co_return response();
 }
@@ -44,45 +79,75 @@ void ReportComparison::locate(const ipam::StateMachine& state, ipam::Sighting si
     return allocation || (usable.first <= address && address <= usable.last);
   };
   if (network == nullptr || !is_usable()) {
-    ++outside_;
+    // An echo reply and a router's entry for its address are one host.
+    constexpr ipam::EvidenceSet both = ipam::seen_by_ping | ipam::seen_in_cache;
+    ipam::EvidenceSet& kinds = outside_evidence_[address];
+    const bool had_both = (kinds & both) == both;
+    kinds |= evidence_of(sighting);
+    if (had_both || (kinds & both) != both) ++outside_;
     return;
   }
   const auto [entry, is_new] = addresses_.try_emplace(address);
   Reported& reported = entry->second;
-  if (is_new) {
-    const ipam::Reservation* const reservation = state.reservation_of(address, vrf_);
-    reported = {network->id, allocation.has_value(), network->gateway() == address,
-                reservation != nullptr && ipam::is_dhcp_pool(*reservation),
-                allocation ? ipam::planned_mac_of(*allocation) : 0};
-  }
-  if (!report_.is_trusted && !reported.is_allocated && !reported.is_gateway) {
-    Answers& answers = answers_[reported.network_id];
-    if (is_new) ++answers.addresses;
-    if ((sighting.mac != 0 || !reported.is_in_pool) &&
-        claims_.emplace(address, sighting.mac).second)
-      ++answers.by_mac[sighting.mac];
-  }
+  if (is_new)
+    reported = {network->id, network->gateway() == address,
+                state.sighting_context(network->id, address, report_.began_at)};
   sighting.day = std::min(sighting.day, today_);
+  // A released host that had many addresses is no proxy.
+  const auto former = former_holder(sighting, reported.context);
+  if (!report_.is_trusted && !allocation && !reported.is_gateway && !(former && former->mac != 0)) {
+    NetworkAnswers& answers = answers_[reported.network_id];
+    answers.all.add(sighting, reported.context.is_leasable);
+    if (sighting.evidence == ipam::Evidence::reply)
+      answers.replies.add(sighting, reported.context.is_leasable);
+  }
   if (!allocation && !ipam::is_recent(sighting.day, today_) && state.observation(address, vrf_))
     repeats_outdated_.insert(reported.network_id);
   reported.sightings.push_back(std::move(sighting));
 }
 
 void ReportComparison::judge(const ipam::StateMachine& state, ipam::NetworkId id,
-                             const Answers& answers) {
+                             const NetworkAnswers& answers) {
   const ipam::Network* const network = state.network(id);
-  if (network == nullptr || answers.addresses < proxy_addresses_min) return;
+  if (network == nullptr || answers.all.addresses < proxy_addresses_min) return;
   const ipam::U128 unallocated = unallocated_count(state, *network);
-  for (const auto& [mac, claimed] : answers.by_mac)
-    if (mac != 0 ? is_proxy(network->prefix.base.family, claimed, answers.addresses, unallocated)
-                 : is_blanket_answer(claimed, unallocated_count_outside_pools(state, *network)))
-      suspects_.emplace(Source(id, mac), Suspect{network->prefix});
+  const auto is_proxy_in = [&](const Answers& some, ipam::MacNumber mac) {
+    const auto claimed = some.by_mac.find(mac);
+    return claimed != some.by_mac.end() &&
+           is_proxy(network->prefix.base.family, claimed->second, some.addresses, unallocated);
+  };
+  for (const auto& [mac, claimed] : answers.all.by_mac)
+    if (mac != 0 && is_proxy_in(answers.all, mac))
+      suspects_[{id, mac}] = {network->prefix, is_proxy_in(answers.replies, mac)};
+  if (const auto pinged = answers.all.by_mac.find(0);
+      pinged != answers.all.by_mac.end() &&
+      is_blanket_answer(pinged->second, unallocated_count_outside_pools(state, *network)) &&
+      count_unconfirmed(*network) >= proxy_addresses_min)
+    suspects_[{id, 0}] = {network->prefix};
+}
+
+// Counts the unallocated addresses that answered although no router lists a real host there.
+std::uint64_t ReportComparison::count_unconfirmed(const ipam::Network& network) const {
+  const auto confirms = [&](const ipam::Sighting& one) {
+    return is_cached(one) && one.mac != 0 && !suspects_.contains({network.id, one.mac});
+  };
+  std::uint64_t count = 0;
+  for (auto it = addresses_.lower_bound(network.prefix.base);
+       it != addresses_.end() && network.prefix.contains(it->first); ++it) {
+    const Reported& reported = it->second;
+    if (reported.network_id == network.id && !reported.context.is_allocated &&
+        !reported.is_gateway && std::ranges::none_of(reported.sightings, confirms))
+      ++count;
+  }
+  return count;
 }
 
 bool ReportComparison::drop_if_false(const Reported& reported, const ipam::Sighting& sighting) {
   const auto suspect = suspects_.find({reported.network_id, sighting.mac});
   if (suspect == suspects_.end()) return false;
-  if (sighting.mac != 0 && (reported.is_gateway || reported.planned_mac == sighting.mac))
+  if (sighting.mac != 0 && (reported.is_gateway || reported.context.planned_mac == sighting.mac))
+    return false;
+  if (sighting.evidence == ipam::Evidence::reply && !suspect->second.has_false_replies)
     return false;
   ++suspect->second.dropped;
   return true;
@@ -91,38 +156,57 @@ bool ReportComparison::drop_if_false(const Reported& reported, const ipam::Sight
 void ReportComparison::compare(const ipam::StateMachine& state, const ipam::Address& address,
                                Reported& reported) {
   const std::optional<ipam::Observation> stored = state.observation(address, vrf_);
+  std::vector<ipam::Sighting>& sightings = reported.sightings;
+  const bool shows_stored_host = std::ranges::any_of(
+      sightings, [&](const ipam::Sighting& one) { return stored && one.mac == stored->mac; });
+  std::erase_if(sightings, [&](const ipam::Sighting& one) { return drop_if_false(reported, one); });
+  if (shows_stored_host || !sightings.empty())
+    coverage_.add(reported.network_id, address, sightings, reported.context.is_leasable);
+  arrange_sightings(sightings, has_evidence_ && reported.context.is_leasable);
+  merge(stored, reported);
+}
+
+void ReportComparison::merge(const std::optional<ipam::Observation>& stored, Reported& reported) {
   std::optional<ipam::Observation> known = stored;
-  const std::size_t changes_before = changes_.size();
+  const std::size_t changes_before = changes_.sightings.size();
+  std::set<ipam::MacNumber> cached;
+  std::uint64_t hosts = 0, recorded = 0;
   for (ipam::Sighting& sighting : reported.sightings) {
-    if (drop_if_false(reported, sighting)) continue;
-    // Skip a sighting that is too old to keep. Storing it would delete the network's other outdated
-    // observations, and the next report would add them again.
-    const bool has_expired = !reported.is_allocated && !ipam::is_recent(sighting.day, today_) &&
+    // A reply and a router's entry for it are one host.
+    if (is_cached(sighting)) cached.insert({0, sighting.mac});
+    if (sighting.evidence != ipam::Evidence::reply || !cached.contains(sighting.mac)) ++hosts;
+    if (!has_evidence_) sighting.evidence = ipam::Evidence::unstated;
+    // Skip a sighting that is too old to keep and that its source will repeat. Otherwise, it would
+    // be deleted and added again for ever.
+    const bool is_repeated = is_cached(sighting) || sighting.evidence == ipam::Evidence::lease ||
                              repeats_outdated_.contains(reported.network_id);
-    auto next =
-        has_expired ? std::nullopt : ipam::merged(known ? &*known : nullptr, vrf_, sighting);
-    if (!next) {
-      ++unchanged_;
+    if (is_repeated && !reported.context.is_allocated && !ipam::is_recent(sighting.day, today_))
       continue;
-    }
+    auto next = ipam::merged(known ? &*known : nullptr, vrf_, sighting, reported.context);
+    if (!next) continue;
+    if (!known || !differs_only_in_evidence(*next, *known)) recorded += sighting.rival != 0 ? 2 : 1;
     known = std::move(next);
-    changes_.push_back(std::move(sighting));
+    changes_.sightings.push_back(std::move(sighting));
   }
-  if (known != stored) return;
-  // The sightings of this address have no net effect, so they are dropped. Otherwise every report
-  // would write them again.
-  unchanged_ += changes_.size() - changes_before;
-  changes_.resize(changes_before);
+  // Sightings without a net effect are dropped. Otherwise every report would write them again.
+  if (known == stored) changes_.sightings.resize(changes_before);
+  recorded = known == stored ? 0 : std::min(recorded, hosts);
+  recorded_ += recorded;
+  unchanged_ += hosts - recorded;
 }
 
 ipam::Observe ReportComparison::take_command() {
-  const std::size_t count =
-      std::min<std::size_t>(changes_.size() - taken_, ipam::observe_sightings_max);
-  const auto first = changes_.begin() + static_cast<std::ptrdiff_t>(taken_);
-  taken_ += count;
-  ipam::Observe command{vrf_, {}};
-  std::move(first, first + static_cast<std::ptrdiff_t>(count),
-            std::back_inserter(command.sightings));
+  ipam::Observe command{.vrf = vrf_};
+  if (has_evidence_) command.began_at = report_.began_at;
+  std::size_t start = 0;  // `taken_` counts through the three lists in this order.
+  const auto take = [&](auto& from, auto& to) {
+    while (command.size() < ipam::observe_sightings_max && taken_ - start < from.size())
+      to.push_back(std::move(from[taken_++ - start]));
+    start += from.size();
+  };
+  take(changes_.sightings, command.sightings);
+  take(changes_.absences, command.absences);
+  take(changes_.pools, command.pools);
   return command;
 }
 
@@ -130,7 +214,7 @@ http::Response ReportComparison::response() const {
   std::string body;
   JsonWriter json(body);
   json.begin_object();
-  json.count("recorded", changes_.size());
+  json.count("recorded", recorded_);
   json.count("unchanged", unchanged_);
   json.count("outside", outside_);
   json.key("suspect");

@@ -38,6 +38,11 @@ std::optional<std::string_view> read_host_field(std::string_view name, std::stri
     const auto time = ipam::parse_rfc3339(text);
     if (!time) return "an RFC 3339 time such as 2030-01-31T12:00:00Z";
     sighting.day = ipam::day_of(*time);
+  } else if (name == "evidence") {
+    if (text == "reply") sighting.evidence = ipam::Evidence::reply;
+    else if (text == "cache") sighting.evidence = ipam::Evidence::cache;
+    else if (text == "lease") sighting.evidence = ipam::Evidence::lease;
+    else return "reply, cache or lease";
   } else if (name == "hostname" && !check_hostname(name, text)) {
     sighting.hostname = without_root(text);
   }
@@ -63,10 +68,11 @@ ipam::Sighting read_reported_host(Fields& fields, const boost::json::value& host
       if (!member.value().is_bool() && !member.value().is_null())
         fields.complain(Problem::invalid_field,
                         fmt::format("\"hosts[{}].partial\" must be true or false", index));
-    } else if (name != "ip" && name != "mac" && name != "hostname" && name != "seen_at") {
+    } else if (name != "ip" && name != "mac" && name != "hostname" && name != "seen_at" &&
+               name != "evidence") {
       fields.complain(Problem::unknown_field,
                       fmt::format("unknown field {} in hosts[{}]; known fields: ip, mac, hostname, "
-                                  "seen_at, partial", quoted(name), index));
+                                  "seen_at, partial, evidence", quoted(name), index));
     } else if (const boost::json::string* const value = member.value().if_string()) {
       const std::string_view text(value->data(), value->size());
       if (const auto expected = read_host_field(name, text, sighting))
@@ -108,6 +114,8 @@ Body record_observations(const Call& call) {
   Fields& fields = call.fields();
   ReportComparison::Report report{.now = call.now,
                                   .is_trusted = fields.boolean("trust").value_or(false)};
+  report.is_split = fields.boolean("split").value_or(false);
+  report.began_at = ipam::Revision(fields.whole_number("began_at_revision", INT64_MAX).value_or(0));
   if (fields.has("vrf")) report.vrf = parse_vrf(fields.text("vrf", ipam::vrf_name_bytes_max));
   if (const boost::json::array* const hosts = fields.array("hosts")) {
     report.sightings.reserve(hosts->size());
@@ -156,7 +164,7 @@ Routes observation_write_routes() {
        .handler = record_observations,
        .access = for_editors,
        .traits = Trait::repeatable | Trait::dry_run,
-       .body = {required("hosts"), "vrf", "trust"},
+       .body = {required("hosts"), "vrf", "trust", "began_at_revision", "split"},
        .body_bytes_max = report_body_bytes_max,
        .group = "observations",
        .summary = "Report hosts that were seen on the network",

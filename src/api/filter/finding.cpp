@@ -60,10 +60,11 @@ FindingStatus status_of(const Finding& finding, ipam::Day newest) {
   if (!finding.observation) return FindingStatus::unseen;
   const ipam::Observation& seen = *finding.observation;
   if (ipam::is_conflict(seen)) return FindingStatus::conflict;
+  const bool is_trace = seen.released_on != 0;
   if (!finding.allocation_id)
-    return finding.is_reserved ? FindingStatus::reserved : FindingStatus::unknown;
+    return finding.is_reserved || is_trace ? FindingStatus::reserved : FindingStatus::unknown;
   if (seen.mac != 0 && finding.planned_mac != 0 && seen.mac != finding.planned_mac)
-    return FindingStatus::mismatch;
+    return is_trace ? FindingStatus::unseen : FindingStatus::mismatch;
   return ipam::is_recent(seen.last_seen, newest) ? FindingStatus::ok : FindingStatus::stale;
 }
 
@@ -98,6 +99,10 @@ void write_finding_fields(JsonWriter& json, const Finding& finding, FindingStatu
   write_mac(json, "planned_mac", finding.planned_mac);
   if (!finding.planned_hostname.empty()) json.text("planned_hostname", finding.planned_hostname);
   else json.null("planned_hostname");
+  if (seen && seen->released_on != 0 && !finding.allocation_id)
+    write_utc_day(json, "released_on", seen->released_on);
+  else
+    json.null("released_on");
 }
 
 std::vector<ipam::Address> addresses_with_findings(const ipam::StateMachine& state,

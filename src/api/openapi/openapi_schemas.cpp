@@ -34,7 +34,8 @@ const std::string observation_schema =
 "ok"]},"mac":{"type":["string","null"]},"other_mac":{"type":["string","null"]},
 "hostname":{"type":["string","null"]},"first_seen":{"type":["string","null"],"format":"date"},
 "last_seen":{"type":["string","null"],"format":"date"},"allocation_id":{"type":["string","null"]},
-"planned_mac":{"type":["string","null"]},"planned_hostname":{"type":["string","null"]}}})";
+"planned_mac":{"type":["string","null"]},"planned_hostname":{"type":["string","null"]},
+"released_on":{"type":["string","null"],"format":"date"}}})";
 
 // Returns a copy of an object schema with `properties` added. `names` lists the new properties,
 // which all become required.

@@ -72,9 +72,15 @@ constexpr FieldText fields[] = {
      R"("additionalProperties":false,"properties":{"ip":{"type":"string"},)"
      R"("mac":{"type":["string","null"]},"hostname":{"type":["string","null"]},)"
      R"("partial":{"type":["boolean","null"]},)"
+     R"("evidence":{"type":["string","null"],"enum":["reply","cache","lease",null]},)"
      R"("seen_at":{"type":["string","null"],"format":"date-time"}}}})",
-     "The hosts that were seen. Each has an ip, and optionally mac, hostname, seen_at and partial",
+     "The hosts that were seen. Each has an ip, and optionally mac, hostname, seen_at, partial "
+     "and evidence",
      R"([{"ip":"192.168.1.23","mac":"00:1c:c4:78:ec:46"}])"},
+    {"began_at_revision", R"({"type":"integer","minimum":1})",
+     "The X-Ipam-Revision that the scanner read before its first probe", "1"},
+    {"split", flag_schema,
+     "The request is one part of a report, and covers only the range of its own hosts", "false"},
     {"trust", flag_schema,
      "Record all hosts, even if the answers appear to come from a proxy or a firewall", "false"},
     {"ids", R"({"type":"array","minItems":1,"maxItems":10000,"items":{"type":"string"}})",

@@ -324,6 +324,7 @@ void AddressPlan::remove_network(NetworkId id) {
          it->second.reservation_count() == 0);
   while (const LastHeld* const held = any_last_held(id))
     remove_last_held(id, std::string(held->owner));
+  if (pool_uses_.contains(id)) put_pool_use({id});
   const Prefix prefix = it->second.network.prefix;
   if (journal_.is_open())
     journal_.note([network = it->second.network](AddressPlan& plan) { plan.add_network(network); });

@@ -23,6 +23,7 @@
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/index/lookups/network_order.hpp"
 #include "ipam/index/lookups/recent_changes.hpp"
+#include "ipam/index/observations/departure_table.hpp"
 #include "ipam/index/observations/observation_table.hpp"
 #include "ipam/index/observations/unobserved.hpp"
 #include "ipam/index/packed_allocation.hpp"
@@ -35,6 +36,7 @@
 
 namespace ipam {
 
+struct SightingContext;
 class TextIndex;
 
 // Allocations by the hash of their hostname in lower case.
@@ -136,6 +138,16 @@ class AddressPlan {
   void put_observation(const Observation& observation);
   // Removes those from `first` to the address with the value `last`, and returns their number.
   std::size_t remove_observations(VrfId vrf, const Address& first, U128 last);
+  // REQUIRES: `state` is the most specific network of the address.
+  SightingContext sighting_context(const NetworkState& state, const Address& address,
+                                   Revision began_at) const;
+  const DepartureTable& departures() const { return departures_; }
+  void add_departure(const Departure& departure);
+  void remove_departure(const Departure& departure);
+  // A network without reports has a record without peaks, which pool_uses() leaves out.
+  PoolUse pool_use(NetworkId id) const;
+  void put_pool_use(const PoolUse& use);
+  const std::map<NetworkId, PoolUse>& pool_uses() const { return pool_uses_; }
 
   // Adds it, or replaces the one of the same id. REQUIRES: no other VRF has its name.
   void put_vrf(Vrf vrf);
@@ -318,6 +330,8 @@ class AddressPlan {
   std::map<OwnerKey, LastHeld> last_held_;
   std::set<std::pair<Revision, OwnerKey>> last_held_by_age_;
   ObservationTable observations_;
+  DepartureTable departures_;
+  std::map<NetworkId, PoolUse> pool_uses_;
   Day today_ = 0;
   TokenTable tokens_;
   GrantTable grants_;

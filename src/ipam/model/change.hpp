@@ -10,7 +10,9 @@
 
 #include "base/large_variant.hpp"
 #include "ipam/model/access/grant.hpp"
+#include "ipam/model/addresses/departure.hpp"
 #include "ipam/model/addresses/observation.hpp"
+#include "ipam/model/addresses/pool_use.hpp"
 #include "ipam/model/catalog/label.hpp"
 #include "ipam/model/catalog/vlan.hpp"
 #include "ipam/model/errors.hpp"
@@ -172,6 +174,22 @@ struct ObservationsDeleted {
   static void fields(auto& it, auto visit) { visit(it.vrf, it.first, it.last); }
   friend bool operator==(const ObservationsDeleted&, const ObservationsDeleted&) = default;
 };
+struct DeparturePut {
+  Departure departure;
+  static void fields(auto& it, auto visit) { visit(it.departure); }
+  friend bool operator==(const DeparturePut&, const DeparturePut&) = default;
+};
+struct DepartureForgotten {
+  Departure departure;
+  static void fields(auto& it, auto visit) { visit(it.departure); }
+  friend bool operator==(const DepartureForgotten&, const DepartureForgotten&) = default;
+};
+// NetworkDeleted deletes the record of its network without a further change.
+struct PoolUsePut {
+  PoolUse use;
+  static void fields(auto& it, auto visit) { visit(it.use); }
+  friend bool operator==(const PoolUsePut&, const PoolUsePut&) = default;
+};
 
 // These three replace OutcomeStored and OutcomeForgotten from command version 3 on.
 struct KeyStored {
@@ -197,7 +215,8 @@ using Change = base::LargeVariant<std::variant<
     QuarantinePut, QuarantineEnded, VrfPut, VrfDeleted, LastHeldPut, LastHeldForgotten,
     ThresholdCrossed, ReservationPut, ReservationDeleted, TokenPut, TokenRevoked, VlanPut,
     VlanDeleted, LabelPut, LabelDeleted, ObservationPut, ObservationsDeleted, KeyStored, KeyRemoved,
-    ClockOffsetPut, GrantPut, GrantDeleted, RecordPut<CustomField>, RecordDeleted<CustomField>>>;
+    ClockOffsetPut, GrantPut, GrantDeleted, RecordPut<CustomField>, RecordDeleted<CustomField>,
+    DeparturePut, DepartureForgotten, PoolUsePut>>;
 
 // Those of one entry, on their way to who reads them, on threads of their own: nobody changes them.
 using SharedChanges = std::shared_ptr<const std::vector<Change>>;
@@ -312,7 +331,7 @@ struct Outcomes {
 
 struct Applied {
   Outcome outcome;
-  // Where the outcome is an Error, at most what concerns the idempotency key.
+  // Where the outcome is an Error, at most what concerns idempotency keys and old observations.
   std::vector<Change> changes;
   bool replayed = false;  // the outcome is that of an earlier command with the same key
   Revision first_revision = {};  // of that earlier command

@@ -139,6 +139,12 @@ struct Rules {
   // Earlier versions make an ordinary reservation, and none for a skipped network.
   bool imported_routers_are_gateways = version >= 6;
   bool undo_restores_group_labels = version >= 6;
+
+  // Version 7.
+  bool has_evidence = version >= 7;  // Absences and the counts of pools came with it.
+  bool departures_are_recorded = version >= 7;
+  // Earlier versions delete old observations only with a complete scan of their network.
+  bool observations_age = version >= 7;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

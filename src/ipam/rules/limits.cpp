@@ -317,10 +317,11 @@ struct BodyCheck {
   }
 
   std::optional<Error> operator()(const Observe& command) {
-    if (command.sightings.size() > observe_sightings_max)
+    if (command.size() > observe_sightings_max)
       return invalid(fmt::format("at most {} hosts are recorded at once", observe_sightings_max));
     for (const Sighting& sighting : command.sightings) {
-      if (sighting.mac > mac_number_max) return invalid("a MAC address has more than 48 bits");
+      if (std::max(sighting.mac, sighting.rival) > mac_number_max)
+        return invalid("a MAC address has more than 48 bits");
       if (auto error = check_text("hostname", sighting.hostname, hostname_bytes_max)) return error;
     }
     return check_vrf(command.vrf);

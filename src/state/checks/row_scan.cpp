@@ -10,6 +10,7 @@
 
 #include "ipam/model/audit_chain.hpp"
 #include "state/history/versions.hpp"
+#include "state/tables/discovery_rows.hpp"
 #include "state/tables/grant_rows.hpp"
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
@@ -39,6 +40,8 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"reservations", check_by_reading<read_reservation>},
     {"old_reservations", check_by_reading<Versions<ipam::Reservation>::read>},
     {"observations", check_by_reading<read_observation>},
+    {"departures", check_by_reading<read_departure>},
+    {"pool_uses", check_by_reading<read_pool_use>},
     {"tokens", check_by_reading<read_token>},
     {"grants", check_by_reading<read_grant>},
     {"token_groups", check_by_reading<read_token_groups>},
@@ -67,7 +70,9 @@ RowCheck value_check_of(std::string_view table) {
 // of later formats count as 0.
 std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "outcomes") return count_keys(row);
-  if (table == "partial_observations") return 0;
+  if (table == "partial_observations" || table == "observation_evidence" || table == "departures" ||
+      table == "pool_uses")
+    return 0;
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;
   const bool is_later = table == "catalog_meta" || table == "old_vlans" || table == "old_labels" ||

@@ -142,6 +142,7 @@ void Database::prepare_statements() {
   // This comes first, because new triggers make SQLite compile existing statements again.
   if (format() >= format_with_row_counts && !is_copy_ && !row_counts_)
     row_counts_.emplace(connection_);
+  if (row_counts_) row_counts_->watch_tables();
   new_networks_ = RowWriter(connection_, "networks", network_columns);
   new_allocations_ = RowWriter(connection_, "allocations", allocation_columns);
   new_audit_ = RowWriter(connection_, "audit", audit_columns);
@@ -180,6 +181,7 @@ void Database::prepare_statements() {
   if (format() >= format_with_catalog && !catalog_) catalog_.emplace(connection_);
   if (catalog_) catalog_->open(format());
   if (format() >= format_with_observations) observations_.emplace(connection_);
+  if (format() >= format_with_evidence) discovery_.emplace(connection_);
   if (format() >= format_with_keys) keys_.emplace(connection_);
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_);
   if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
@@ -410,6 +412,7 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    delete_network_.run(deleted.id.value());
                    delete_quarantines_of_.run(deleted.id.value());
                    delete_last_held_of_.run(deleted.id.value());
+                   if (discovery_) discovery_->erase(deleted.id);
                  },
                  [&](const ipam::AllocationPut& put_) {
                    const ipam::Allocation& allocation = put_.allocation;
@@ -455,6 +458,11 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    observations_.value().write(put_.observation);
                  },
                  [&](const ipam::ObservationsDeleted& gone) { observations_.value().erase(gone); },
+                 [&](const ipam::DeparturePut& put_) { discovery_.value().write(put_.departure); },
+                 [&](const ipam::DepartureForgotten& gone) {
+                   discovery_.value().erase(gone.departure);
+                 },
+                 [&](const ipam::PoolUsePut& put_) { discovery_.value().write(put_.use); },
                  [&](const ipam::TokenPut& put_) {
                    put(put_token_, put_.token);
                    if (grants_) grants_->write(put_.token);

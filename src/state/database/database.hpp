@@ -22,6 +22,7 @@
 #include "state/history/audit_tables.hpp"
 #include "state/history/catalog_tables.hpp"
 #include "state/history/versions.hpp"
+#include "state/tables/discovery_rows.hpp"
 #include "state/tables/grant_rows.hpp"
 #include "state/tables/key_rows.hpp"
 #include "state/tables/observation_rows.hpp"
@@ -125,6 +126,7 @@ class Database {
   Versions<ipam::Network> network_versions_;
   Versions<ipam::Allocation> allocation_versions_;
   std::optional<CatalogTables> catalog_;  // from format 9 on
+  std::optional<DiscoveryRows> discovery_;
   std::optional<ObservationRows> observations_;  // from format 10 on
   std::optional<KeyRows> keys_;  // from format 11 on
   std::optional<AuditTables> audit_;  // from format 12 on

@@ -76,18 +76,24 @@ std::optional<ipam::AuditEntry> audit_entry_with_id(sqlite::Connection& connecti
 
 void load_observations(sqlite::Connection& connection, std::int32_t format,
                        ipam::StateMachine& machine) {
+  std::string joins;
+  const auto join = [&](std::string_view table, int columns) {
+    sqlite::Statement all = connection.prepare(fmt::format("SELECT * FROM {}", table));
+    while (all.step()) check_row(table, all, columns);
+    joins += fmt::format(" LEFT JOIN {} USING(vrf_id, sort_key)", table);
+  };
   const bool has_partial = format >= format_with_row_counts;
-  if (has_partial) {
-    sqlite::Statement partial = connection.prepare("SELECT * FROM partial_observations");
-    while (partial.step()) check_row("partial_observations", partial, 3);
-  }
-  sqlite::Statement rows = connection.prepare(
-      has_partial ? "SELECT observations.*, partial_days FROM observations "
-                    "LEFT JOIN partial_observations USING(vrf_id, sort_key)"
-                  : "SELECT *, 0 FROM observations");
+  const bool has_evidence = format >= format_with_evidence;
+  if (has_partial) join("partial_observations", 3);
+  if (has_evidence) join("observation_evidence", 4);
+  sqlite::Statement rows = connection.prepare(fmt::format(
+      "SELECT observations.*, {}, {} FROM observations{}",
+      has_evidence ? "evidence, released_on" : "0, 0", has_partial ? "partial_days" : "0", joins));
   while (rows.step()) {
     const Row row(rows);
     ipam::Observation observation = read_observation(row);
+    observation.evidence = static_cast<ipam::EvidenceSet>(row.number(row.columns() - 3));
+    observation.released_on = static_cast<ipam::Day>(row.number(row.columns() - 2));
     observation.partial_days = static_cast<ipam::Day>(row.number(row.columns() - 1));
     machine.load_observation(observation);
   }
@@ -122,6 +128,12 @@ base::Result<Loaded, std::string> Database::load() {
     for_each_numbered(connection_, "networks", counters_.next_network, [&](const Row& row) {
       machine.load_network(read_network(row));
     });
+    if (discovery_) {
+      sqlite::Statement departures = connection_.prepare("SELECT * FROM departures");
+      while (departures.step()) machine.load_departure(read_departure(departures));
+      sqlite::Statement pools = connection_.prepare("SELECT * FROM pool_uses");
+      while (pools.step()) machine.load_pool_use(read_pool_use(pools));
+    }
     load_allocations(machine);
     sqlite::Statement quarantines = connection_.prepare("SELECT * FROM quarantines");
     while (quarantines.step()) machine.load_quarantine(read_quarantine(quarantines));

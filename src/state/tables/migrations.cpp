@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 9> migration_table = {{
+constexpr std::array<Migration, 10> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -119,6 +119,20 @@ constexpr std::array<Migration, 9> migration_table = {{
   CREATE TABLE partial_observations(vrf_id INTEGER NOT NULL, sort_key BLOB NOT NULL,
                                     partial_days INTEGER NOT NULL, crc INTEGER NOT NULL,
                                     PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;)"},
+    {7, R"(
+  CREATE TABLE observation_evidence(vrf_id INTEGER NOT NULL, sort_key BLOB NOT NULL,
+                                    evidence INTEGER NOT NULL, released_on INTEGER NOT NULL,
+                                    crc INTEGER NOT NULL,
+                                    PRIMARY KEY(vrf_id, sort_key)) WITHOUT ROWID;
+  CREATE TABLE departures(vrf_id INTEGER NOT NULL, ip TEXT NOT NULL, mac TEXT NOT NULL,
+                          day INTEGER NOT NULL, revision INTEGER NOT NULL, crc INTEGER NOT NULL,
+                          PRIMARY KEY(vrf_id, ip, mac)) WITHOUT ROWID;
+  CREATE TABLE pool_uses(network_id INTEGER PRIMARY KEY, day INTEGER NOT NULL,
+                         from_leases INTEGER NOT NULL, peak INTEGER NOT NULL,
+                         earlier_day INTEGER NOT NULL, earlier_from_leases INTEGER NOT NULL,
+                         earlier_peak INTEGER NOT NULL, crc INTEGER NOT NULL);
+  INSERT INTO row_counts SELECT column1, 0, row_checksum('row_counts', column1, 0)
+    FROM (VALUES ('observation_evidence'), ('departures'), ('pool_uses'));)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

@@ -39,13 +39,20 @@ ObservationRows::ObservationRows(sqlite::Connection& connection)
       delete_range_(connection.prepare(
           "DELETE FROM observations WHERE vrf_id=? AND sort_key BETWEEN ? AND ?")),
       delete_vrf_(connection.prepare("DELETE FROM observations WHERE vrf_id=?")) {
-  if (connection.integer("PRAGMA user_version") < format_with_row_counts) return;
-  // With this setting, the trigger also fires for a row that REPLACE deletes.
-  connection.execute(
-      "PRAGMA recursive_triggers=ON;"
-      "CREATE TEMP TRIGGER IF NOT EXISTS observation_gone AFTER DELETE ON main.observations BEGIN "
-      "DELETE FROM partial_observations WHERE vrf_id=old.vrf_id AND sort_key=old.sort_key; END");
-  put_partial_ = connection.prepare("INSERT INTO partial_observations VALUES(?,?,?,?)");
+  const auto open_side_table = [&connection](std::string_view table, std::string_view values) {
+    // With this setting, the trigger also fires for a row that REPLACE deletes.
+    connection.execute(fmt::format(
+        "PRAGMA recursive_triggers=ON;"
+        "CREATE TEMP TRIGGER IF NOT EXISTS {0}_gone AFTER DELETE ON main.observations BEGIN "
+        "DELETE FROM {0} WHERE vrf_id=old.vrf_id AND sort_key=old.sort_key; END",
+        table));
+    return connection.prepare(fmt::format("INSERT INTO {} VALUES({})", table, values));
+  };
+  const std::int64_t format = connection.integer("PRAGMA user_version");
+  if (format >= format_with_row_counts)
+    put_partial_ = open_side_table("partial_observations", "?,?,?,?");
+  if (format >= format_with_evidence)
+    put_evidence_ = open_side_table("observation_evidence", "?,?,?,?,?");
 }
 
 void ObservationRows::write(const ipam::Observation& observation) {
@@ -58,6 +65,9 @@ void ObservationRows::write(const ipam::Observation& observation) {
   if (one.partial_days != 0)
     put_row(put_partial_.value(), "partial_observations", one.vrf.value(), sqlite::Blob{key},
             std::uint64_t{one.partial_days});
+  if (one.evidence != 0 || one.released_on != 0)
+    put_row(put_evidence_.value(), "observation_evidence", one.vrf.value(), sqlite::Blob{key},
+            std::uint64_t{one.evidence}, std::uint64_t{one.released_on});
 }
 
 void ObservationRows::erase(const ipam::ObservationsDeleted& range) {

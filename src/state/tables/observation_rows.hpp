@@ -1,8 +1,8 @@
 // Writes the table `observations`, which format 10 adds (migrations.cpp). The table has no history.
 // `sort_key` is the address family followed by the address in network byte order, so one statement
 // can delete an address range. Dates are stored as days since 1970, and an unknown MAC address as
-// NULL. The table `partial_observations` has the same key, and a row for each observation whose
-// `partial_days` is not 0. Database owns this object.
+// NULL. The tables `partial_observations` and `observation_evidence` have the same key, and hold
+// the fields of later formats unless they are 0. Database owns this object.
 #pragma once
 
 #include <optional>
@@ -24,7 +24,7 @@ class ObservationRows {
 
  private:
   sqlite::Statement put_, delete_range_, delete_vrf_;
-  std::optional<sqlite::Statement> put_partial_;  // Unset if the format lacks that table.
+  std::optional<sqlite::Statement> put_partial_, put_evidence_;  // Older formats lack these tables.
 };
 
 // Decodes a row of `observations`. Throws Damage if a value or the checksum is wrong.

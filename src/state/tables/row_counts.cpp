@@ -20,7 +20,14 @@ constexpr auto counted_tables = std::to_array<std::string_view>(
      "custom_fields", "field_meta",
      "labels", "observations", "tokens", "token_groups", "token_owners", "token_creators", "grants",
      "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta",
-     "partial_observations"});
+     "partial_observations", "observation_evidence", "departures", "pool_uses"});
+constexpr std::size_t tables_before_evidence = 22;
+static_assert(counted_tables[tables_before_evidence] == "observation_evidence");
+
+std::span<const std::string_view> counted_tables_in(sqlite::Connection& connection) {
+  const bool has_all = connection.integer("PRAGMA user_version") >= format_with_evidence;
+  return {counted_tables.data(), has_all ? counted_tables.size() : tables_before_evidence};
+}
 
 constexpr std::string_view select_count_sql = "SELECT * FROM row_counts WHERE name=?";
 
@@ -55,22 +62,27 @@ RowCounts::RowCounts(sqlite::Connection& connection)
       select_(connection.prepare(select_count_sql)),
       put_(connection.prepare("INSERT OR REPLACE INTO row_counts VALUES(?,?,?)")),
       select_active_(connection.prepare("SELECT 1 FROM allocations WHERE id=? AND status=1")),
-      changes_(counted_tables.size()) {
+      changes_(1) {
   const int code = sqlite3_create_function(connection.handle(), "count_row", 2,
                                            SQLITE_UTF8 | SQLITE_INNOCUOUS, &changes_,
                                            count_row_function, nullptr, nullptr);
   if (code != SQLITE_OK) sqlite::throw_error(connection.handle(), code);
   // Without this setting, a row that REPLACE deletes would fire no trigger.
   connection.execute("PRAGMA recursive_triggers=ON");
-  for (std::size_t i = 1; i < counted_tables.size(); ++i)
-    connection.execute(fmt::format(
+}
+
+void RowCounts::watch_tables() {
+  const std::size_t watched = changes_.size();
+  changes_.resize(counted_tables_in(connection_).size());
+  for (std::size_t i = watched; i < changes_.size(); ++i)
+    connection_.execute(fmt::format(
         "CREATE TEMP TRIGGER {0}_in AFTER INSERT ON main.{0} BEGIN SELECT count_row({1},1); END;"
         "CREATE TEMP TRIGGER {0}_out AFTER DELETE ON main.{0} BEGIN SELECT count_row({1},-1); END",
         counted_tables.at(i), i));
 }
 
 void RowCounts::begin() {
-  for (const std::string_view table : counted_tables)
+  for (const std::string_view table : counted_tables_in(connection_))
     put_row(put_, "row_counts", table, actual_count(connection_, table));
 }
 
@@ -83,7 +95,7 @@ void RowCounts::note(const ipam::Allocation& allocation, bool may_exist) {
 }
 
 void RowCounts::flush() {
-  for (std::size_t i = 0; i < counted_tables.size(); ++i) {
+  for (std::size_t i = 0; i < changes_.size(); ++i) {
     const std::string_view table = counted_tables.at(i);
     if (const std::int64_t change = std::exchange(changes_[i], 0); change != 0)
       put_row(put_, "row_counts", table, stored_count(select_, table) + change);
@@ -94,7 +106,7 @@ void check_row_counts(sqlite::Connection& connection,
                       std::optional<std::int64_t> active_allocations) {
   if (connection.integer("PRAGMA user_version") < format_with_row_counts) return;
   sqlite::Statement select = connection.prepare(select_count_sql);
-  for (const std::string_view table : counted_tables) {
+  for (const std::string_view table : counted_tables_in(connection)) {
     const std::int64_t stored = stored_count(select, table);
     const std::int64_t found = table == "allocations" && active_allocations
                                    ? *active_allocations

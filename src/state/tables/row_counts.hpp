@@ -23,6 +23,8 @@ class RowCounts {
   RowCounts(const RowCounts&) = delete;
   RowCounts& operator=(const RowCounts&) = delete;
 
+  // Starts counting the tables of the present format. A migration inserts the counts of its own.
+  void watch_tables();
   // Fills the new table. REQUIRES: all buffered rows are written.
   void begin();
   // Call this before the allocation is written. Its previous row must not be buffered.

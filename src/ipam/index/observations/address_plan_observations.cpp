@@ -6,6 +6,8 @@
 
 #include "ipam/index/address_plan.hpp"
 #include "ipam/index/texts/text_index.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 
 namespace ipam {
 namespace {
@@ -125,6 +127,41 @@ std::size_t AddressPlan::remove_observations(VrfId vrf, const Address& first, U1
     ++count;
   }
   return count;
+}
+
+SightingContext AddressPlan::sighting_context(const NetworkState& state, const Address& address,
+                                              Revision began_at) const {
+  const PackedAllocation holder = state.first_allocation_in(address.value, address.value);
+  const Reservation* const range = state.first_reservation_in(address.value, address.value);
+  return {.is_allocated = static_cast<bool>(holder),
+          .planned_mac = holder ? planned_mac_of(holder.unpacked()) : 0,
+          .is_leasable = !holder && range != nullptr && is_dhcp_pool(*range) &&
+                         state.network.gateway() != address,
+          .departures = departures_.at(state.network.vrf, address),
+          .began_at = began_at};
+}
+
+void AddressPlan::add_departure(const Departure& departure) {
+  journal_.note([departure](AddressPlan& plan) { plan.remove_departure(departure); });
+  departures_.add(departure);
+}
+
+void AddressPlan::remove_departure(const Departure& departure) {
+  journal_.note([departure](AddressPlan& plan) { plan.add_departure(departure); });
+  departures_.remove(departure);
+}
+
+PoolUse AddressPlan::pool_use(NetworkId id) const {
+  const auto found = pool_uses_.find(id);
+  return found != pool_uses_.end() ? found->second : PoolUse{id};
+}
+
+void AddressPlan::put_pool_use(const PoolUse& use) {
+  journal_.note([was = pool_use(use.network_id)](AddressPlan& plan) { plan.put_pool_use(was); });
+  if (use == PoolUse{use.network_id})
+    pool_uses_.erase(use.network_id);
+  else
+    pool_uses_[use.network_id] = use;
 }
 
 }  // namespace ipam

@@ -30,6 +30,7 @@ base::Bytes pack_observation(const Observation& one) {
   out.varint(one.other_mac);
   if (one.other_mac != 0) out.varint(one.last_seen - one.other_mac_seen);
   out.varint(one.partial_days);
+  out.varint(std::uint64_t{one.released_on} << 8 | one.evidence);
   out.string(one.hostname);
 
   base::Bytes bytes(1, static_cast<char>(bits_of(one.address.family) / 8));
@@ -65,6 +66,9 @@ Observation PackedObservation::unpacked(VrfId vrf) const {
   one.other_mac = in.varint();
   if (one.other_mac != 0) one.other_mac_seen = read_day();
   one.partial_days = static_cast<Day>(in.varint());
+  const std::uint64_t trace = in.varint();
+  one.released_on = static_cast<Day>(trace >> 8);
+  one.evidence = static_cast<EvidenceSet>(trace);
   one.hostname = in.string();
   return one;
 }

@@ -1,5 +1,5 @@
 // All observations, ordered by VRF and address. Each observation is packed into one block of bytes,
-// because the struct Observation takes 112 bytes and a million observations must fit into memory.
+// because the struct Observation is large and a million observations must fit into memory.
 // This code does no I/O. The object is owned by the address plan.
 #pragma once
 

@@ -27,6 +27,17 @@ inline constexpr std::size_t observations_pruned_max = 20'000;
 
 constexpr bool is_recent(Day seen, Day today) { return seen + observation_days_max >= today; }
 
+// How a source knows of a host, from the weakest to the strongest evidence. Only a reply proves
+// that the host is there now. Values are written to disk: never reuse one.
+enum class Evidence : std::uint8_t { unstated = 0, cache = 1, lease = 2, reply = 3 };
+constexpr bool is_valid(Evidence evidence) { return evidence <= Evidence::reply; }
+
+// A combination of these bits. A reply without a MAC address has its own bit, because many hosts
+// answer ARP and ignore ping.
+using EvidenceSet = std::uint8_t;
+inline constexpr EvidenceSet seen_in_cache = 1, seen_as_lease = 2;
+inline constexpr EvidenceSet seen_by_reply = 4, seen_by_ping = 8;
+
 struct Observation {
   VrfId vrf = vrf_default;
   Address address = {};
@@ -42,13 +53,18 @@ struct Observation {
   Day other_mac_seen = 0;
   // The number of days by which partial sightings have moved `last_seen` past last_scanned().
   Day partial_days = 0;
+  // The evidence of `last_seen`. For a former holder, it is all that no later scan has lacked.
+  EvidenceSet evidence = 0;
+  // If this is not 0, the observation is only a trace of a host whose allocation ended on that day.
+  Day released_on = 0;
 
   // Returns the last day on which a complete scan saw the address, or 0 if none did.
   constexpr Day last_scanned() const { return last_seen - partial_days; }
 
   static void fields(auto& it, auto visit) {
     visit(it.vrf, it.address, it.first_seen, it.last_seen, it.hostname, it.mac, it.mac_seen,
-          it.other_mac, it.other_mac_seen, base::since(6, it.partial_days));
+          it.other_mac, it.other_mac_seen, base::since(6, it.partial_days),
+          base::since(7, it.evidence), base::since(7, it.released_on));
   }
   friend bool operator==(const Observation&, const Observation&) = default;
 };
@@ -73,20 +89,30 @@ struct Sighting {
   std::string hostname = {};
   // The source may have missed other hosts of the network, so their absence means nothing.
   bool is_partial = false;
+  Evidence evidence = Evidence::unstated;
+  MacNumber rival = 0;  // This other host replied to the same scan for an address in a pool.
 
   static void fields(auto& it, auto visit) {
-    visit(it.address, it.day, it.mac, it.hostname, base::since(6, it.is_partial));
+    visit(it.address, it.day, it.mac, it.hostname, base::since(6, it.is_partial),
+          base::since(7, it.evidence), base::since(7, it.rival));
   }
   friend bool operator==(const Sighting&, const Sighting&) = default;
 };
 
-// Merges a sighting into the observation `known`, which is nullptr for a new address. Returns the
-// updated observation, or nullopt if the sighting changes nothing. The state machine and the node
-// that receives a report both use this function.
-//
-// A sighting changes an observation only if it has a later day, a new MAC address or the first
-// hostname. A hostname is replaced at most once a day. Two sources that disagree about the hostname
-// therefore do not cause a write with each report.
-std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting);
+constexpr EvidenceSet evidence_of(const Sighting& sighting) {
+  if (sighting.evidence == Evidence::reply) return sighting.mac != 0 ? seen_by_reply : seen_by_ping;
+  if (sighting.evidence == Evidence::cache) return seen_in_cache;
+  return sighting.evidence == Evidence::lease ? seen_as_lease : 0;
+}
+
+// One report that a complete scan with these kinds of evidence lacked an address.
+struct Absence {
+  Address address = {};
+  Day day = 0;
+  EvidenceSet evidence = 0;
+
+  static void fields(auto& it, auto visit) { visit(it.address, it.day, it.evidence); }
+  friend bool operator==(const Absence&, const Absence&) = default;
+};
 
 }  // namespace ipam

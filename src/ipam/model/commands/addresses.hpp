@@ -5,6 +5,7 @@
 
 #include "ipam/model/addresses/observation.hpp"
 #include "ipam/model/addresses/overrides.hpp"
+#include "ipam/model/addresses/pool_use.hpp"
 #include "ipam/model/commands/networks.hpp"
 
 namespace ipam {
@@ -179,9 +180,18 @@ struct Observe {
   static constexpr CommandTraits traits{.since = 3, .permission = Permission::targets,
                                         .in_transaction = false, .cost = CommandCost::estimated};
   VrfReference vrf = vrf_default;
-  std::vector<Sighting> sightings = {};  // at most observe_sightings_max
+  // These lists together have at most observe_sightings_max elements.
+  std::vector<Sighting> sightings = {};
+  std::vector<Absence> absences = {};
+  std::vector<PoolCount> pools = {};
+  Revision began_at = {};  // The scan began at this revision, which is 0 if it is unknown.
 
-  static void fields(auto& it, auto visit) { visit(it.vrf, it.sightings); }
+  std::size_t size() const { return sightings.size() + absences.size() + pools.size(); }
+
+  static void fields(auto& it, auto visit) {
+    visit(it.vrf, it.sightings, base::since(7, it.absences), base::since(7, it.pools),
+          base::since(7, it.began_at));
+  }
   friend bool operator==(const Observe&, const Observe&) = default;
 };
 

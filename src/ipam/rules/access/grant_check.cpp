@@ -171,9 +171,13 @@ struct GrantCheck {
     if (vrf == nullptr) return std::nullopt;
     Needs needs;
     std::set<NetworkId> seen;
-    for (const Sighting& sighting : command.sightings)
-      if (const NetworkState* const state = plan.network_of(vrf->vrf.id, sighting.address))
-        if (seen.insert(state->network.id).second) needs.add(decision, state->network);
+    const auto add = [&](const NetworkState* state) {
+      if (state != nullptr && seen.insert(state->network.id).second)
+        needs.add(decision, state->network);
+    };
+    for (const Sighting& one : command.sightings) add(plan.network_of(vrf->vrf.id, one.address));
+    for (const Absence& one : command.absences) add(plan.network_of(vrf->vrf.id, one.address));
+    for (const PoolCount& one : command.pools) add(plan.network(one.network_id));
     return needs.positions.empty() ? somewhere(Role::editor) : check_needs(decision, needs);
   }
   Result operator()(const ForgetObservations& command) const {

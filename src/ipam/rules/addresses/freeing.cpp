@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
@@ -59,19 +60,16 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
     return;
   }
   const auto& observations = decision.plan.observations();
-  bool is_observed = false;
-  observations.visit(vrf, ended.first, ended.last.value, [&](PackedObservation) {
-    is_observed = true;
-    return false;
-  });
-  if (!is_observed) return;
-  const bool is_gone = ending == Ending::release && !has_just_moved(decision, ended);
   const MacNumber mac = planned_mac_of(ended);
+  if (mac == 0 && observations.size() == 0) return;
+  const bool is_gone = ending == Ending::release && !has_just_moved(decision, ended);
+  const NetworkState& state = *decision.plan.network(ended.network_id);
+  if (decision.rules.departures_are_recorded && (is_gone || ending == Ending::expiry))
+    note_departure(decision, state.network, ended);
   const Day today = day_of(decision.counters.now);
   std::vector<AddressRange> runs;
   bool is_in_run = false;
   std::optional<AddressRange> pooled;
-  const NetworkState& state = *decision.plan.network(ended.network_id);
   observations.visit(vrf, ended.first, ended.last.value, [&](PackedObservation one) {
     const Observation seen = one.unpacked(vrf);
     const bool stays =

@@ -1,10 +1,10 @@
-// Decides the commands that record and delete observations. This file also defines merged(), which
-// model/addresses/observation.hpp declares.
+// Decides the commands that record and delete observations.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/model/records/audit_actions.hpp"
 #include "ipam/rules/decision.hpp"
 
@@ -13,45 +13,32 @@ namespace {
 
 constexpr std::size_t audited_addresses_max = 10;
 
-// Adds a sighting of `mac` to the record, which keeps the two most recently seen MAC addresses. If
-// the days are equal, a stored MAC address wins over the new one.
-void merge_mac(Observation& record, MacNumber mac, Day day) {
-  if (mac == record.mac) {
-    record.mac_seen = std::max(record.mac_seen, day);
-  } else if (record.mac == 0 || day > record.mac_seen) {
-    // The hostname is cleared, because it belonged to the device that had the address before.
-    if (record.mac != 0) record.hostname.clear();
-    record.other_mac = std::exchange(record.mac, mac);
-    record.other_mac_seen = std::exchange(record.mac_seen, day);
-  } else if (record.other_mac == 0 || day > record.other_mac_seen) {
-    record.other_mac = mac;
-    record.other_mac_seen = day;
-  }
-}
-
 // The changes that an Observe command will make. They are computed before anything is stored,
 // because the command may still be refused.
 struct ObservedChanges {
   std::map<Address, Observation> records;
-  std::map<NetworkId, const NetworkState*> networks;  // the networks with complete sightings
+  std::map<NetworkId, const NetworkState*> networks;  // These networks are pruned.
   std::size_t new_records = 0;
   std::uint64_t recorded = 0;
 };
 
-ObservedChanges merge_sightings(const AddressPlan& plan, VrfId vrf, const Observe& command,
+ObservedChanges merge_sightings(const Decision& decision, VrfId vrf, const Observe& command,
                                 Day today) {
+  const AddressPlan& plan = decision.plan;
   ObservedChanges found;
   for (Sighting sighting : command.sightings) {
     const NetworkState* const state = plan.network_of(vrf, sighting.address);
     if (state == nullptr) continue;
-    if (!sighting.is_partial) found.networks.emplace(state->network.id, state);
+    if (!sighting.is_partial || decision.rules.observations_age)
+      found.networks.emplace(state->network.id, state);
     sighting.day = std::min(sighting.day, today);
     std::optional<Observation> known;
     if (const auto it = found.records.find(sighting.address); it != found.records.end())
       known = it->second;
     else if (const PackedObservation stored = plan.observations().find(vrf, sighting.address))
       known = stored.unpacked(vrf);
-    auto record = merged(known ? &*known : nullptr, vrf, sighting);
+    auto record = merged(known ? &*known : nullptr, vrf, sighting,
+                         plan.sighting_context(*state, sighting.address, command.began_at));
     if (!record) continue;
     if (!known) ++found.new_records;
     ++found.recorded;
@@ -105,11 +92,14 @@ void audit_addresses(Decision& decision, std::string_view action, std::string_vi
 }
 
 // Writes audit entries for new unknown hosts and new MAC address conflicts. A host is new if its
-// address has no recent observation.
+// address has no recent observation, or only the trace of a former holder.
 // REQUIRES: the observations in `found` have not been stored yet.
 void audit_findings(Decision& decision, VrfId vrf, const ObservedChanges& found) {
   std::map<NetworkId, AuditedAddresses> unknown, conflicts;
   for (const auto& [address, record] : found.records) {
+    if (record.released_on != 0 ||
+        (decision.rules.observations_age && !is_recent(record.last_seen, decision.plan.today())))
+      continue;
     const NetworkState& state = *decision.plan.network_of(vrf, address);
     const PackedObservation stored = decision.plan.observations().find(vrf, address);
     if (is_conflict(record) && !(stored && is_conflict(stored.unpacked(vrf))))
@@ -117,7 +107,8 @@ void audit_findings(Decision& decision, VrfId vrf, const ObservedChanges& found)
     const bool is_planned = state.first_allocation_in(address.value, address.value) ||
                             state.first_reservation_in(address.value, address.value) != nullptr ||
                             state.network.gateway() == address;
-    const bool is_new = !stored || !is_recent(stored.last_seen(), record.last_seen);
+    const bool is_new = !stored || !is_recent(stored.last_seen(), record.last_seen) ||
+                        stored.unpacked(vrf).released_on != 0;
     if (is_new && !is_planned && !is_conflict(record)) unknown[state.network.id].add(address);
   }
   audit_addresses(decision, unknown_hosts_action, "unknown host", unknown);
@@ -142,22 +133,36 @@ std::optional<Observation> dismissed_finding(const Decision& decision, VrfId vrf
   return days;
 }
 
-}  // namespace
-
-std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting) {
-  const Day day = sighting.day;
-  Observation record = known != nullptr ? *known : Observation{vrf, sighting.address, day, day};
-  if (sighting.mac != 0) merge_mac(record, sighting.mac, day);
-  const bool is_latest_host = sighting.mac == 0 || sighting.mac == record.mac;
-  const bool may_name = record.hostname.empty() ? day >= record.last_seen : day > record.last_seen;
-  if (is_latest_host && may_name && !sighting.hostname.empty()) record.hostname = sighting.hostname;
-  record.last_seen = std::max(record.last_seen, day);
-  const Day scanned = known != nullptr ? known->last_scanned() : 0;
-  record.partial_days = record.last_seen - (sighting.is_partial ? scanned : std::max(scanned, day));
-  if (known != nullptr && record == *known) return std::nullopt;
-  record.first_seen = std::min(record.first_seen, day);
-  return record;
+void record_absence(Decision& decision, VrfId vrf, Absence absence) {
+  AddressPlan& plan = decision.plan;
+  const Address& address = absence.address;
+  const NetworkState* const state = plan.network_of(vrf, address);
+  const PackedObservation stored = plan.observations().find(vrf, address);
+  if (state == nullptr || !stored) return;
+  absence.day = std::min(absence.day, plan.today());
+  const Observation known = stored.unpacked(vrf);
+  const bool is_allocated{state->first_allocation_in(address.value, address.value)};
+  const std::optional<Observation> rest = after_absence(known, absence, is_allocated);
+  if (!rest) {
+    decision.delete_observations(vrf, address, address);
+  } else if (*rest != known) {
+    plan.put_observation(*rest);
+    decision.changes.emplace_back(ObservationPut{*rest});
+  }
 }
+
+void record_pool_count(Decision& decision, VrfId vrf, PoolCount count) {
+  AddressPlan& plan = decision.plan;
+  const NetworkState* const state = plan.network(count.network_id);
+  if (state == nullptr || state->network.vrf != vrf) return;
+  count.peak.day = std::min(count.peak.day, plan.today());
+  PoolUse use = plan.pool_use(count.network_id);
+  if (!use.raise(count.peak, plan.today())) return;
+  plan.put_pool_use(use);
+  decision.changes.emplace_back(PoolUsePut{use});
+}
+
+}  // namespace
 
 std::size_t Decision::delete_observations(VrfId vrf, const Address& first, const Address& last) {
   const std::size_t count = plan.remove_observations(vrf, first, last.value);
@@ -170,7 +175,7 @@ Outcome Decision::decide(const Observe& command) {
   if (state == nullptr) return vrf_not_found(command.vrf);
   const VrfId vrf = state->vrf.id;
   const Day today = day_of(counters.now);
-  ObservedChanges found = merge_sightings(plan, vrf, command, today);
+  ObservedChanges found = merge_sightings(*this, vrf, command, today);
   const std::vector<Address> outdated = find_outdated(plan, vrf, found, today);
   if (plan.observations().size() - outdated.size() + found.new_records > observations_max)
     return Error{ErrorCode::too_many_observations,
@@ -183,6 +188,8 @@ Outcome Decision::decide(const Observe& command) {
     plan.put_observation(record);
     changes.push_back(ObservationPut{std::move(record)});
   }
+  for (const Absence& absence : command.absences) record_absence(*this, vrf, absence);
+  for (const PoolCount& count : command.pools) record_pool_count(*this, vrf, count);
   return ObservationReport{found.recorded, outdated.size()};
 }
 

@@ -1,0 +1,53 @@
+#include "state/tables/discovery_rows.hpp"
+
+#include <fmt/format.h>
+
+#include "state/tables/row_checksum.hpp"
+
+namespace state {
+
+DiscoveryRows::DiscoveryRows(sqlite::Connection& connection)
+    : put_departure_(connection.prepare("INSERT INTO departures VALUES(?,?,?,?,?,?)")),
+      delete_departure_(
+          connection.prepare("DELETE FROM departures WHERE vrf_id=? AND ip=? AND mac=?")),
+      put_pool_use_(connection.prepare("INSERT OR REPLACE INTO pool_uses VALUES(?,?,?,?,?,?,?,?)")),
+      delete_pool_use_(connection.prepare("DELETE FROM pool_uses WHERE network_id=?")) {}
+
+void DiscoveryRows::write(const ipam::Departure& departure) {
+  put_row(put_departure_, "departures", departure.vrf.value(), ipam::to_string(departure.address),
+          ipam::mac_text(departure.mac), std::uint64_t{departure.day}, departure.revision.value());
+}
+
+void DiscoveryRows::erase(const ipam::Departure& departure) {
+  const std::string ip = ipam::to_string(departure.address);
+  const std::string mac = ipam::mac_text(departure.mac);
+  delete_departure_.run(departure.vrf.value(), ip, mac);
+}
+
+void DiscoveryRows::write(const ipam::PoolUse& use) {
+  put_row(put_pool_use_, "pool_uses", use.network_id.value(), std::uint64_t{use.latest.day},
+          static_cast<std::uint64_t>(use.latest.is_from_leases), use.latest.count,
+          std::uint64_t{use.earlier.day}, static_cast<std::uint64_t>(use.earlier.is_from_leases),
+          use.earlier.count);
+}
+
+ipam::Departure read_departure(const Row& row) {
+  check_row("departures", row, 5);
+  const auto address = ipam::parse_address(row.text(1));
+  const auto mac = ipam::parse_mac(row.text(2));
+  if (!address || !mac)
+    throw Damage(fmt::format("row {:?} of table departures cannot be read", row.text(1)));
+  return {ipam::VrfId(row.number(0)), *address, ipam::to_number(*mac),
+          static_cast<ipam::Day>(row.number(3)), ipam::Revision(row.number(4))};
+}
+
+ipam::PoolUse read_pool_use(const Row& row) {
+  check_row("pool_uses", row, 7);
+  const auto peak = [&row](int column) {
+    return ipam::PoolPeak{static_cast<ipam::Day>(row.number(column)), row.number(column + 1) != 0,
+                          row.number(column + 2)};
+  };
+  return {ipam::NetworkId(row.number(0)), peak(1), peak(4)};
+}
+
+}  // namespace state
