@@ -149,6 +149,7 @@ set -e
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then
   deb-systemd-invoke stop ipam.service 'ipam-cluster@*.service' \
     ipam-dns-sync.service ipam-dhcp-sync.service ipam-scan.timer ipam-scan.service \
+    'ipam-scan@*.timer' 'ipam-scan@*.service' \
     ipam-backup.timer ipam-backup.service 'ipam-notify@*.service' >/dev/null || true
 fi
 TEXT
@@ -161,6 +162,7 @@ if [ "$1" = purge ]; then
     /etc/systemd/system/*.wants/ipam-dns-sync.service \
     /etc/systemd/system/*.wants/ipam-dhcp-sync.service \
     /etc/systemd/system/*.wants/ipam-notify@*.service \
+    /etc/systemd/system/*.wants/ipam-scan@*.timer \
     /etc/systemd/system/*.wants/ipam-scan.timer /etc/systemd/system/*.wants/ipam-backup.timer
 fi
 if [ "$1" = remove ] && [ -d /run/systemd/system ]; then

@@ -4,12 +4,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "base/try.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/observation_report.hpp"
 #include "cli/support/service_options.hpp"
+#include "cli/support/where_option.hpp"
 #include "ipam/model/address.hpp"
 #include "scan/networks.hpp"
 #include "scan/prober.hpp"
@@ -95,6 +97,7 @@ transfer::SeenHost to_seen_host(const Host& host, const Names& names, const Rang
   transfer::SeenHost seen;
   seen.ip = host.ip;
   seen.is_partial = partial.contains(host.ip);
+  if (host.is_cached) seen.evidence = transfer::SeenHost::Evidence::cache;
   if (host.mac) seen.mac = fmt::format("{:02x}", fmt::join(*host.mac, ":"));
   if (const auto name = names.found.find(host.ip); name != names.found.end())
     seen.hostname = name->second;
@@ -106,7 +109,8 @@ cli::CommandResult check_scan(const cli::Arguments& arguments) {
   return base::Ok{};
 }
 
-base::Result<Findings, cli::CommandError> probe_networks(cli::Io& io, const ScanRequest& request) {
+base::Result<Findings, cli::CommandError> probe_networks(cli::Io& io, const ScanRequest& request,
+                                                         const Selection& selection) {
   auto findings = probe(request.options, [&io](const Progress& progress) {
     show_progress(io, fmt::format("Scanning: pass {} of 2, {} of {} addresses, {} answered",
                                   progress.pass, progress.position, progress.total,
@@ -114,6 +118,8 @@ base::Result<Findings, cli::CommandError> probe_networks(cli::Io& io, const Scan
   });
   show_progress(io, "");
   if (!findings) return base::fail(cli::failed("nothing was recorded: " + findings.error()));
+  std::ranges::copy(selection.failures, std::back_inserter(findings->failures));
+  std::ranges::copy(selection.warnings, std::back_inserter(findings->warnings));
   if (!request.routers.empty()) return *std::move(findings);
   if (!findings->has_probed && !findings->failures.empty())
     return base::fail(
@@ -189,15 +195,13 @@ struct ScanSummary {
 };
 
 base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, ScanRequest request,
+                                                     const Selection& selection,
                                                      ScanSummary& summary) {
-  std::vector<Network>& networks = request.options.networks;
-  for (const std::string& name : context.arguments.positionals()) {
-    TRY(auto network, read_network(context, name, request.vrf));
-    networks.push_back(std::move(network));
-  }
+  const std::vector<Network>& networks = selection.networks;
+  request.options.networks = networks;
   TRY_VOID(check_permission(context.client, request.vrf));
   RouterReader routers(request.routers);
-  TRY(auto findings, probe_networks(context.io, request));
+  TRY(auto findings, probe_networks(context.io, request, selection));
   if (!request.routers.empty()) {
     TRY(auto planned, read_planned_ranges(context.client, request.vrf));
     const std::vector<RouterTable> tables =
@@ -213,7 +217,8 @@ base::Result<Findings, cli::CommandError> find_hosts(cli::Context& context, Scan
 cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& request,
                                    syncer::ServiceStatus& status) {
   ScanSummary summary;
-  TRY(auto findings, find_hosts(context, request, summary));
+  TRY(const auto selection, select_networks(context, request.vrf));
+  TRY(auto findings, find_hosts(context, request, selection, summary));
   Names names;
   if (context.arguments.has("resolve")) {
     names = find_names(context.io, request, findings);
@@ -225,13 +230,14 @@ cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& req
   for (const Host& host : findings.hosts) hosts.push_back(to_seen_host(host, names, partial));
   summary.add_partial(std::ranges::any_of(hosts, &transfer::SeenHost::is_partial) ||
                       context.arguments.has("partial"));
-  status.counts = {{"hosts", hosts.size()}};
-  status.messages = findings.warnings;
+  const cli::ReportedHosts sent =
+      cli::report_hosts(context, {std::move(hosts), selection.revision, summary.json});
+  const cli::CommandResult& reported = sent.result;
+  status.counts = {{"hosts", sent.count}};
   // The error of the command also has these failures, but the server shortens a long message.
-  if (findings.failures.size() > 1)
-    status.messages.insert(status.messages.begin(), findings.failures.begin(),
-                           findings.failures.end());
-  cli::CommandResult reported = cli::report_hosts(context, std::move(hosts), summary.json);
+  if (findings.failures.size() > 1) status.messages = findings.failures;
+  std::ranges::copy(sent.warnings, std::back_inserter(status.messages));
+  std::ranges::copy(findings.warnings, std::back_inserter(status.messages));
   if (reported && context.format == cli::OutputFormat::table) context.io.out << summary.text;
   for (const std::string& warning : findings.warnings)
     context.io.err << "Warning: " << warning << ".\n";
@@ -244,11 +250,14 @@ cli::CommandResult scan_and_record(cli::Context& context, const ScanRequest& req
 
 cli::CommandResult perform_scan(cli::Context& context) {
   const ScanRequest request = *read_request(context.arguments);
+  const std::vector<std::string> targets = context.arguments.has("where")
+                                               ? context.arguments.all("where")
+                                               : context.arguments.positionals();
   syncer::ServiceReporter reporter(
       cli::service_settings(context),
       {.kind = "scan",
        .vrf = context.arguments.get("vrf").value_or(""),
-       .target = fmt::format("{}", fmt::join(context.arguments.positionals(), " ")),
+       .target = fmt::format("{}", fmt::join(targets, " ")),
        .is_single_run = true});
   syncer::ServiceStatus status{};
   cli::CommandResult result = scan_and_record(context, request, status);
@@ -259,7 +268,11 @@ cli::CommandResult perform_scan(cli::Context& context) {
 }
 
 cli::CommandSpec scan_spec() {
+  cli::OptionSpec where =
+      cli::where_option("instead of naming the networks, scan all networks without subnets");
+  where.replaces_positionals = true;
   std::vector<cli::OptionSpec> options = {
+      where,
       {.name = "router",
        .value_name = "HOST",
        .help = "also read this router's ARP and IPv6 neighbor tables with snmpbulkwalk, which "
@@ -284,6 +297,7 @@ cli::CommandSpec scan_spec() {
           std::move(options),
           {"ipam scan 192.168.1.0/24", "ipam scan 10.1.0.0/24 10.2.0.0/20 --rate 1000 --dry-run",
            "ipam scan 10.1.0.0/24 2001:db8:1::/64 --router 10.0.0.1",
+           "ipam scan --where site=London --router 10.0.0.1",
            "ipam scan 10.1.0.0/24 --vrf blue --interface eth1",
            "ipam scan 192.168.1.0/24 --resolve"}};
 }

@@ -10,13 +10,7 @@
 namespace scan {
 namespace {
 
-// The server never treats fewer replies than this as false.
-constexpr std::size_t suspect_addresses_min = 4;
-// If this share of a network answers ping, the server must check it for false replies.
-constexpr std::size_t suspect_percent_min = 80;
-
-// Returns false if the table may lack hosts that it usually has.
-bool judge_table(const RouterTable& table, Findings& findings) {
+void add_table_messages(const RouterTable& table, Findings& findings) {
   for (const std::string& warning : table.warnings)
     findings.warnings.push_back(fmt::format("on the router {}, {}", table.router, warning));
   if (!table.failure.empty())
@@ -26,7 +20,6 @@ bool judge_table(const RouterTable& table, Findings& findings) {
     findings.warnings.push_back(fmt::format(
         "the router {} shows no ARP or neighbor entries. Check its SNMP view and context",
         table.router));
-  return table.failure.empty() && !table.hosts.empty();
 }
 
 // REQUIRES: `listed` is sorted.
@@ -41,25 +34,6 @@ void count_listed(const std::vector<Host>& listed, const RangeSet& plan, RouterS
     if (std::exchange(previous_subnet, subnet) != subnet &&
         summary.examples.size() < outside_examples_max)
       summary.examples.push_back(ipam::to_string(host.ip));
-  }
-}
-
-// Adds to `kept` the addresses of one network whose echo replies the server needs besides their
-// entries. It may drop the entries of an ARP proxy, and it recognizes a firewall that answers every
-// ping only by the number of replies without a MAC address.
-void keep_telling_replies(const Range& range, const std::vector<Host>& listed,
-                          const std::vector<Host>& all_replies, std::set<Address>& kept) {
-  const auto entries = entries_in(listed, range), replies = entries_in(all_replies, range);
-  const bool may_be_firewall =
-      replies.size() >= entries.size() + suspect_addresses_min &&
-      range.last.value - range.first.value < replies.size() * 100 / suspect_percent_min;
-  std::map<std::optional<Mac>, std::size_t> unanswered;
-  for (const Host& entry : entries)
-    if (entries_in(all_replies, {entry.ip, entry.ip}).empty()) ++unanswered[entry.mac];
-  for (const Host& entry : entries) {
-    const auto count = unanswered.find(entry.mac);
-    if (may_be_firewall || (count != unanswered.end() && count->second >= suspect_addresses_min))
-      kept.insert(entry.ip);
   }
 }
 
@@ -92,49 +66,40 @@ RouterSummary merge_tables(const std::vector<RouterTable>& tables,
                            Findings& findings) {
   RouterSummary summary;
   std::vector<Host> listed;
-  bool are_complete = true;
+  std::vector<Host> covered;  // These entries come from the routers that were read completely.
   for (const RouterTable& table : tables) {
-    if (!judge_table(table, findings)) are_complete = false;
+    add_table_messages(table, findings);
     ++(table.failure.empty() ? summary.read : summary.failed);
     for (const auto& [reason, count] : table.skipped) summary.skipped[reason] += count;
     listed.insert(listed.end(), table.hosts.begin(), table.hosts.end());
+    if (table.failure.empty())
+      covered.insert(covered.end(), table.hosts.begin(), table.hosts.end());
   }
+  sort_unique(covered);
   sort_unique(listed);
   count_listed(listed, plan, summary);
 
+  for (const Network& network : networks)
+    for (const Host& entry : entries_in(listed, network.range))
+      findings.hosts.push_back({.ip = entry.ip, .mac = entry.mac, .is_cached = true});
   sort_unique(findings.hosts);
-  std::vector<Host> all = findings.hosts;
-  std::set<Address> kept;
   for (const Network& network : networks) {
-    const auto entries = entries_in(listed, network.range);
-    all.insert(all.end(), entries.begin(), entries.end());
-    const bool needs_router = !findings.attached.contains(network.cidr);
-    // Nothing shows which networks an unread router serves, so it affects all of them.
-    if (summary.failed > 0 || (needs_router && !are_complete))
-      findings.partial.push_back(network.range);
     const auto examine = [&](const std::string& cidr, const Range& range) {
-      keep_telling_replies(range, listed, findings.hosts, kept);
-      if (summary.failed > 0 || !entries_in(listed, range).empty()) return;
-      if (needs_router) findings.partial.push_back(range);
+      if (!entries_in(covered, range).empty()) return;
+      // An attached network needs no router, but a part of a table must not pass for all of it.
+      if (!findings.attached.contains(network.cidr) || !entries_in(listed, range).empty())
+        findings.partial.push_back(range);
+      if (summary.failed > 0) return;
       findings.warnings.push_back(fmt::format(
           "no router has an entry in {}. Check that --router names its router, and that the SNMP "
           "context selects its VRF", cidr));
     };
     examine(network.cidr, network.range);
+    if (entries_in(covered, network.range).empty()) continue;
     for (const ipam::Prefix& subnet : network.subnets) {
       const Range range{subnet.base, subnet.last()};
-      if (!entries.empty() && !entries_in(findings.hosts, range).empty())
-        examine(ipam::to_string(subnet), range);
+      if (!entries_in(findings.hosts, range).empty()) examine(ipam::to_string(subnet), range);
     }
-  }
-  sort_unique(all);
-  // An entry with a MAC address replaces the echo reply, which sorts before it.
-  findings.hosts.clear();
-  for (const Host& host : all) {
-    if (!kept.contains(host.ip) && !findings.hosts.empty() &&
-        findings.hosts.back() == Host{host.ip})
-      findings.hosts.pop_back();
-    findings.hosts.push_back(host);
   }
   return summary;
 }
@@ -144,9 +109,11 @@ std::size_t drop_temporary(const std::vector<Network>& networks, std::vector<Hos
   for (const Network& network : networks)
     ranges.insert(ranges.end(), network.known.begin(), network.known.end());
   const RangeSet known(std::move(ranges));
-  return std::erase_if(hosts, [&known](const Host& host) {
-    return looks_random(host.ip) && !known.contains(host.ip);
-  });
+  std::set<Address> dropped;
+  for (const Host& host : hosts)
+    if (looks_random(host.ip) && !known.contains(host.ip)) dropped.insert(host.ip);
+  std::erase_if(hosts, [&dropped](const Host& host) { return dropped.contains(host.ip); });
+  return dropped.size();
 }
 
 }  // namespace scan

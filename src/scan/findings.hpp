@@ -58,7 +58,9 @@ class RangeSet {
   std::vector<Range> ranges_;  // Both `first` and `last` are in ascending order.
 };
 
-// Adds the routers' hosts in `networks` to the findings. `plan` has all networks of the VRF.
+// Adds the routers' entries in `networks` to the findings, each after the reply of its host. A
+// routed network is partial unless a router that was read completely has an entry in it.
+// `plan` has all networks of the VRF.
 RouterSummary merge_tables(const std::vector<RouterTable>& tables,
                            const std::vector<Network>& networks, const RangeSet& plan,
                            Findings& findings);

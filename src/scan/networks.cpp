@@ -1,14 +1,18 @@
 #include "scan/networks.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <set>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/lists/row_parser.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/where_option.hpp"
 #include "transfer/sightings/sighting.hpp"
 
 namespace scan {
@@ -40,11 +44,12 @@ base::Result<Range, cli::CommandError> find_range(cli::Context& context, const i
   TRY(const auto others, cli::find_vrf(context, cidr));
   if (!others.networks.empty() && !context.arguments.has("vrf"))
     return base::fail(cli::failed(fmt::format(
-        "nothing was scanned, because {} is in the VRF {}; give --vrf and --interface", cidr,
+        "{} is in the VRF {}; give --vrf and --interface", cidr,
         cli::printable(others.networks.begin()->first))));
   return base::fail(cli::failed(fmt::format(
-      "the network {0} is not in the address plan, so nothing was scanned. Add it with `ipam "
-      "network add {0}{1}`", cidr, vrf == "default" ? "" : " --vrf " + vrf)));
+      "the network {0} is not in the address plan. If it was resized or deleted, correct the "
+      "scan's list of networks. If it is new, add it with `ipam network add {0}{1}`",
+      cidr, vrf == "default" ? "" : " --vrf " + vrf)));
 }
 
 cli::CommandResult visit_rows(cli::Client& client, const cli::ListRequest& request,
@@ -82,11 +87,63 @@ cli::CommandResult add_known_addresses(cli::Client& client, const std::string& v
     TRY_VOID(visit_rows(client, {path, query, candidates_max + 1}, add_host));
     if (addresses.size() > candidates_max || client.has_more_rows())
       return base::fail(cli::failed(fmt::format(
-          "nothing was scanned, because {} has more than {} allocations, gateways and observations "
-          "to probe. Name its subnets instead", network.cidr, candidates_max)));
+          "{} has more than {} allocations, gateways and observations to probe. Name its subnets "
+          "instead", network.cidr, candidates_max)));
   }
   for (const Address& ip : addresses) network.candidates.push_back({ip, ip});
   return base::Ok{};
+}
+
+base::Result<Network, cli::CommandError> read_network(cli::Context& context,
+                                                      const std::string& name,
+                                                      const std::string& vrf) {
+  TRY(const auto prefix, find_prefix(context, name, vrf));
+  TRY(const auto range, find_range(context, prefix, vrf));
+  Network network{ipam::to_string(prefix), range};
+  if (!is_ipv6(prefix.base)) network.candidates.push_back(range);
+  TRY_VOID(add_known_addresses(context.client, vrf, network));
+  return network;
+}
+
+// Returns the networks that match --where, except those with subnets. A scan of such a network
+// would also probe its unused space and the subnets that the filter excludes.
+base::Result<std::vector<std::string>, cli::CommandError> matching_cidrs(
+    cli::Context& context, const std::string& vrf, std::vector<std::string>& warnings) {
+  cli::Query query;
+  TRY_VOID(cli::add_where(context, query));
+  // A second value of this parameter would widen the selection.
+  if (std::ranges::any_of(query, [](const auto& one) { return one.first == "vrf"; }))
+    return base::fail(cli::usage("a scan covers one VRF, so name it with --vrf, not with --where"));
+  query.emplace_back("vrf", vrf);
+  std::vector<std::string> cidrs;
+  std::vector<boost::json::object> parents;
+  std::set<std::string> all_parents, parents_of_matches;
+  const auto note_parent = [&all_parents](const boost::json::object& row) {
+    all_parents.insert(cli::text_of(row, "parent_id"));
+  };
+  const cli::Query all = {{"vrf", vrf}};
+  TRY_VOID(visit_rows(context.client, {"/networks", all, UINT64_MAX}, note_parent));
+  const auto add = [&](const boost::json::object& row) {
+    parents_of_matches.insert(cli::text_of(row, "parent_id"));
+    if (!all_parents.contains(cli::text_of(row, "id")))
+      cidrs.push_back(cli::text_of(row, "cidr"));
+    else
+      parents.push_back(row);
+  };
+  TRY_VOID(visit_rows(context.client, {"/networks", query, UINT64_MAX}, add));
+  if (cidrs.empty() && parents.empty())
+    warnings.push_back(fmt::format("no network in the VRF {} matches --where", vrf));
+  for (const boost::json::object& parent : parents) {
+    const std::string id = cli::text_of(parent, "id");
+    const cli::Query own = {{"network_id", id}, {"limit", "1"}};
+    TRY(const auto body, context.client.get("/allocations", own));
+    TRY(const auto allocations, context.client.list(body));
+    if (!allocations.empty() || !parents_of_matches.contains(id))
+      warnings.push_back(fmt::format(
+          "--where skips {} because it has subnets. To probe all of it, name it in another scan",
+          cli::text_of(parent, "cidr")));
+  }
+  return cidrs;
 }
 
 }  // namespace
@@ -105,15 +162,30 @@ base::Result<ipam::Prefix, std::string> parse_network(const std::string& text) {
   return prefix;
 }
 
-base::Result<Network, cli::CommandError> read_network(cli::Context& context,
-                                                      const std::string& name,
-                                                      const std::string& vrf) {
-  TRY(const auto prefix, find_prefix(context, name, vrf));
-  TRY(const auto range, find_range(context, prefix, vrf));
-  Network network{ipam::to_string(prefix), range};
-  if (!is_ipv6(prefix.base)) network.candidates.push_back(range);
-  TRY_VOID(add_known_addresses(context.client, vrf, network));
-  return network;
+base::Result<Selection, cli::CommandError> select_networks(cli::Context& context,
+                                                           const std::string& vrf) {
+  Selection selection;
+  const cli::Query first = {{"limit", "1"}};
+  const auto discard = [](std::string_view) { return true; };
+  TRY(const auto response, context.client.stream("/networks", first, discard));
+  if (const std::string* const header = response.header("X-Ipam-Revision"))
+    selection.revision = base::parse_integer<std::uint64_t>(*header);
+  std::vector<std::string> names = context.arguments.positionals();
+  if (context.arguments.has("where")) {
+    TRY(names, matching_cidrs(context, vrf, selection.warnings));
+  }
+  for (const std::string& name : names) {
+    auto network = read_network(context, name, vrf);
+    if (network)
+      selection.networks.push_back(*std::move(network));
+    else if (network.error().code == cli::ExitCode::failed && !context.client.lacks_leader())
+      selection.failures.push_back(network.error().message);
+    else
+      return base::fail(network.error());
+  }
+  if (!selection.networks.empty()) return selection;
+  const auto& reasons = selection.failures.empty() ? selection.warnings : selection.failures;
+  return base::fail(cli::failed(fmt::format("nothing was scanned: {}", fmt::join(reasons, "; "))));
 }
 
 base::Result<std::vector<Range>, cli::CommandError> read_planned_ranges(cli::Client& client,

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,10 +20,17 @@ inline constexpr std::size_t candidates_max = 65'536;
 // Parses a CIDR, and checks that such a network can be scanned.
 base::Result<ipam::Prefix, std::string> parse_network(const std::string& text);
 
-// `name` is the CIDR or the ID of a network in `vrf`.
-base::Result<Network, cli::CommandError> read_network(cli::Context& context,
-                                                      const std::string& name,
-                                                      const std::string& vrf);
+struct Selection {
+  std::vector<Network> networks = {};
+  // Each message names a network that is left out.
+  std::vector<std::string> failures = {}, warnings = {};
+  std::optional<std::uint64_t> revision = {};  // It is read before the networks.
+};
+
+// Reads the networks in `vrf` that the arguments name or that match --where. Fails if none of them
+// can be scanned.
+base::Result<Selection, cli::CommandError> select_networks(cli::Context& context,
+                                                           const std::string& vrf);
 
 // Returns the addresses of the VRF's top-level networks.
 base::Result<std::vector<Range>, cli::CommandError> read_planned_ranges(cli::Client& client,

@@ -78,8 +78,9 @@ void read_router(RouterTable& table, std::atomic<std::size_t>& lines) {
     return output.size() <= walk_bytes_max;
   };
   for (const transfer::sightings::SnmpColumn& column : transfer::sightings::snmp_columns) {
+    // -Cc accepts an unsorted table. The limits on time and size end a walk that loops.
     const auto walked = syncer::run_to_end(
-        {.words = {"snmpbulkwalk", "-OnqxetU", "-t", "5", agent, std::string(column.oid)},
+        {.words = {"snmpbulkwalk", "-OnqxetU", "-Cc", "-t", "5", agent, std::string(column.oid)},
          .withheld_variable = "IPAM_TOKEN",
          .time_max = walk_time_max,
          .take_output = take});

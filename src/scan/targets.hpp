@@ -50,7 +50,7 @@ std::span<const Entry> entries_in(const std::vector<Entry>& entries, const Range
           std::ranges::upper_bound(entries, range.last, {}, &Entry::ip)};
 }
 
-// A network that the user named.
+// A network that the user named or selected.
 struct Network {
   std::string cidr;
   Range range;  // The usable addresses of the network.
@@ -92,6 +92,7 @@ struct Unreachable {
 struct Host {
   Address ip = {};
   std::optional<Mac> mac = {};
+  bool is_cached = false;  // True for an entry of a router, and false for a reply.
 
   friend auto operator<=>(const Host&, const Host&) = default;
 };

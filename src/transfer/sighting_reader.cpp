@@ -15,6 +15,7 @@ namespace {
 
 struct SeenFormat {
   std::string_view name;
+  SeenHost::Evidence evidence;
   std::string_view description;
   bool (*matches)(std::string_view text);
   void (*parse)(std::string_view text, Findings& findings, const TakeHost& take);
@@ -30,14 +31,19 @@ void parse_neighbors_with_mac(std::string_view text, Findings& findings, const T
 // The formats are tried in this order. Neighbor tables come last, because their check accepts any
 // line with an IP address and a MAC address, including an expired dnsmasq lease.
 constexpr auto seen_format_table = std::to_array<SeenFormat>({
-    {"nmap", "the XML output of nmap (-oX)", is_nmap_xml, parse_nmap},
-    {"snmp", "the output of snmpbulkwalk -OnqxetU", is_snmp_walk, parse_snmp_walk},
-    {"windows-dhcp", "a CSV or XML file with leases of Windows DHCP", is_windows_lease_file,
-     parse_windows_leases},
-    {"kea", "a CSV lease file of Kea", is_kea_lease_file, parse_kea_leases},
-    {"dnsmasq", "a lease file of dnsmasq", is_dnsmasq_lease_file, parse_dnsmasq_leases},
-    {"dhcpd", "a lease file of ISC DHCP", is_dhcpd_lease_file, parse_dhcpd_leases},
-    {"neighbors", "an ARP or neighbor table", is_neighbor_table, parse_neighbors_with_mac},
+    {"nmap", SeenHost::Evidence::reply, "the XML output of nmap (-oX)", is_nmap_xml, parse_nmap},
+    {"snmp", SeenHost::Evidence::cache, "the output of snmpbulkwalk -OnqxetU", is_snmp_walk,
+     parse_snmp_walk},
+    {"windows-dhcp", SeenHost::Evidence::lease, "a CSV or XML file with leases of Windows DHCP",
+     is_windows_lease_file, parse_windows_leases},
+    {"kea", SeenHost::Evidence::lease, "a CSV lease file of Kea", is_kea_lease_file,
+     parse_kea_leases},
+    {"dnsmasq", SeenHost::Evidence::lease, "a lease file of dnsmasq", is_dnsmasq_lease_file,
+     parse_dnsmasq_leases},
+    {"dhcpd", SeenHost::Evidence::lease, "a lease file of ISC DHCP", is_dhcpd_lease_file,
+     parse_dhcpd_leases},
+    {"neighbors", SeenHost::Evidence::cache, "an ARP or neighbor table", is_neighbor_table,
+     parse_neighbors_with_mac},
 });
 
 std::string decode_seen_file(std::string_view bytes, const Encoding* encoding, Findings& findings) {
@@ -90,7 +96,8 @@ SeenFile read_seen_file(std::string_view bytes, std::string_view format, ipam::T
   if (const SeenFormat* const chosen =
           has_content(text) ? choose_seen_format(text, format, findings) : nullptr) {
     file.format = chosen->name;
-    chosen->parse(text, findings, [&file](std::uint64_t /*line*/, SeenHost host) {
+    chosen->parse(text, findings, [&](std::uint64_t /*line*/, SeenHost host) {
+      host.evidence = chosen->evidence;
       file.hosts.push_back(std::move(host));
     });
   }

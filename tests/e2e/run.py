@@ -53,6 +53,7 @@ MODULES = (
     'network_services.dhcp', 'network_services.dns_faults', 'network_services.dns_guide',
     'network_services.dns_kerberos', 'network_services.dns_names',
     'network_services.dns_sync', 'network_services.scanning', 'network_services.scan_routers',
+    'network_services.scan_evidence', 'network_services.scan_selection',
     'network_services.service_status',
     'network_services.notify_delivery', 'network_services.notify_failures',
     'network_services.notify_guide',

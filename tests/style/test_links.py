@@ -16,7 +16,7 @@ LINK = re.compile(r'\]\(([^)\s]+)\)')
 PATH = re.compile(r'`((?:[\w.-]+/)+[\w.-]+\.(?:cpp|hpp|py|sh|js|md|txt|conf|yml|yaml|build))`')
 # Matches a file path in a text. A quoted path is skipped, because it is usually a file that a
 # program opens or creates.
-NAMED = re.compile(r'(?<![\w/.\'"<{$-])((?:[\w.-]+/)*[\w-]+\.md|'
+NAMED = re.compile(r'(?<![\w/.\'"<{$%-])((?:[\w.-]+/)*[\w-]+\.md|'
                    r'(?:[\w.-]+/)+[\w-]+\.(?:cpp|hpp|py|sh|js|txt|conf|yml|yaml))\b')
 CODE_BLOCK = re.compile(r'^```.*?^```$', re.M | re.S)
 # Matches paths that are not in the repository, because commands or tests create them.

@@ -73,7 +73,7 @@ CommandResult observation_import(Context& context) {
     for (const transfer::Ignored& ignored : file.ignored)
       print_field(context.io, "Skipped", fmt::format("{} ({})", ignored.kind, ignored.count));
   }
-  return report_hosts(context, file.hosts);
+  return report_hosts(context, {.hosts = file.hosts}).result;
 }
 
 CommandResult check_observation_list(const Arguments& arguments) {

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <span>
+#include <utility>
 
 #include "base/stable_sort.hpp"
 #include "base/try.hpp"
@@ -14,11 +16,19 @@ namespace {
 
 constexpr std::size_t report_hosts_max = 65'536;  // in one request
 constexpr std::size_t report_bytes_max = 7u << 20;  // The server accepts 8 MiB by default.
-// The maximum size of one host in the JSON request, not counting the characters of its hostname.
-constexpr std::size_t report_ipv4_bytes = 104, report_ipv6_bytes = 128, report_partial_bytes = 15;
 constexpr std::size_t report_hostname_bytes_max = 254;  // A longer name is invalid anyway.
+// The server never treats fewer replies than this as false.
+constexpr std::size_t report_suspect_addresses_min = 4;
 
+using SeenEvidence = transfer::SeenHost::Evidence;
 using SeenHosts = std::span<const transfer::SeenHost>;
+
+// Servers before 1.5.0 refuse these members of a report, and the evidence of its hosts.
+struct ReportHints {
+  bool are_accepted = true;
+  bool is_split = false;
+  std::optional<std::uint64_t> began_at_revision = {};
+};
 
 struct ReportTotals {
   std::uint64_t recorded = 0, unchanged = 0, outside = 0;
@@ -32,46 +42,101 @@ std::uint64_t reported_count(const boost::json::object& response, std::string_vi
   return number ? *number : 0;
 }
 
-// Returns how many of the sorted hosts go into the next request. The request ends at the largest
-// prefix boundary near the size limit, to keep the hosts of a network together. This matters
-// because the server detects false replies, such as proxy ARP, only within one request.
+boost::json::object report_entry(const transfer::SeenHost& host, bool has_hints) {
+  boost::json::object entry;
+  entry["ip"] = ipam::to_string(host.ip);
+  if (!host.mac.empty()) entry["mac"] = host.mac;
+  if (!host.hostname.empty() && host.hostname.size() <= report_hostname_bytes_max)
+    entry["hostname"] = host.hostname;
+  if (host.seen_at) entry["seen_at"] = ipam::to_rfc3339(*host.seen_at);
+  if (host.is_partial) entry["partial"] = true;
+  constexpr const char* evidence_names[] = {"reply", "cache", "lease"};
+  if (has_hints) entry["evidence"] = evidence_names[static_cast<std::size_t>(host.evidence)];
+  return entry;
+}
+
+// Returns the most that report_entry() takes in a request, if its hostname needs no escapes.
+std::size_t report_entry_bytes(const transfer::SeenHost& host) {
+  std::size_t bytes = sizeof R"({"ip":"","evidence":"reply"})";
+  bytes += host.ip.family == ipam::Family::ipv4 ? 15U : 39U;
+  if (!host.mac.empty()) bytes += sizeof R"("mac":"")" + host.mac.size();
+  if (!host.hostname.empty())
+    bytes += sizeof R"("hostname":"")" + std::min(host.hostname.size(), report_hostname_bytes_max);
+  if (host.seen_at) bytes += sizeof R"("seen_at":"2030-01-31T12:00:00.000Z")";
+  if (host.is_partial) bytes += sizeof R"("partial":true)";
+  return bytes;
+}
+
+// Returns how many of the sorted hosts go into the next request. The server judges a network by one
+// request, so it ends at the largest prefix boundary within the limits. A network that spans this
+// boundary is too large for any request.
 std::size_t next_report_size(SeenHosts hosts) {
   std::size_t limit = 0;
   for (std::size_t bytes = 0; limit < std::min(hosts.size(), report_hosts_max) &&
                               bytes < report_bytes_max; ++limit)
-    bytes += std::min(hosts[limit].hostname.size(), report_hostname_bytes_max) +
-             (hosts[limit].is_partial ? report_partial_bytes : 0) +
-             (hosts[limit].ip.family == ipam::Family::ipv4 ? report_ipv4_bytes : report_ipv6_bytes);
+    bytes += report_entry_bytes(hosts[limit]);
   if (limit == hosts.size()) return limit;
-  const auto gap = [hosts](std::size_t at) { return hosts[at - 1].ip.value ^ hosts[at].ip.value; };
+  const auto gap = [hosts](std::size_t at) {
+    const ipam::Address &before = hosts[at - 1].ip, &after = hosts[at].ip;
+    return std::pair(before.family != after.family, before.value ^ after.value);
+  };
   std::size_t best = limit;
-  for (std::size_t at = limit; at > limit / 2; --at)
+  for (std::size_t at = limit; at > 0; --at)
     if (gap(at) > gap(best)) best = at;
   return best;
 }
 
-boost::json::object report_body(const Arguments& arguments, SeenHosts hosts) {
-  boost::json::array entries;
-  for (const transfer::SeenHost& host : hosts) {
-    boost::json::object entry;
-    entry["ip"] = ipam::to_string(host.ip);
-    if (!host.mac.empty()) entry["mac"] = host.mac;
-    if (!host.hostname.empty() && host.hostname.size() <= report_hostname_bytes_max)
-      entry["hostname"] = host.hostname;
-    if (host.seen_at) entry["seen_at"] = ipam::to_rfc3339(*host.seen_at);
-    if (host.is_partial) entry["partial"] = true;
-    entries.emplace_back(std::move(entry));
+// Returns whether hosts[at] is a reply, and the next one is a router's entry for the same host.
+bool is_confirmed_reply(SeenHosts hosts, std::size_t at) {
+  if (at + 1 == hosts.size()) return false;
+  const transfer::SeenHost &host = hosts[at], &next = hosts[at + 1];
+  return host.ip == next.ip && host.evidence != next.evidence &&
+         (host.mac.empty() || host.mac == next.mac);
+}
+
+// A server before 1.5.0 counts a confirmed reply as a second host, and mistakes the echo replies of
+// a full network for a firewall's. It therefore gets such an echo reply only if it may drop the
+// entry as proxy ARP, or if unconfirmed replies in the same /24 suggest a firewall.
+std::vector<transfer::SeenHost> hosts_for_older_server(SeenHosts hosts) {
+  std::map<std::string_view, std::size_t> by_mac;
+  std::map<ipam::U128, std::size_t> unconfirmed;
+  for (std::size_t at = 0; at < hosts.size(); ++at) {
+    ++by_mac[hosts[at].mac];
+    if (hosts[at].mac.empty() && !is_confirmed_reply(hosts, at))
+      ++unconfirmed[hosts[at].ip.value >> 8];
   }
+  const auto is_needed_echo = [&](std::size_t at) {
+    return hosts[at].mac.empty() &&
+           std::max(by_mac[hosts[at + 1].mac], unconfirmed[hosts[at].ip.value >> 8]) >=
+               report_suspect_addresses_min;
+  };
+  std::vector<transfer::SeenHost> kept;
+  for (std::size_t at = 0; at < hosts.size(); ++at)
+    if (!is_confirmed_reply(hosts, at) || is_needed_echo(at)) kept.push_back(hosts[at]);
+  return kept;
+}
+
+boost::json::object report_body(const Arguments& arguments, SeenHosts hosts,
+                                const ReportHints& hints) {
+  boost::json::array entries;
+  for (const transfer::SeenHost& host : hosts)
+    entries.emplace_back(report_entry(host, hints.are_accepted));
   boost::json::object body;
   if (const auto vrf = arguments.get("vrf")) body["vrf"] = *vrf;
   if (arguments.has("trust")) body["trust"] = true;
   if (arguments.has("dry-run")) body["dry_run"] = true;
+  if (hints.is_split) body["split"] = true;
+  if (hints.began_at_revision) body["began_at_revision"] = *hints.began_at_revision;
   body["hosts"] = std::move(entries);
   return body;
 }
 
-CommandResult send_report(Context& context, SeenHosts hosts, ReportTotals& totals) {
-  const auto body = context.client.post("/observations", report_body(context.arguments, hosts));
+CommandResult send_report(Context& context, SeenHosts hosts, const ReportHints& hints,
+                          ReportTotals& totals) {
+  const auto body =
+      context.client.post("/observations", report_body(context.arguments, hosts, hints));
+  if (!body && body.error().reason == "UNKNOWN_FIELD" && hints.are_accepted)
+    return send_report(context, hosts_for_older_server(hosts), {.are_accepted = false}, totals);
   // An older server refuses `partial` with 400, and a mixed cluster with NOT_READY. Without
   // that mark, the hosts would make others silent, so they are left out. A plain IPv4 scan is still
   // recorded, because the clients of those versions recorded it too.
@@ -80,10 +145,11 @@ CommandResult send_report(Context& context, SeenHosts hosts, ReportTotals& total
     const bool is_plain = !context.arguments.has("router") && !context.arguments.has("partial");
     std::vector<transfer::SeenHost> others(hosts.begin(), hosts.end());
     for (transfer::SeenHost& host : others)
-      if (is_plain && host.ip.family == ipam::Family::ipv4) host.is_partial = false;
+      if (is_plain && host.evidence == SeenEvidence::reply && host.ip.family == ipam::Family::ipv4)
+        host.is_partial = false;
     totals.withheld += std::erase_if(others, [](const auto& host) { return host.is_partial; });
     totals.refusal = body.error().message;
-    return send_report(context, others, totals);
+    return send_report(context, others, hints, totals);
   }
   if (!body) return base::fail(body.error());
   TRY(const auto response, context.client.object(*body));
@@ -122,7 +188,8 @@ void print_report_totals(Context& context, std::size_t found, const ReportTotals
                       "network add`, or name their VRF with --vrf.\n";
 }
 
-CommandResult judge_suspects(Context& context, const boost::json::array& suspects) {
+CommandResult judge_suspects(const Arguments& arguments, const boost::json::array& suspects,
+                             std::vector<std::string>& warnings) {
   std::string dropped;
   for (const boost::json::value& entry : suspects) {
     const boost::json::object& suspect = entry.as_object();
@@ -132,15 +199,33 @@ CommandResult judge_suspects(Context& context, const boost::json::array& suspect
     if (mac.empty())
       dropped += (dropped.empty() ? "" : " and ") + addresses;
     else
-      context.io.err << fmt::format(
-          "Warning: {} responded for {}, so it is probably an ARP proxy. These responses were not "
-          "recorded. If the addresses are really in use, repeat the command with --trust.\n",
-          mac, addresses);
+      warnings.push_back(fmt::format(
+          "{} responded for {}, so it is probably an ARP proxy. These responses were not "
+          "recorded{}. If the addresses are really in use, repeat the command with --trust.",
+          mac, addresses, arguments.has("router") ? ", but replies to ping still count" : ""));
   }
   if (dropped.empty()) return base::Ok{};
   return base::fail(failed(fmt::format(
       "{} were not recorded, because almost every address responded, as happens behind some "
       "firewalls. If these hosts are real, repeat the command with --trust", dropped)));
+}
+
+base::Result<ReportTotals, CommandError> send_reports(Context& context, const HostReport& report) {
+  ReportTotals totals;
+  SeenHosts rest = report.hosts;
+  do {  // An empty report is sent too, so that a wrong VRF or token is noticed.
+    const std::size_t size = next_report_size(rest);
+    const ReportHints hints{.is_split = size < report.hosts.size(),
+                            .began_at_revision = report.began_at_revision};
+    if (auto sent = send_report(context, rest.first(size), hints, totals); !sent) {
+      CommandError error = sent.error();
+      if (totals.recorded > 0 && !context.arguments.has("dry-run"))
+        error.message += fmt::format(" ({} hosts were already recorded)", totals.recorded);
+      return base::fail(std::move(error));
+    }
+    rest = rest.subspan(size);
+  } while (!rest.empty());
+  return totals;
 }
 
 }  // namespace
@@ -158,34 +243,32 @@ std::vector<OptionSpec> report_options() {
   };
 }
 
-CommandResult report_hosts(Context& context, std::vector<transfer::SeenHost> hosts,
-                           const boost::json::object& more_json) {
+ReportedHosts report_hosts(Context& context, HostReport report) {
+  std::vector<transfer::SeenHost>& hosts = report.hosts;
   if (context.arguments.has("partial"))
     for (transfer::SeenHost& host : hosts) host.is_partial = true;
   base::stable_sort(hosts, [](const transfer::SeenHost& a, const transfer::SeenHost& b) {
     return a.ip < b.ip;
   });
-  ReportTotals totals;
-  SeenHosts rest = hosts;
-  do {  // An empty report is sent too, so that a wrong VRF or token is noticed.
-    const std::size_t size = next_report_size(rest);
-    if (auto sent = send_report(context, rest.first(size), totals); !sent) {
-      CommandError error = sent.error();
-      if (totals.recorded > 0 && !context.arguments.has("dry-run"))
-        error.message += fmt::format(" ({} hosts were already recorded)", totals.recorded);
-      return base::fail(std::move(error));
-    }
-    rest = rest.subspan(size);
-  } while (!rest.empty());
-  print_report_totals(context, hosts.size(), totals, more_json);
-  TRY_VOID(judge_suspects(context, totals.suspects));
-  if (totals.withheld == 0) return base::Ok{};
-  const std::string message = fmt::format(
-      "{} of the hosts could not be recorded. They come from a partial scan, which needs ipam "
-      "1.4.0 on all nodes. The server's error was: {}", totals.withheld, totals.refusal);
-  if (context.arguments.has("partial")) return base::fail(failed(message));
-  context.io.err << "Warning: " << message << '\n';
-  return base::Ok{};
+  ReportedHosts reported;
+  for (std::size_t at = 0; at < hosts.size(); ++at)
+    if (!is_confirmed_reply(hosts, at)) ++reported.count;
+  const auto totals = send_reports(context, report);
+  if (!totals) return {.result = base::fail(totals.error()), .count = reported.count};
+  print_report_totals(context, reported.count, *totals, report.more_json);
+  reported.result = judge_suspects(context.arguments, totals->suspects, reported.warnings);
+  if (totals->withheld > 0) {
+    const std::string message = fmt::format(
+        "{} of the hosts could not be recorded. They come from a partial scan, which needs ipam "
+        "1.4.0 on all nodes. The server's error was: {}", totals->withheld, totals->refusal);
+    if (context.arguments.has("partial"))
+      reported.result = base::fail(failed(message));
+    else
+      reported.warnings.push_back(message);
+  }
+  for (const std::string& warning : reported.warnings)
+    context.io.err << "Warning: " << warning << '\n';
+  return reported;
 }
 
 }  // namespace cli

@@ -26,7 +26,7 @@ class LeaseLog {
 
   void add(std::uint64_t line, std::string_view address_text, const Lease& lease) {
     const auto address = ipam::parse_address(address_text);
-    if (!address) return findings_.refuse(line, "the lease has no valid IP address");
+    if (!address) return skip(line, "the lease has no valid IP address");
     SeenHost host{*address, ipam::parse_mac(lease.mac).value_or(""), lease.hostname};
     if (!host.mac.empty() && !ipam::is_interface_mac(host.mac)) host.mac.clear();
     if (host.hostname.ends_with('.')) host.hostname.pop_back();
@@ -36,8 +36,17 @@ class LeaseLog {
     latest_.insert_or_assign(*address, Latest{line, is_active, std::move(host)});
   }
 
+  // A server that crashed or is still writing leaves an incomplete record. Its client is unknown,
+  // so the file no longer shows that any host has gone.
+  void skip(std::uint64_t line, const std::string& problem) {
+    findings_.warn(line, problem + ". It was skipped, so the import is partial");
+    findings_.ignore("unreadable lease");
+    has_skipped_ = true;
+  }
+
   void finish(const TakeHost& take) {
     for (auto& entry : latest_) {
+      if (has_skipped_) entry.second.host.is_partial = true;
       if (entry.second.is_active)
         take(entry.second.line, std::move(entry.second.host));
       else
@@ -54,7 +63,25 @@ class LeaseLog {
 
   Findings& findings_;
   std::map<ipam::Address, Latest> latest_;
+  bool has_skipped_ = false;
 };
+
+// After an invalid record, this continues with the next line, so that an unclosed quote cannot hide
+// the later leases.
+void visit_lease_rows(std::string_view text, char separator, const auto& visit) {
+  CsvRecord record;
+  for (std::uint64_t line = 1; !text.empty();) {
+    CsvRecords records(separator);
+    std::string_view rest = text;
+    if (!records.next(rest, record) && !records.finish(record)) return;
+    record.line = line;
+    if (!record.is_empty()) visit(record);
+    do {
+      base::take_until(text, '\n');
+      ++line;
+    } while (record.error.empty() && text.size() > rest.size());
+  }
+}
 
 std::string_view cell_named(const CsvRecord& record, const std::vector<std::string>& header,
                             std::string_view name) {
@@ -69,7 +96,7 @@ void read_kea_record(const CsvRecord& record, const std::vector<std::string>& he
   Lease lease;
   lease.end_seconds = base::parse_integer<std::uint64_t>(cell("expire"));
   if (!record.error.empty() || record.cells.size() < header.size() || !lease.end_seconds)
-    return findings.refuse(record.line, "this line is not a complete lease of Kea");
+    return log.skip(record.line, "this line is not a complete lease of Kea");
   if (is_one_of(cell("lease_type"), {"2", "IA_PD"})) return findings.ignore("delegated prefix");
   if (is_one_of(cell("lease_type"), {"1", "IA_TA"})) return findings.ignore("temporary address");
   if (cell("valid_lifetime") == dhcp::kea_infinite_lifetime) lease.end_seconds.reset();
@@ -145,22 +172,18 @@ std::optional<char> windows_csv_separator(std::string_view text) {
 }
 
 void read_windows_csv(std::string_view text, char separator, LeaseLog& log, Findings& findings) {
-  CsvRecords records(separator);
-  CsvRecord record;
   std::vector<std::string> header;
-  const auto field = [&](std::string_view name) { return cell_named(record, header, name); };
-  const auto read = [&] {
-    if (record.is_empty() || dhcp::starts_with_any(record.cells.front(), {"#", "sep="})) return;
+  visit_lease_rows(text, separator, [&](const CsvRecord& record) {
+    const auto field = [&](std::string_view name) { return cell_named(record, header, name); };
+    if (dhcp::starts_with_any(record.cells.front(), {"#", "sep="})) return;
     if (!cell_named(record, record.cells, "IPAddress").empty() &&
         !ipam::parse_address(field("IPAddress")))
       header = record.cells;
-    else if (!record.error.empty())
-      findings.refuse(record.line, "this line is not a complete lease of Windows DHCP");
+    else if (!record.error.empty() || record.cells.size() < header.size())
+      log.skip(record.line, "this line is not a complete lease of Windows DHCP");
     else
       read_windows_lease(record.line, field, log, findings);
-  };
-  while (!findings.is_over() && records.next(text, record)) read();
-  if (!findings.is_over() && records.finish(record)) read();
+  });
 }
 
 }  // namespace
@@ -178,20 +201,15 @@ bool is_kea_lease_file(std::string_view text) {
 
 void parse_kea_leases(std::string_view text, Findings& findings, const TakeHost& take) {
   LeaseLog log(findings);
-  CsvRecords records(',');
   std::vector<std::string> header;
-  const auto read = [&](const CsvRecord& record) {
-    if (record.is_empty()) return;
+  visit_lease_rows(text, ',', [&](const CsvRecord& record) {
     // The header can occur more than once, because Kea's lease cleanup leaves several files that
     // users may concatenate.
     if (record.cells.front() == "address")
       header = record.cells;
     else
       read_kea_record(record, header, log, findings);
-  };
-  CsvRecord record;
-  while (!findings.is_over() && records.next(text, record)) read(record);
-  if (!findings.is_over() && records.finish(record)) read(record);
+  });
   log.finish(take);
 }
 
@@ -210,7 +228,7 @@ void parse_dnsmasq_leases(std::string_view text, Findings& findings, const TakeH
       continue;
     const std::vector<std::string_view> words = dhcp::dnsmasq_lease_words(line);
     if (words.empty())
-      findings.refuse(lines.number(), "this line is not a complete lease of dnsmasq");
+      log.skip(lines.number(), "this line is not a complete lease of dnsmasq");
     else if (words[1].starts_with('T'))
       findings.ignore("temporary address");
     else
@@ -235,16 +253,26 @@ void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHos
   dhcp::Statement block;  // The statement that opened the outermost open block.
   Lease lease;
   std::size_t depth = 0;
+  const auto skip_block = [&](std::uint64_t line, const std::string& problem) {
+    log.skip(line, problem);
+    depth = 0;
+  };
+  const std::string incomplete = "the record that begins here is not complete";
   while (auto statement = lexer.next(text)) {
+    if (depth > 0 && begins_dhcpd_lease(*statement)) skip_block(block.line, incomplete);
     if (statement->end == '{') {
       if (depth++ > 0) continue;
       block = *std::move(statement);
       lease = {};
     } else if (statement->end == ';') {
-      if (depth == 1 && begins_dhcpd_lease(block) && !statement->words.empty())
-        dhcp::read_lease_statement(*statement, lease, findings);
+      if (depth != 1 || !begins_dhcpd_lease(block) || statement->words.empty()) continue;
+      Findings problems(0);
+      dhcp::read_lease_statement(*statement, lease, problems);
+      if (problems.errors().empty()) continue;
+      log.skip(statement->line, problems.errors().front().text);
+      block.words.clear();
     } else if (depth == 0 || !statement->words.empty()) {
-      return findings.stop(statement->line, "a semicolon or a { is missing before this }");
+      skip_block(statement->line, "the record that ends here lacks a semicolon or a {");
     } else if (--depth == 0 && begins_dhcpd_lease(block)) {
       log.add(block.line, block.text(1), lease);
     } else if (depth == 0 && block.keyword(0).starts_with("ia-")) {
@@ -252,9 +280,7 @@ void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHos
     }
   }
   if (depth > 0 || lexer.is_inside_statement())
-    return findings.stop(depth > 0 ? block.line : lexer.statement_line(),
-                         "the record that begins here is not complete; check whether the file is "
-                         "truncated");
+    log.skip(depth > 0 ? block.line : lexer.statement_line(), incomplete);
   log.finish(take);
 }
 

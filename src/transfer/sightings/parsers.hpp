@@ -51,7 +51,8 @@ bool is_nmap_xml(std::string_view text);
 void parse_nmap(std::string_view text, Findings& findings, const TakeHost& take);
 
 // The following functions detect and parse lease files. Each parser calls `take`, in address order,
-// for the address leases that are active at findings.options().now.
+// for the address leases that are active at findings.options().now. An unreadable record is skipped
+// with a warning, and makes all hosts partial.
 bool is_kea_lease_file(std::string_view text);
 void parse_kea_leases(std::string_view text, Findings& findings, const TakeHost& take);
 bool is_dnsmasq_lease_file(std::string_view text);

@@ -2,6 +2,7 @@
 // This code does no I/O.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -10,6 +11,9 @@
 namespace transfer {
 
 struct SeenHost {
+  // Only a reply proves that the host is present. A cache entry or a lease can outlast it.
+  enum class Evidence : std::uint8_t { reply, cache, lease };
+
   ipam::Address ip;
   // The MAC address in lower case with colons, or an empty string.
   std::string mac = {};
@@ -18,6 +22,7 @@ struct SeenHost {
   // True if the entry was configured manually, so it does not prove that the host exists.
   bool is_static = false;
   bool is_partial = false;  // ipam::Sighting explains this.
+  Evidence evidence = Evidence::reply;
 };
 
 inline bool is_link_local(const ipam::Address& address) {

@@ -118,7 +118,7 @@ def scan_reads_a_router_with_snmpv3(env):
 
 
 @test()
-def scan_with_an_unread_router_makes_nobody_silent(env):
+def scan_with_an_unread_router_is_partial_where_no_other_was_read(env):
     lab = RoutedLab(env, '2c')
     client = lab.client
     then = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=40)
@@ -133,9 +133,16 @@ def scan_with_an_unread_router_makes_nobody_silent(env):
                 '10.78.0.20': 'ok'}
     check_equal(observed(client), statuses, 'statuses without the program')
 
+    branch = '10.79.0.0/29'
+    lab.ip(f'route add {branch} via {ROUTER}')
+    lab.ip('address add 10.79.0.1/32 dev lo', namespace='router')
+    client.post('/networks', {'cidr': branch})
+    client.post('/allocations', {'cidr': branch, 'ip': '10.79.0.2'})
+    client.post('/observations', {'hosts': [{'ip': '10.79.0.2', 'seen_at': then.isoformat()}]},
+                expect=200)
     # net-snmp quotes the last line in its own error message. No agent listens on port 1161.
     write(env, 'snmp.conf', f'defVersion 2c\ndefCommunity {lab.secret}\nretries 0\n{lab.secret}\n')
-    done = scan(env, FAR, '--router', ROUTER, '--router', f'{ROUTER}:1161',
+    done = scan(env, FAR, branch, '--router', ROUTER, '--router', f'{ROUTER}:1161',
                 '--expect-every', '900', expect=None)
     service = env.ipam('service', 'list', '--output', 'json')
     says(service, 'failing')
@@ -143,12 +150,15 @@ def scan_with_an_unread_router_makes_nobody_silent(env):
         complains(done, 1, text)
         says(service, text)
     check(lab.secret not in done.stdout + done.stderr + service.stdout, 'the secret was shown')
-    check_equal(observed(client), {**statuses, '10.78.0.2': 'unknown'}, 'statuses after a timeout')
+    check_equal(observed(client), {**statuses, '10.78.0.2': 'unknown', '10.78.0.20': 'stale'},
+                'statuses behind the router that was read')
+    check_equal(observed(client, 'net-3'), {'10.79.0.1': 'unknown', '10.79.0.2': 'ok'},
+                'statuses in the other network')
 
-    write(env, 'arp.txt', f'10.78.0.3 dev eth0 lladdr {mac(3)} REACHABLE\n')
+    write(env, 'arp.txt', f'10.79.0.3 dev eth0 lladdr {mac(3)} REACHABLE\n')
     for options, status in ((['--partial'], 'ok'), ([], 'stale')):
         env.ipam('observation', 'import', 'arp.txt', *options)
-        check_equal(observed(client)['10.78.0.20'], status, f'status after an import {options}')
+        check_equal(observed(client, 'net-3')['10.79.0.2'], status, f'after an import {options}')
 
 
 @test()
@@ -176,6 +186,23 @@ def scan_keeps_the_entries_that_a_router_drops_before_its_end(env):
                         f'echo .1.3.6.1.2.1.4.22.1.2.3.10.78.0.$(wc -l <calls) {mac(2)}; esac')
     says(env.ipam('scan', FAR, '--router', ROUTER, '--rate', '2', seconds_max=120), 'was partial')
     check_equal(list(observed(client))[:2], ['10.78.0.1', '10.78.0.2'], 'hosts')
+
+
+@test()
+def scan_reads_an_unsorted_table(env):
+    lab, column = RoutedLab(env, '2c'), '.1.3.6.1.2.1.4.22.1.2'
+    row = f'{column}.3.10.78.0'
+    write(env, 'table.sh', f'case $2 in {column}) n=20;; {row}.20) n=10;; {row}.10) n=15;;\n'
+                           '*) exit;; esac\n'
+                           f'echo {row}.$n; echo octet; echo 02 00 00 00 00 $n\n')
+    write(env, 'unsorted.conf',
+          f'rocommunity {lab.secret}\npass {column} /bin/sh {env.path("table.sh")}\n')
+    agent = env.start('unsorted', [need('snmpd'), '-f', '-Lo', '-C', '-c', 'unsorted.conf',
+                                   '-I', 'pass,vacm_conf', 'udp:127.0.0.1:1161'])
+    wait_until('the agent runs', lambda: 'NET-SNMP version' in agent.log())
+    complains(env.run(['snmpbulkwalk', '127.0.0.1:1161', column], expect=None), 1, 'not increasing')
+    scan(env, FAR, '--router', '127.0.0.1:1161')
+    check_equal(list(macs(lab.client)), ['10.78.0.10', '10.78.0.15', '10.78.0.20'], 'hosts')
 
 
 @test()

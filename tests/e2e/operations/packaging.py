@@ -17,7 +17,7 @@ EXPOSURE_MAX = '20'  # of systemd-analyze security: 2.0 of 10
 ROOT_EXPOSURE_MAX = '25'
 SYNC_UNITS = ('ipam-dns-sync.service', 'ipam-dhcp-sync.service')
 UNITS = ('ipam.service', 'ipam-cluster@.service', *SYNC_UNITS, 'ipam-scan.service',
-         'ipam-backup.service', 'ipam-notify@.service')
+         'ipam-backup.service', 'ipam-notify@.service', 'ipam-scan@.service')
 
 
 def made(env, name):
@@ -79,6 +79,7 @@ def debian_package(env):
                'usr/share/doc/ipam/examples/discovery/scan.env',
                'usr/share/doc/ipam/examples/discovery/snmp.conf',
                'usr/share/doc/ipam/examples/notifications/notify.env',
+               'lib/systemd/system/ipam-scan@.timer',
                'lib/systemd/system/ipam-scan.timer', 'lib/systemd/system/ipam-backup.timer',
                'usr/share/doc/ipam/examples/backup/backup.env',
                'usr/share/bash-completion/completions/ipam',
@@ -131,7 +132,8 @@ def sync_units_are_opt_in(tree, control):
             return file.read()
     found = files_below(tree)
     check(not [name for name in found if '.wants/' in name], 'the package enables a unit')
-    for unit in (*SYNC_UNITS, 'ipam-scan.timer', 'ipam-backup.timer', 'ipam-notify@*.service'):
+    for unit in (*SYNC_UNITS, 'ipam-scan.timer', 'ipam-backup.timer', 'ipam-notify@*.service',
+                 'ipam-scan@*.timer'):
         check(unit not in read(control, 'postinst'), f'the installation starts {unit}')
         for script in ('prerm', 'postrm'):
             check(unit in read(control, script), f'{script} forgets {unit}')

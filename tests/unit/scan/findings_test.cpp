@@ -25,7 +25,8 @@ TEST_CASE("tables and replies become one list of the named networks' hosts") {
   for (const unsigned at : {1U, 2U, 300U, 513U, 514U, 769U})
     table.hosts.push_back({lan(at), listed_mac});
   const RouterSummary summary = merge_into(findings, {table, table});
-  CHECK(findings.hosts == std::vector<Host>{{lan(1), listed_mac}, {lan(2), listed_mac}, {lan(3)}});
+  CHECK(findings.hosts == std::vector<Host>{
+      {lan(1)}, {lan(1), listed_mac, true}, {lan(2), listed_mac, true}, {lan(3)}});
   CHECK(summary.hosts == 6);
   CHECK(summary.outside == 3);
   CHECK(summary.examples == std::vector<std::string>{"10.0.2.1", "10.0.3.1"});
@@ -33,34 +34,22 @@ TEST_CASE("tables and replies become one list of the named networks' hosts") {
   CHECK(findings.warnings.empty());
 }
 
-TEST_CASE("a failed router, an empty table and a routed network without entries are partial") {
+TEST_CASE("a routed network is partial unless a router that was read has an entry in it") {
   const RouterTable good{"a", {{lan(1), listed_mac}}}, elsewhere{"b", {{lan(300), listed_mac}}};
   const auto is_partial = [](const std::vector<RouterTable>& tables, Findings findings) {
     merge_into(findings, tables);
     CHECK(findings.failures.size() + findings.warnings.size() == 1);
     return !findings.partial.empty();
   };
-  CHECK(is_partial({good, {"c", good.hosts, "timeout"}}, {}));
-  CHECK(is_partial({good, RouterTable{"c"}}, {}));
+  const RouterTable broken{"c", good.hosts, "timeout"}, down{"c", {}, "timeout"};
+  CHECK_FALSE(is_partial({good, broken}, {}));
+  CHECK_FALSE(is_partial({good, RouterTable{"c"}}, {}));
+  CHECK(is_partial({elsewhere, broken}, {}));
+  CHECK(is_partial({elsewhere, down}, {}));
+  CHECK(is_partial({broken}, {.attached = {"10.0.0.0/24"}}));
+  CHECK_FALSE(is_partial({down}, {.attached = {"10.0.0.0/24"}}));
   CHECK(is_partial({elsewhere}, {}));
   CHECK_FALSE(is_partial({elsewhere}, {.attached = {"10.0.0.0/24"}}));
-}
-
-TEST_CASE("the echo reply of a host behind an ARP proxy is kept") {
-  Findings findings{.hosts = {{lan(3)}}};
-  RouterTable table{"a"};
-  for (unsigned at = 1; at < 30; ++at) table.hosts.push_back({lan(at), listed_mac});
-  merge_into(findings, {table});
-  CHECK(std::ranges::count(findings.hosts, Host{lan(3)}) == 1);
-}
-
-TEST_CASE("the echo replies of a firewall are all kept, so that the server recognizes it") {
-  Findings findings;
-  RouterTable table{"a"};
-  for (unsigned at = 1; at < 255; ++at) findings.hosts.push_back({lan(at)});
-  for (unsigned at = 1; at < 81; ++at) table.hosts.push_back({lan(at), listed_mac});
-  merge_into(findings, {table});
-  CHECK(findings.hosts.size() == 254 + 80);
 }
 
 TEST_CASE("a subnet that answers ping but has no entry is partial") {
@@ -77,6 +66,7 @@ TEST_CASE("a random IPv6 address is dropped unless it is known") {
   for (const char* text : {"10.0.0.1", "fd00::ffff:ffff", "fd00::200:5eff:fe00:5301",
                            "fd00::1:2:3:5", "fd00::1:2:3:7", "fd00::1:0:0"})
     hosts.push_back({ip_of(text)});
+  hosts.push_back({hosts.back().ip, listed_mac, true});
   const Range block{ip_of("fd00::1:2:3:4"), ip_of("fd00::1:2:3:6")};
   CHECK(drop_temporary({{"", {}, {}, {block}}}, hosts) == 2);
   CHECK(hosts.back().ip == ip_of("fd00::1:2:3:5"));

@@ -86,7 +86,46 @@ TEST_CASE("the last record of an address in Kea's lease file decides whether it 
                 "10.0.0.3,00:00:5e:00:53:03,60,2000000000,,0\n"
                 "10.0.0.4,,60,2000000001,,1\n10.0.0.5,,4294967295,5,,0") ==
         "kea\n10.0.0.1|00:00:5e:00:53:01|a.example|0\n10.0.0.5|||0\n");
-  CHECK(seen_in(header + "10.0.0.1,,60,2000000001,,0\n10.0.0.1,,60,20") == "kea\nerror in 3\n");
+}
+
+TEST_CASE("an unreadable lease is skipped with a warning, and makes the others partial") {
+  const auto check_skipped = [](const std::string& before, const std::string& after,
+                                std::initializer_list<std::string_view> damaged) {
+    using transfer::sightings::read_seen_file;
+    CHECK_FALSE(read_seen_file(before + after, "auto", sightings_now).hosts.at(0).is_partial);
+    for (const std::string_view row : damaged)
+      for (const std::string& text : {fmt::format("{}{}\n{}", before, row, after),
+                                      fmt::format("{}{}{}", before, after, row)}) {
+        CAPTURE(text);
+        const auto file = read_seen_file(text, "auto", sightings_now);
+        CHECK(file.hosts.size() == 2);
+        CHECK(std::ranges::all_of(file.hosts, &transfer::SeenHost::is_partial));
+        CHECK(file.warnings.size() == 1);
+      }
+  };
+  check_skipped("address,valid_lifetime,expire,hostname\n10.0.0.1,60,2000000001,\n",
+                "10.0.0.2,60,2000000001,\n",
+                {"10.0.0.1,60,20", "10.0.0,60,2000000001,", "10.0.0.3,60,2000000001,\"a"});
+  check_skipped("0 7 10.0.0.1 * *\n", "0 7 10.0.0.2 * *\n", {"0 00:00:5e"});
+  check_skipped("IPAddress,AddressState,Description\n10.0.0.1,Active,\"two\nlines\"\n",
+                "\"10.0.0.2\",Active,\n", {"\"10.0.0.3", "10.0.0.3"});
+  check_skipped("lease 10.0.0.1 { ends never; }\n", "lease 10.0.0.2 { ends never; }\n",
+                {"lease 10.0.0.3 { ends never;", "lease 10.0.0.3 { ends never }",
+                 "lease 10.0.0.3 { ends soon; }", "}"});
+}
+
+TEST_CASE("each format states its kind of evidence") {
+  using Kind = transfer::SeenHost::Evidence;
+  const auto kind_in = [](std::string_view text) {
+    return transfer::sightings::read_seen_file(text, "auto", sightings_now).hosts.at(0).evidence;
+  };
+  CHECK(kind_in(nmap_scan) == Kind::reply);
+  CHECK(kind_in("10.0.0.1 00:00:5e:00:53:01") == Kind::cache);
+  CHECK(kind_in(".1.3.6.1.2.1.4.22.1.2.7.10.0.0.1 00:00:5e:00:53:01") == Kind::cache);
+  for (const char* text : {"address,valid_lifetime,expire\n10.0.0.1,60,2000000001",
+                           "0 7 10.0.0.1 * *", "IPAddress,AddressState\n10.0.0.1,Active",
+                           "lease 10.0.0.1 { ends never; }"})
+    CHECK(kind_in(text) == Kind::lease);
 }
 
 TEST_CASE("a lease of dnsmasq is seen until it expires, and 0 means never") {
@@ -130,7 +169,6 @@ TEST_CASE("only the active leases of Windows DHCP are seen, in CSV and in XML") 
   CHECK(seen_in(table + table) == expected + "10.0.0.2|||0\n");
   std::ranges::replace(table, ',', ';');
   CHECK(seen_in(table) == expected + "10.0.0.2|||0\n");
-  CHECK(seen_in(table + "\"10.0.0.6") == "windows-dhcp\nerror in 8\n");
   CHECK(seen_in(R"(<DHCPServer><IPv4><Scopes><Scope>
 <Reservations><Reservation><IPAddress>10.0.0.9</IPAddress></Reservation></Reservations>
 <Leases><Lease><IPAddress>10.0.0.1</IPAddress><AddressState>Active</AddressState>
@@ -195,7 +233,6 @@ host fixed { dynamic; hardware ethernet 00:00:5e:00:53:04; fixed-address 10.0.0.
 lease 10.0.0.1 { ends never; binding state free; }
 )";
   CHECK(seen_in(leases) == "dhcpd\n10.0.0.2|00:00:5e:00:53:02|b|0\n");
-  CHECK(seen_in(leases + "lease 10.0.0.5 {\n ends never;") == "dhcpd\nerror in 7\n");
 }
 
 TEST_CASE("configurations and plans are not observations, but an empty file is valid") {
