@@ -6,7 +6,7 @@ from cli.standalone import complains, says, start_server
 from harness import ROOT, check, check_equal, test
 from network_services.scan_lab import Lab
 from network_services.scanning import NETWORK, mac, observed, scan
-from network_services.services import Machine
+from operations.services import Machine
 
 
 @test()
