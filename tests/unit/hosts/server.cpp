@@ -45,6 +45,8 @@ class Tables {
     for (const ipam::Allocation& row : active_allocations()) state.load_allocation(row);
     for (const auto& [key, row] : quarantines) state.load_quarantine(row);
     for (const auto& [key, row] : last_held_) state.load_last_held(row);
+    for (const ipam::Departure& row : departures_) state.load_departure(row);
+    for (const auto& [id, row] : pool_uses_) state.load_pool_use(row);
     for (const auto& [key, row] : reservations_) state.load_reservation(row);
     for (const auto& [key, row] : tokens_) state.load_token(row);
     for (const auto& [key, row] : grants_) state.load_grant(row);
@@ -72,6 +74,8 @@ class Tables {
   void note(const ipam::ObservationPut& put) {
     observations_[{put.observation.vrf, put.observation.address}] = put.observation;
   }
+  void note(const ipam::DeparturePut& put) { departures_.push_back(put.departure); }
+  void note(const ipam::PoolUsePut& put) { pool_uses_[put.use.network_id] = put.use; }
   void note(const ipam::LastHeldPut& put) {
     last_held_[{put.held.network_id, put.held.owner}] = put.held;
   }
@@ -82,6 +86,7 @@ class Tables {
   void note(const ipam::ReservationDeleted& gone) { reservations_.erase(gone.id); }
   void note(const ipam::TokenRevoked& gone) { tokens_.erase(gone.id); }
   void note(const ipam::GrantDeleted& gone) { grants_.erase(gone.id); }
+  void note(const ipam::DepartureForgotten& gone) { std::erase(departures_, gone.departure); }
   void note(const ipam::KeyRemoved& gone) { keys_.erase(gone.revision); }
   void note(const ipam::LastHeldForgotten& gone) {
     last_held_.erase({gone.network_id, gone.owner});
@@ -92,6 +97,7 @@ class Tables {
   }
   void note(const ipam::NetworkDeleted& gone) {
     networks_.erase(gone.id);
+    pool_uses_.erase(gone.id);
     const auto is_inside = [&](const auto& row) { return row.first.first == gone.id; };
     std::erase_if(last_held_, is_inside);
   }
@@ -106,6 +112,8 @@ class Tables {
   std::map<ipam::VlanId, ipam::Vlan> vlans_;
   std::map<ipam::CustomFieldId, ipam::CustomField> fields_;
   std::map<Spot, ipam::Observation> observations_;
+  std::vector<ipam::Departure> departures_;
+  std::map<ipam::NetworkId, ipam::PoolUse> pool_uses_;
   std::map<ipam::NetworkId, ipam::Network> networks_;
   std::map<ipam::AllocationId, ipam::Allocation> allocations_;
   std::map<std::pair<ipam::NetworkId, std::string>, ipam::LastHeld> last_held_;

@@ -11,6 +11,7 @@
 
 #include "base/random.hpp"
 #include "error_of.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace {
@@ -93,6 +94,15 @@ class NaivePlan {
       return touched.contains(network) && !held_in(network.value()).contains(one.address.value);
     });
     return report;
+  }
+
+  void begin_day() {
+    std::erase_if(observations, [&](const auto& entry) {
+      const Observation& one = entry.second;
+      const auto network = most_specific(one.vrf, one.address);
+      return one.last_seen + 30 < today &&
+             !(network && held_in(*network).contains(one.address.value));
+    });
   }
 
   void move_observations(const Place& from, VrfId to) {

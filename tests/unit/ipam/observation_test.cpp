@@ -1,5 +1,6 @@
 // Tests observations by example. state_machine_random_test.cpp compares them with a naive model.
 #include "catalog_plan.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/model/outcome_codec.hpp"
 #include "ipam/pinned_view.hpp"
 
@@ -185,6 +186,26 @@ TEST_CASE("the end of an allocation deletes its observations, unless it is undon
   plan.apply(Release{plan.take(id, "10.0.0.1").id});
   CHECK_FALSE(plan.has("10.0.0.1"));
   CHECK(plan.next(id) == "10.0.0.1");
+}
+
+TEST_CASE("departures are limited for each address, roll back, and age") {
+  ObservedPlan plan;
+  const NetworkId id = plan.network("10.0.0.0/24");
+  const Address at = ObservedPlan::ip("10.0.0.1");
+  const auto departures = [&] { return plan.machine.sighting_context(id, at, {}).departures; };
+  for (MacNumber mac = 1; mac <= departures_per_address_max + 2; ++mac) {
+    const Release release{plan.take(id, "10.0.0.1").id};
+    plan.apply(Observe{vrf_default, {{at, day_of(plan.now), mac}}});
+    const std::vector<Departure> before = departures();
+    CHECK(plan.refusal(Transaction{{{release, {}}, {release, {}}}}) == ErrorCode::already_released);
+    CHECK(departures() == before);
+    plan.apply(release);
+  }
+  REQUIRE(departures().size() == departures_per_address_max);
+  CHECK(departures().front().mac == 3);
+  plan.now += 31 * one_day_ms;
+  plan.apply(ExpireLeases{});
+  CHECK(departures().empty());
 }
 
 TEST_CASE("forgetting observations is audited, and a pinned view keeps its first free address") {

@@ -71,6 +71,28 @@ TEST_CASE("a file in format 8 or 9 is migrated for its first observation, and st
       CHECK(contains(refusal(edited.path()), "table partial_observations"));
     }
 
+    // A host leaves twice, so its second departure replaces the first. A cache then shows it.
+    position.command_version = 7;
+    ipam::Allocate allocate;
+    allocate.network = ipam::NetworkId(1);
+    for (const std::uint64_t id : {1U, 2U}) {
+      write(all, allocate);
+      write(all, ipam::Release{ipam::AllocationId(id)});
+    }
+    const ipam::Address left = ipam::parse_address("10.0.0.1").value();
+    observe.sightings = {{left, today, 0x0200'0000'00dd, "", false, ipam::Evidence::cache}};
+    observe.pools = {{ipam::NetworkId(1), {today - 1, true, 5}},
+                     {ipam::NetworkId(1), {today, false, 7}}};
+    write(all, observe);
+    CHECK(machine.observation(left, ipam::VrfId(2)).value().released_on == today);
+    for (const std::string table : {"observation_evidence", "departures", "pool_uses"})
+      for (const std::string& edit : {"DELETE FROM " + table, "UPDATE " + table + " SET crc = 1"}) {
+        const TemporaryDirectory edited;
+        copy_files(directory.path(), edited.path());
+        sql(edited.path(), edit.c_str());
+        CHECK(contains(refusal(edited.path()), "table " + table));
+      }
+
     write(all, ipam::DeleteNetwork{ipam::NetworkId(1)});
     write(all, ipam::DeleteNetwork{ipam::NetworkId(2)});
     write(all, ipam::DeleteVrf{"red"});
