@@ -35,6 +35,7 @@ MODULES = (
     'cluster.membership', 'cluster.observations', 'cluster.own_revisions', 'cluster.peers',
     'cluster.repairs', 'cluster.restarts', 'cluster.rolling', 'cluster.slow_disks',
     'cluster.unfit_nodes',
+    'company.run',
     'compat.created', 'compat.people', 'compat.promises', 'compat.rolling_update', 'compat.rules',
     'harness.runner',
     'imports.from_netbox',

@@ -204,6 +204,9 @@ PARTS = {
                                     SERVER_BUILD, jobs=CORES),
                          Check('samba sign-in', 'python3 tests/web/directory_sign_in.py --samba',
                                (SERVER_BUILD,))],
+    'year': [Check(f'year {name}', f'tests/e2e/run.py --selection year --seed {seed}',
+                   (SERVER_BUILD,), is_suite=True)
+             for name, seed in (('first', 1), ('second', 2), ('fresh', FRESH_SEED))],
     'package': [end_to_end('optimized', f'--selection package --binary build-optimized/{BINARY}',
                            OPTIMIZED_BUILD)],
     'image': [Check('container image', 'scripts/check-image.sh', cores=CORES)],

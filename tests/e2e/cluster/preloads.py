@@ -8,12 +8,12 @@ from harness import Skip
 FAKETIME = '/usr/lib/*/faketime/libfaketimeMT.so.1'
 
 
-def build_preload(env, name):
-    """Compiles NAME.c of this folder for LD_PRELOAD, and returns the path of the library."""
+def build_preload(env, name, folder=os.path.dirname(__file__)):
+    """Compiles NAME.c of the folder for LD_PRELOAD, and returns the path of the library."""
     library = env.path(f'{name}.so')
     if os.path.exists(library):
         return library
-    source = os.path.join(os.path.dirname(os.path.abspath(__file__)), f'{name}.c')
+    source = os.path.join(os.path.abspath(folder), f'{name}.c')
     compiler = next((name for name in ('cc', 'gcc', 'clang') if shutil.which(name)), None)
     if compiler is None:
         raise Skip('no C compiler')
