@@ -237,6 +237,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
       return fail_with(io, checked.error());
   }
   warn_of_missing_format(command.spec, *arguments, io.err);
+  warn_of_empty_vrf(*arguments, io.err);
   arguments->forget_reads();  // An option that was only checked has had no effect yet.
   auto token = choose_token(*arguments, environment);
   if (!token) return fail_with(io, token.error());

@@ -31,6 +31,11 @@ void warn_of_missing_format(const CommandSpec& spec, const Arguments& arguments,
                        format, spec.words, has_only_text ? "text" : "text or JSON");
 }
 
+void warn_of_empty_vrf(const Arguments& arguments, std::ostream& err) {
+  if (arguments.get("vrf") == "")
+    err << "Warning: --vrf is empty; name a VRF or leave the option out\n";
+}
+
 void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments,
                             std::ostream& err) {
   for (const std::string& option : arguments.unread_options())

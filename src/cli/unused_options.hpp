@@ -11,6 +11,9 @@ namespace cli {
 // Warns if the command cannot print the format that --output names.
 void warn_of_missing_format(const CommandSpec& spec, const Arguments& arguments, std::ostream& err);
 
+// Warns of an empty --vrf, which usually comes from an unset variable in a script.
+void warn_of_empty_vrf(const Arguments& arguments, std::ostream& err);
+
 // Warns of each option that the command has not read. Call it after the command has succeeded.
 void warn_of_unread_options(const CommandSpec& spec, const Arguments& arguments, std::ostream& err);
 

@@ -250,3 +250,16 @@ def a_wrong_guess_gets_the_next_step(env):
     check_equal(env.ipam('list', '--site', 'Leeds', '-H', 'none').stderr, '', 'an existing site')
     exported = env.ipam('export', '--site', 'Leeds').stdout
     check('10.0.0.0/24' in exported and '10.0.1.0/24' not in exported, exported)
+
+
+@test()
+def empty_vrf_causes_a_warning_unless_it_is_refused(env):
+    warning = 'Warning: --vrf is empty'
+    with open(env.path('plan.txt'), 'w', encoding='ascii') as file:
+        file.write('10.0.0.0/24\n')
+    done = env.ipam('import', 'plan.txt', '--vrf', '')
+    check(warning in done.stderr, done.stderr)
+    for line in 'export', 'network list', 'allocate 10.0.0.0/24':
+        check(warning in env.ipam(*line.split(), '--vrf', '', expect=None).stderr, line)
+        check(warning not in env.ipam(*line.split(), '--vrf', 'default').stderr, line)
+    check(warning not in env.ipam('list', '--vrf', '', expect=EXIT_USAGE).stderr, 'list')
