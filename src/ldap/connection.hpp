@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "client/secrets.hpp"
 #include "ldap/messages.hpp"
-#include "oidc/secrets.hpp"
 
 namespace ldap {
 
@@ -54,7 +54,7 @@ class Connection {
   base::Result<Message, std::string> next_message();
 
   Wire& wire_;
-  oidc::Secrets secrets_;
+  client::Secrets secrets_;
   std::string received_;
   std::size_t decoded_bytes_ = 0;
   int last_id_ = 0;

@@ -15,10 +15,10 @@
 #include "base/assert.hpp"
 #include "base/try.hpp"
 #include "client/channel.hpp"
+#include "client/secret_file.hpp"
 #include "ldap/accounts.hpp"
 #include "ldap/connection.hpp"
 #include "net/tls_context.hpp"
-#include "oidc/secret_file.hpp"
 
 namespace ldap {
 namespace {
@@ -106,8 +106,8 @@ void Directory::stop() { ::eventfd_write(stopped_.get(), 1); }
 
 Outcome<Person> Directory::ask(std::string_view name, std::optional<std::string_view> password,
                                Deadline deadline) {
-  const auto secret = oidc::read_secret_file("the service account's password",
-                                             settings_.password_file, "--ldap-password-file");
+  const auto secret = client::read_secret_file("the service account's password",
+                                               settings_.password_file, "--ldap-password-file");
   if (!secret) return base::fail(Failure{Failure::Kind::service_password, secret.error()});
   if (const std::scoped_lock lock(mutex_);
       refused_.secret == *secret && Deadline::clock::now() < refused_.retry_at)

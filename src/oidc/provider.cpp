@@ -7,11 +7,11 @@
 #include <stdexcept>
 
 #include "base/try.hpp"
+#include "client/secret_file.hpp"
 #include "net/base64.hpp"
 #include "oidc/cached.hpp"
 #include "oidc/claims.hpp"
 #include "oidc/code_flow.hpp"
-#include "oidc/secret_file.hpp"
 #include "oidc/signature.hpp"
 #include "oidc/transport.hpp"
 
@@ -99,7 +99,7 @@ class Provider::Flow {
   Outcome<Tokens> exchange(const Discovery& discovery, const std::string& code,
                            const std::string& verifier, Secrets& secrets, Deadline deadline) {
     const auto secret =
-        read_secret_file("the client secret", settings_.secret_file, "--oidc-secret-file");
+        client::read_secret_file("the client secret", settings_.secret_file, "--oidc-secret-file");
     if (!secret)
       return base::fail(Failure{.detail = secret.error(), .is_about_client_secret = true});
     const auto request = token_request(settings_, discovery, {code, verifier, *secret}, secrets);

@@ -7,12 +7,14 @@
 #include <string_view>
 
 #include "base/result.hpp"
+#include "client/secrets.hpp"
 #include "http/message.hpp"
 #include "oidc/outcome.hpp"
-#include "oidc/secrets.hpp"
 #include "oidc/url.hpp"
 
 namespace oidc {
+
+using client::Secrets;
 
 template <class T>
 using Outcome = base::Result<T, Failure>;

@@ -19,7 +19,7 @@ bool passed(const oidc::Outcome<T>& outcome) {
 }
 
 void read_as_claims(const oidc::Claims& claims, oidc::Settings settings,
-                    const oidc::Secrets& secrets) {
+                    const client::Secrets& secrets) {
   settings.groups_claims = {"groups", "email", "a.b"};
   if (!passed(oidc::check_id_claims(claims, settings.issuer, settings, "n", 1000, secrets))) return;
   ASSERT(passed(oidc::check_user_info(claims, claims)));
@@ -30,7 +30,7 @@ void read_as_claims(const oidc::Claims& claims, oidc::Settings settings,
 }
 
 void read_as_token(std::string_view text, const oidc::KeySet& keys, const oidc::Url& url,
-                   const oidc::Secrets& secrets) {
+                   const client::Secrets& secrets) {
   const auto token = oidc::read_signed_token(text, secrets);
   if (!passed(token)) return;
   const oidc::Verdict verdict = oidc::verify_signature(*token, keys);
@@ -47,7 +47,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   settings.issuer = "https://login.test";
   settings.client_id = "ipam";
   const oidc::Url url = oidc::discovery_url(settings).value();
-  oidc::Secrets secrets;
+  client::Secrets secrets;
   secrets.add(client_secret);
   http::Response response;
   response.body.assign(reinterpret_cast<const char*>(data), size);

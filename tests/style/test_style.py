@@ -33,7 +33,7 @@ LAYERS = {
     'src/page': {'http'},
     'src/client': {'api', 'ipam', 'http', 'net', 'boost/json'},
     'src/oidc': {'client', 'http', 'net', 'ipam', 'boost/json', 'openssl'},
-    'src/ldap': {'client', 'net', 'oidc'},
+    'src/ldap': {'client', 'net'},
     'src/cli': {'client', 'api', 'ipam', 'transfer', 'http', 'net', 'asio', 'boost/json',
                 'boost/program_options'},
     'src/syncer/follow': {'syncer/follow', 'cli/client', 'cli/common', 'api/services', 'client',
@@ -72,8 +72,9 @@ LIBRARIES = ('asio', 'openssl', 'sqlite3', 'boost/json', 'boost/program_options'
 PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/api/|src/page/|src/metrics/|'
                   r'src/netbox/|'
                   r'src/client/(?:attempts|endpoint|event_stream|json|problem|proxy|request|resend)\.|'
+                  r'src/client/secrets\.|'
                   r'src/server/status/(?:cluster_judge|node_report)\.|'
-                  r'src/oidc/(?!cached|provider|secret_file|transport)|'
+                  r'src/oidc/(?!cached|provider|transport)|'
                   r'src/ldap/(?!directory)|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'
                   r'src/scan/(?:findings|lookups|packets|ptr_messages|sweep|targets)\.|'

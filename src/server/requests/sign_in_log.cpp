@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "api/core/refusal.hpp"
-#include "oidc/secrets.hpp"
+#include "client/secrets.hpp"
 
 namespace server {
 
@@ -29,7 +29,7 @@ void SignInLog::note_redirect(std::string_view query, std::string_view source,
   if (!pairs) return;
   std::map<std::string, std::string> values(pairs->begin(), pairs->end());
   if (!values.contains("error")) return;
-  oidc::Secrets secrets;
+  client::Secrets secrets;
   secrets.add(values["code"]);
   std::string line = fmt::format(
       "a sign-in from {} failed: according to the browser, the provider returned the error {}",

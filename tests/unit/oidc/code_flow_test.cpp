@@ -15,7 +15,7 @@ oidc::Outcome<oidc::Discovery> discovery_with(std::string_view changes) {
 }
 
 oidc::Outcome<boost::json::object> read_personal(int status, std::string body,
-                                                 const oidc::Secrets& secrets = {}) {
+                                                 const client::Secrets& secrets = {}) {
   http::Response response;
   response.status = status;
   response.body = std::move(body);
@@ -50,7 +50,7 @@ TEST_CASE("the authorization URL has the challenge of RFC 7636's example") {
 }
 
 TEST_CASE("the client secret is sent in the body or as form-encoded Basic credentials") {
-  oidc::Secrets secrets;
+  client::Secrets secrets;
   const oidc::CodeGrant grant{"c", "v", "a+/%"};
   const auto basic = oidc::token_request(sample_settings(), *discovery_with("{}"), grant, secrets);
   CHECK(*basic.header("Authorization") == "Basic " + net::encode_base64("ipam:a%2B%2F%25"));
@@ -93,7 +93,7 @@ TEST_CASE("only the token endpoint's refusal of the client concerns the client s
 }
 
 TEST_CASE("a provider's error is omitted if it repeats a secret in any form") {
-  oidc::Secrets secrets;
+  client::Secrets secrets;
   const auto request = oidc::token_request(sample_settings(), *discovery_with("{}"),
                                            {"code-123456789", "verifier-98765", "p+w/d"}, secrets);
   for (const std::string& echo : std::vector<std::string>{

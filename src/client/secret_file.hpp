@@ -6,7 +6,7 @@
 
 #include "base/result.hpp"
 
-namespace oidc {
+namespace client {
 
 // Returns the content of the file without its final line break. The result is never empty. An error
 // names the secret as `what`, and the `option` that gave the file.
@@ -14,4 +14,4 @@ base::Result<std::string, std::string> read_secret_file(std::string_view what,
                                                         const std::string& file,
                                                         std::string_view option);
 
-}  // namespace oidc
+}  // namespace client

@@ -1,13 +1,13 @@
-// Quotes a provider's text in error messages without revealing an authorization code, a client
-// secret or a token. Some providers repeat such values in their errors. Each sign-in has its own
-// Secrets object. This code does no I/O.
+// Quotes the text of an identity provider or a directory without revealing a password, a code or a
+// token. Some servers repeat such values in their errors. Each sign-in has its own Secrets object.
+// This code does no I/O.
 #pragma once
 
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace oidc {
+namespace client {
 
 class Secrets {
  public:
@@ -24,4 +24,4 @@ class Secrets {
   std::vector<std::string> forms_;
 };
 
-}  // namespace oidc
+}  // namespace client

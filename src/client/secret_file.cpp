@@ -1,4 +1,4 @@
-#include "oidc/secret_file.hpp"
+#include "client/secret_file.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include "base/file.hpp"
 #include "base/unicode.hpp"
 
-namespace oidc {
+namespace client {
 
 constexpr std::size_t secret_file_bytes_max = 4096;
 
@@ -27,4 +27,4 @@ base::Result<std::string, std::string> read_secret_file(std::string_view what,
   return std::string(secret);
 }
 
-}  // namespace oidc
+}  // namespace client

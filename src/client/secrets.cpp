@@ -1,11 +1,11 @@
-#include "oidc/secrets.hpp"
+#include "client/secrets.hpp"
 
 #include <algorithm>
 
 #include "client/endpoint.hpp"
 #include "http/message.hpp"
 
-namespace oidc {
+namespace client {
 
 namespace {
 
@@ -21,7 +21,7 @@ constexpr std::string_view jwt_beginning = "eyJ";
 void Secrets::add(std::string_view secret) {
   if (secret.empty()) return;
   forms_.emplace_back(secret);
-  if (std::string encoded = client::percent_encode(secret); encoded != secret)
+  if (std::string encoded = percent_encode(secret); encoded != secret)
     forms_.push_back(std::move(encoded));
 }
 
@@ -46,4 +46,4 @@ std::string Secrets::quote(std::string_view text) const {
   return "'" + shown + (text.size() > shown.size() ? "...'" : "'");
 }
 
-}  // namespace oidc
+}  // namespace client
