@@ -202,7 +202,7 @@ TEST_CASE("outdated rows: a file of unknown age shortens no protection") {
 }
 
 TEST_CASE("outdated rows: a DHCP configuration adds its tag and frees no router") {
-  for (const ipam::CommandVersion version : std::array<ipam::CommandVersion, 3>{4, 5, 6}) {
+  for (ipam::CommandVersion version = 4; version <= ipam::command_version_latest; ++version) {
     ExportingWorld world;
     world.rules = world.version = version;
     CHECK(world.warnings_of(world.file()) == "[]");
