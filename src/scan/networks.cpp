@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <set>
 #include <string_view>
+#include <utility>
 
 #include "base/text.hpp"
 #include "base/try.hpp"
@@ -116,7 +117,7 @@ base::Result<std::vector<std::string>, cli::CommandError> matching_cidrs(
     return base::fail(cli::usage("a scan covers one VRF, so name it with --vrf, not with --where"));
   query.emplace_back("vrf", vrf);
   std::vector<std::string> cidrs;
-  std::vector<boost::json::object> parents;
+  std::vector<std::pair<std::string, std::string>> parents;  // Each is an ID and its CIDR.
   std::set<std::string> all_parents, parents_of_matches;
   const auto note_parent = [&all_parents](const boost::json::object& row) {
     all_parents.insert(cli::text_of(row, "parent_id"));
@@ -128,20 +129,19 @@ base::Result<std::vector<std::string>, cli::CommandError> matching_cidrs(
     if (!all_parents.contains(cli::text_of(row, "id")))
       cidrs.push_back(cli::text_of(row, "cidr"));
     else
-      parents.push_back(row);
+      parents.emplace_back(cli::text_of(row, "id"), cli::text_of(row, "cidr"));
   };
   TRY_VOID(visit_rows(context.client, {"/networks", query, UINT64_MAX}, add));
   if (cidrs.empty() && parents.empty())
     warnings.push_back(fmt::format("no network in the VRF {} matches --where", vrf));
-  for (const boost::json::object& parent : parents) {
-    const std::string id = cli::text_of(parent, "id");
+  for (const auto& [id, cidr] : parents) {
     const cli::Query own = {{"network_id", id}, {"limit", "1"}};
     TRY(const auto body, context.client.get("/allocations", own));
     TRY(const auto allocations, context.client.list(body));
     if (!allocations.empty() || !parents_of_matches.contains(id))
       warnings.push_back(fmt::format(
           "--where skips {} because it has subnets. To probe all of it, name it in another scan",
-          cli::text_of(parent, "cidr")));
+          cidr));
   }
   return cidrs;
 }

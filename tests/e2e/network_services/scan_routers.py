@@ -191,9 +191,10 @@ def scan_keeps_the_entries_that_a_router_drops_before_its_end(env):
 @test()
 def scan_reads_an_unsorted_table(env):
     lab, column = RoutedLab(env, '2c'), '.1.3.6.1.2.1.4.22.1.2'
+    env.variables['MIBS'] = ''
     row = f'{column}.3.10.78.0'
-    write(env, 'table.sh', f'case $2 in {column}) n=20;; {row}.20) n=10;; {row}.10) n=15;;\n'
-                           '*) exit;; esac\n'
+    write(env, 'table.sh', f'case $2 in {column}) n=30;; *.10) exit;;\n'
+                           '*) n=$((${2##*.} - 1));; esac\n'
                            f'echo {row}.$n; echo octet; echo 02 00 00 00 00 $n\n')
     write(env, 'unsorted.conf',
           f'rocommunity {lab.secret}\npass {column} /bin/sh {env.path("table.sh")}\n')
@@ -202,7 +203,7 @@ def scan_reads_an_unsorted_table(env):
     wait_until('the agent runs', lambda: 'NET-SNMP version' in agent.log())
     complains(env.run(['snmpbulkwalk', '127.0.0.1:1161', column], expect=None), 1, 'not increasing')
     scan(env, FAR, '--router', '127.0.0.1:1161')
-    check_equal(list(macs(lab.client)), ['10.78.0.10', '10.78.0.15', '10.78.0.20'], 'hosts')
+    check_equal(list(macs(lab.client)), [f'10.78.0.{n}' for n in range(10, 31)], 'hosts')
 
 
 @test()
