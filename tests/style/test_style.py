@@ -39,7 +39,7 @@ LAYERS = {
     'src/syncer/follow': {'syncer/follow', 'cli/client', 'cli/common', 'api/services', 'client',
                           'http', 'boost/json'},
     'src/syncer': {'cli', 'client', 'ipam', 'transfer', 'http', 'metrics', 'boost/json', 'ldns',
-                   'net', 'openssl'},
+                   'net', 'openssl', 'gssapi', 'krb5'},
     'src/scan': {'cli', 'client', 'api', 'ipam', 'transfer', 'boost/json', 'ldns', 'syncer/follow'},
     'src/cni': {'cli', 'client', 'ipam', 'http', 'net', 'boost/json', 'openssl'},
     'src/server': {'api', 'cli/common', 'http', 'ipam', 'metrics', 'net', 'netbox', 'page', 'sqlite',

@@ -25,46 +25,47 @@ constexpr std::chrono::seconds ticket_request_pause(10);
 constexpr std::chrono::hours wrong_key_pause(1);
 // RFC 3645 §3.1.1 also names delegation, which would let the server act as our account, and
 // sequencing, which nsupdate omits because of Windows.
-constexpr gss::Word required_flags = gss::mutual_flag | gss::replay_flag | gss::integrity_flag;
+constexpr OM_uint32 required_flags = GSS_C_MUTUAL_FLAG | GSS_C_REPLAY_FLAG | GSS_C_INTEG_FLAG;
 
-// The numbers below 128 are those of RFC 4120 §7.5.9, and the others belong to MIT Kerberos.
-constexpr gss::Word first_kerberos_code = 0x96c7'3a00;
+constexpr std::string_view kerberos_oid = "\x2a\x86\x48\x86\xf7\x12\x01\x02\x02";  // RFC 1964 §1
+constexpr std::string_view principal_name_oid = "\x2a\x86\x48\x86\xf7\x12\x01\x02\x02\x01";
+constexpr std::string_view spnego_oid = "\x2b\x06\x01\x05\x05\x02";  // RFC 4178 §3
 
-bool is_wrong_key(gss::Word minor) {
-  switch (minor - first_kerberos_code) {
-    case 14:   // KDC_ERR_ETYPE_NOSUPP
-    case 24:   // KDC_ERR_PREAUTH_FAILED
-    case 31:   // KRB_AP_ERR_BAD_INTEGRITY
-    case 181:  // KRB5_KT_NOTFOUND
-    case 210:  // KRB5_PREAUTH_FAILED
+bool is_wrong_key(OM_uint32 minor) {
+  switch (static_cast<krb5_error_code>(minor)) {
+    case KRB5KDC_ERR_ETYPE_NOSUPP:
+    case KRB5KDC_ERR_PREAUTH_FAILED:
+    case KRB5KRB_AP_ERR_BAD_INTEGRITY:
+    case KRB5_KT_NOTFOUND:
+    case KRB5_PREAUTH_FAILED:
       return true;
     default: return false;
   }
 }
 
-std::string_view kerberos_remedy(gss::Word minor) {
+std::string_view kerberos_remedy(OM_uint32 minor) {
   if (is_wrong_key(minor))
     return "The keytab does not have the account's current key. Export a new keytab, and restart "
            "this process";
-  switch (minor - first_kerberos_code) {
-    case 6:   // KDC_ERR_C_PRINCIPAL_UNKNOWN
-    case 18:  // KDC_ERR_CLIENT_REVOKED
+  switch (static_cast<krb5_error_code>(minor)) {
+    case KRB5KDC_ERR_C_PRINCIPAL_UNKNOWN:
+    case KRB5KDC_ERR_CLIENT_REVOKED:
       return "Check that the account exists, and that it is neither disabled nor locked";
-    case 7:  // KDC_ERR_S_PRINCIPAL_UNKNOWN
+    case KRB5KDC_ERR_S_PRINCIPAL_UNKNOWN:
       return "Set --dns-server to the full hostname of one domain controller, not to an alias or "
              "the name of the domain";
-    case 11:   // KDC_ERR_NEVER_VALID
-    case 32:   // KRB_AP_ERR_TKT_EXPIRED
-    case 33:   // KRB_AP_ERR_TKT_NYV
-    case 37:   // KRB_AP_ERR_SKEW
-    case 148:  // KRB5_KDCREP_SKEW
+    case KRB5KDC_ERR_NEVER_VALID:
+    case KRB5KRB_AP_ERR_TKT_EXPIRED:
+    case KRB5KRB_AP_ERR_TKT_NYV:
+    case KRB5KRB_AP_ERR_SKEW:
+    case KRB5_KDCREP_SKEW:
       return "Synchronize the clocks of this machine and the domain controller";
-    case 23:  // KDC_ERR_KEY_EXPIRED
+    case KRB5KDC_ERR_KEY_EXP:
       return "Give the account a password that does not expire, export a new keytab, and restart "
              "this process";
-    case 154:  // KRB5_REALM_UNKNOWN
-    case 156:  // KRB5_KDC_UNREACH
-    case 220:  // KRB5_REALM_CANT_RESOLVE
+    case KRB5_REALM_UNKNOWN:
+    case KRB5_KDC_UNREACH:
+    case KRB5_REALM_CANT_RESOLVE:
       return "Check that this machine resolves the domain's SRV records or has the realm in "
              "/etc/krb5.conf, and that it reaches port 88 of a domain controller";
     default: return "Run the command with KRB5_TRACE=/dev/stderr to see the step that fails";
@@ -77,17 +78,24 @@ std::string random_key_name() {
   return fmt::format("{:08x}{:08x}{:08x}{:08x}.ipam", random(), random(), random(), random());
 }
 
-gss::Buffer buffer_of(std::string_view bytes) { return {bytes.size(), bytes.data()}; }
+// GSSAPI only reads its inputs, but does not declare them as const.
+gss_buffer_desc buffer_of(std::string_view bytes) {
+  return {bytes.size(), const_cast<char*>(bytes.data())};
+}
+
+gss_OID_desc oid_of(std::string_view bytes) {
+  return {static_cast<OM_uint32>(bytes.size()), buffer_of(bytes).value};
+}
 
 }  // namespace
 
 class Kerberos::Context final : public SecurityContext {
  public:
-  Context(const Kerberos& owner, const gss::Oid& mechanism)
+  Context(const Kerberos& owner, std::string_view mechanism)
       : SecurityContext(random_key_name()),
         owner_(owner),
         library_(owner.library_),
-        mechanism_(&mechanism) {}
+        mechanism_(oid_of(mechanism)) {}
 
   ~Context() override {
     if (context_ != nullptr) library_.delete_sec_context(&minor_, &context_, nullptr);
@@ -98,15 +106,15 @@ class Kerberos::Context final : public SecurityContext {
 
   base::Result<Step, std::string> step(std::string_view token) override {
     if (credential_ == nullptr) TRY_VOID(acquire());
-    const gss::Buffer input = buffer_of(token);
-    gss::Buffer output;
-    gss::Word granted = 0;
-    gss::Word lifetime = 0;
-    const gss::Word major = library_.init_sec_context(
-        &minor_, credential_, &context_, service_, mechanism_, required_flags, 0, nullptr, &input,
+    gss_buffer_desc input = buffer_of(token);
+    gss_buffer_desc output{};
+    OM_uint32 granted = 0;
+    OM_uint32 lifetime = 0;
+    const OM_uint32 major = library_.init_sec_context(
+        &minor_, credential_, &context_, service_, &mechanism_, required_flags, 0, nullptr, &input,
         nullptr, &output, &granted, &lifetime);
-    Step result{take_buffer(output), major == gss::complete, lifetime};
-    if (major != gss::continue_needed) TRY_VOID(check(major));
+    Step result{take_buffer(output), major == GSS_S_COMPLETE, lifetime};
+    if (major != GSS_S_CONTINUE_NEEDED) TRY_VOID(check(major));
     if (result.is_established && (granted & required_flags) != required_flags)
       return base::fail(std::string(
           "the DNS server does not offer mutual authentication, replay detection and integrity. "
@@ -115,16 +123,16 @@ class Kerberos::Context final : public SecurityContext {
   }
 
   base::Result<std::string, std::string> sign(std::string_view text) override {
-    const gss::Buffer input = buffer_of(text);
-    gss::Buffer mic;
+    gss_buffer_desc input = buffer_of(text);
+    gss_buffer_desc mic{};
     TRY_VOID(check(library_.get_mic(&minor_, context_, 0, &input, &mic)));
     return take_buffer(mic);
   }
 
   bool verify(std::string_view text, std::string_view mac) override {
-    const gss::Buffer input = buffer_of(text);
-    const gss::Buffer mic = buffer_of(mac);
-    return library_.verify_mic(&minor_, context_, &input, &mic, nullptr) == gss::complete;
+    gss_buffer_desc input = buffer_of(text);
+    gss_buffer_desc mic = buffer_of(mac);
+    return library_.verify_mic(&minor_, context_, &input, &mic, nullptr) == GSS_S_COMPLETE;
   }
 
   bool has_wrong_key() const { return is_wrong_key(minor_); }
@@ -133,55 +141,58 @@ class Kerberos::Context final : public SecurityContext {
   using Outcome = base::Result<base::Ok, std::string>;
 
   // The library uses a complete principal as it is, so DNS cannot redirect it to another service.
-  Outcome import_name(const Principal& principal, gss::Handle& handle) {
+  Outcome import_name(const Principal& principal, gss_name_t& handle) {
     const std::string text = principal.text();
-    const gss::Buffer input = buffer_of(text);
-    return check(library_.import_name(&minor_, &input, &gss::principal_name, &handle));
+    gss_buffer_desc input = buffer_of(text);
+    gss_OID_desc type = oid_of(principal_name_oid);
+    return check(library_.import_name(&minor_, &input, &type, &handle));
   }
 
   Outcome acquire() {
     TRY_VOID(import_name(owner_.account_, account_));
     TRY_VOID(import_name(owner_.service_, service_));
     const std::string keytab = fmt::format("FILE:/proc/self/fd/{}", owner_.keytab_.get());
-    const std::array<gss::Setting, 2> settings = {
+    std::array<gss_key_value_element_desc, 2> settings = {
         {{"client_keytab", keytab.c_str()}, {"ccache", ticket_cache}}};
-    const gss::Store store{settings.size(), settings.data()};
-    const gss::OidSet mechanisms{1, mechanism_};
-    TRY_VOID(check(library_.acquire_cred_from(&minor_, account_, 0, &mechanisms, gss::initiate,
+    const gss_key_value_set_desc store{settings.size(), settings.data()};
+    gss_OID_set_desc mechanisms{1, &mechanism_};
+    TRY_VOID(check(library_.acquire_cred_from(&minor_, account_, 0, &mechanisms, GSS_C_INITIATE,
                                               &store, &credential_, nullptr, nullptr)));
-    if (mechanism_ != &gss::spnego) return base::Ok{};
+    if (mechanism_.elements != spnego_oid.data()) return base::Ok{};
     // SPNEGO must not fall back to another installed mechanism, such as NTLM.
-    const gss::OidSet offered{1, &gss::kerberos};
+    gss_OID_desc kerberos = oid_of(kerberos_oid);
+    gss_OID_set_desc offered{1, &kerberos};
     return check(library_.set_neg_mechs(&minor_, credential_, &offered));
   }
 
-  Outcome check(gss::Word major) const {
-    if (major == gss::complete) return base::Ok{};
-    gss::Word ignored = 0;
-    gss::Word more = 0;
-    gss::Buffer text;
+  Outcome check(OM_uint32 major) const {
+    if (major == GSS_S_COMPLETE) return base::Ok{};
+    OM_uint32 ignored = 0;
+    OM_uint32 more = 0;
+    gss_buffer_desc text{};
     library_.display_status(&ignored, minor_ != 0 ? minor_ : major,
-                            minor_ != 0 ? gss::minor_code : gss::major_code, nullptr, &more, &text);
+                            minor_ != 0 ? GSS_C_MECH_CODE : GSS_C_GSS_CODE, nullptr, &more, &text);
     return base::fail(fmt::format("Kerberos cannot authenticate {} to {}: {}. {}",
                                   owner_.account_.text(), owner_.service_.name, take_buffer(text),
                                   kerberos_remedy(minor_)));
   }
 
-  std::string take_buffer(gss::Buffer& buffer) const {
-    std::string bytes(buffer.data, buffer.data + buffer.size);
-    gss::Word ignored = 0;
+  std::string take_buffer(gss_buffer_desc& buffer) const {
+    const char* const data = static_cast<const char*>(buffer.value);
+    std::string bytes(data, data + buffer.length);
+    OM_uint32 ignored = 0;
     library_.release_buffer(&ignored, &buffer);
     return bytes;
   }
 
   const Kerberos& owner_;
   const gss::Library& library_;
-  const gss::Oid* const mechanism_;
-  gss::Word minor_ = 0;  // This is the detailed status of the last call.
-  gss::Handle account_ = nullptr;
-  gss::Handle service_ = nullptr;
-  gss::Handle credential_ = nullptr;
-  gss::Handle context_ = nullptr;
+  gss_OID_desc mechanism_;
+  OM_uint32 minor_ = 0;  // This is the detailed status of the last call.
+  gss_name_t account_ = nullptr;
+  gss_name_t service_ = nullptr;
+  gss_cred_id_t credential_ = nullptr;
+  gss_ctx_id_t context_ = nullptr;
 };
 
 base::Result<std::unique_ptr<Kerberos>, std::string> Kerberos::open(std::string_view keytab,
@@ -206,13 +217,13 @@ base::Result<std::unique_ptr<Kerberos>, std::string> Kerberos::open(std::string_
 base::Result<KeyNegotiation, std::string> Kerberos::negotiate() {
   if (std::chrono::steady_clock::now() >= next_request_at_) request_tickets();
   if (!error_.empty()) return base::fail(error_);
-  return KeyNegotiation::begin(std::make_unique<Context>(*this, gss::spnego));
+  return KeyNegotiation::begin(std::make_unique<Context>(*this, spnego_oid));
 }
 
 // SPNEGO hides the error codes of Kerberos, so a context without it fills the ticket cache.
 void Kerberos::request_tickets() {
   forget_tickets();
-  Context context(*this, gss::kerberos);
+  Context context(*this, kerberos_oid);
   const auto step = context.step({});
   error_ = step ? "" : step.error();
   wrong_key_count_ = !step && context.has_wrong_key() ? wrong_key_count_ + 1 : 0;
@@ -223,8 +234,8 @@ void Kerberos::request_tickets() {
 // An earlier ticket may be about to expire, or may predate a change of the account's groups or of
 // the server's key.
 void Kerberos::forget_tickets() const {
-  gss::Handle context = nullptr;
-  gss::Handle cache = nullptr;
+  krb5_context context = nullptr;
+  krb5_ccache cache = nullptr;
   if (library_.krb5_init_context(&context) != 0) return;
   if (library_.krb5_cc_resolve(context, ticket_cache, &cache) == 0)
     library_.krb5_cc_destroy(context, cache);

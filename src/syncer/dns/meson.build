@@ -2,6 +2,8 @@ syncer_dns_sources = files('bookmark.cpp', 'key_file.cpp', 'plan.cpp', 'plan_jso
   'zone_sync.cpp', 'synchronizer.cpp', 'report.cpp', 'api_source.cpp', 'dns_connection.cpp',
   'runner.cpp', 'command.cpp', 'scope.cpp', 'signed_message.cpp', 'wire.cpp', 'keytab.cpp',
   'key_negotiation.cpp', 'gssapi.cpp', 'kerberos.cpp')
+# MIT Kerberos is loaded at run time, so the build needs only its headers.
+cpp.has_header('gssapi/gssapi_ext.h', required: true)
 syncer_dns = declare_dependency(dependencies: [syncer_follow, metrics],
   link_with: static_library('syncer_dns', syncer_dns_sources,
     dependencies: [usual, syncer_follow, metrics]))
