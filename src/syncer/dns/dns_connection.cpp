@@ -30,7 +30,8 @@ constexpr std::chrono::seconds dns_idle_max(5);
 // These limits end an unsigned transfer that never completes.
 constexpr std::size_t unsigned_records_max = 5'000'000;
 constexpr std::chrono::minutes unsigned_duration_max(30);
-// A refusal is not blamed on a Kerberos key that is younger than this.
+// A refusal is not blamed on a Kerberos key that is younger than this and was negotiated on the
+// same connection. Otherwise, each refused record would leave several keys on the server.
 constexpr std::chrono::seconds fresh_key_age_max(5);
 
 ldns_rr_type wire_type(Type type) { return static_cast<ldns_rr_type>(type_number(type)); }
@@ -143,19 +144,22 @@ std::string_view request_name(Request::Kind kind) {
   return kind == Request::Kind::update ? "update" : "query for the bookmark";
 }
 
+bool is_about_prerequisite(unsigned rcode) {
+  return rcode == LDNS_RCODE_NXRRSET || rcode == LDNS_RCODE_YXRRSET ||
+         rcode == LDNS_RCODE_NXDOMAIN || rcode == LDNS_RCODE_YXDOMAIN;
+}
+
 // Converts the RCODE of an acceptable response to an error. Returns nullopt if it means success.
 std::optional<Response> refusal_of(Request::Kind kind, unsigned rcode, std::string returned,
                                    std::string_view remedy) {
   if (rcode == LDNS_RCODE_NOERROR || (kind == Request::Kind::query && rcode == LDNS_RCODE_NXDOMAIN))
     return std::nullopt;
   if (kind == Request::Kind::update) {
-    if (rcode == LDNS_RCODE_REFUSED || rcode == LDNS_RCODE_SERVFAIL)
+    if (rcode == LDNS_RCODE_REFUSED || rcode == LDNS_RCODE_SERVFAIL ||
+        rcode == LDNS_RCODE_FORMERR || rcode == LDNS_RCODE_NOTZONE)
       return Response{Response::Kind::rejected, std::move(returned)};
-    if (rcode == LDNS_RCODE_NXRRSET || rcode == LDNS_RCODE_YXRRSET ||
-        rcode == LDNS_RCODE_NXDOMAIN || rcode == LDNS_RCODE_YXDOMAIN)
-      return Response{Response::Kind::prerequisite_failed,
-                      returned + ", because another writer changed the zone first. The update was "
-                                 "not applied, and the next comparison will retry it"};
+    if (is_about_prerequisite(rcode))
+      return Response{Response::Kind::prerequisite_failed, std::move(returned)};
   }
   return Response{Response::Kind::failed, fmt::format("{}. {}", returned, remedy)};
 }
@@ -180,22 +184,15 @@ void DnsConnection::start(const Request& request) {
   auto wire = packet ? serialize(packet.get()) : std::nullopt;
   if (!wire)
     return fail("the request does not fit into a DNS message, because the zone's name is too long "
-                "or one name has thousands of records. Reduce those records manually");
+                "or one name has thousands of records. Reduce those records manually",
+                request.changes.size() > 1 ? Response::Kind::rejected : Response::Kind::failed);
   id_ = ldns_pkt_id(packet.get());
   request_ = *std::move(wire);
   started_at_ = std::chrono::steady_clock::now();
-  if (kerberos_ != nullptr && kind_ != Request::Kind::query) renew_key_if_due();
-  if (std::chrono::steady_clock::now() - active_at_ > dns_idle_max) channel_.reset();
+  if (kerberos_ != nullptr && kind_ != Request::Kind::query && started_at_ >= key_renewal_at_)
+    signer_.reset();
+  if (started_at_ - active_at_ > dns_idle_max) channel_.reset();
   send();
-}
-
-// A key is replaced after three quarters of its lifetime. If no tickets can be obtained then, it
-// stays in use until it expires.
-void DnsConnection::renew_key_if_due() {
-  const auto age = started_at_ - negotiated_at_;
-  if (age >= key_lifetime_) signer_.reset();
-  if (!signer_ || age < key_lifetime_ * 3 / 4 || std::exchange(has_tried_renewal_, true)) return;
-  if (auto negotiation = kerberos_->negotiate()) negotiation_ = *std::move(negotiation);
 }
 
 // Returns the request, or a query of the negotiation that must precede it. A repeated request gets
@@ -228,6 +225,7 @@ void DnsConnection::send() {
                       "and check that the server is running",
                       client::to_string(server_), channel.error()));
     channel_.emplace(*std::move(channel));
+    key_fresh_until_ = {};  // The server may have restarted.
   }
   active_at_ = std::chrono::steady_clock::now();
   if (const auto reason = channel_->send(with_length(*message), dns_connect_timeout))
@@ -306,13 +304,13 @@ void DnsConnection::take_message(std::string_view wire) {
   if (negotiation_) return take_negotiation(wire, *message);
   const unsigned rcode = message->rcode;
   const unsigned error = message->signature && is_signed() ? message->signature->error : 0;
-  // Windows is reported to copy the request's signature into some responses. Such a response proves
-  // nothing, and a refusal of this kind can also mean that the server has lost the key.
+  // Windows is reported to copy the request's signature into some responses.
   const bool uses_kerberos = kerberos_ != nullptr;
   response_.is_unproven = uses_kerberos && is_signed() && message->signature &&
                           message->signature->mac == request_mac_;
-  const bool doubts_key = response_.is_unproven && rcode != LDNS_RCODE_NOERROR &&
-                          started_at_ - negotiated_at_ > fresh_key_age_max;
+  // A server can stop accepting a key and still sign its refusal with it, as BIND does with Samba.
+  const bool doubts_key = is_signed() && rcode != LDNS_RCODE_NOERROR &&
+                          !is_about_prerequisite(rcode) && started_at_ > key_fresh_until_;
   if ((error == bad_key || doubts_key) && std::exchange(may_renegotiate_, false)) {
     signer_.reset();
     is_send_due_ = true;
@@ -347,9 +345,8 @@ void DnsConnection::take_negotiation(std::string_view wire, const ParsedResponse
   is_send_due_ = true;
   if (*signer == nullptr) return;
   signer_ = *std::move(signer);
-  negotiated_at_ = active_at_;
-  key_lifetime_ = std::chrono::seconds(negotiation_->lifetime_seconds());
-  has_tried_renewal_ = false;
+  key_fresh_until_ = active_at_ + fresh_key_age_max;
+  key_renewal_at_ = active_at_ + std::chrono::seconds(negotiation_->lifetime_seconds()) * 3 / 4;
   negotiation_.reset();
 }
 

@@ -40,7 +40,6 @@ class DnsConnection {
 
   bool is_signed() const { return kerberos_ == nullptr || kind_ == Request::Kind::update; }
   base::Result<std::string, std::string> next_message();
-  void renew_key_if_due();
   void send();
   void take_buffered();
   void take_message(std::string_view wire);
@@ -51,9 +50,8 @@ class DnsConnection {
   const client::Endpoint server_;
   Kerberos* kerberos_ = nullptr;    // It is null with a TSIG key.
   std::unique_ptr<Signer> signer_;  // It is null while Kerberos needs a new key.
-  Time negotiated_at_;
-  std::chrono::seconds key_lifetime_{0};
-  bool has_tried_renewal_ = false;
+  Time key_fresh_until_;
+  Time key_renewal_at_;
   std::optional<client::Channel> channel_;
   Time active_at_;
 

@@ -17,8 +17,10 @@ constexpr std::uint32_t key_seconds_min = 10;
 
 base::Failure<std::string> negotiation_failure(std::string_view problem) {
   return {fmt::format("the DNS server {} in the Kerberos negotiation (TKEY). Check that "
-                      "--dns-server is a domain controller that accepts secure updates, that the "
-                      "clocks agree, and that BIND, if it is used, can read its tkey-gssapi-keytab",
+                      "--dns-server is the full hostname of one domain controller, including its "
+                      "domain. If it is, check that the controller accepts secure updates, that "
+                      "the clocks agree, and that BIND, if it is used, can read its "
+                      "tkey-gssapi-keytab",
                       problem)};
 }
 

@@ -17,7 +17,9 @@
 namespace syncer::dns {
 
 inline constexpr std::string_view gss_algorithm = "gss-tsig";
-inline constexpr std::uint32_t key_seconds_max = 3600;
+// Samba checks the negotiation's Kerberos token again for each update, and accepts it only for the
+// five minutes by which clocks may differ.
+inline constexpr std::uint32_t key_seconds_max = 240;
 inline constexpr int negotiation_queries_max = 10;  // RFC 3645 §3.1.3.2
 
 // A security context of GSSAPI. It can sign and verify once it is established.

@@ -63,7 +63,7 @@ struct Response {
   enum class Kind : std::uint8_t {
     ok,
     prerequisite_failed,
-    rejected,  // The server returned REFUSED or SERVFAIL with an acceptable signature.
+    rejected,  // The update was not applied, and one of its records may be the cause.
     failed,    // Any other failure. It is unknown whether an update was applied.
   };
   Kind kind = Kind::ok;

@@ -28,6 +28,8 @@ constexpr std::string_view domain_advice =
     "Nothing was written to the zone. No forward zone is listed, so hostnames without a dot have "
     "no domain. If the zone is usually synchronized together with forward zones, add --domain with "
     "the first of them. Otherwise, check --server and --vrf, and then use --once --reset";
+constexpr std::string_view alias_cause = ", perhaps because the key may not update CNAME records";
+constexpr std::string_view wildcard_cause = ", perhaps because a wildcard record covers the name";
 
 }  // namespace
 
@@ -78,10 +80,10 @@ bool ZoneSync::take(const Response& response, Now now) {
   }
   if (std::exchange(ahead_, {}) && kind == Request::Kind::update) zone_->retract(batch_);
   if (response.kind == Response::Kind::rejected && kind == Request::Kind::update) {
-    if (zone_) take_rejected(response, now);
-  } else if (response.kind == Response::Kind::prerequisite_failed &&
-             options_.mode == Mode::once && ++attempts_ < once_attempts_max) {
-    invalidate();
+    const bool is_alias = batch_.records == 1 && batch_.changes.front().type == Type::cname;
+    if (zone_) take_rejected(response.error, is_alias ? alias_cause : "", now);
+  } else if (response.kind == Response::Kind::prerequisite_failed) {
+    take_failed_prerequisite(response.error, now);
   } else {
     fail(response.error, now);
   }
@@ -157,7 +159,7 @@ std::optional<SourceError> ZoneSync::compare(std::vector<Record> records, const 
   for (const Row& row : skipped) report_once(row);
   is_passing_ = true;
   records_max_ = batch_records_max;
-  is_probed_ = is_probe_due_ = was_unserved_ = false;
+  is_probed_ = is_probe_due_ = contradicts_transfer_ = was_unserved_ = false;
   if (review() && options_.mode == Mode::dry_run) preview(plan, now);
   return std::nullopt;
 }
@@ -264,6 +266,8 @@ bool ZoneSync::review() {
   }
   zone_->review();
   if (awaits_neighbor_) return false;
+  // A failed prerequisite is a conflict only if the test update rules out another process.
+  if (contradicts_transfer_ && is_probe_due_) return true;
   for (const Row& row : zone_->take_notes()) report_once(row);
   seen_.end_comparison();
   return true;
@@ -381,6 +385,7 @@ void ZoneSync::take_refresh(bool is_accepted) {
 
 void ZoneSync::take_accepted(const Response& response, Now now) {
   if (response.is_unproven) unproven_rows_.emplace();
+  failed_changes_.clear();
   if (batch_.refreshes_until) take_refresh(true);
   if (!refresh_ && begins_refresh(sent_.time_ms)) refresh_ = Refresh{"", batch_records_max};
   for (const RRsetChange& change : batch_.changes)
@@ -400,26 +405,53 @@ void ZoneSync::take_accepted(const Response& response, Now now) {
   if (batch_.records > 0) records_max_ = std::min(2 * records_max_, batch_records_max);
 }
 
+// A failed prerequisite usually means that another writer came first, so the zone is transferred
+// again. If that explains nothing, a record is the cause. For example, Samba treats a name as used
+// if a wildcard covers it.
+void ZoneSync::take_failed_prerequisite(const std::string& error, Now now) {
+  contradicts_transfer_ = contradicts_transfer_ || repeats_failed_update();
+  if (contradicts_transfer_ && zone_ && batch_.records > 0) {
+    take_rejected(error, batch_.changes.front().before.empty() ? wildcard_cause : "", now);
+    is_probe_due_ = is_probe_due_ || batch_.records == 1;
+    return;
+  }
+  failed_changes_ = batch_.changes;
+  failed_bookmark_rdata_ = bookmark_rdata_;
+  if (++attempts_ < update_attempts_max) return invalidate();
+  fail(error + ", probably because another writer changed the zone first. The update was not "
+               "applied, and the next comparison will retry it", now);
+}
+
+// Returns whether the last update expected all that the failed one before the transfer did.
+bool ZoneSync::repeats_failed_update() const {
+  const auto is_repeated = [this](const RRsetChange& failed) {
+    return std::ranges::any_of(batch_.changes, [&failed](const RRsetChange& change) {
+      return change.name == failed.name && change.type == failed.type &&
+             change.before == failed.before;
+    });
+  };
+  return !failed_changes_.empty() && failed_bookmark_rdata_ == bookmark_rdata_ &&
+         std::ranges::all_of(failed_changes_, is_repeated);
+}
+
 // Handles a rejected update by halving the batch size until the offending record is found. Before
 // and after this search, a test update changes only the bookmark. If the server accepts the test
 // update, the TSIG key and the zone are fine, and individual records are the cause.
-void ZoneSync::take_rejected(const Response& response, Now now) {
+void ZoneSync::take_rejected(const std::string& error, std::string_view cause, Now now) {
   if (batch_.refreshes_until) return take_refresh(false);
   if (batch_.records == 0)
-    return fail(response.error + ". Check the server's log, and check that the key or account may "
-                                 "update A, AAAA, CNAME, PTR and TXT records in the zone", now);
+    return fail(error + ". Check the server's log, and check that the key or account may "
+                        "update A, AAAA, CNAME, PTR and TXT records in the zone", now);
   needs_bookmark_ = true;
   records_max_ = (batch_.records + 1) / 2;
   is_probe_due_ = !std::exchange(is_probed_, true);
   if (is_probe_due_ || batch_.records > 1) return;
   const RRsetChange& change = batch_.changes.front();
-  const std::string error =
-      response.error +
-      (change.type == Type::cname ? ", perhaps because the key may not update CNAME records" : "");
+  const std::string reason = error + std::string(cause);
   if (change.deletions.empty())
-    return zone_->reject({change.name, change.type, change.additions.front()}, error);
+    return zone_->reject({change.name, change.type, change.additions.front()}, reason);
   zone_->reject({change.name, change.type, base::lower_case(change.deletions.front())},
-                fmt::format("the record could not be deleted ({}). Delete it manually", error));
+                fmt::format("the record could not be deleted ({}). Delete it manually", reason));
   // Giving up a record is final, so check at once that the server still accepts other updates.
   is_probe_due_ = true;
 }
@@ -477,7 +509,8 @@ void ZoneSync::succeed(Now now) {
     observer_.on_summary(scope_.zone(), *summary);
   }
   has_result_ = true;
-  is_passing_ = is_probed_ = false;
+  is_passing_ = is_probed_ = contradicts_transfer_ = false;
+  attempts_ = 0;
   records_max_ = batch_records_max;
   backoff_.reset();
   zone_->mark_stale();

@@ -26,7 +26,8 @@ inline constexpr std::int64_t served_timeout_ms = 10'000;
 // A bookmark is refreshed at this age, so that its revision stays within the history that the ipam
 // server retains.
 inline constexpr std::int64_t bookmark_age_max_ms = 86'400'000;
-inline constexpr int once_attempts_max = 3;
+// A zone fails if the prerequisites of this many updates fail before a pass succeeds.
+inline constexpr int update_attempts_max = 3;
 
 // Callbacks with which ZoneSync::compare() reads earlier revisions of the address plan, and
 // allocations that have ended.
@@ -95,7 +96,9 @@ class ZoneSync {
   std::optional<Batch> next_refresh();
   void take_refresh(bool is_accepted);
   void take_accepted(const Response& response, Now now);
-  void take_rejected(const Response& response, Now now);
+  void take_failed_prerequisite(const std::string& error, Now now);
+  bool repeats_failed_update() const;
+  void take_rejected(const std::string& error, std::string_view cause, Now now);
   void take_served(const std::vector<Record>& records, Now now);
   void report(const Row& row);
   void report_once(const Row& row);
@@ -143,6 +146,11 @@ class ZoneSync {
   // True once a rejection in this pass has triggered a test update that changes only the bookmark.
   bool is_probed_ = false;
   bool is_probe_due_ = false;
+  // The changes and the required bookmark of the last update whose prerequisites failed.
+  std::vector<RRsetChange> failed_changes_;
+  std::vector<std::string> failed_bookmark_rdata_;
+  // True once the server has, in this pass, denied prerequisites that its zone transfer satisfies.
+  bool contradicts_transfer_ = false;
   // The time at which the DNS server accepted the last update. It is set only until a query shows
   // that the server serves the update.
   std::optional<std::int64_t> awaited_since_ms_;

@@ -10,6 +10,7 @@ import hashlib
 import os
 import pathlib
 import shutil
+import signal
 import socket
 
 from harness import ROOT, check, wait_until
@@ -41,7 +42,7 @@ class DomainController:
         self.samba = self.named = None
         self.directory = env.path('samba')
         env.run(['ip', 'address', 'add', f'{ADDRESS}/32', 'dev', 'lo'])
-        hosts = f'127.0.0.1 localhost {socket.gethostname()}\n{ADDRESS} {HOST}\n'
+        hosts = f'127.0.0.1 localhost {socket.gethostname()}\n{ADDRESS} {HOST} dc1\n'
         for name, text in (('resolv.conf', f'nameserver {ADDRESS}\n'), ('hosts', hosts),
                            ('krb5.conf', '')):
             if os.path.exists(f'/etc/{name}'):
@@ -71,6 +72,18 @@ class DomainController:
             'named', [need('named'), '-g', '-n', '1', '-c', '/etc/samba/named.conf'],
             env={**self.env.variables, 'KRB5RCACHEDIR': '/var/cache/samba'})
         self._wait_for(self.named, lambda: HOST in self.dig('+short', DOMAIN, 'SOA'))
+
+    def restart_named(self):
+        """Unlike a crash, an ordinary restart lets BIND keep the keys that clients negotiated."""
+        self.named.stop(SECONDS_MAX)
+        self.start_named()
+
+    def restart_samba(self):
+        # unshare does not pass the signal on to its child.
+        child = self.env.run(['pgrep', '-P', str(self.samba.popen.pid)]).stdout
+        os.kill(int(child), signal.SIGTERM)
+        self.samba.wait(SECONDS_MAX)
+        self.start_samba()
 
     def stop(self):
         for process in filter(None, (self.named, self.samba)):

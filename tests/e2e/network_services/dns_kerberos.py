@@ -18,6 +18,7 @@ from operations.tutorial import STEP
 GUIDE = 'docs/connect/active-directory-dns.md'
 KEYTAB = 'svc-ipam-dns.keytab'
 SECONDS_MAX = 120
+KEY_SECONDS = 180
 NOTAUTH, REFUSED, BADKEY = 9, 5, 17
 
 
@@ -125,7 +126,9 @@ def kerberos_publishes_2000_hosts_once(env):
     domain.once()
     env.notes.append(f'{len(domain.relay.updates)} updates in {time.monotonic() - began:.0f} s')
     check_records(served(domain.controller), expected(domain.plan.hosts), 'zones')
-    check_equal((len(domain.relay.updates), domain.relay.negotiations), (82, 1), 'updates and keys')
+    check_equal(len(domain.relay.updates), 82, 'updates')
+    check(domain.relay.negotiations <= 1 + (time.monotonic() - began) // KEY_SECONDS,
+          f'{domain.relay.negotiations} keys were negotiated')
     domain.once()
     check_equal(len(domain.relay.updates), 82, 'updates after the second run')
 
@@ -149,6 +152,37 @@ def kerberos_survives_a_restart_of_the_controller(env):
     domain.controller.start()
     domain.wait_until_served('a change during the outage')
     domain.wait_for_state('ok')
+
+
+@test(seconds_max=600)
+def kerberos_replaces_a_key_that_bind_keeps_through_a_restart(env):
+    domain = Domain(DomainController(env))
+    domain.plan.name({'10.8.0.1': 'before'})
+    process = env.start('sync', domain.command())
+    domain.wait_for_state('ok')
+    domain.controller.restart_named()
+    domain.plan.name({'10.8.0.1': 'after'})
+    domain.wait_until_served('a change after the restart')
+    check(not re.search('Error|conflict', process.log()), process.log())
+    check_equal(domain.relay.negotiations, 2, 'negotiations')
+
+
+@test(seconds_max=600)
+def kerberos_reports_a_name_below_a_wildcard_and_publishes_the_others(env):
+    domain = Domain(DomainController(env))
+    domain.dns_tool('add', '*.apps', 'A', '192.0.2.1')
+    process = env.start('sync', domain.command())
+    domain.wait_for_state('ok')
+    domain.plan.name({'10.8.0.1': 'app', '10.8.0.2': f'db.apps.{DOMAIN}', '10.8.0.3': 'web'})
+    domain.wait_for_state('pending')
+    domain.plan.name({'10.8.0.4': 'later'})
+    records = expected({**domain.plan.hosts, '10.8.0.2': 'db.apps'})
+    records.remove((f'db.apps.{DOMAIN}', 'A', '10.8.0.2'))
+    records.add((f'*.apps.{DOMAIN}', 'A', '192.0.2.1'))
+    wait_until('the other records', lambda: served(domain.controller) == records, SECONDS_MAX)
+    process.stop()
+    for report in (process.log(), domain.once()):
+        check(re.search(r'conflict +db\.apps.*wildcard', report) and 'Error' not in report, report)
 
 
 @test(seconds_max=600)
@@ -276,6 +310,7 @@ def kerberos_errors_give_their_remedy(env):
     for offset in ('+10m', '-10m', '+2d', '-2d'):
         domain.check_failure('Synchronize the clocks', '--dry-run', {**clock, 'FAKETIME': offset})
     domain.check_failure('full hostname of one domain controller', host=DOMAIN)
+    domain.check_failure('full hostname of one domain controller', host='dc1')
     closed = write_file(env.path('closed.conf'), f'[realms]\n{REALM} = {{\nkdc = {HOST}:89\n}}\n')
     domain.check_failure('port 88', variables={'KRB5_CONFIG': closed})
 

@@ -117,19 +117,19 @@ TEST_CASE("a keytab names one account") {
 TEST_CASE("a TKEY query has the token in its additional section") {
   CHECK(scripted({{"hello"}}).query(7, 1) ==
         "\0\7\0\0\0\1\0\0\0\0\0\1\3key\0\0\371\0\377\3key\0\0\371\0\377\0\0\0\0\0\37"
-        "\10gss-tsig\0\0\0\0\1\0\0\16\21\0\3\0\0\0\5hello\0\0"s);
+        "\10gss-tsig\0\0\0\0\1\0\0\0\361\0\3\0\0\0\5hello\0\0"s);
 }
 
-TEST_CASE("a key lasts no longer than the ticket, the server's key or an hour") {
+TEST_CASE("a key lasts no longer than the ticket, the server's key or four minutes") {
   const auto lifetime = [](std::uint32_t ticket_seconds, std::uint64_t key_seconds) {
     KeyNegotiation negotiation = scripted({{"hello"}, {"", true, ticket_seconds}});
     CHECK(KeyResponse{.lifetime_seconds = key_seconds}.give_to(negotiation) == "key");
     return negotiation.lifetime_seconds();
   };
-  CHECK(lifetime(36'000, 86'400) == 3600);
-  CHECK(lifetime(400, 86'400) == 400);
+  CHECK(lifetime(36'000, 86'400) == 240);
+  CHECK(lifetime(100, 86'400) == 100);
   CHECK(lifetime(36'000, 40) == 40);
-  CHECK(lifetime(36'000, 0) == 3600);
+  CHECK(lifetime(36'000, 0) == 240);
 }
 
 TEST_CASE("a negotiation sends every token, in at most ten queries") {
@@ -200,6 +200,11 @@ TEST_CASE("the daily refresh adds each owned record once and passes over refusal
   expected.erase(address_line("h50", 50));
   SUBCASE("in a single pass") {}
   SUBCASE("in a service") { site.options.mode = Mode::follow; }
+  SUBCASE("if a prerequisite fails") { std::swap(site.server.rejects, site.server.contradicts); }
+  SUBCASE("if a prerequisite fails in a service") {
+    site.options.mode = Mode::follow;
+    std::swap(site.server.rejects, site.server.contradicts);
+  }
   SUBCASE("but not in a dry run") {
     site.options.mode = Mode::dry_run;
     expected.clear();
@@ -235,4 +240,46 @@ TEST_CASE("the daily refresh yields to changes and continues after a failure") {
   process.settle(site.server, site.now);
   CHECK(site.is_equal());
   CHECK(take_refreshed(site.server) == site.ipam.implied(forward_zone));
+}
+
+TEST_CASE("a record whose prerequisite always fails is a conflict and stops no other record") {
+  Site site;
+  site.options.adapt_to_active_directory();
+  site.ipam.write({{200, "old7"}});
+  site.run();
+  site.server.contradicts = [](const RRsetChange& change) {
+    return change.name.ends_with("7.example.test");
+  };
+  site.ipam.write({{200, ""}});
+  site.write_many(120, "h");
+  SUBCASE("in a single pass") {}
+  SUBCASE("in a service") { site.options.mode = Mode::follow; }
+  const auto process = site.run();
+  process->settle(site.server, site.now, 4 * site.options.interval_ms);
+
+  Lines conflicts = {address_line("old7", 200)};
+  Lines expected = site.ipam.implied(forward_zone);
+  expected.insert(address_line("old7", 200));
+  for (std::uint64_t host = 7; host < 120; host += 10)
+    conflicts.insert(expected.extract(address_line(fmt::format("h{}", host), host)));
+  CHECK(site.server.records(forward_zone) == expected);
+  CHECK(process->reported("conflict") == conflicts);
+  CHECK(process->errors.empty());
+}
+
+TEST_CASE("a second process that writes during the search for a record causes no false conflict") {
+  for (std::size_t updates = 1; updates < 10; ++updates) {
+    Site site;
+    site.write_many(8, "h");
+    site.server.contradicts = [](const RRsetChange& one) { return one.name == "h6.example.test"; };
+    Process process(site.ipam, {.zones = {forward_zone}});
+    while (site.server.updates < updates) {
+      const Request request = process.sync.next(site.now).value().request;
+      process.sync.take(0, site.server.serve(request), site.now);
+    }
+    site.run();
+    process.settle(site.server, site.now);
+    CHECK(process.reported("conflict") == Lines{address_line("h6", 6)});
+    CHECK(site.server.records(forward_zone).size() == 7);
+  }
 }

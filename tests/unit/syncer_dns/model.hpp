@@ -141,6 +141,8 @@ struct Ipam : PlanSource {
 struct Server {
   std::map<std::string, Lines> zones = {{forward_zone, {}}, {reverse_zone, {}}};
   std::function<bool(const RRsetChange&)> rejects = [](const RRsetChange&) { return false; };
+  // The prerequisites of these changes always fail, as they do below a wildcard in Samba.
+  std::function<bool(const RRsetChange&)> contradicts = [](const RRsetChange&) { return false; };
   bool serves_bookmark = true;
   std::vector<Request> accepted;
   std::size_t updates = 0;
@@ -188,7 +190,7 @@ struct Server {
         return {Response::Kind::prerequisite_failed, "NXRRSET"};
       if (!values(request.zone, change.name, Type::dhcid).empty())
         return {Response::Kind::prerequisite_failed, "YXRRSET"};
-      if (change.is_name_unused && is_used(request.zone, change.name))
+      if ((change.is_name_unused && is_used(request.zone, change.name)) || contradicts(change))
         return {Response::Kind::prerequisite_failed, "YXDOMAIN"};
       if (rejects(change)) return {Response::Kind::rejected, "REFUSED"};
     }
