@@ -15,7 +15,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120 # The part "soak" takes 70 minutes after its build.
     # Debian has every server that the tests need. Their namespaces require the privileges.
     container:
       image: debian:12

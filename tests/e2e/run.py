@@ -67,7 +67,7 @@ MODULES = (
     'operations.deployment_upgrades',
     'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',
     'operations.installing', 'operations.monitoring', 'operations.packaging',
-    'operations.portability',
+    'operations.portability', 'operations.soak',
     'operations.retention', 'operations.scheduled_backups', 'operations.tutorial',
     'performance.performance', 'performance.scale',
     'reference',
@@ -169,7 +169,8 @@ def main():
     parser.add_argument('--keep', action='store_true', help='keep the folders of passed tests too')
     parser.add_argument('--seed', type=int, help='random seed, as printed by a failed test')
     parser.add_argument('--seconds', type=int,
-                        help='duration of the torture test (default 60, or 600 with --full)')
+                        help='duration of the torture test (default 60, or 600 with --full) or of '
+                             'the soak test (default 4200)')
     parser.add_argument('--nodes', type=int, help='number of nodes in the torture test (default 3)')
     parser.add_argument('--binary', default=programs.BINARY)
     parser.add_argument('--released', default=os.path.join(harness.ROOT, 'build-released'),

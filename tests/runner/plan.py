@@ -207,6 +207,7 @@ PARTS = {
     'year': [Check(f'year {name}', f'tests/e2e/run.py --selection year --seed {seed}',
                    (SERVER_BUILD,), is_suite=True)
              for name, seed in (('first', 1), ('second', 2), ('fresh', FRESH_SEED))],
+    'soak': [end_to_end('soak', '--selection soak', SERVER_BUILD, jobs=1, seconds_max=100 * 60)],
     'package': [end_to_end('optimized', f'--selection package --binary build-optimized/{BINARY}',
                            OPTIMIZED_BUILD)],
     'image': [Check('container image', 'scripts/check-image.sh', cores=CORES)],

@@ -67,15 +67,16 @@ def uses(test: Test, name: str) -> bool:
 
 
 SELECTIONS: dict[str, Callable[[Test], bool]] = {
-    # Together, the first seven selections contain every test.
+    # Together, the first eight selections contain every test.
     'ci': lambda test: not any(SELECTIONS[name](test) for name in (
-        'alone', 'released', 'benchmarks', 'compiling', 'active-directory', 'year')),
+        'alone', 'released', 'benchmarks', 'compiling', 'active-directory', 'year', 'soak')),
     'alone': lambda test: test.alone,
     'released': lambda test: uses(test, 'released_program'),
     'benchmarks': lambda test: uses(test, 'BENCH'),
     'compiling': lambda test: test.name == 'counter_is_a_project_of_its_own',
-    'active-directory': lambda test: uses(test, 'DomainController'),
     'year': lambda test: test.name == 'company_gets_true_warnings_for_400_days',
+    'active-directory': lambda test: uses(test, 'DomainController') and not uses(test, 'Soak'),
+    'soak': lambda test: uses(test, 'Soak'),
     'short': lambda test: test.name in SHORT,
     # libfaketime crashes at its start, when the allocator of AddressSanitizer reads the clock.
     'sanitized': lambda test: test.name in SHORT and not uses(test, 'FAKETIME'),

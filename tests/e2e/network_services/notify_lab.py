@@ -1,6 +1,7 @@
 """A local webhook receiver, and other helpers for the tests and the benchmark of `ipam notify`."""
 import base64
 import collections
+import contextlib
 import hashlib
 import hmac
 import http.server
@@ -8,6 +9,7 @@ import json
 import os
 import pathlib
 import re
+import socket
 import ssl
 import threading
 import time
@@ -48,8 +50,8 @@ class Receiver:
     """A webhook receiver that records each POST. The `respond` attribute is a function that returns
     (status, headers, body) or writes its own response."""
 
-    def __init__(self, env, certificates=None):
-        self.posts = []
+    def __init__(self, env, certificates=None, port=0):
+        self.posts, self.connections = [], set()
         self.respond = lambda handler: (204, {}, b'')
         self.closing = threading.Event()
         receiver = self
@@ -59,6 +61,7 @@ class Receiver:
             disable_nagle_algorithm = True
 
             def do_POST(self):
+                receiver.connections.add(self.connection)
                 self.body = self.rfile.read(int(self.headers.get('Content-Length', 0)))
                 respond = receiver.respond
                 receiver.posts.append(Post(self.path, self.headers, self.body, time.monotonic(),
@@ -79,7 +82,7 @@ class Receiver:
             def log_message(self, *_):
                 pass
 
-        server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)
+        server = self.server = http.server.ThreadingHTTPServer(('127.0.0.1', port), Handler)
         server.handle_error = lambda *_: None  # The process closes connections on purpose.
         if certificates:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -89,6 +92,14 @@ class Receiver:
         self.url = f'http{"s" if certificates else ""}://127.0.0.1:{self.port}'
         threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
         env.closers += [self.closing.set, server.shutdown, server.server_close]
+
+    def stop(self):
+        """Closes the port and all connections, as the end of a process does."""
+        self.server.shutdown()
+        self.server.server_close()
+        for connection in list(self.connections):
+            with contextlib.suppress(OSError):
+                connection.shutdown(socket.SHUT_RDWR)
 
     def reply(self, status, body=b'', headers=None):
         self.respond = lambda handler: (status, headers or {}, body)
