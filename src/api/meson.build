@@ -145,6 +145,7 @@ api_sources = files(
   'router/table.cpp',
   'variants.cpp',
   'core/metadata_warnings.cpp',
+  'discovery/observation_search.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

@@ -159,6 +159,29 @@ await flow('an address in quarantine is not forced, and nothing is adopted', asy
   checkEqual([await holder(4), await holder(5)], [null, null]);
 }, at(office));
 
+await flow('the search lists observed hosts, and released ones are not adopted', async (page) => {
+  await api(`networks/${id}`, {quarantine_seconds: null}, 'PATCH');
+  for (const host of [30, 52]) {
+    const held =
+      await api('allocations', {network_id: id, ip: ip(host), mac: mac(host), force: true});
+    await api(`allocations/${held.id}/release`, {});
+  }
+  await observe(...[30, 31, 52].map((host) =>
+    ({ip: ip(host), mac: mac(host), hostname: `cached-${host}`, evidence: 'cache'})));
+  await page.reload();
+  await line(page, ip(30)).getByText('Released').click();
+  await sheet(page).getByText('This host was released on').waitFor();
+  checkEqual(await page.getByRole('button', {name: /^Adopt/}).count(), 0);
+  await page.getByRole('combobox', {name: 'Search'}).fill('cached-');
+  await page.getByRole('option', {name: 'cached-30 · seen by discovery · released'}).waitFor();
+  await page.getByRole('option', {name: 'Show all results'}).click();
+  await page.getByText('The search covers all VRFs').waitFor();
+  await select(page, 30, 31, 52);
+  await press(page, 'Adopt selected');
+  await page.getByText(`Adopted ${ip(31)}. Skipped 2 released hosts.`).waitFor();
+  checkEqual([await holder(30), await holder(52)], [null, null]);
+}, at(office));
+
 await flow('new observations appear without a reload', async (page) => {
   await page.clock.install();
   await page.reload();

@@ -30,6 +30,9 @@ export const findingNames = [...findings.keys()];
 
 const findingOf = (/** @type {string} */ status) =>
   findings.get(/** @type {'conflict'} */ (status));
+/** Whether only a cache or a lease still shows a host whose allocation has ended. */
+const isReleased = (/** @type {Api.Observation | null | undefined} */ one) =>
+  one?.status === 'reserved' && Boolean(one.released_on);
 const valueOf = (/** @type {string} */ ip) => parseAddress(ip)?.value ?? 0n;
 const dayOf = (/** @type {string | null | undefined} */ time) => time?.slice(0, 10);
 
@@ -137,6 +140,7 @@ export class Observations {
       const text = status === 'stale' ? `Stale, ${daysSince(seen ?? '')} d` : labelOf(status);
       if (finding) return stateBadge(finding.tone, text, finding.icon);
       return make('span', {class: 'quiet', title: `discovery=${status}`},
+          isReleased(one.observation) ? 'Released' :
           status === 'unseen' ? 'Never seen' : daysAgo(seen).replace(/^(?=[a-z])/, 'Seen '));
     };
     /** @type {Column[]} */
@@ -297,11 +301,14 @@ export async function adopt(network, observations) {
   isAdopting = true;
   let isRetried = false;
   try {
+    const present = observations.filter((one) => !isReleased(one));
     const [{announce}, operations] =
-      await Promise.all([screenOf('forms/dialogs'), operationsForAll(network, observations)]);
-    const skipped = observations.length - operations.length;
-    const note = skipped === 0 ? '' : ` Skipped ${counted(skipped, 'host')} with a reserved ` +
-      'address outside a DHCP pool.';
+      await Promise.all([screenOf('forms/dialogs'), operationsForAll(network, present)]);
+    const released = observations.length - present.length;
+    const reserved = present.length - operations.length;
+    const note = (released === 0 ? '' : ` Skipped ${counted(released, 'released host')}.`) +
+      (reserved === 0 ? '' :
+        ` Skipped ${counted(reserved, 'host')} with a reserved address outside a DHCP pool.`);
     if (operations.length === 0) {
       say(`Nothing was adopted.${note}`);
       return false;
@@ -377,7 +384,8 @@ export function noteOf({ip, network, observation, allocation}, needs, changed) {
 export function sectionOf({ip, observation, allocation, network, reservation, status}, adopted) {
   if (!observation) return null;
   const isInPool = reservation?.tags.includes(poolTag) && ip !== network?.gateway;
-  const canAdopt = canWrite('allocator') && !allocation && (status === 'free' || isInPool);
+  const canAdopt = canWrite('allocator') && !allocation && !isReleased(observation) &&
+    (status === 'free' || isInPool);
   const mac = (/** @type {string | null | undefined} */ text) =>
     text && !allocation && make('span', {class: 'mono'}, text);
   const both = allocation && observation.other_mac &&
@@ -389,6 +397,11 @@ export function sectionOf({ip, observation, allocation, network, reservation, st
             `${observation.mac} ${observation.other_mac}`) : mac(observation.mac)],
         ['Also with', mac(observation.other_mac)],
         ['Seen as', observation.hostname !== allocation?.hostname && observation.hostname]]),
+      isReleased(observation) && make('p', {class: 'small quiet'},
+          `This host was released on ${observation.released_on}. Automatic allocation skips the ` +
+          'address while a neighbor cache or a DHCP lease still shows the host.'),
+      observation.status === 'unseen' &&
+        make('p', {class: 'small quiet'}, 'Only the former holder of this address was seen.'),
       canAdopt && make('button', {class: 'do first adopt',
         'data-writes': status === 'free' ? 'allocator' : 'editor',
         title: 'Allocate this address with the observed MAC address and hostname',

@@ -193,7 +193,9 @@ export class Sheet {
    * @param {Api.AddressInfo} data
    */
   offer({network, ip, observation}) {
-    const form = forms.newAllocationForm(network?.id ?? '', ip, observation, async (result) => {
+    // The next holder must not inherit the MAC address and hostname of a released host.
+    const seen = observation?.released_on ? null : observation;
+    const form = forms.newAllocationForm(network?.id ?? '', ip, seen, async (result) => {
       this.isEdited = false;
       if (result) await this.actions.changed();
       else this.actions.close();

@@ -396,7 +396,7 @@ export class AddressMap {
     const {data, size} = this.shown;
     const {first, last} = this.rangeOf(cell);
     const ip = formatAddress(first);
-    const marked = this.marks?.describe(cell) || (data.observed?.[cell] ? ', unknown host' : '');
+    const marked = this.marks?.describe(cell) || (data.observed?.[cell] ? ', observed host' : '');
     const subnet = this.subnetAt(cell);
     const title = subnet && [subnet.cidr, subnet.description].filter(Boolean).join(', ');
     if (data.states) {

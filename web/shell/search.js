@@ -1,7 +1,7 @@
 // The search, with its suggestions below the search box and its table of all results. A search
 // covers every VRF. The results show their VRFs unless they are all in the current VRF.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
-import {Refusal, canWrite, isPast, read} from '../core/api.js';
+import {Refusal, canWrite, isPast, read, screenOf} from '../core/api.js';
 import {fill, hostName, localTime, make} from '../core/elements.js';
 import {go} from '../core/place.js';
 import {Table, tagsColumn} from '../table/table.js';
@@ -15,15 +15,14 @@ const sitesMax = 4;
 const tracesMax = 4;
 // Finding a former host reads the whole history, which takes too long with more hosts than this.
 const tracedHostsMax = 100000;
-const findingsMax = 2500; // the most observations that are searched for a MAC address
 const networksAtOnce = 6; // the number of parallel requests, which is a browser's limit per host
 
 /**
  * @typedef {import('./screens.js').Actions} Actions
  * @typedef {import('../table/table.js').Stored} Found
  * @typedef {Found & {type: string, isMention: boolean, network?: string, text: string,
- *   title: string, match: string}} Result `isMention` is true if the object only mentions the
- *   address that was searched for.
+ *   title: string, match: string, observation?: Api.ObservedAddress}} Result `isMention` is true
+ *   if the object only mentions the address that was searched for. An observed host has no `id`.
  * @typedef {{text: string, more: string, vrf?: string, open: () => void}} Suggestion
  */
 
@@ -73,6 +72,16 @@ function matchOf(/** @type {Found} */ object, /** @type {string} */ text) {
       (name === 'mac' && isInMac(word, value))))?.join(': ') ?? '';
 }
 
+/** @param {Api.ObservedAddress} observation @returns {Result} */
+function observedResult(observation) {
+  const {ip, vrf, network, hostname, status, released_on: released} = observation;
+  // An address is `unseen` despite an observation if only its former holder was seen.
+  const isFormer = status === 'unseen' || (status === 'reserved' && released);
+  return {id: '', type: 'observation', isMention: false, observation, ip, vrf, network, tags: [],
+    text: ip, title: hostname ?? '',
+    match: `seen by discovery · ${isFormer ? 'released' : status}`};
+}
+
 /**
  * Returns the results of the server's search. Each object gets the common members of the type
  * Result.
@@ -86,13 +95,17 @@ async function findAll(text, max, goesOn, filter = '') {
   const results = [];
   /** @type {Api.Label[]} */
   const sites = [];
-  let cursor, warning;
+  /** @type {Result[]} */
+  const observed = [];
+  let cursor, warning, hasMore;
   do {
     /** @type {import('../core/api.js').Answer<Api.SearchResults>} */
     const {data, warnings} = await read('search',
         {q: address || text, broad: 'true', filter, limit: max - results.length, cursor});
     results.push(...data.results);
     sites.push(...data.sites ?? []);
+    if (!isPast()) observed.push(...(data.observations ?? []).map(observedResult));
+    hasMore = !isPast() && data.more_observations;
     warning ??= warnings[0];
     cursor = data.next_cursor ?? undefined;
   } while (cursor && results.length < max && goesOn());
@@ -118,7 +131,7 @@ async function findAll(text, max, goesOn, filter = '') {
   const rank = (/** @type {Result} */ one) =>
     (one.isMention ? typeOrder.length : typeOrder.indexOf(one.type));
   if (address) objects.sort((a, b) => rank(a) - rank(b));
-  return {objects, sites, warning, isComplete: !cursor};
+  return {objects: [...objects, ...observed], sites, warning, isComplete: !cursor && !hasMore};
 }
 
 /** Whether the result is the allocation of the address that was searched for. */
@@ -142,32 +155,21 @@ const readList = (path, query) => read(path, query).catch((error) => {
 });
 
 /**
- * Returns suggestions that the server's search does not cover. These are the former addresses of a
- * hostname or MAC address, and the addresses in the current VRF at which the MAC address was
- * observed.
+ * Suggests the former addresses of a hostname or MAC address, which the server's search omits.
  * @param {string} text
- * @param {Actions} actions
  * @returns {Promise<Suggestion[]>}
  */
-async function traces(text, actions) {
+async function traces(text) {
   const isMac = macPattern.test(text);
   if (isPast() || (!isMac && !/^[\w.-]+$/.test(text))) return [];
   const {total} = await read('allocations', {count: 'true', limit: 1});
   if (Number(total) > tracedHostsMax) return [];
-  const vrf = actions.vrf();
-  /** @type {[{data: Api.Allocation[]}, {data: Api.Observation[]}]} */
-  const [former, findings] = await Promise.all([
-    readList('allocations',
-        {[isMac ? 'mac' : 'hostname']: text, all: 'true', sort: '-id', limit: tracesMax}),
-    isMac ? readList('observations',
-        {vrf, status: 'conflict,unknown,mismatch,reserved', limit: findingsMax}) : {data: []}]);
-  const seen = findings.data.filter(({mac, other_mac: other}) =>
-    [mac, other].some((one) => one && isInMac(text.toLowerCase(), one)));
-  return [...seen.slice(0, tracesMax).map(({ip, status}) => ({text: ip, vrf,
-    more: `seen by discovery · ${status}`, open: () => actions.openAddress(ip)})),
-  ...former.data.map((one) => ({text: one.ip, open: () => go({view: 'find', cidr: one.id}),
+  /** @type {{data: Api.Allocation[]}} */
+  const former = await readList('allocations',
+      {[isMac ? 'mac' : 'hostname']: text, all: 'true', sort: '-id', limit: tracesMax});
+  return former.data.map((one) => ({text: one.ip, open: () => go({view: 'find', cidr: one.id}),
     more: [hostName(one), one.status, one.released_at && localTime(one.released_at).slice(0, 10)]
-        .filter(Boolean).join(' · ')}))];
+        .filter(Boolean).join(' · ')}));
 }
 
 /** Returns the sites and tenants that have this name. @param {string} text */
@@ -236,7 +238,7 @@ export class Search {
     /** @type {Suggestion[]} */
     const found = objects.slice(0, suggestionsMax).map((one) => ({text: one.text, vrf: one.vrf,
       open: () => open(one, this.actions),
-      more: [one.title || (one.type === 'allocation' ? 'allocated' : one.type),
+      more: [one.title || (one.type === 'allocation' ? 'allocated' : one.id && one.type),
         one.type === 'vlan' && one.group,
         ![one.title, one.group].some((shown) => one.match.endsWith(`: ${shown}`)) && one.match]
           .filter(Boolean).join(' · ')}));
@@ -244,8 +246,9 @@ export class Search {
         ...named.map(labelPage), ...direct);
     found.push(...sites.filter(({id}) => !named.some((one) => one.id === id)).slice(0, sitesMax)
         .map(labelPage));
-    if (isComplete && objects.length <= 1)
-      return [found.length > 0 ? found : await traces(text, this.actions), []];
+    if (isComplete && found.length === objects.length && objects.every((one) => one.observation))
+      found.push(...await traces(text));
+    if (isComplete && objects.length <= 1) return [found, []];
     return [found, [{text: 'Show all results', open: () => go({view: 'search', cidr: '', q: text}),
       more: isComplete ? String(objects.length) :
         objects.length < suggestionsMax ? `for ${text}` : `more than ${objects.length}`}]];
@@ -352,6 +355,9 @@ export async function show(element, {place: {q: text}, actions}) {
       if (warning) hints?.push(warning);
       return objects;
     },
+    keyOf: (one) => one.id || `${one.ip} ${one.vrf}`,
+    adopt: async (hosts) => (await screenOf('addresses/observations')).adopt(null,
+        hosts.map((one) => one.observation)),
     open: (one) => open(one, actions), changed: actions.changed});
   if (text !== wanted || !table.element.isConnected) {
     table.clear();
@@ -368,8 +374,8 @@ export async function show(element, {place: {q: text}, actions}) {
       (one.key === 'vrf' ? {...one, phone: isMixed ? 'end' : undefined} : one));
     return found;
   });
-  const [{isComplete}] = await Promise.all([finding, table.refresh()]);
+  const [{objects: shown, isComplete}] = await Promise.all([finding, table.refresh()]);
   fill(status, isComplete ?
     `The search covers all VRFs${isPast() ? ', in the current data' : ''}.` :
-    `Only the first ${resultsMax.toLocaleString('en')} are shown. Search for more words.`);
+    `Only the first ${shown.length.toLocaleString('en')} are shown. Search for more words.`);
 }

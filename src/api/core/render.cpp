@@ -331,7 +331,8 @@ void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry) {
   json.end_object();
 }
 
-void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_view cidr) {
+void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_view cidr,
+                 ipam::U128 observed) {
   json.begin_object();
   json.id("network_id", stats.network_id);
   if (!cidr.empty()) json.text("cidr", cidr);
@@ -341,6 +342,7 @@ void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_
   json.count("reserved_ips", stats.reserved);
   json.count("quarantined_ips", stats.quarantined);
   json.count("delegated_ips", stats.delegated);
+  if (observed > 0) json.count("observed_ips", observed);
   json.key("utilization_percent");
   json.raw(utilization_percent(stats.allocated_within, stats.total_within));
   json.key("used_percent");

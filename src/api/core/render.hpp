@@ -43,7 +43,8 @@ void write_release_report(JsonWriter& json, const ipam::ReleaseReport& report);
 void write_reservation(JsonWriter& json, const ipam::Reservation& reservation);
 void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry);
 // `cidr` is shown where it is not empty: in the list of all networks' stats.
-void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_view cidr = {});
+void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_view cidr = {},
+                 ipam::U128 observed = 0);
 void write_cluster_status(JsonWriter& json, const NodeStatus& status);
 
 // As a JSON number of at most one decimal place, rounded half up: "17.7", "0", "100".

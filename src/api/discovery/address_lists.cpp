@@ -5,6 +5,7 @@
 
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/discovery/finding_filter.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/finding.hpp"
 #include "api/filter/sparse_hosts.hpp"
@@ -128,20 +129,6 @@ class ObservedAddresses final : public AddressWalk {
  private:
   bool has(FindingStatus status) const { return statuses_.test(static_cast<std::size_t>(status)); }
 
-  // A filter treats an unallocated host like an allocation that has only an address.
-  bool admits(const ipam::StateMachine& state, const ipam::Network& network, const Finding& finding,
-              FindingStatus status) const {
-    const auto held =
-        finding.allocation_id ? state.allocation(*finding.allocation_id) : std::nullopt;
-    ipam::Allocation host = held.value_or(ipam::Allocation());
-    host.network_id = network.id;
-    host.first = host.last = finding.address;
-    return filter().admits(Subject{.object = &host,
-                                   .network = &network,
-                                   .finding = &finding,
-                                   .finding_status = to_string(status)});
-  }
-
   // Skips to the next observed address, because every status except `unseen` requires an
   // observation.
   std::optional<AddressPlace> skip(const ipam::PinnedView& plan,
@@ -170,7 +157,7 @@ class ObservedAddresses final : public AddressWalk {
       const Finding finding =
           find_at(state, network, address, state.observation(address, network.vrf));
       const FindingStatus status = status_of(finding, *newest);
-      if (!has(status) || !admits(state, network, finding, status)) continue;
+      if (!has(status) || !admits_finding(filter(), state, network, finding, status)) continue;
       std::string text;
       JsonWriter json(text);
       json.begin_object();

@@ -8,6 +8,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/discovery/observed_count.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/host_network.hpp"
 #include "api/history/forecast.hpp"
@@ -39,12 +40,6 @@ struct FullNetwork {
   std::optional<Forecast> forecast = {};
 };
 
-struct ObservedCount {
-  ipam::NetworkId network = {};
-  std::optional<ipam::Address> next = {};  // The address at which the count continues.
-  std::uint64_t count = 0;
-};
-
 class FullestRanking {
  public:
   explicit FullestRanking(const WantedFullest& wanted) : wanted_(wanted) {}
@@ -58,10 +53,8 @@ class FullestRanking {
       const auto visit = [&](const ipam::Network& network) {
         position = network.id.value();
         at_end = visits_++ < list_visits_max;
-        if (at_end && (vrfs.empty() || std::binary_search(vrfs.begin(), vrfs.end(), network.vrf))) {
-          at_end = count_observed(plan.current(), network);
-          if (at_end) consider(plan, network);
-        }
+        if (at_end && (vrfs.empty() || std::binary_search(vrfs.begin(), vrfs.end(), network.vrf)))
+          consider(plan, network);
         return at_end;
       };
       candidates.visit<ipam::Network>(plan.current(), plan, position, visit);
@@ -81,34 +74,9 @@ class FullestRanking {
     return plan.stats_within(network.id);
   }
 
-  // Counts the free addresses that automatic allocation skips because a host was seen there.
-  // Returns false if the count must continue in the next step.
-  bool count_observed(const ipam::StateMachine& state, const ipam::Network& network) {
-    if (observed_.network != network.id) observed_ = {network.id, network.prefix.base};
-    const ipam::Day today = ipam::day_of(state.counters().now);
-    const auto count = [&](const ipam::Observation& seen) {
-      if (!network.prefix.contains(seen.address)) return false;
-      const ipam::Network* const holder = state.network_of(seen.address, network.vrf);
-      const bool is_own = holder != nullptr && holder->id == network.id;
-      if (is_own && ipam::is_recent(seen.last_seen, today) &&
-          state.is_free(seen.address, network.vrf))
-        ++observed_.count;
-      if (++visits_ < list_visits_max && is_own) return true;
-      // The remaining observations of a subnet are skipped.
-      const ipam::Address last = is_own || holder == nullptr ? seen.address : holder->prefix.last();
-      if (last < network.prefix.last()) observed_.next = ipam::Address{last.family, last.value + 1};
-      return false;
-    };
-    while (const auto from = std::exchange(observed_.next, std::nullopt)) {
-      state.visit_observations(network.vrf, *from, count);
-      if (visits_ >= list_visits_max) break;
-    }
-    return !observed_.next;
-  }
-
   void consider(const ipam::PinnedView& plan, const ipam::Network& network) {
     const ipam::NetworkStats stats = stats_of(plan, network);
-    const ipam::U128 observed = std::min<ipam::U128>(observed_.count, stats.available);
+    const ipam::U128 observed = observed_count(plan.current(), stats);
     const ipam::U128 taken = stats.used() + observed;
     if (taken == 0) return;
     if (wanted_.is_of_host_networks && (!is_for_hosts(network, stats) || is_link(network.prefix)))
@@ -123,7 +91,6 @@ class FullestRanking {
 
   const WantedFullest& wanted_;
   std::size_t visits_ = 0;
-  ObservedCount observed_;
   std::vector<FullNetwork> fullest_;
 };
 

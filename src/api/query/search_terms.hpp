@@ -48,6 +48,16 @@ class SearchTerms {
     return whole_.in(object) || std::ranges::any_of(meanings_, fits);
   }
 
+  // Like matches(), but for something that only words can find. `has_word` takes a TextMatch, and
+  // `passes` takes the Filter of the other terms.
+  bool matches_words(const auto& has_word, const auto& passes) const {
+    const auto fits = [&](const Meaning& meaning) {
+      return !meaning.words.empty() && std::ranges::all_of(meaning.words, has_word) &&
+             passes(meaning.filter);
+    };
+    return has_word(whole_) || std::ranges::any_of(meanings_, fits);
+  }
+
  private:
   TextMatch whole_;
   std::string complaint_;

@@ -1,5 +1,5 @@
 // GET /search: the VLANs, networks, reservations and active allocations that an address, a CIDR, an
-// id, words or filters find.
+// id, words or filters find. Words also find observed hosts.
 #include <fmt/format.h>
 
 #include <type_traits>
@@ -11,6 +11,7 @@
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/core/warnings.hpp"
+#include "api/discovery/observation_search.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/clue.hpp"
 #include "api/filter/filter_parameters.hpp"
@@ -165,13 +166,14 @@ class Search {
     return std::exchange(cursor_, {});
   }
 
-  http::Response response() {
+  http::Response response(const ObservationSearch& observed) {
     json_.end_array();
     if (cursor_.empty())
       json_.null("next_cursor");
     else
       json_.text("next_cursor", cursor_);
     if (wanted_.has_sites) write_sites();
+    observed.write(json_);
     json_.end_object();
     http::Response answer = json_response(200, std::move(body_));
     // Any text can be searched for, so an invalid filter is not refused.
@@ -345,15 +347,25 @@ void search_step(Search& search, const ipam::PinnedView& plan, const WantedSearc
   }
 }
 
+bool is_search_for_words(const std::string& text) {
+  return !text.empty() && !parse_cidr_or_address(text) && !ipam::parse_network_id(text) &&
+         !ipam::parse_reservation_id(text) && !ipam::parse_allocation_id(text);
+}
+
 Task<http::Response> read_search_results(Steps& steps, WantedSearch& wanted) {
   const PinnedPlan plan(steps);
   Search search(wanted, plan);
   while (true) {
     search_step(search, plan, wanted);
-    if (search.is_full() || search.is_at_end()) co_return search.response();
+    if (search.is_full() || search.is_at_end()) break;
     wanted.resume_at(search.end_step());
     co_await steps.yield();
   }
+  // Only the last page has observations, so a common word costs no walk through them.
+  ObservationSearch observed(search.terms(), wanted.filter, wanted.caller, wanted.limit);
+  if (search.is_at_end() && is_search_for_words(wanted.text))
+    while (!observed.advance(plan)) co_await steps.yield();
+  co_return search.response(observed);
 }
 
 Body search(const Call& call) {
@@ -398,8 +410,8 @@ Routes search_routes() {
                 .traits = Trait::reads_data,
                 .parameters = {"q", "broad", "limit", "cursor"},
                 .group = "search",
-                .summary = "Search VLANs, networks, reservations and active allocations by "
-                           "address, ID, text or filter",
+                .summary = "Search VLANs, networks, reservations, active allocations and observed "
+                           "hosts by address, ID, text or filter",
                 .returns = "SearchResults",
                 .problems = {invalid_parameter}},
                {"tag", "status", "hostname", "owner", "name", "description", "reason", "vrf",

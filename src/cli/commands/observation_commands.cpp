@@ -8,6 +8,7 @@
 #include "base/try.hpp"
 #include "cli/commands/imported_file.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/observation_report.hpp"
@@ -110,7 +111,7 @@ CommandResult observation_list(Context& context) {
     return text_of(finding, text_of(finding, "hostname").empty() ? "planned_hostname" : "hostname");
   };
   ListLayout layout{{{"IP", field("ip")},
-                     {"Status", field("status")},
+                     {"Status", is_for_terminal(context) ? observation_status : field("status")},
                      {"MAC", field("mac")},
                      optional_column("Other MAC", "other_mac"),
                      optional_column("Planned MAC", "planned_mac"),
@@ -166,6 +167,14 @@ base::Result<std::string, CommandError> find_observed_network(Context& context,
   return find_network(context, name);
 }
 
+std::string observation_status(const boost::json::object& observation) {
+  const std::string status = text_of(observation, "status");
+  if (status == "unseen" && !text_of(observation, "last_seen").empty())
+    return "only former holder seen";
+  const std::string day = text_of(observation, "released_on");
+  return status == "reserved" && !day.empty() ? "released on " + day : status;
+}
+
 std::vector<Command> observation_commands() {
   const std::vector<std::string> formats = transfer::sightings::seen_formats();
   std::vector<OptionSpec> import_options = {
@@ -191,9 +200,10 @@ std::vector<Command> observation_commands() {
         {{"NETWORK", "the network, given as a CIDR or as an id such as net-1"}},
         {{"status", 0, "A,B",
           "list only addresses with one of these statuses: unseen (allocated but never seen), "
-          "unknown (seen but not allocated), reserved (seen in a reserved range), conflict (used "
-          "by two MAC addresses), mismatch (seen with an unexpected MAC address), stale (last seen "
-          "over 30 days before the latest scan) or ok"},
+          "unknown (seen but not allocated), reserved (seen in a reserved range, or released but "
+          "still in a cache or lease), conflict (used by two MAC addresses), mismatch (seen with "
+          "an unexpected MAC address), stale (last seen over 30 days before the latest scan) or "
+          "ok"},
          subnets_option("hosts"),
          {.name = "all",
           .help = "list the hosts of all networks in which a scan or an import has found any, "

@@ -37,7 +37,7 @@ std::function<std::string(const boost::json::object&)> address_count(const Conte
 // The contract's columns, in its order. Output to a pipe keeps the allocated share.
 std::vector<Column> stats_columns(const Context& context) {
   const bool for_terminal = is_for_terminal(context);
-  return {
+  std::vector<Column> columns = {
       {"Network", field("cidr")},
       {"Total IPs", address_count(context, "total_ips"), Shown::always, false, true},
       {"Allocated", field("allocated_ips"), Shown::always, false, true},
@@ -46,6 +46,9 @@ std::vector<Column> stats_columns(const Context& context) {
       {"Utilization", for_terminal ? used_share : utilization, Shown::always, false, true},
       {"Network ID", field("network_id"), Shown::csv_only},
   };
+  if (for_terminal || context.arguments.has("columns"))
+    columns.push_back({"Observed", field("observed_ips"), Shown::table_only, false, true, true});
+  return columns;
 }
 
 // One network's statistics; where they do not name its CIDR, the network itself is asked for it.
@@ -68,15 +71,33 @@ void print_used_share(Context& context, const boost::json::object& row) {
     print_field(context.io, "Used (allocated or reserved)", used_share(row));
 }
 
+std::uint64_t observed_ips_of(const boost::json::object& stats) {
+  const boost::json::value* const count = stats.if_contains("observed_ips");
+  return count != nullptr && count->is_int64() ? static_cast<std::uint64_t>(count->get_int64()) : 0;
+}
+
+// This explains the column Observed, and replaces it in a pipe.
+void note_observed_ips(Context& context, std::uint64_t count) {
+  if (count == 0 || context.format != OutputFormat::table) return;
+  context.io.err << fmt::format(
+      "Note: automatic allocation skips {} of the available addresses, because hosts were observed "
+      "there. `ipam observation list` shows them.\n", count);
+}
+
 CommandResult stats_of_all_networks(Context& context) {
   std::size_t count = 0;
+  std::uint64_t observed = 0;
   boost::json::object first;
   ListLayout layout{stats_columns(context), "No networks found"};
   layout.prepare = [&](const boost::json::object& row) {
+    // The list begins again if its node fails.
+    if (text_of(row, "network_id") == text_of(first, "network_id")) observed = 0;
     if (++count == 1) first = row;
+    observed += observed_ips_of(row);
   };
   auto printed = print_list(context, {"/stats"}, layout);
   if (printed && count == 1) print_used_share(context, first);
+  if (printed) note_observed_ips(context, observed);
   return printed;
 }
 
@@ -94,6 +115,7 @@ CommandResult stats(Context& context) {
   rows.emplace_back(*row);
   print_rows(context, stats_columns(context), rows);
   print_used_share(context, *row);
+  note_observed_ips(context, observed_ips_of(*row));
   return base::Ok{};
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/try.hpp"
 #include "cli/commands.hpp"
+#include "cli/commands/observation_commands.hpp"
 #include "cli/common/table.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
@@ -24,6 +25,16 @@ std::string reserved_text(const boost::json::object& reservation) {
   return start == end ? start : fmt::format("{} - {}", start, end);
 }
 
+// "unknown, last seen 2026-03-02 with 02:00:00:00:00:20".
+std::string sighting_text(const boost::json::object& observation) {
+  std::string text = fmt::format("{}, last seen {}", observation_status(observation),
+                                 text_of(observation, "last_seen"));
+  if (const std::string mac = text_of(observation, "mac"); !mac.empty()) text += " with " + mac;
+  if (const std::string other = text_of(observation, "other_mac"); !other.empty())
+    text += (text_of(observation, "status") == "conflict" ? " and " : " after ") + other;
+  return text;
+}
+
 // Prints every field of the address, and then its holders with the period of each.
 void print_address_with_periods(Context& context, boost::json::object address,
                                 const boost::json::array& holders) {
@@ -34,6 +45,10 @@ void print_address_with_periods(Context& context, boost::json::object address,
   for (const char* const kind : {"allocation", "reservation"})
     if (auto* const holder = address.if_contains(kind); holder != nullptr && holder->is_object())
       *holder = with_field_labels(context, kind, holder->get_object());
+  if (auto* const seen = address.if_contains("observation"); seen != nullptr && seen->is_object()) {
+    seen->get_object()["status"] = observation_status(seen->get_object());
+    if (text_of(address, "status") == "free") address["status"] = "free, but a host was observed";
+  }
   context.io.out << render_fields(IdNames(context).with_names(address));
   if (holders.empty()) return;
   const auto until = [](const boost::json::object& holder) {
@@ -127,6 +142,10 @@ CommandResult address_show(Context& context) {
                 fmt::format("{} ({}) {}", text_of(reserved->as_object(), "id"),
                             reserved_text(reserved->as_object()),
                             text_of(reserved->as_object(), "reason")));
+  if (const auto* seen = address->if_contains("observation"); seen && seen->is_object()) {
+    print_field(context.io, "Observation", sighting_text(seen->get_object()));
+    print_field(context.io, "Observed hostname", text_of(seen->get_object(), "hostname"));
+  }
   if (!holders.empty()) print_rows(context, allocation_columns(), holders);
   print_other_addresses(context, *address);
   return base::Ok{};
@@ -170,6 +189,21 @@ boost::json::object row_of(const boost::json::object& result) {
   }
   if (result.contains("mention")) row["match"] = "mentions it";
   return row;
+}
+
+// CSV is for programs, which expect other types of rows only with --broad.
+void add_observed_rows(Context& context, const boost::json::value& found,
+                       boost::json::array& rows) {
+  if (context.format != OutputFormat::table && !context.arguments.has("broad")) return;
+  for (const auto& seen : client::elements_of(client::member(found, "observations"))) {
+    if (!seen.is_object()) continue;
+    boost::json::object row = row_of({{"type", "observation"}, {"observation", seen}});
+    const std::string vrf = text_of(row, "vrf");
+    row["description"] = sighting_text(row) + (vrf == "default" ? "" : " in VRF " + vrf);
+    rows.emplace_back(std::move(row));
+  }
+  if (client::member(found, "more_observations") == true)
+    context.io.err << "Note: more observed hosts match. Raise --limit or narrow the search.\n";
 }
 
 // The shell has removed the quotes of arguments that contain spaces, so they are added again.
@@ -220,6 +254,7 @@ CommandResult search(Context& context) {
   if (const auto* results = found->if_contains("results"); results && results->is_array())
     for (const auto& result : results->as_array())
       if (result.is_object()) rows.push_back(row_of(result.as_object()));
+  add_observed_rows(context, *found, rows);
   if (rows.empty() && cursor.empty() && context.format == OutputFormat::table) {
     context.io.out << "Nothing found\n";
     return base::Ok{};
@@ -243,7 +278,8 @@ CommandResult search(Context& context) {
 std::vector<Command> search_commands() {
   return {
       {{"search",
-        "Find VLANs, networks, reservations and allocations. Search by address, CIDR, id or text.",
+        "Find VLANs, networks, reservations and allocations. Search by address, CIDR, id or text. "
+        "A hostname or a MAC address also finds discovered hosts.",
         {{"WHAT",
           "what to find: an IP address, a CIDR, an id such as alloc-7, words, or filters such as "
           "site=London. If you give several words or filters, all of them must match", true, true}},
@@ -263,7 +299,7 @@ std::vector<Command> search_commands() {
        check_search,
        search},
       {{"address show",
-        "Show the current and past allocations of an address.",
+        "Show the current and past allocations of an address. A discovered host is shown too.",
         {{"IP", "the address to look up"}},
         {{"vrf", 0, "VRF", "VRF of the address; needed only if several VRFs have it"},
          at_option()},

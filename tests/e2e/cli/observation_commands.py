@@ -3,6 +3,7 @@ import json
 import time
 
 from cli.standalone import start_server
+from cli.terminal import in_pipe, on_terminal, terminal_output
 from harness import check, check_equal, test
 
 NETWORK = '10.7.0.0/24'
@@ -158,3 +159,49 @@ def adopting_all_hosts_covers_several_pages_and_transactions(env):
     adopted = json.loads(env.ipam('adopt', '10.7.0.0/20', '--all', '--output', 'json').stdout)
     check_equal([one['mac'] for one in adopted], [mac(n) for n in range(1, 2102)], 'the hosts')
     check_equal(env.ipam('adopt', '10.7.0.0/20', '--all').stdout, 'Adopted 0 hosts\n', 'the rest')
+
+
+@test()
+def everyday_commands_show_observed_hosts(env):
+    start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    env.ipam('reservation', 'add', NETWORK, '10.7.0.100', '10.7.0.199', '-t', 'dhcp')
+    before = env.ipam('stats')
+    report(env, arp(20, 21))
+    report(env, [f'{int(time.time()) + 3600} {mac(120)} 10.7.0.120 tablet *'])
+    for number, name in (20, 'host20'), (120, 'tablet'):
+        ip = f'10.7.0.{number}'
+        for text in name, mac(number):
+            check(text in env.ipam('address', 'show', ip).stdout, f'{ip} lacks {text}')
+            check_equal([row[:3] for row in in_pipe(env, 'search', text)[1:]],
+                        [['observation', ip, name]], f'the search for {text}')
+    check(['Status:', 'free'] in in_pipe(env, 'address', 'show', '10.7.0.20'), 'in a pipe')
+    check(['Status:', 'free'] not in on_terminal(env, 'address', 'show', '10.7.0.20'), 'terminal')
+    check('--limit' in env.ipam('search', 'host', '--limit', '1').stderr, 'the omitted host')
+    check_equal([len(in_pipe(env, 'search', 'tablet', '--output', 'csv', *more))
+                 for more in ([], ['--broad'])], [1, 2], 'the lines of CSV')
+    check_equal(before.stderr, '', 'the note without observations')
+    for command in ['stats'], ['stats', NETWORK]:
+        after = env.ipam(*command)
+        check_equal(after.stdout, before.stdout, 'the piped table')
+        check('skips 2 of the available' in after.stderr, after.stderr)
+        check_equal([row[-1] for row in on_terminal(env, *command)[:2]], ['Observed', '2'],
+                    'the last column on a terminal')
+
+
+@test()
+def released_hosts_are_shown_as_released_and_not_adopted(env):
+    _, client = start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    env.ipam('allocate', NETWORK, '--ip', '10.7.0.5', '--mac', mac(5))
+    env.ipam('release', '10.7.0.5')
+    client.post('/observations', {'hosts': [{'ip': f'10.7.0.{n}', 'mac': mac(n),
+                                             'evidence': 'cache'} for n in (5, 6)]}, expect=200)
+    for command in (('observation', 'list', NETWORK), ('address', 'show', '10.7.0.5'),
+                    ('search', mac(5))):
+        text = terminal_output(env, command, 160)
+        check('released on 2' in text and 'reserved' not in text, text)
+    check_equal(in_pipe(env, 'observation', 'list', NETWORK)[1][:3],
+                ['10.7.0.5', 'reserved', mac(5)], 'the piped row')
+    env.ipam('adopt', NETWORK, '--all')
+    check_equal(statuses(env), {5: 'reserved', 6: 'ok'}, 'after the adoption')

@@ -1,6 +1,7 @@
 // GET /stats and GET /networks/{id}/stats return the utilization of networks.
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
+#include "api/discovery/observed_count.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/query/pages.hpp"
 
@@ -14,7 +15,7 @@ Body get_network_stats(const Call& call) {
                 if (!caller.network(state, id)) return network_not_found(ipam::to_string(id));
                 std::string body;
                 JsonWriter json(body);
-                write_stats(json, state.stats_within(id));
+                write_stats(json, state.stats_within(id), {}, state.observed_count(id));
                 return json_response(200, std::move(body));
               }};
 }
@@ -31,7 +32,9 @@ Task<http::Response> read_all_stats(Steps& steps, const Caller& caller) {
       if (!caller.may_see(network.vrf)) return true;
       std::string text;
       JsonWriter json(text);
-      write_stats(json, plan.stats_within(network.id), ipam::to_string(network.prefix));
+      const ipam::NetworkStats stats = plan.stats_within(network.id);
+      write_stats(json, stats, ipam::to_string(network.prefix),
+                  observed_count(plan.current(), stats));
       return body.add({}, text);
     };
     candidates.visit<ipam::Network>(plan.current(), plan, position, visit);
