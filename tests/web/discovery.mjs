@@ -161,12 +161,12 @@ await flow('an address in quarantine is not forced, and nothing is adopted', asy
 
 await flow('the search lists observed hosts, and released ones are not adopted', async (page) => {
   await api(`networks/${id}`, {quarantine_seconds: null}, 'PATCH');
-  for (const host of [30, 52]) {
+  for (const host of [30, 32]) {
     const held =
       await api('allocations', {network_id: id, ip: ip(host), mac: mac(host), force: true});
     await api(`allocations/${held.id}/release`, {});
   }
-  await observe(...[30, 31, 52].map((host) =>
+  await observe(...[30, 31, 32].map((host) =>
     ({ip: ip(host), mac: mac(host), hostname: `cached-${host}`, evidence: 'cache'})));
   await page.reload();
   await line(page, ip(30)).getByText('Released').click();
@@ -176,10 +176,10 @@ await flow('the search lists observed hosts, and released ones are not adopted',
   await page.getByRole('option', {name: 'cached-30 · seen by discovery · released'}).waitFor();
   await page.getByRole('option', {name: 'Show all results'}).click();
   await page.getByText('The search covers all VRFs').waitFor();
-  await select(page, 30, 31, 52);
+  await select(page, 30, 31, 32);
   await press(page, 'Adopt selected');
   await page.getByText(`Adopted ${ip(31)}. Skipped 2 released hosts.`).waitFor();
-  checkEqual([await holder(30), await holder(52)], [null, null]);
+  checkEqual([await holder(30), await holder(32)], [null, null]);
 }, at(office));
 
 await flow('new observations appear without a reload', async (page) => {
@@ -223,9 +223,9 @@ await api('networks', {vrf, cidr: '10.90.0.0/16',
 await api('networks', {vrf, cidr: '10.90.9.0/24', metadata: {'site': 'Seen', 'dhcp.lease': '900'}});
 await observe({ip: '10.90.0.1'});
 
-await flow('a subnet shows what it inherits, and its site shows an unknown host', async (page) => {
+await flow('a subnet shows what it inherits, and its site shows an observed host', async (page) => {
   await pane(page).getByText('10.0.0.53 (from 10.90.0.0/16)').waitFor();
   checkEqual(await pane(page).getByText('600 (from').count(), 0);
   await pane(page).getByRole('link', {name: 'Seen', exact: true}).last().click();
-  await page.locator('.site-map canvas[aria-label$="unknown host"]').waitFor();
+  await page.locator('.site-map canvas[aria-label$="observed host"]').waitFor();
 }, {hash: `#/vrf/${vrf}/details/10.90.9.0/24`});
