@@ -170,7 +170,8 @@ ClockReading Node::clocks() {
     return static_cast<std::int64_t>(now.tv_sec) * 1000 + now.tv_nsec / 1'000'000;
   };
   // CLOCK_MONOTONIC stands while the machine is suspended, but leases go on.
-  return {milliseconds(CLOCK_REALTIME), milliseconds(CLOCK_BOOTTIME)};
+  const ClockReading real{milliseconds(CLOCK_REALTIME), milliseconds(CLOCK_BOOTTIME)};
+  return options_.simulated_clocks ? options_.simulated_clocks(real) : real;
 }
 
 // Whatever is ready on the io thread before the turn comes shares its write and its messages.

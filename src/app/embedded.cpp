@@ -36,12 +36,14 @@ bool saves_or_verifies(const http::Request& request) {
 class EmbeddedConnection : public client::Connection {
  public:
   static base::Result<std::unique_ptr<client::Connection>, std::string> create(
-      const std::string& data_dir, cli::DataUse use, std::unique_ptr<DirectoryLock> lock) {
+      const std::string& data_dir, cli::DataUse use, std::unique_ptr<DirectoryLock> lock,
+      const SimulatedClocks& clocks) {
     auto connection = std::make_unique<EmbeddedConnection>();
     InstanceOptions options;
     options.node.data_dir = data_dir;
     options.node.initial_members = {{1, ""}};
     options.node.keeps_stored_version = use == cli::DataUse::read;
+    options.simulated_clocks = clocks;
     ReplicaEvents events;
     events.on_stop_wanted = [self = connection.get()](const std::string& reason, bool) {
       self->failure_ = reason;
@@ -168,9 +170,10 @@ std::unique_ptr<client::Connection> connect_to_holder(const cli::RunningServer& 
                                                   cli::tls_option_names);
 }
 
-// Makes the database where there is none.
+}  // namespace
+
 base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
-    const std::string& data_dir, cli::DataUse use) {
+    const std::string& data_dir, cli::DataUse use, const SimulatedClocks& clocks) {
   std::unique_ptr<client::Connection> to_holder;
   const auto waits = [&] {
     if (const auto server = server_of(data_dir)) to_holder = connect_to_holder(*server);
@@ -178,14 +181,12 @@ base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
   };
   auto lock = DirectoryLock::acquire(data_dir, waits);
   if (!lock.ok()) return base::fail(lock.error());
-  if (*lock) return EmbeddedConnection::create(data_dir, use, std::move(*lock));
+  if (*lock) return EmbeddedConnection::create(data_dir, use, std::move(*lock), clocks);
   if (to_holder) return to_holder;
   return base::fail(fmt::format("another ipam process has kept the data directory {} locked for {} "
                                 "seconds; try again once that process has finished",
                                 data_dir, lock_timeout.count()));
 }
-
-}  // namespace
 
 base::Result<std::unique_ptr<client::Connection>, std::string> open_embedded(
     const std::string& data_dir, cli::DataUse use, std::function<void(const std::string&)> note) {

@@ -9,6 +9,7 @@
 #include "base/result.hpp"
 #include "cli/run.hpp"
 #include "client/connection.hpp"
+#include "raft/node/replicated_clock.hpp"
 
 namespace server {
 
@@ -19,5 +20,12 @@ namespace server {
 // Nothing expires either if a server used it last, or if the first request saves or verifies it.
 base::Result<std::unique_ptr<client::Connection>, std::string> open_embedded(
     const std::string& data_dir, cli::DataUse use, std::function<void(const std::string&)> note);
+
+using SimulatedClocks = std::function<raft::ClockReading(raft::ClockReading real)>;
+
+// Opens the database at once, and creates it if it is missing. `clocks` lets the demo date its
+// writes in the past.
+base::Result<std::unique_ptr<client::Connection>, std::string> open_directory(
+    const std::string& data_dir, cli::DataUse use, const SimulatedClocks& clocks = {});
 
 }  // namespace server

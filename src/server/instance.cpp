@@ -70,6 +70,7 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   if (options.node.cluster_mode) out.address = options.node.raft_addr;
   out.listen_address = options.raft_listen;
   out.credentials = options.credentials;
+  out.simulated_clocks = options.simulated_clocks;
   for (const auto& [id, address] : options.known_members)
     out.known_addresses[raft::NodeId(id)] = address;
   return out;

@@ -43,6 +43,7 @@ struct InstanceOptions {
   std::map<std::uint64_t, std::string> known_members;
   std::vector<std::string> ignored_settings;  // One sentence for each setting that does not apply.
   std::string shared_settings;                // See config/shared_settings.hpp.
+  std::function<raft::ClockReading(raft::ClockReading real)> simulated_clocks = {};
 };
 
 class Instance {

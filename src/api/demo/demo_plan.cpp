@@ -4,6 +4,8 @@
 
 #include <array>
 #include <boost/json/serialize.hpp>
+#include <functional>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -37,19 +39,31 @@ struct DemoVlan {
   const char* owner;
   int hosts;
   std::array<std::string_view, 4> host_kinds;
-  bool has_dhcp_pool;
+  int leases;  // A VLAN without leases has no DHCP pool.
 };
 
 constexpr std::array demo_vlans{
-    DemoVlan{10, "servers", "Servers", "platform", 150, {"web", "db", "app", "cache"}, false},
-    DemoVlan{20, "office", "Office", "helpdesk", 70, {"pc", "printer", "dock", "kiosk"}, true},
-    DemoVlan{30, "voice", "Phones", "helpdesk", 40, {"phone", "phone", "phone", "room"}, true},
-    DemoVlan{99, "management", "Management", "netops", 24, {"sw", "ap", "ups", "pdu"}, false},
+    DemoVlan{10, "servers", "Servers", "platform", 192, {"web", "db", "app", "cache"}, 0},
+    DemoVlan{20, "office", "Office", "helpdesk", 70, {"pc", "printer", "dock", "kiosk"}, 57},
+    DemoVlan{30, "voice", "Phones", "helpdesk", 40, {"phone", "phone", "phone", "room"}, 16},
+    DemoVlan{99, "management", "Management", "netops", 24, {"sw", "ap", "ups", "pdu"}, 0},
 };
 
 constexpr int first_host = 10;
 constexpr int first_in_pool = 180;
 constexpr int last_in_pool = 239;
+
+// The percentage of today's servers that existed at first, and after each monthly delivery.
+constexpr std::array server_percents{20, 25, 32, 36, 44, 52, 57, 65, 71, 80, 85, 93, 100};
+// The virtual machines that are added on each day of a week.
+constexpr std::array daily_machines{2, 1, 2, 1, 3, 1, 1};
+constexpr const char* machine_network = "10.20.40.0/25";
+
+struct DemoHosts {
+  std::map<int, json::array, std::greater<>> operations_by_days_ago;
+  json::array scanned;
+  json::array leased;
+};
 
 // Returns a MAC address for a demo host. It is a locally administered address, so it belongs to no
 // manufacturer.
@@ -139,7 +153,7 @@ DemoRequest site_networks(const DemoSite& site) {
     network["gateway"] = prefix + ".1";
     network["quarantine_seconds"] = 24 * 60 * 60;
     operations.push_back(std::move(network));
-    if (!vlan.has_dhcp_pool) continue;
+    if (vlan.leases == 0) continue;
     operations.push_back({{"op", "reservation.create"},
                           {"network_id", fmt::format("${}.id", operations.size() - 1)},
                           {"start", fmt::format("{}.{}", prefix, first_in_pool)},
@@ -150,13 +164,23 @@ DemoRequest site_networks(const DemoSite& site) {
   return demo_transaction(std::move(operations));
 }
 
-// Creates the hosts of one VLAN. `seen` receives the hosts that the simulated scan finds.
-DemoRequest vlan_hosts(const DemoSite& site, const DemoVlan& vlan, json::array& seen) {
-  json::array operations;
+int server_age_days(int number, int count) {
+  int days = demo_history_days;
+  for (const int percent : server_percents)
+    if (number * 100 >= count * percent) days -= 30;
+  return days;
+}
+
+// Servers arrive every month. The other VLANs do not grow.
+void add_vlan_hosts(const DemoSite& site, const DemoVlan& vlan, DemoHosts& hosts) {
   const std::string prefix = fmt::format("10.{}.{}", site.number, vlan.vid);
-  for (int i = 0; i < vlan.hosts * site.size_percent / 100; ++i) {
-    const int host = first_host + i + (i / 12 * 3 * (vlan.has_dhcp_pool ? 2 : 1));
-    ASSERT(host < (vlan.has_dhcp_pool ? first_in_pool : 255));
+  const bool has_servers = vlan.vid == demo_vlans.front().vid;
+  const int count = vlan.hosts * site.size_percent / 100;
+  for (int i = 0; i < count; ++i) {
+    json::array& operations =
+        hosts.operations_by_days_ago[has_servers ? server_age_days(i, count) : demo_history_days];
+    const int host = first_host + i + (i / 12 * 3 * (vlan.leases > 0 ? 2 : 1));
+    ASSERT(host < (vlan.leases > 0 ? first_in_pool : 255));
     const std::string ip = fmt::format("{}.{}", prefix, host);
     const std::string mac = demo_mac(site.number, vlan.vid, host);
     json::object allocation{
@@ -169,14 +193,42 @@ DemoRequest vlan_hosts(const DemoSite& site, const DemoVlan& vlan, json::array& 
         {"metadata", demo_field_values(i)},
         {"mac", mac}};
     operations.push_back(allocation);
-    if (i % 17 != 16) seen.push_back({{"ip", ip}, {"mac", mac}});
-    if (vlan.vid != demo_vlans.front().vid || i % 4 != 0) continue;
+    if (i % 17 != 16) hosts.scanned.push_back({{"ip", ip}, {"mac", mac}});
+    if (!has_servers || i % 4 != 0) continue;
     // The web servers have an IPv6 address as well.
     allocation["network_id"] = fmt::format("2001:db8:{}:{}::/64", site.number, vlan.vid);
     allocation["ip"] = fmt::format("2001:db8:{}:{}::{}", site.number, vlan.vid, host);
     operations.push_back(std::move(allocation));
   }
-  return demo_transaction(std::move(operations));
+  for (int i = 0; i < vlan.leases * site.size_percent / 100; ++i) {
+    hosts.leased.push_back({{"ip", fmt::format("{}.{}", prefix, first_in_pool + i)},
+                            {"mac", demo_mac(site.number, vlan.vid, first_in_pool + i)},
+                            {"evidence", "lease"},
+                            {"partial", true}});
+  }
+}
+
+// A few virtual machines are old. For the last seven weeks, more have been added every day.
+void add_virtual_machines(DemoHosts& hosts) {
+  hosts.operations_by_days_ago[demo_history_days].push_back(
+      {{"op", "network.create"},
+       {"cidr", machine_network},
+       {"gateway", "10.20.40.1"},
+       {"metadata", {{"site", "Frankfurt"}, {"role", "servers"}, {"environment", "staging"}}},
+       {"description", "Virtual machines"}});
+  int number = 0;
+  const auto add = [&](int days_ago, int count) {
+    for (int i = 0; i < count; ++i) {
+      hosts.operations_by_days_ago[days_ago].push_back(
+          {{"op", "allocation.create"},
+           {"network_id", machine_network},
+           {"hostname", fmt::format("vm-{:03}.fra.example.com", ++number)},
+           {"owner", "platform"},
+           {"metadata", {{"environment", "staging"}}}});
+    }
+  };
+  add(demo_history_days, 28);
+  for (int days_ago = 48; days_ago >= 0; --days_ago) add(days_ago, daily_machines[days_ago % 7]);
 }
 
 // Adds requests that imitate a day of work in the office network, so that the demo has a history to
@@ -241,16 +293,21 @@ Routes sample_plan_routes() {
 std::vector<DemoRequest> demo_requests() {
   std::vector<DemoRequest> requests = demo_fields();
   requests.push_back(company_networks());
-  json::array seen;
+  DemoHosts hosts;
   for (const DemoSite& site : demo_sites) {
     requests.push_back(site_networks(site));
-    for (const DemoVlan& vlan : demo_vlans) requests.push_back(vlan_hosts(site, vlan, seen));
+    for (const DemoVlan& vlan : demo_vlans) add_vlan_hosts(site, vlan, hosts);
   }
+  add_virtual_machines(hosts);
+  for (DemoRequest& request : requests) request.days_ago = demo_history_days;
+  for (auto& [days_ago, operations] : hosts.operations_by_days_ago)
+    requests.emplace_back(demo_transaction(std::move(operations))).days_ago = days_ago;
   // The scan also finds a second host on a printer's address, and two hosts that nobody recorded.
-  seen.push_back({{"ip", "10.10.20.11"}, {"mac", demo_mac(0, 0, 1)}});
-  seen.push_back({{"ip", "10.10.20.150"}, {"mac", demo_mac(0, 0, 2)}});
-  seen.push_back({{"ip", "10.10.20.151"}, {"mac", demo_mac(0, 0, 3)}});
-  requests.push_back({"/observations", {{"hosts", std::move(seen)}}});
+  hosts.scanned.push_back({{"ip", "10.10.20.11"}, {"mac", demo_mac(0, 0, 1)}});
+  hosts.scanned.push_back({{"ip", "10.10.20.150"}, {"mac", demo_mac(0, 0, 2)}});
+  hosts.scanned.push_back({{"ip", "10.10.20.151"}, {"mac", demo_mac(0, 0, 3)}});
+  requests.push_back({"/observations", {{"hosts", std::move(hosts.scanned)}}});
+  requests.push_back({"/observations", {{"hosts", std::move(hosts.leased)}}});
   add_daily_work(requests);
   return requests;
 }

@@ -40,10 +40,19 @@ base::Result<std::string, cli::CommandError> make_demo_directory() {
 }
 
 cli::CommandResult create_demo_plan(const std::string& directory) {
-  auto database = open_embedded(directory, cli::DataUse::write, [](const std::string&) {});
+  // Both clocks advance together, so the database sees days pass rather than a clock being set.
+  int days_ago = api::demo_history_days;
+  const auto clocks = [&days_ago](raft::ClockReading real) {
+    constexpr std::int64_t one_day_ms = 86'400'000;
+    real.wall_ms -= days_ago * one_day_ms;
+    real.monotonic_ms += (api::demo_history_days - days_ago) * one_day_ms;
+    return real;
+  };
+  auto database = open_directory(directory, cli::DataUse::write, clocks);
   if (!database) return base::fail(cli::failed(database.error()));
   cli::Client client(**database, directory, "");
   for (const api::DemoRequest& request : api::demo_requests()) {
+    days_ago = request.days_ago;
     if (const auto done = client.post(request.path, request.body); !done)
       return base::fail(cli::failed("cannot create the sample data: " + done.error().message));
   }
@@ -66,6 +75,7 @@ cli::CommandResult serve_demo(const std::string& directory, std::uint16_t port, 
                   "To try the command line, run these commands in another terminal:\n\n"
                   "  export IPAM_SERVER={0}\n"
                   "  ipam tree\n"
+                  "  ipam network fullest\n"
                   "  ipam allocate {1} --hostname my-laptop\n\n"
                   "Press Ctrl-C to stop the demo and delete its data.\n",
                   url, api::demo_first_network)

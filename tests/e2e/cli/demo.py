@@ -1,4 +1,5 @@
 """Tests `ipam demo`."""
+import datetime
 import os
 import re
 import signal
@@ -30,6 +31,14 @@ def demo_shows_a_realistic_plan_and_leaves_nothing_behind(env):
     check(summary['conflict'] == 1 and summary['unknown'] >= 2, f'findings: {summary}')
     check_equal(client.get('/history?limit=1').json()[0]['action'], 'ip_released', 'last change')
     check_equal(client.get('/networks?cidr=192.168.0.0/24').json(), [], 'real networks')
+    today = datetime.datetime.now(datetime.timezone.utc).date()
+    for cidr, counts in (('10.10.10.0/24', [39, 110, 179]), ('10.20.40.0/25', [28, 28, 83]),
+                         ('10.10.99.0/24', [24, 24, 24])):
+        for days, count in zip((360, 180, 14), counts):
+            date = today - datetime.timedelta(days)
+            found = len(client.get(f'/allocations?within={cidr}&at={date}').json())
+            # Midnight may have passed since the start, which adds one day's hosts.
+            check(count <= found <= count + 3, f'{cidr} had {found} hosts on {date}')
 
     printed = re.findall(r'^  ipam (.*)', demo.log(), re.M)
     check(printed, demo.log())
