@@ -73,8 +73,8 @@ api_sources = files(
   'discovery/report_coverage.cpp',
   'discovery/report_comparison.cpp',
   'history/audit.cpp',
-  'history/forecast.cpp',
-  'history/fullest.cpp',
+  'capacity/forecast.cpp',
+  'routes/networks/fullest.cpp',
   'history/history.cpp',
   'history/history_feed.cpp',
   'history/history_filter.cpp',
@@ -146,6 +146,8 @@ api_sources = files(
   'variants.cpp',
   'core/metadata_warnings.cpp',
   'discovery/observation_search.cpp',
+  'capacity/capacity.cpp',
+  'core/capacity_json.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

@@ -153,7 +153,13 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     }
     if (key) keys.store(*key, revision, counters.now, applied);
   }
-  for (const Change& change : applied.changes) digest.add(change);
+  UsageIndex& usage = implementation_->plan.usage();
+  if (plan.today() != day_before && !command.boot_guard) usage.forget_old_days();
+  for (const Change& change : applied.changes) {
+    digest.add(change);
+    const auto* const put = std::get_if<AllocationPut>(&change);
+    if (put != nullptr && put->allocation.released_at) usage.note_ended(put->allocation);
+  }
   counters.digest = digest.value();
   return applied;
 }

@@ -6,6 +6,8 @@
 #include <array>
 #include <charconv>
 
+#include "api/capacity/observed_count.hpp"
+#include "api/core/capacity_json.hpp"
 #include "api/core/problems.hpp"
 #include "api/core/records/record_json.hpp"
 #include "ipam/model/addresses/mac.hpp"
@@ -235,16 +237,16 @@ void write_network(JsonWriter& json, const ipam::NetworkView& network) {
 }
 
 void write_network(JsonWriter& json, const ipam::Network& network,
-                   const ipam::NetworkContext& context,
-                   const std::optional<ipam::NetworkStats>& stats, const FreeAround& free) {
+                   const ipam::NetworkContext& context, const ipam::StateMachine* current,
+                   const FreeAround& free) {
   json.begin_object();
   write_fields(json, network);
   write_context(json, context);
   if (free.before) json.prefix("free_before", *free.before);
   if (free.after) json.prefix("free_after", *free.after);
-  if (stats) {
+  if (current != nullptr && current->network(network.id) != nullptr) {
     json.key("stats");
-    write_stats(json, *stats);
+    write_stats(json, current->stats_within(network.id), *current);
   }
   json.end_object();
 }
@@ -331,8 +333,9 @@ void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry) {
   json.end_object();
 }
 
-void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_view cidr,
-                 ipam::U128 observed) {
+void write_stats(JsonWriter& json, const ipam::NetworkStats& stats,
+                 const ipam::StateMachine& current, std::string_view cidr) {
+  const ipam::U128 observed = observed_count(current, stats);
   json.begin_object();
   json.id("network_id", stats.network_id);
   if (!cidr.empty()) json.text("cidr", cidr);
@@ -353,6 +356,7 @@ void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_
   }
   write_address_or_null(json, "first_available", stats.first_available);
   write_address_or_null(json, "last_allocated", stats.last_allocated);
+  write_capacity(json, capacity_of(current, stats.network_id));
   json.end_object();
 }
 

@@ -26,9 +26,9 @@ void write_network_record(JsonWriter& json, const ipam::Network& network);
 struct FreeAround {
   std::optional<ipam::Prefix> before, after;
 };
+// If `current` is given and still has the network, its statistics are included.
 void write_network(JsonWriter& json, const ipam::Network& network,
-                   const ipam::NetworkContext& context,
-                   const std::optional<ipam::NetworkStats>& stats = std::nullopt,
+                   const ipam::NetworkContext& context, const ipam::StateMachine* current = nullptr,
                    const FreeAround& free = {});
 // What a write gave: also how many allocations came with it.
 void write_network(JsonWriter& json, const ipam::NetworkView& network);
@@ -43,8 +43,9 @@ void write_release_report(JsonWriter& json, const ipam::ReleaseReport& report);
 void write_reservation(JsonWriter& json, const ipam::Reservation& reservation);
 void write_audit_entry(JsonWriter& json, const ipam::AuditEntry& entry);
 // `cidr` is shown where it is not empty: in the list of all networks' stats.
-void write_stats(JsonWriter& json, const ipam::NetworkStats& stats, std::string_view cidr = {},
-                 ipam::U128 observed = 0);
+// The observed addresses and the capacity come from `current`, even if `stats` is older.
+void write_stats(JsonWriter& json, const ipam::NetworkStats& stats,
+                 const ipam::StateMachine& current, std::string_view cidr = {});
 void write_cluster_status(JsonWriter& json, const NodeStatus& status);
 
 // As a JSON number of at most one decimal place, rounded half up: "17.7", "0", "100".

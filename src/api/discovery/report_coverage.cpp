@@ -3,21 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "ipam/index/occupancy.hpp"
-#include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/index/usage/usage_index.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 
 namespace api {
 namespace {
 
 std::uint64_t allocated_in_pools(const ipam::StateMachine& state, ipam::NetworkId id) {
-  ipam::U128 count = 0;
-  state.visit_reservations_in(id, 0, [&](const ipam::Reservation& range) {
-    const ipam::U128 size = range.last.value - range.first.value + 1;
-    if (ipam::is_dhcp_pool(range) && size != 0)
-      count += state.uses_of_parts(id, range.first.value, range.last.value, size).front().allocated;
-    return true;
-  });
+  const ipam::U128 count = ipam::usage_of(state).measure(id).pools.used;
   return static_cast<std::uint64_t>(std::min<ipam::U128>(count, UINT32_MAX));
 }
 

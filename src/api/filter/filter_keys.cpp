@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "api/capacity/capacity.hpp"
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/problems.hpp"
@@ -167,6 +168,8 @@ constexpr std::array<std::string_view, 3> contents_names = {"hosts", "subnets", 
 
 ParsedValue as_contents(const GivenValue& given) { return as_choice(given, contents_names); }
 
+ParsedValue as_capacity(const GivenValue& given) { return as_choice(given, capacity_state_names); }
+
 ParsedValue as_strategy(const GivenValue& given) {
   if (ipam::parse_strategy(given.text)) return as_text(given);
   return must_be(given, "an allocation strategy such as first or random");
@@ -245,6 +248,7 @@ constexpr FilterKey text_only[] = {
     {"used", read::used_percent, networks, ordered, as_decimal},
     {"free", read::free_count, networks, ordered, as_decimal},
     {"holds", read::contents, networks, choice, as_contents},
+    {"capacity", read::capacity, networks, choice, as_capacity},
     {"allocated_at", read::allocated_at, allocations, ordered, as_period},
     {"expires_at", read::expires_at, allocations, ordered, as_period},
     {"discovery", read::discovery, allocations, choice, as_finding},
@@ -276,6 +280,7 @@ std::vector<std::string_view> FilterKey::choices(std::optional<ipam::Table> tabl
   if (parser == as_status) return statuses_in(table);
   if (parser == as_finding) return finding_choices();
   if (parser == as_contents) return {contents_names.begin(), contents_names.end()};
+  if (parser == as_capacity) return {capacity_state_names.begin(), capacity_state_names.end()};
   if (parser == as_family) return {std::string_view("4"), "6"};
   if (parser == as_boolean) return {std::string_view("true"), "false"};
   return {};

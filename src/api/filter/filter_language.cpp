@@ -111,7 +111,11 @@ TermCondition comparison_of(const FilterTerm& term, const FilterScope& scope) {
   const std::string hint = fmt::format("To compare a metadata key, write {}",
                                        api::quoted("metadata." + term.key));
   const FilterKey* const key = find_filter_key(term.key);
-  if (key == nullptr) {
+  // Terms such as capacity=10G compared metadata before the field existed, and they still do.
+  const bool is_older_term = key != nullptr && key->field == object_fields::capacity &&
+                             scope.types != listed::all && !compare_key(*key, term, scope) &&
+                             (scope.is_search || (term.operation == "=" && !term.value.empty()));
+  if (key == nullptr || is_older_term) {
     // With any other comparison, a misspelled name could match every object.
     if (scope.is_search || (term.operation == "=" && !term.value.empty()))
       return compare_metadata(term.key, KeyType::text);

@@ -4,9 +4,10 @@
 #include <array>
 #include <utility>
 
+#include "api/capacity/capacity.hpp"
+#include "api/capacity/host_network.hpp"
 #include "api/core/render.hpp"
 #include "api/filter/finding.hpp"
-#include "api/filter/host_network.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 
@@ -264,6 +265,13 @@ FieldValue contents(const Subject& subject, const std::string&) {
   return std::string_view(is_link(network.prefix) ? "link" : "hosts");
 }
 
+FieldValue capacity(const Subject& subject, const std::string&) {
+  const auto* const network = subject.as<ipam::Network>();
+  if (network == nullptr || subject.scans == nullptr) return Nothing();
+  const CapacityState state = capacity_of(subject.scans->state(), network->id).state();
+  return EitherText{capacity_name(state), capacity_name(std::min(state, CapacityState::low))};
+}
+
 FieldValue network_count(const Subject& subject, const std::string&) {
   return subject.network_count;
 }
@@ -327,8 +335,8 @@ bool reads_network(Field* field) {
 }
 
 bool reads_present(Field* field) {
-  const std::array fields = {used_percent, free_count, contents,     network_count,    use_count,
-                             discovery,    last_seen,  observed_mac, observed_hostname};
+  const std::array fields = {used_percent, free_count, contents,  capacity,     network_count,
+                             use_count,    discovery,  last_seen, observed_mac, observed_hostname};
   return std::ranges::count(fields, field) > 0;
 }
 

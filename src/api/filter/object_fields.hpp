@@ -40,6 +40,7 @@ Field strategy;
 Field used_percent;
 Field free_count;
 Field contents;       // hosts, subnets or link
+Field capacity;       // A full network also matches `low`.
 Field network_count;  // Only labels and VLANs have this field.
 Field use_count;      // Only labels have this field.
 

@@ -468,6 +468,8 @@ const FieldText parameters[] = {
      "The maximum number of results", "20"},
     {"/stats/fullest limit", R"({"type":"integer","minimum":1,"maximum":250,"default":20})",
      "The maximum number of networks", "20"},
+    {"/stats/fullest order", R"({"type":"string","enum":["used","capacity"],"default":"used"})",
+     "With capacity, the networks that run out first come first", R"("capacity")"},
     {"network_id", R"({"type":"string"})",
      "Return only results from the network with this ID or CIDR", R"("net-1")"},
     {"owner", R"({"type":"string"})", "Return only allocations with this owner", R"("team-web")"},

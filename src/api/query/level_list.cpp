@@ -80,7 +80,7 @@ Task<> walk_level(Steps& steps, const Level& level, const Caller& caller, ListBo
       std::string text;
       JsonWriter json(text);
       write_network(json, network, plan->context(network),
-                    level.has_stats ? stats_now(steps.state(), network.id) : std::nullopt, free);
+                    level.has_stats ? &steps.state() : nullptr, free);
       free_from = network.prefix.last().value + 1;
       bytes += text.size();
       return body.add(ipam::to_string(network.prefix.base), text);

@@ -126,7 +126,7 @@ Task<http::Response> read_network_page(Steps& steps, const Caller& caller, Filte
   networks.write = [&](JsonWriter& json, const ipam::Network& network) {
     if (networks.are_few || (caller.may_see(network.vrf) && filter.admits(network)))
       write_network(json, network, plan->context(network),
-                    has_stats ? stats_now(steps.state(), network.id) : std::nullopt);
+                    has_stats ? &steps.state() : nullptr);
   };
   const ListWalk walk = [&](ListBody& body) { return walk_by_id(steps, plan, networks, body); };
   co_return co_await read_page(steps, at, page, walk, count);
@@ -154,11 +154,6 @@ Refusable<bool> read_has_stats(const Query& query) {
     return base::fail(invalid_parameter("stats are available only for the current state: omit "
                                         "either the stats or the at parameter"));
   return has_stats;
-}
-
-std::optional<ipam::NetworkStats> stats_now(const ipam::StateMachine& applied,
-                                            ipam::NetworkId id) {
-  return applied.network(id) ? std::optional(applied.stats_within(id)) : std::nullopt;
 }
 
 }  // namespace api

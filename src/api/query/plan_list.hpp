@@ -13,7 +13,5 @@ Body network_list(const Call& call, const Filter& filter, bool has_stats, const 
 
 // Reads the parameter `stats`. Statistics are always current, so it is refused together with `at`.
 Refusable<bool> read_has_stats(const Query& query);
-// Returns the current statistics of a listed network, or nullopt if it has since been deleted.
-std::optional<ipam::NetworkStats> stats_now(const ipam::StateMachine& applied, ipam::NetworkId id);
 
 }  // namespace api

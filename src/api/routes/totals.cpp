@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
+#include "api/capacity/host_network.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/filter_parameters.hpp"
-#include "api/filter/host_network.hpp"
 #include "api/query/pages.hpp"
 
 namespace api {

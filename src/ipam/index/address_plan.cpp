@@ -55,6 +55,7 @@ bool NetworkState::is_threshold_reached() const {
 }
 
 AddressPlan::AddressPlan() {
+  recent_changes_->usage = &usage_;
   Vrf vrf;
   vrf.id = vrf_default;
   vrf.name = vrf_default_name;
@@ -279,6 +280,7 @@ const Network& AddressPlan::add_network(Network network) {
     ++steps_;
   });
   if (parent != nullptr) {
+    UsageIndex::note_subnet(*parent, state, 1);
     delegate(*parent, prefix);
     parent->children_count = parent->children_count - state.children_count + 1;
     parent->placed_at = revision_;
@@ -331,13 +333,14 @@ void AddressPlan::remove_network(NetworkId id) {
   PrefixTree<NetworkState>& tree = vrfs_.at(it->second.network.vrf).tree;
   const std::uint64_t children_count = it->second.children_count;
   before_change(&it->second);
-  before_change(tree.parent_of(prefix));
+  NetworkState* const parent = tree.parent_of(prefix);
+  before_change(parent);
+  if (parent != nullptr) UsageIndex::note_subnet(*parent, it->second, -1);
   catalog_.remove_terms(it->second.network);
   remove_lookups(it->second);
   tree.erase(prefix);
   networks_.erase(it);
   tree.for_each_child_of(prefix, [&](NetworkState& child) { child.placed_at = revision_; });
-  NetworkState* const parent = tree.parent_of(prefix);
   if (parent == nullptr) return;
   parent->children_count = parent->children_count - 1 + children_count;
   parent->placed_at = revision_;
@@ -377,6 +380,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
   ASSERT(network != networks_.end());
   NetworkState& state = network->second;
   before_change(&state);
+  UsageIndex::note_allocation(state, allocation, 1);
   take(state, allocation.first.value, allocation.last.value);
   const PackedAllocation added = allocations_.add(allocation);
   const bool is_new = state.allocations.insert(added);
@@ -431,6 +435,7 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   superseded_->keep(removed);
   catalog_.remove_terms(removed);
   note_changed(ObjectKind::allocation, state, removed.first);
+  UsageIndex::note_allocation(state, removed, -1);
   const bool was_there = state.allocations.erase(removed.first.value);
   ASSERT(was_there);  // what stays behind would be read after it is gone
   allocations_.remove(id);
@@ -468,6 +473,7 @@ const Reservation& AddressPlan::add_reservation(Reservation reservation) {
   const Reservation& added = it->second;
   catalog_.add_terms(added);
   note_changed(ObjectKind::reservation, state, added.first);
+  UsageIndex::note_reservation(state, added);
   if (!state.withheld) state.withheld = std::make_unique<Withheld>(state.usable);
   ASSERT(state.first_reservation_in(added.first.value, added.last.value) == nullptr);
   state.withheld->reservations.emplace(added.first.value, &added);
@@ -484,6 +490,7 @@ const Reservation& AddressPlan::replace_reservation(Reservation reservation) {
   superseded_->keep(there);
   catalog_.replace_terms(there, reservation);
   note_changed(ObjectKind::reservation, networks_.at(there.network_id), there.first);
+  if (there.tags != reservation.tags) networks_.at(there.network_id).usage.reserved.reset();
   std::swap(there, reservation);
   if (journal_.is_open())
     journal_.note([before = std::move(reservation)](AddressPlan& plan) {
@@ -501,6 +508,7 @@ void AddressPlan::remove_reservation(ReservationId id) {
   superseded_->keep(removed);
   catalog_.remove_terms(removed);
   note_changed(ObjectKind::reservation, state, removed.first);
+  UsageIndex::note_reservation(state, removed);
   Withheld& withheld = *state.withheld;
   withheld.reservations.erase(removed.first.value);
   reservations_.erase(it);

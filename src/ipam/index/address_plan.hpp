@@ -30,6 +30,7 @@
 #include "ipam/index/prefix_tree.hpp"
 #include "ipam/index/superseded.hpp"
 #include "ipam/index/undo_journal.hpp"
+#include "ipam/index/usage/usage_index.hpp"
 #include "ipam/index/withheld.hpp"
 #include "ipam/model/command.hpp"
 #include "ipam/model/model.hpp"
@@ -58,6 +59,7 @@ struct NetworkState {
   mutable bool is_summed = false;  // The tree of its VRF may have cached its statistics.
   // Only from the first request for a unique hostname on: most networks never need it.
   std::unique_ptr<HostnameIndex> hostnames;
+  mutable NetworkUsage usage;
 
   // The lowest allocation that holds an address of [first, last]; none: no such.
   PackedAllocation first_allocation_in(U128 first, U128 last) const;
@@ -273,6 +275,7 @@ class AddressPlan {
   const std::shared_ptr<Superseded>& superseded() const { return superseded_; }
   const std::shared_ptr<RecentChanges>& recent_changes() const { return recent_changes_; }
   TextIndex& text_index();  // The first call creates it.
+  UsageIndex& usage() { return usage_; }
 
   // Of the changes that follow, for NetworkState::placed_at.
   void set_revision(Revision revision) { revision_ = revision; }
@@ -342,6 +345,7 @@ class AddressPlan {
   std::shared_ptr<RecentChanges> recent_changes_ = std::make_shared<RecentChanges>();
   std::map<std::uint64_t, OrderedNetworks> ordered_;  // The key is the hash of a term.
   std::shared_ptr<TextIndex> text_index_;
+  UsageIndex usage_{*this};
   std::uint64_t steps_ = 0;
   Revision revision_{UINT64_MAX};  // while the plan is loaded: later than any
 };

@@ -28,6 +28,7 @@ Ranges outside(const UsableRange& from, const UsableRange& other) {
 
 void AddressPlan::resize_free_set(NetworkState& state, const Prefix& prefix) {
   state.unobserved = {};
+  state.usage.reserved.reset();
   if (state.withheld) state.withheld->unobserved = {};
   const UsableRange before = state.usable;
   const UsableRange after = usable_range(prefix, state.network.is_pool());
@@ -88,6 +89,7 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
     movers.push_back(&child);
   });
   if (parent != nullptr) {
+    parent->usage.subnets.reset();
     take_back(*parent, before);
     if (grows)
       for (const NetworkState* mover : movers) take_back(*parent, mover->network.prefix);
@@ -98,6 +100,7 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
     if (!movers.empty()) parent->placed_at = revision_;
   }
   state.children_count = children_count;
+  state.usage.subnets.reset();
   resize_free_set(state, prefix);
   remove_lookups(state);
   state.network.prefix = prefix;
@@ -125,11 +128,13 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
   if (NetworkState* const parent = from.parent_of(prefix)) {
     take_back(*parent, prefix);
     --parent->children_count;
+    parent->usage.subnets.reset();
     parent->placed_at = revision_;
   }
   if (NetworkState* const parent = to.parent_of(prefix)) {
     delegate(*parent, prefix);
     ++parent->children_count;
+    parent->usage.subnets.reset();
     parent->placed_at = revision_;
   }
   note_changed_contents(networks_.at(id).network);

@@ -82,6 +82,15 @@ std::string_view PackedAllocation::hostname() const {
   return reader.string();
 }
 
+TimeMs PackedAllocation::allocated_at() const {
+  const char* at = after_addresses();
+  read_varint(at);
+  read_varint(at);
+  base::ByteReader reader(rest_at(at));
+  std::ignore = reader.string();
+  return static_cast<TimeMs>(reader.varint());
+}
+
 // The rest: hostname; time and revision as varints; then, where the flags say so, description,
 // tags, AllocationExtras, the end of its lease and the time of its last edit as varints.
 void PackedAllocation::unpack(Allocation& allocation) const {

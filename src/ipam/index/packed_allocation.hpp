@@ -31,6 +31,7 @@ class PackedAllocation {
   AllocationId id() const;
   NetworkId network_id() const;
   std::string_view hostname() const;
+  TimeMs allocated_at() const;
   // Finds the strings without copying them. Returns false if there is too much text for `texts`.
   bool read_texts(StoredTexts& texts) const;
   const char* data() const { return bytes_; }

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "ipam/index/usage/usage_index.hpp"
 #include "ipam/rules/upkeep/unsaved_records.hpp"
 #include "server/replica/replica.hpp"
 
@@ -66,6 +67,9 @@ void Replica::save_records() {
 }
 
 void Replica::set_retention(ipam::TimeMs history_ms, ipam::TimeMs audit_ms) {
+  // Cutting the audit log also deletes the history.
+  const auto [shorter, longer] = std::minmax(history_ms, audit_ms);
+  ipam::usage_of(state_machine_).set_retention(shorter > 0 ? shorter : longer);
   // Delete nothing while the boot guard is active, because a clock that is years ahead after a boot
   // would make everything look old.
   if ((boot_ && boot_->is_replaying()) || boot_guard()) history_ms = audit_ms = 0;

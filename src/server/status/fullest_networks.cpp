@@ -1,6 +1,8 @@
 #include "server/status/fullest_networks.hpp"
 
-#include <algorithm>
+#include <utility>
+
+#include "api/capacity/host_network.hpp"
 
 namespace server {
 
@@ -23,20 +25,28 @@ const std::vector<ipam::NetworkId>& FullestNetworks::look(const ipam::StateMachi
       more = true;
       return false;
     }
-    const ipam::NetworkStats stats = plan.stats(network.id);
-    if (stats.used() == 0) return true;
-    round_.push({stats.threshold_reached, used_part(stats), network.id});
-    if (round_.size() > count_max_) round_.pop();
+    consider(plan, network);
     return true;
   });
   if (!more) finish_round();
   return fullest_;
 }
 
+void FullestNetworks::consider(const ipam::StateMachine& plan, const ipam::Network& network) {
+  const api::Capacity capacity = api::capacity_of(plan, network.id);
+  const bool is_running_out = capacity.is_running_out();
+  if (is_running_out) ++running_out_in_round_;
+  if (const auto urgency = capacity.urgency()) urgent_round_.add(*urgency, network.id);
+  const ipam::NetworkStats stats = plan.stats(network.id);
+  if (stats.used() == 0 && !is_running_out) return;
+  const bool holds_hosts = api::is_for_hosts(network, stats) && !api::is_link(network.prefix);
+  round_.add({is_running_out, stats.threshold_reached, holds_hosts, used_part(stats)}, network.id);
+}
+
 void FullestNetworks::finish_round() {
-  fullest_.clear();
-  for (; !round_.empty(); round_.pop()) fullest_.push_back(round_.top().id);
-  std::reverse(fullest_.begin(), fullest_.end());
+  fullest_ = round_.take();
+  most_urgent_ = urgent_round_.take();
+  running_out_count_ = std::exchange(running_out_in_round_, 0);
   next_ = ipam::NetworkId();
 }
 

@@ -2,9 +2,12 @@
 // to be bounded, and a look at a million of them at once would hold the io thread up. Pure.
 #pragma once
 
-#include <queue>
+#include <optional>
+#include <tuple>
 #include <vector>
 
+#include "api/capacity/capacity.hpp"
+#include "api/capacity/top_list.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace server {
@@ -18,32 +21,29 @@ class FullestNetworks {
  public:
   explicit FullestNetworks(std::size_t count_max = fullest_networks_max,
                            std::size_t per_look_max = networks_per_look_max)
-      : count_max_(count_max), per_look_max_(per_look_max) {}
+      : per_look_max_(per_look_max), round_(count_max), urgent_round_(count_max) {}
 
   // Looks at some more networks, all of them where there are per_look_max at most, and says which
-  // were the fullest of the last round that is finished: first those that have reached their
-  // threshold, then by the part of their usable addresses that is no longer free.
+  // were the fullest of the last round that is finished: first those that are running out, then
+  // those that have reached their threshold, then host networks. Each group is sorted by the part
+  // of the usable addresses that is no longer free.
   const std::vector<ipam::NetworkId>& look(const ipam::StateMachine& plan);
+  // These describe the same round. The count has no limit, and is absent until a round is finished.
+  const std::vector<ipam::NetworkId>& most_urgent() const { return most_urgent_; }
+  std::optional<std::uint64_t> running_out_count() const { return running_out_count_; }
 
  private:
-  struct Candidate {
-    bool threshold_reached = false;
-    double used_part = 0;
-    ipam::NetworkId id;
-
-    // The emptiest is on top of the heap, of equal ones the youngest.
-    bool operator<(const Candidate& other) const {
-      return std::tie(other.threshold_reached, other.used_part, id) <
-             std::tie(threshold_reached, used_part, other.id);
-    }
-  };
+  void consider(const ipam::StateMachine& plan, const ipam::Network& network);
   void finish_round();
 
-  const std::size_t count_max_;
   const std::size_t per_look_max_;
   ipam::NetworkId next_;
-  std::priority_queue<Candidate> round_;
+  api::TopList<std::tuple<bool, bool, bool, double>, ipam::NetworkId> round_;
+  api::TopList<api::Urgency, ipam::NetworkId> urgent_round_;
+  std::uint64_t running_out_in_round_ = 0;
   std::vector<ipam::NetworkId> fullest_;
+  std::vector<ipam::NetworkId> most_urgent_;
+  std::optional<std::uint64_t> running_out_count_;
 };
 
 // 0 to 1.

@@ -304,6 +304,33 @@ void write_plan(TextWriter& page, const NodeReadings& readings, FullestNetworks&
                   {{"network", row.network}, {"cidr", row.cidr}, {"vrf", row.vrf}});
 }
 
+void write_supplies(TextWriter& page, const ipam::StateMachine& plan,
+                    const FullestNetworks& fullest) {
+  if (const auto count = fullest.running_out_count())
+    page.single("ipam_networks_running_out", Type::gauge,
+                "Networks whose capacity is low or full, including those without a series", *count);
+  std::vector<std::pair<const ipam::Network*, api::Supply>> rows;
+  for (const ipam::NetworkId id : fullest.most_urgent()) {
+    api::Capacity capacity = api::capacity_of(plan, id);
+    for (api::Supply& supply : capacity.supplies)
+      if (supply.can_warn) rows.emplace_back(plan.network(id), std::move(supply));
+  }
+  const auto sample = [&](const ipam::Network& network, api::SupplyKind kind, auto value) {
+    page.sample(value, {{"network", ipam::to_string(network.id)},
+                        {"cidr", ipam::to_string(network.prefix)},
+                        {"vrf", plan.context(network).vrf},
+                        {"supply", api::supply_name(kind)}});
+  };
+  page.family("ipam_network_capacity_state", Type::gauge,
+              "State of a supply (0 ok, 1 unknown, 2 low, 3 full); only for the most urgent ones");
+  for (const auto& [network, supply] : rows)
+    sample(*network, supply.kind, static_cast<std::uint64_t>(supply.state));
+  page.family("ipam_network_capacity_used_ratio", Type::gauge,
+              "Fraction of a supply that is in use; only for the most urgent ones");
+  for (const auto& [network, supply] : rows)
+    if (supply.is_known) sample(*network, supply.kind, supply.share());
+}
+
 void write_observations(TextWriter& page, const NodeReadings& readings) {
   page.single("ipam_observations", Type::gauge, "Number of stored observations",
               std::uint64_t{readings.plan->observation_count()});
@@ -392,6 +419,7 @@ std::string metrics_page(const NodeMetrics& metrics, const NodeReadings& reading
   write_keys(page, readings);
   write_raft(page, metrics, readings);
   write_plan(page, readings, fullest);
+  write_supplies(page, *readings.plan, fullest);
   write_observations(page, readings);
   write_services(page, readings);
   write_disk(page, readings);

@@ -1,14 +1,17 @@
 // The start: everything that memory keeps, read and checked (README.md).
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/mutant.hpp"
+#include "ipam/index/usage/usage_index.hpp"
 #include "sqlite/database.hpp"
 #include "sqlite/files.hpp"
 #include "sqlite/structure_check.hpp"
 #include "state/database/database.hpp"
 #include "state/database/ordered_worker.hpp"
+#include "state/history/audit_query.hpp"
 #include "state/tables/row_checksum.hpp"
 #include "state/tables/row_counts.hpp"
 #include "state/tables/rows.hpp"
@@ -99,6 +102,30 @@ void load_observations(sqlite::Connection& connection, std::int32_t format,
   }
 }
 
+// Only forecasts use these rows, so their checksums are not verified (see unless_ended_sql). An
+// allocation that ended on its first day changed no daily sum.
+void load_usage(sqlite::Connection& connection, ipam::TimeMs now, ipam::UsageIndex& usage) {
+  constexpr ipam::TimeMs one_day_ms = 86'400'000;
+  sqlite::Statement rows = connection.prepare(fmt::format(
+      "SELECT network_id, ip, end_ip, allocated_at, released_at, revision FROM allocations "
+      "WHERE released_at >= {0} AND allocated_at / {1} <> released_at / {1}",
+      now - ipam::usage_days_max * one_day_ms, one_day_ms));
+  ipam::Allocation ended;
+  while (rows.step()) {
+    const Row row(rows);
+    const auto first = ipam::parse_address(row.text(1));
+    const auto last = row.is_null(2) ? first : ipam::parse_address(row.text(2));
+    if (!first || !last) continue;
+    ended.network_id = ipam::NetworkId(row.number(0));
+    ended.first = *first;
+    ended.last = *last;
+    ended.allocated_at = row.integer(3);
+    ended.released_at = row.integer(4);
+    ended.revision = ipam::Revision(row.number(5));
+    usage.note_ended(ended);
+  }
+}
+
 }  // namespace
 
 std::optional<ipam::AuditEntry> Database::first_audit_entry() {
@@ -157,6 +184,15 @@ base::Result<Loaded, std::string> Database::load() {
     if (keys_ && !NODE_MUTANT(keys_not_loaded))
       keys_->load(machine, ipam::Revision(position_.index));
     machine.finish_loading();
+    ipam::UsageIndex& usage = ipam::usage_of(machine);
+    if (machine.allocation_count() + 1 < counters_.next_allocation)
+      load_usage(connection_, counters_.now, usage);
+    if (oldest_known_) {
+      const ipam::AuditCut& cut = counters_.audit_cut;
+      const ipam::TimeMs oldest = query_revision(connection_, {oldest_known_}, cut.id).time;
+      usage.set_history_begin(std::max(oldest, cut.time));
+    }
+    usage.count_all();
     for (const auto& [table, next] :
          {std::pair{"allocations", counters_.next_allocation}, {"audit", counters_.next_audit}}) {
       sqlite::Statement last =

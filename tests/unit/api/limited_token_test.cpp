@@ -112,7 +112,7 @@ TEST_CASE("what lies in another VRF is not there for a limited token") {
        {"networks/net-4", "networks/net-4/children", "networks/net-4/free", "networks/net-4/stats",
         "networks/net-4?at=15", "allocations/alloc-5", "allocations/alloc-5?at=15",
         "allocations?network_id=net-5", "addresses/10.0.1.1", "networks?vrf=default",
-        "vrfs/default"}) {
+        "vrfs/default", "networks/net-4/usage", "networks/net-4/map"}) {
     CAPTURE(target);
     CHECK(two.perform(get(target)).status == 404);
   }
@@ -120,7 +120,7 @@ TEST_CASE("what lies in another VRF is not there for a limited token") {
        {"networks/net-1", "networks/net-1/children", "networks/net-1/free", "networks/net-1/stats",
         "networks/net-1?at=15", "allocations/alloc-1", "allocations/alloc-1?at=15",
         "allocations?network_id=net-2", "addresses/10.0.1.1?vrf=blue", "networks?vrf=blue",
-        "vrfs/blue"}) {
+        "vrfs/blue", "networks/net-1/usage", "networks/net-1/map"}) {
     CAPTURE(target);
     CHECK(two.perform(get(target)).status == 200);
   }

@@ -392,10 +392,13 @@ std::string describe_view(const ipam::PinnedView& view, const ipam::Address& add
     }
     return add(vrf);
   });
+  const ipam::StateMachine no_state;
   view.visit_networks({}, [&](const ipam::Network& network) {
     std::string described;
     api::JsonWriter out(described);
-    api::write_network(out, network, view.context(network), view.stats_within(network.id));
+    api::write_network(out, network, view.context(network));
+    // The capacity is always current, and an empty state leaves it out of the comparison.
+    api::write_stats(out, view.stats_within(network.id), no_state);
     text += described;
     view.visit_allocations_in(network.id, 0, add);
     view.visit_reservations_in(network.id, 0, add);

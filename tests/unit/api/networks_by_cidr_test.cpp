@@ -21,6 +21,7 @@ TEST_CASE("a CIDR in the path gives the same response as the id") {
   using http::Method;
   const std::tuple<Method, std::string, std::string> requests[] = {
       {Method::get, "/stats", ""},
+      {Method::get, "/usage", ""},
       {Method::get, "/children", ""},
       {Method::get, "/free", ""},
       {Method::get, "/map", ""},

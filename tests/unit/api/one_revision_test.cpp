@@ -52,6 +52,13 @@ http::BodySource::After pull_piece(const http::Response& response, std::string& 
   return after;
 }
 
+// The capacity in the statistics is always current.
+std::string without_capacity(std::string body) {
+  for (std::size_t at = 0; (at = body.find(R"("capacity":{)", at)) != std::string::npos;)
+    body.erase(at, body.find("]}", at) - at);
+  return body;
+}
+
 }  // namespace
 
 TEST_CASE("a list shows the revision of its first step") {
@@ -63,12 +70,12 @@ TEST_CASE("a list shows the revision of its first step") {
     INFO(std::string(target));
     World world;
     fill_for_several_steps(world);
-    const std::string expected = succeed(world, get(target));
+    const std::string expected = without_capacity(succeed(world, get(target)));
     bool has_changed = false;
     world.between_steps = [&] {
       if (!std::exchange(has_changed, true)) change_everything(world);
     };
-    const bool is_same = succeed(world, get(target)) == expected;
+    const bool is_same = without_capacity(succeed(world, get(target))) == expected;
     CHECK(is_same);
     CHECK(has_changed);
     CHECK(world.state.superseded()->bytes() == 0);

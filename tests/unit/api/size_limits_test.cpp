@@ -11,6 +11,7 @@ TEST_CASE("the map of all IPv6 addresses fits into one cell") {
   const http::Response map = world.perform(get("networks/net-1/map?cells=1"));
   CHECK(text_at(map, "addresses_per_cell") == "340282366920938463463374607431768211456");
   CHECK(text_at(map, "delegated") == "[750]");
+  CHECK(text_at(map, "covered") == "[750]");
   CHECK(text_at(map, "allocated") == "[0]");
 }
 

@@ -158,10 +158,12 @@ TEST_CASE("a map has cells of equal size, and a letter for each address where th
   };
   CHECK(map("?cells=4") ==
         R"({"first":"10.0.0.0","last":"10.0.0.255","addresses_per_cell":"64",)"
-        R"("allocated":[31,15,0,0],"delegated":[0,0,1000,1000],"reserved":[31,0,0,0]})");
+        R"("allocated":[31,15,0,0],"delegated":[0,0,1000,1000],"reserved":[31,0,0,0],)"
+        R"("covered":[0,0,1000,1000],"running_out":[0,0,0,0]})");
   CHECK(map("?first=10.0.0.0&last=10.0.0.15") ==
         R"({"first":"10.0.0.0","last":"10.0.0.15","addresses_per_cell":"1",)"
-        R"("states":"-aa.....rr......"})");
+        R"("states":"-aa.....rr......","covered":[0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0],)"
+        R"("running_out":[0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0]})");
   const auto reason = [&](const std::string& query) {
     return text_at(world.perform(get("networks/" + query)), "reason");
   };

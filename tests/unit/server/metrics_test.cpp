@@ -117,6 +117,32 @@ TEST_CASE("reserved addresses count for the fullest networks and their used rati
   CHECK(has_line(page, "ipam_network_utilization_ratio" + labels + " 0"));
 }
 
+TEST_CASE("networks that run out keep their series, and the total counts the others") {
+  Plan plan;
+  plan.add_network(0, 0, 50);
+  plan.apply(ipam::CreateReservation{ipam::NetworkId(1), *ipam::parse_address("10.0.0.1"),
+                                     *ipam::parse_address("10.0.0.254"), "kept"});
+  plan.add_network(1, 240);
+  plan.add_network(2, 230);
+  ipam::CreateNetwork link;
+  link.prefix = *ipam::parse_prefix("10.1.0.0/30");
+  plan.apply(link);
+  ipam::Allocate ends;
+  ends.network = ipam::NetworkId(4);
+  ends.count = 2;
+  plan.apply(ends);
+  server::NodeMetrics metrics;
+  server::FullestNetworks one(1, 100);
+  const std::string page = server::metrics_page(metrics, readings_of(plan), one);
+  const std::string labels = R"({network="net-2",cidr="10.0.1.0/24",vrf="default")";
+  CHECK(page.find("ipam_network_used_ratio" + labels) != std::string::npos);
+  CHECK(has_line(page, "ipam_network_capacity_state" + labels + R"(,supply="static"} 2)"));
+  CHECK(has_line(page, "ipam_networks_running_out 2"));
+  server::FullestNetworks all;
+  CHECK(values(all.look(plan.machine)) == std::vector<std::uint64_t>{2, 3, 1, 4});
+  CHECK(values(all.most_urgent()) == std::vector<std::uint64_t>{2, 3});
+}
+
 TEST_CASE("unknown hosts are counted in bounded steps after a scrape") {
   Plan plan;
   plan.add_network(0, 2);

@@ -68,6 +68,7 @@ GET /networks/$backbone/free?limit=3
 GET /networks/$backbone/free?limit=3&prefix_length=24
 GET /networks/$backbone/map?cells=256
 GET /networks/$backbone/stats
+GET /networks/$backbone/usage
 GET /networks/$container/children?limit=100&stats=true
 GET /networks/$subnet/map?cells=64
 GET /networks/$subnet/stats
@@ -76,9 +77,11 @@ GET /networks/$subnet/reservations/$reservation
 GET /networks/$pool/free?limit=3
 GET /networks/$pool/map?cells=256
 GET /networks/$pool/stats
+GET /networks/$pool/usage
 GET /networks/$ranged_pool/stats
 GET /stats
 GET /stats/fullest?limit=10&vrf=default&host_networks=true
+GET /stats/fullest?limit=10&vrf=default&order=capacity
 GET /stats/totals?by=site
 GET /stats/totals?by=role&site=$site
 GET /fields?type=network&limit=5

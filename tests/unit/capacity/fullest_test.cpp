@@ -2,8 +2,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "api/history/forecast.hpp"
-#include "harness.hpp"
+#include "api/capacity/forecast.hpp"
+#include "tests/unit/api/harness.hpp"
 
 namespace fullest_test {
 
@@ -12,7 +12,10 @@ using namespace api_test;
 constexpr ipam::TimeMs one_day = 86'400'000;
 
 double days_left(const std::vector<double>& changes, double available = 100) {
-  const auto forecast = api::forecast_exhaustion(changes, available);
+  ipam::UsageHistory history{.days = static_cast<ipam::Day>(changes.size())};
+  ipam::Day age = history.days;
+  for (const double change : changes) history.changes.push_back({--age, change});
+  const auto forecast = api::forecast_exhaustion(history, available);
   return forecast ? forecast->days_left : -1;
 }
 
@@ -58,7 +61,7 @@ TEST_CASE("the fullest networks include reservations, and only growth gives a da
   CHECK(list[2].at("exhaustion_date").is_null());
   CHECK(text_at(world.perform(get("networks/net-3/stats")), "used_percent") == "100");
 
-  world.oldest_known = ipam::Revision(world.revision().value() - 3);
+  ipam::usage_of(world.state).set_retention(2 * one_day);
   CHECK(parsed(world.perform(get("stats/fullest"))).at(1).at("exhaustion_date").is_null());
 }
 
@@ -70,8 +73,8 @@ TEST_CASE("a forecast counts the days on which nobody wrote") {
     world.perform(post("allocations", R"({"network_id":"net-1","count":10})"));
   }
   const auto date_after = [&world](ipam::TimeMs days) {
-    const ipam::TimeMs now = world.now + days * one_day;
-    const auto list = parsed(world.perform(api::route(get("stats/fullest"), api::Caller(), now)));
+    ipam::usage_of(world.state).set_clock(world.now + days * one_day);
+    const auto list = parsed(world.perform(get("stats/fullest")));
     return list.at(0).at("exhaustion_date");
   };
   CHECK(date_after(0) == "2024-02-08");

@@ -1,0 +1,137 @@
+#include "api/capacity/capacity.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "api/capacity/host_network.hpp"
+#include "ipam/state_machine.hpp"
+
+namespace api {
+namespace {
+
+constexpr std::uint32_t low_percent_default = 90;
+constexpr double low_forecast_days = 30;
+constexpr ipam::Day pool_report_days = 7;
+// Fewer static addresses beside a pool are usually meant for routers, and all in use.
+constexpr ipam::U128 static_remainder_min = 8;
+
+bool is_capacity_silenced(const ipam::Network& network) {
+  if (!network.extras) return false;
+  const auto entry = network.extras->metadata.find("capacity.warn");
+  return entry != network.extras->metadata.end() && entry->second == "no";
+}
+
+// Leases take precedence over scans, which give only an estimate.
+std::optional<std::uint64_t> recent_pool_peak(const ipam::PoolUse& peaks, ipam::Day today) {
+  const ipam::PoolPeak* best = nullptr;
+  for (const ipam::PoolPeak* const peak : {&peaks.latest, &peaks.earlier}) {
+    if (peak->day == 0 || peak->day + pool_report_days < today || peak->day > today + 1) continue;
+    if (best == nullptr ||
+        std::pair(peak->is_from_leases, peak->count) > std::pair(best->is_from_leases, best->count))
+      best = peak;
+  }
+  return best != nullptr ? std::optional(best->count) : std::nullopt;
+}
+
+CapacityState state_of_supply(const Supply& supply, std::uint32_t low_percent) {
+  if (!supply.can_warn) return CapacityState::ok;
+  if (!supply.is_known) return CapacityState::unknown;
+  if (supply.use.used == supply.use.size) return CapacityState::full;
+  const bool is_low = ipam::reaches(supply.use.used, supply.use.size, low_percent) ||
+                      (supply.forecast && supply.forecast->days_left <= low_forecast_days);
+  return is_low ? CapacityState::low : CapacityState::ok;
+}
+
+}  // namespace
+
+Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
+  const std::uint32_t threshold = network.extras ? network.extras->threshold_percent : 0;
+  const std::uint32_t low_percent = threshold > 0 ? threshold : low_percent_default;
+  const bool is_meant_to_fill = use.subnets.size > 0 || is_link(network.prefix);
+  const bool is_remainder = use.pools.size > 0 && use.hosts.size < static_remainder_min;
+  const bool is_silenced = is_capacity_silenced(network);
+
+  Capacity capacity{.today = use.today};
+  const auto add = [&](Supply supply, bool needs_threshold) {
+    if (supply.use.size == 0) return;
+    supply.can_warn = !is_silenced && (threshold > 0 || !needs_threshold);
+    supply.forecast = forecast_exhaustion(supply.use.history,
+                                          static_cast<double>(supply.use.size - supply.use.used));
+    supply.state = state_of_supply(supply, low_percent);
+    const auto place = std::ranges::find_if(capacity.supplies, [&supply](const Supply& other) {
+      return std::pair(other.state, other.urgency()) < std::pair(supply.state, supply.urgency());
+    });
+    capacity.supplies.insert(place, std::move(supply));
+  };
+  add({SupplyKind::subnets, std::move(use.subnets)}, true);
+  // A container allocates no addresses automatically.
+  if (network.status() != ipam::NetworkStatus::container)
+    add({SupplyKind::hosts, std::move(use.hosts)}, is_meant_to_fill || is_remainder);
+  if (use.pools.size == 0) return capacity;
+
+  const auto peak = recent_pool_peak(use.peaks, use.today);
+  use.pools.used = std::clamp<ipam::U128>(peak.value_or(0), use.pools.used, use.pools.size);
+  // Allocations can prove a shortage without a report, but never that there is room.
+  const bool is_known = peak || ipam::reaches(use.pools.used, use.pools.size, low_percent);
+  add({SupplyKind::pools, std::move(use.pools), is_known}, is_meant_to_fill);
+  return capacity;
+}
+
+Capacity capacity_of(const ipam::StateMachine& state, ipam::NetworkId id) {
+  const ipam::Network* const network = state.network(id);
+  if (network == nullptr) return {};
+  return judge_capacity(*network, ipam::usage_of(state).measure(id));
+}
+
+std::string_view capacity_name(CapacityState state) {
+  return capacity_state_names.at(static_cast<std::size_t>(state));
+}
+
+std::string_view supply_name(SupplyKind kind) {
+  constexpr std::array<std::string_view, 3> names = {"static", "dhcp", "subnets"};
+  return names.at(static_cast<std::size_t>(kind));
+}
+
+double Supply::share() const {
+  return is_known ? static_cast<double>(use.used) / static_cast<double>(use.size) : 0;
+}
+
+Urgency Supply::urgency() const {
+  return {can_warn, is_known ? state : CapacityState::ok, forecast ? 1 / forecast->days_left : 0,
+          share()};
+}
+
+// Observed and quarantined addresses have no history, so the weeks are counted back from today.
+std::vector<ipam::U128> Supply::weeks() const {
+  if (kind == SupplyKind::pools) return {};
+  std::vector<double> changes((use.history.days + 6) / 7);
+  for (const auto& change : use.history.changes) changes[change.age / 7] += change.count;
+  std::vector<ipam::U128> counts;
+  counts.reserve(changes.size());
+  double since = 0;
+  for (const double change : changes) {
+    if (since < 0)
+      counts.push_back(use.used + std::min(static_cast<ipam::U128>(-since), use.size - use.used));
+    else if (since < static_cast<double>(use.used))
+      counts.push_back(use.used - static_cast<ipam::U128>(since));
+    else
+      counts.push_back(0);
+    since += change;
+  }
+  std::ranges::reverse(counts);
+  return counts;
+}
+
+std::optional<Urgency> Capacity::urgency() const {
+  Urgency greatest;
+  for (const Supply& supply : supplies)
+    if (supply.use.used > 0 || !supply.is_known) greatest = std::max(greatest, supply.urgency());
+  return greatest.can_warn ? std::optional(greatest) : std::nullopt;
+}
+
+const Supply* Capacity::find(SupplyKind kind) const {
+  const auto found = std::ranges::find(supplies, kind, &Supply::kind);
+  return found != supplies.end() ? &*found : nullptr;
+}
+
+}  // namespace api

@@ -1,0 +1,63 @@
+// Judges whether a network is running out. Statistics, rankings, filters, maps and metrics only
+// show the result of judge_capacity(). This code does no I/O.
+#pragma once
+
+#include <array>
+#include <compare>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "api/capacity/forecast.hpp"
+
+namespace api {
+
+// The numbers of these values appear in the metrics.
+enum class CapacityState : std::uint8_t { ok, unknown, low, full };
+inline constexpr std::array<std::string_view, 4> capacity_state_names = {"ok", "unknown", "low",
+                                                                         "full"};
+enum class SupplyKind : std::uint8_t { hosts, pools, subnets };
+
+std::string_view capacity_name(CapacityState state);
+std::string_view supply_name(SupplyKind kind);
+
+// A greater value needs attention sooner.
+struct Urgency {
+  bool can_warn = false;
+  CapacityState shortage = CapacityState::ok;  // This is never `unknown`.
+  double pace = 0;                             // This is 1 / Forecast::days_left, or else 0.
+  double share = 0;
+
+  friend auto operator<=>(const Urgency&, const Urgency&) = default;
+};
+
+struct Supply {
+  SupplyKind kind = SupplyKind::hosts;
+  ipam::SupplyUse use = {};
+  bool is_known = true;   // This is false for pools without a recent report.
+  bool can_warn = false;  // If this is false, the state is `ok`.
+  CapacityState state = CapacityState::ok;
+  std::optional<Forecast> forecast = {};
+
+  double share() const;
+  Urgency urgency() const;
+  // Returns the usage on every seventh day, oldest first and ending today. It is empty for pools.
+  std::vector<ipam::U128> weeks() const;
+};
+
+struct Capacity {
+  ipam::Day today = 0;
+  std::vector<Supply> supplies = {};  // The one that decides the state comes first.
+
+  CapacityState state() const { return supplies.empty() ? CapacityState::ok : supplies[0].state; }
+  bool is_running_out() const { return state() >= CapacityState::low; }
+  // Returns nullopt for a network that is not worth ranking, because it cannot warn or is unused.
+  std::optional<Urgency> urgency() const;
+  const Supply* find(SupplyKind kind) const;
+};
+
+Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use);
+// Measures and judges a network as it is now. A network that has been deleted has no supplies.
+Capacity capacity_of(const ipam::StateMachine& state, ipam::NetworkId id);
+
+}  // namespace api

@@ -1,0 +1,199 @@
+#include "ipam/index/usage/usage_index.hpp"
+
+#include <algorithm>
+
+#include "ipam/index/occupancy.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
+
+namespace ipam {
+namespace {
+
+Day usage_day(TimeMs time) { return day_of(std::clamp<TimeMs>(time, 0, time_ms_max)); }
+
+Day first_usage_day(Day today) { return today - std::min(today, usage_days_max - 1); }
+
+// The bound keeps the sums from overflowing.
+std::int64_t hosts_between(const Address& first, const Address& last) {
+  return static_cast<std::int64_t>(std::min<U128>(last.value - first.value, UINT32_MAX)) + 1;
+}
+
+// The size of ::/0 does not fit, so it lacks one address.
+U128 saturated_size(const Prefix& prefix) {
+  return std::min(prefix.last().value - prefix.base.value, ~U128{0} - 1) + 1;
+}
+
+// Adds the changes of the history's days, and returns their sum. After the clock was set back,
+// changes can lie in the future, and they count for today.
+template <class Count>
+Count add_to_history(const DailyChanges<Count>& changes, Day today, UsageHistory& history) {
+  Count sum = 0;
+  const auto& entries = changes.entries();
+  if (history.changes.empty())
+    history.changes.reserve(std::min<std::size_t>(entries.size(), history.days));
+  for (std::size_t left = entries.size(); left > 0; --left) {
+    const auto& entry = entries[left - 1];
+    const Day age = today - std::min(today, entry.day);
+    if (age >= history.days) break;
+    history.changes.push_back({age, static_cast<double>(entry.change)});
+    sum += entry.change;
+  }
+  return sum;
+}
+
+UsageHistory empty_history(Day first, Day today) {
+  return {.days = today - std::clamp(first, first_usage_day(today), today) + 1};
+}
+
+SupplyUse measure_subnets(const NetworkState& state, Day today) {
+  SupplyUse use{.size = saturated_size(state.network.prefix)};
+  if (state.children_count == 0) return use;
+  const SubnetChanges& changes = *state.usage.subnets;
+  use.used = changes.total() != 0 ? changes.total() : use.size;  // All of ::/0 wraps around.
+  Day first = usage_day(state.network.created_at);
+  if (!changes.entries().empty()) first = std::min(first, changes.entries().front().day);
+  use.history = empty_history(first, today);
+  use.history.began_empty = add_to_history(changes, today, use.history) == changes.total();
+  return use;
+}
+
+ReservedSums sum_reservations(const AddressPlan& plan, const NetworkState& state) {
+  ReservedSums sums;
+  for (const auto& [begin, reservation] : state.withheld->reservations) {
+    const U128 first = std::max(begin, state.usable.first.value);
+    const U128 last = std::min(reservation->last.value, state.usable.last.value);
+    const U128 size = first <= last ? last - first + 1 : 0;
+    sums.all += size;
+    if (size == 0 || !is_dhcp_pool(*reservation)) continue;
+    sums.in_pools += size;
+    sums.allocated_in_pools += uses_of_parts(plan, state, first, last, size).front().allocated;
+  }
+  return sums;
+}
+
+}  // namespace
+
+MeasuredUse UsageIndex::measure(NetworkId id) const {
+  const NetworkState& state = *plan_.network(id);
+  complete(state);
+  MeasuredUse use;
+  use.today = std::max(plan_.today(), usage_day(clock_));
+  measure_addresses(state, use);
+  use.hosts.history = history_of_hosts(state, use.today);
+  if (use.pools.size > 0) use.peaks = plan_.pool_use(id);
+  if (state.children_count > 0 || state.network.status() == NetworkStatus::container)
+    use.subnets = measure_subnets(state, use.today);
+  return use;
+}
+
+void UsageIndex::measure_addresses(const NetworkState& state, MeasuredUse& use) const {
+  const ReservedSums reserved = state.usage.reserved ? *state.usage.reserved : ReservedSums();
+  use.hosts.size = state.usable.count - reserved.all;
+  if (state.children_count > 0) use.hosts.size -= plan_.stats(state).delegated;
+  use.pools.size = reserved.in_pools;
+  use.pools.used = reserved.allocated_in_pools;
+  if (state.withheld && state.withheld->gateway) {
+    const Address gateway{state.network.prefix.base.family, *state.withheld->gateway};
+    const Reservation* const around = state.first_reservation_in(gateway.value, gateway.value);
+    if (around == nullptr) {
+      if (state.children_count == 0 || plan_.first_child_in(state, gateway, gateway) == nullptr)
+        --use.hosts.size;
+    } else if (is_dhcp_pool(*around)) {
+      --use.pools.size;
+      if (state.first_allocation_in(gateway.value, gateway.value)) --use.pools.used;
+    }
+  }
+  use.hosts.used = use.hosts.size - plan_.allocatable(state).free_count();
+}
+
+UsageHistory UsageIndex::history_of_hosts(const NetworkState& state, Day today) const {
+  // Allocations that moved here can be older than the network, but the ended ones stayed behind.
+  Day first = std::max(usage_day(state.network.created_at), usage_day(history_begin_) + 1);
+  if (retention_ > 0) first = std::max(first, today - std::min(today, usage_day(retention_)) + 1);
+  UsageHistory history = empty_history(first, today);
+  std::int64_t before = 0;
+  if (const auto& active = state.usage.hosts)
+    before = active->total() - add_to_history(*active, today, history);
+  const NetworkId id = state.network.id;
+  for (auto it = ended_.lower_bound({id}); it != ended_.end() && it->first.network == id; ++it) {
+    const Reservation* const around = plan_.reservation(it->first.reservation);
+    if (around == nullptr || around->revision != it->first.reserved_at)
+      before -= add_to_history(it->second, today, history);
+  }
+  history.began_empty = before == 0;
+  return history;
+}
+
+void UsageIndex::complete(const NetworkState& state) const {
+  NetworkUsage& usage = state.usage;
+  if (!usage.hosts && !state.allocations.empty()) {
+    usage.hosts = std::make_unique<HostChanges>();
+    for (const PackedAllocation one : state.allocations)
+      if (state.first_reservation_in(one.first_value(), one.first_value()) == nullptr)
+        usage.hosts->add(usage_day(one.allocated_at()), hosts_between(one.first(), one.last()));
+  }
+  if (!usage.subnets && state.children_count > 0) {
+    usage.subnets = std::make_unique<SubnetChanges>();
+    const auto add = [&usage](const NetworkState& child) {
+      usage.subnets->add(usage_day(child.network.created_at), saturated_size(child.network.prefix));
+    };
+    plan_.vrf(state.network.vrf)->tree.for_each_child_of(state.network.prefix, add);
+  }
+  if (!usage.reserved && state.reservation_count() > 0)
+    usage.reserved = std::make_unique<ReservedSums>(sum_reservations(plan_, state));
+}
+
+void UsageIndex::count_all() const {
+  for (const auto& [id, state] : plan_.networks()) complete(state);
+}
+
+void UsageIndex::note_allocation(const NetworkState& state, const Allocation& allocation,
+                                 int sign) {
+  NetworkUsage& usage = state.usage;
+  if (!usage.hosts && state.allocations.empty()) usage.hosts = std::make_unique<HostChanges>();
+  if (const Reservation* const lowest =
+          state.first_reservation_in(allocation.first.value, allocation.last.value)) {
+    if (is_dhcp_pool(*lowest) || lowest->last < allocation.last) usage.reserved.reset();
+    if (lowest->first <= allocation.first) return;
+  }
+  if (usage.hosts)
+    usage.hosts->add(usage_day(allocation.allocated_at),
+                     sign * hosts_between(allocation.first, allocation.last));
+}
+
+void UsageIndex::note_subnet(const NetworkState& parent, const NetworkState& child, int sign) {
+  auto& subnets = parent.usage.subnets;
+  if (parent.children_count == 0) subnets = std::make_unique<SubnetChanges>();
+  if (child.children_count > 0) subnets.reset();  // Those networks change their parent.
+  const U128 size = saturated_size(child.network.prefix);
+  if (subnets) subnets->add(usage_day(child.network.created_at), sign > 0 ? size : -size);
+}
+
+void UsageIndex::note_reservation(const NetworkState& state, const Reservation& reservation) {
+  state.usage.reserved.reset();
+  if (state.first_allocation_in(reservation.first.value, reservation.last.value))
+    state.usage.hosts.reset();
+}
+
+void UsageIndex::note_ended(const Allocation& allocation) {
+  const Day began = usage_day(allocation.allocated_at);
+  const Day ended = usage_day(allocation.released_at.value_or(allocation.allocated_at));
+  if (began == ended) return;
+  Place place{allocation.network_id};
+  if (const NetworkState* const state = plan_.network(allocation.network_id)) {
+    const U128 first = allocation.first.value;
+    const Reservation* const around = state->first_reservation_in(first, first);
+    if (around != nullptr && around->revision <= allocation.revision)
+      place = {allocation.network_id, around->id, around->revision};
+  }
+  HostChanges& changes = ended_[place];
+  const std::int64_t count = hosts_between(allocation.first, allocation.last);
+  changes.add(began, count);
+  changes.add(ended, -count);
+}
+
+void UsageIndex::forget_old_days() {
+  for (auto& [place, changes] : ended_) changes.forget_before(first_usage_day(plan_.today()));
+  std::erase_if(ended_, [](const auto& one) { return one.second.entries().empty(); });
+}
+
+}  // namespace ipam

@@ -1,0 +1,216 @@
+// Tests how networks are judged, and that statistics, filters, rankings and maps agree on it.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include "ipam/index/usage/usage_index.hpp"
+#include "tests/unit/api/harness.hpp"
+
+namespace capacity_test {
+
+using namespace api_test;
+
+struct Planner : World {
+  void must(const http::Request& request) {
+    const http::Response response = perform(request);
+    REQUIRE_MESSAGE(response.status < 300, response.body);
+  }
+  void wait(ipam::TimeMs days) {
+    now += days * 86'400'000;
+    ipam::usage_of(state).set_clock(now);
+  }
+  void allocate(int network, int count) {
+    must(post("allocations",
+              fmt::format(R"({{"network_id":"net-{}","count":{}}})", network, count)));
+  }
+  // These two assume that net-N is 10.0.N.0/24.
+  void add_pool(int network, int first, int last) {
+    must(post(fmt::format("networks/net-{}/reservations", network),
+              fmt::format(R"({{"start":"10.0.{0}.{1}","end":"10.0.{0}.{2}","tags":["dhcp"]}})",
+                          network, first, last)));
+  }
+  void report(int network, int first, int last, std::string_view evidence) {
+    std::string hosts;
+    for (int host = first; host <= last; ++host)
+      hosts += fmt::format(R"({}{{"ip":"10.0.{}.{}","evidence":"{}"}})", host == first ? "" : ",",
+                           network, host, evidence);
+    must(post("observations", R"({"trust":true,"hosts":[)" + hosts + "]}"));
+  }
+
+  std::string judged(int network) {
+    const auto stats = parsed(perform(get(fmt::format("networks/net-{}/stats", network))));
+    std::string text = stats.at("capacity").at("state").as_string().c_str();
+    for (const auto& supply : stats.at("capacity").at("supplies").as_array())
+      text += fmt::format(", {} {}/{}", supply.at("kind").as_string().c_str(),
+                          boost::json::serialize(supply.at("used")),
+                          boost::json::serialize(supply.at("size")));
+    return text;
+  }
+  std::string listed(const std::string& target, const char* member = "id") {
+    const auto list = parsed(perform(get(target)));
+    std::string text;
+    for (const auto& item : list.as_array())
+      text += fmt::format("{}{}", text.empty() ? "" : " ", item.at(member).as_string().c_str());
+    return text;
+  }
+  std::string usage(const char* member) {
+    return text_at(perform(get("networks/net-1/usage")), member);
+  }
+};
+
+TEST_CASE("static addresses are low from the threshold or from 90%, unless they are silenced") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"10.0.1.0/24","gateway":"10.0.1.1"})"));
+  world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.102","end":"10.0.1.254"})"));
+  world.allocate(1, 89);
+  CHECK(world.judged(1) == "ok, static 89/100");
+  world.report(1, 101, 101, "reply");
+  CHECK(world.judged(1) == "low, static 90/100");
+  world.must(patch("networks/net-1", R"({"threshold_percent":100})"));
+  CHECK(world.judged(1) == "ok, static 90/100");
+  world.allocate(1, 10);
+  CHECK(world.judged(1) == "full, static 100/100");
+  world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":"no"}})"));
+  CHECK(world.judged(1) == "ok, static 100/100");
+}
+
+TEST_CASE("links, parents and small remainders warn only with a threshold") {
+  Planner world;
+  for (const char* cidr : {"10.0.1.0/24", "10.0.2.0/29", "10.0.2.0/30", "10.0.2.4/30"})
+    add_network(world, cidr);
+  world.add_pool(1, 8, 254);
+  world.allocate(1, 7);
+  world.allocate(3, 2);
+  world.must(post("networks/net-4/reservations", R"({"start":"10.0.2.5","end":"10.0.2.6"})"));
+  CHECK(world.judged(1) == "unknown, dhcp null/247, static 7/7");
+  CHECK(world.judged(2) == "ok, subnets 8/8");
+  CHECK(world.judged(3) == "ok, static 2/2");
+  CHECK(world.listed("stats/fullest?order=capacity", "network_id") == "net-1");
+  for (int network = 1; network <= 4; ++network)
+    world.must(patch(fmt::format("networks/net-{}", network), R"({"threshold_percent":80})"));
+  CHECK(world.listed("networks?filter=capacity%3Dfull") == "net-1 net-2 net-3");
+  CHECK(world.judged(4) == "ok");
+}
+
+TEST_CASE("a pool is judged by its recent peaks, and leases take precedence") {
+  Planner world;
+  add_network(world, "10.0.1.0/24");
+  world.add_pool(1, 100, 199);
+  world.report(1, 100, 159, "lease");
+  world.report(1, 150, 199, "lease");
+  CHECK(world.judged(1) == "ok, dhcp 60/100, static 0/154");
+  world.wait(1);
+  world.report(1, 100, 199, "cache");
+  CHECK(world.judged(1) == "ok, dhcp 60/100, static 0/154");
+  world.report(1, 100, 199, "lease");
+  world.wait(1);
+  world.report(1, 100, 109, "lease");
+  CHECK(world.judged(1) == "full, dhcp 100/100, static 0/154");
+  world.wait(7);
+  CHECK(world.judged(1) == "ok, dhcp 10/100, static 0/154");
+  world.wait(1);
+  CHECK(world.judged(1) == "unknown, dhcp null/100, static 0/154");
+}
+
+TEST_CASE("allocations in a pool fill it, and are not growth of the static addresses") {
+  Planner world;
+  add_network(world, "10.0.1.0/24");
+  world.add_pool(1, 100, 104);
+  world.allocate(1, 50);
+  for (int host = 100; host <= 104; ++host) {
+    world.wait(1);
+    world.must(
+        post("allocations",
+             fmt::format(R"({{"network_id":"net-1","ip":"10.0.1.{}","force":true}})", host)));
+  }
+  CHECK(world.judged(1) == "full, dhcp 5/5, static 50/249");
+  CHECK(world.usage("exhaustion_date") == "null");
+}
+
+TEST_CASE("monthly growth gives a forecast and weekly counts without a query of the history") {
+  Planner world;
+  add_network(world, "10.0.1.0/24");
+  world.allocate(1, 29);
+  for (int month = 1; month <= 13; ++month) {
+    world.wait(5);
+    world.allocate(1, 15);
+    world.wait(25);
+    const auto growth = parsed(world.perform(get("networks/net-1/usage"))).at("growth_per_day");
+    CHECK((month < 3 ? growth.is_null() : growth == 0.5));
+  }
+  world.on_answer = [](const ipam::HistoryAnswer&) { FAIL("the history was read"); };
+  CHECK(world.listed("stats/fullest", "exhaustion_date") == "2025-04-09");
+  const auto weeks = boost::json::parse(world.usage("weeks")).as_array();
+  REQUIRE(weeks.size() == 53);
+  CHECK(boost::json::serialize(weeks.front()) == R"({"date":"2024-02-10","used":44})");
+  CHECK(boost::json::serialize(weeks.back()) == R"({"date":"2025-02-08","used":224})");
+}
+
+TEST_CASE("a parent counts its present children by their creation") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"10.0.0.0/16","status":"container"})"));
+  for (const char* cidr : {"10.0.1.0/24", "10.0.2.0/24", "10.0.3.0/25"}) {
+    world.wait(7);
+    add_network(world, cidr);
+  }
+  world.must(del("networks/net-3"));
+  CHECK(world.judged(1) == "ok, subnets 384/65536");
+  CHECK(world.usage("weeks") ==
+        R"([{"date":"2024-01-15","used":0},{"date":"2024-01-22","used":256},)"
+        R"({"date":"2024-01-29","used":256},{"date":"2024-02-05","used":384}])");
+}
+
+TEST_CASE("the ranking, its totals, the filter and the map agree, also on a forecast") {
+  Planner world;
+  for (int network = 1; network <= 6; ++network)
+    add_network(world, fmt::format("10.0.{}.0/24", network));
+  add_network(world, "10.0.0.0/22");
+  add_network(world, "10.0.0.0/21");
+  world.add_pool(1, 10, 254);
+  world.allocate(2, 240);
+  world.allocate(4, 254);
+  world.allocate(5, 200);
+  for (int day = 0; day < 5; ++day, world.wait(1)) world.allocate(3, 10);
+  CHECK(world.judged(3) == "low, static 50/254");
+  CHECK(world.listed("stats/fullest?order=capacity", "network_id") ==
+        "net-4 net-3 net-2 net-5 net-1");
+  CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-2 net-3 net-4");
+  CHECK(world.listed("networks?filter=capacity%3Dunknown") == "net-1");
+  const auto totals = [&world](const api::Caller& caller) {
+    const auto top = world.perform(api::route(get("stats/fullest?order=capacity&limit=1"), caller));
+    return fmt::format("{} {}", *top.header("X-Ipam-Running-Out"),
+                       *top.header("X-Ipam-Unknown-Capacity"));
+  };
+  CHECK(totals({}) == "3 1");
+  world.must(post("vrfs", R"({"name":"blue"})"));
+  CHECK(totals({.vrfs = {ipam::VrfId(2)}}) == "0 0");
+  const auto map = [&world](const std::string& query) {
+    const http::Response response = world.perform(get("networks/net-8/map?" + query));
+    return text_at(response, "covered") + text_at(response, "running_out");
+  };
+  CHECK(map("cells=4") == "[500,1000,1000,500][0,2,1,0]");
+  CHECK(map("cells=2&first=10.0.4.192&last=10.0.5.63") == "[1000,1000][1,0]");
+  CHECK(map("cells=1&last=10.0.0.255") == "[0][0]");
+  CHECK(world.perform(get("stats/fullest?order=size")).status == 400);
+  CHECK(world.perform(get("networks?filter=capacity%3Dlow&at=3")).status == 400);
+}
+
+TEST_CASE("a filter still finds other values of the metadata key capacity") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"10.0.1.0/24","metadata":{"capacity":"10G"}})"));
+  add_network(world, "10.0.2.0/24");
+  CHECK(world.listed("networks?filter=capacity%3D10G") == "net-1");
+  CHECK(world.perform(get("networks?filter=capacity!%3Dlwo")).status == 400);
+}
+
+TEST_CASE("a map counts each subnet of one revision once, in several steps") {
+  Planner world;
+  add_network(world, "10.0.0.0/13");
+  for (int round = 0; round < 3; ++round)
+    world.must(post("networks/net-1/subnets", R"({"prefix_length":24,"count":512})"));
+  world.between_steps = [&world] { world.must(del("networks/net-1500")); };
+  const auto map = parsed(world.perform(get("networks/net-1/map?cells=64")));
+  CHECK(map.at("covered") == map.at("delegated"));
+  CHECK(world.state.network(ipam::NetworkId(1500)) == nullptr);
+}
+
+}  // namespace capacity_test
