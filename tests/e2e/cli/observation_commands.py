@@ -1,4 +1,5 @@
 """Tests `ipam observation` and `ipam adopt` against a real server."""
+import datetime
 import json
 import time
 
@@ -205,3 +206,18 @@ def released_hosts_are_shown_as_released_and_not_adopted(env):
                 ['10.7.0.5', 'reserved', mac(5)], 'the piped row')
     env.ipam('adopt', NETWORK, '--all')
     check_equal(statuses(env), {5: 'reserved', 6: 'ok'}, 'after the adoption')
+
+
+@test()
+def another_device_at_an_unknown_address_is_announced(env):
+    _, client = start_server(env)
+    client.post('/networks', {'cidr': '10.0.0.0/24'})
+    now = datetime.datetime.now(datetime.UTC)
+    for days_ago, device, evidence, events in ((9, 1, 'reply', 1), (8, 1, 'reply', 1),
+                                               (6, 2, 'cache', 2), (4, 1, 'reply', 2),
+                                               (2, 3, None, 2)):
+        host = {'ip': '10.0.0.9', 'mac': f'02:00:00:00:00:0{device}', 'evidence': evidence,
+                'seen_at': f'{now - datetime.timedelta(days_ago):%Y-%m-%dT%H:%M:%SZ}'}
+        client.post('/observations', {'hosts': [host]}, expect=200)
+        check_equal(len(client.get('/audit?action=unknown_hosts_found').json()), events,
+                    f'events after {host}')

@@ -91,8 +91,14 @@ void audit_addresses(Decision& decision, std::string_view action, std::string_vi
   }
 }
 
-// Writes audit entries for new unknown hosts and new MAC address conflicts. A host is new if its
-// address has no recent observation, or only the trace of a former holder.
+// Returns true if `record` shows a host that was not announced when `earlier` was stored.
+bool is_new_host(const Decision& decision, const Observation& earlier, const Observation& record) {
+  if (!is_recent(earlier.last_seen, record.last_seen) || earlier.released_on != 0) return true;
+  return decision.rules.has_evidence && record.evidence != 0 && earlier.mac != 0 &&
+         record.mac != earlier.mac && record.mac != earlier.other_mac;
+}
+
+// Writes audit entries for new unknown hosts and new MAC address conflicts.
 // REQUIRES: the observations in `found` have not been stored yet.
 void audit_findings(Decision& decision, VrfId vrf, const ObservedChanges& found) {
   std::map<NetworkId, AuditedAddresses> unknown, conflicts;
@@ -107,8 +113,7 @@ void audit_findings(Decision& decision, VrfId vrf, const ObservedChanges& found)
     const bool is_planned = state.first_allocation_in(address.value, address.value) ||
                             state.first_reservation_in(address.value, address.value) != nullptr ||
                             state.network.gateway() == address;
-    const bool is_new = !stored || !is_recent(stored.last_seen(), record.last_seen) ||
-                        stored.unpacked(vrf).released_on != 0;
+    const bool is_new = !stored || is_new_host(decision, stored.unpacked(vrf), record);
     if (is_new && !is_planned && !is_conflict(record)) unknown[state.network.id].add(address);
   }
   audit_addresses(decision, unknown_hosts_action, "unknown host", unknown);
