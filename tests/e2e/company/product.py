@@ -1,4 +1,5 @@
 """Runs the real server, scans and imports at the company's time, and reads their warnings."""
+import datetime
 import os
 import pathlib
 import re
@@ -77,3 +78,19 @@ class Product:
         silent = self.get('/allocations?filter=discovery%3Dsilent')
         return ({(one['status'], one['ip']) for one in listed}
                 | {('silent', one['ip']) for one in silent})
+
+    def capacity(self, cidr):
+        """Returns None for releases before 1.5.0, which then miss every warning and forecast."""
+        return self.get(f'/networks/{cidr.replace("/", "%2F")}/stats').get('capacity')
+
+    def running_out(self):
+        """Returns the state of each network that the filter selects."""
+        if not self.capacity(PARENTS[0]):
+            return {}
+        return {network['cidr']: self.capacity(network['cidr'])['state']
+                for network in self.get('/networks?filter=capacity%3Dlow')}
+
+    def forecast(self, network):
+        capacity = self.capacity(network.cidr)
+        date = capacity and capacity['supplies'][0]['exhaustion_date']
+        return date and datetime.date.fromisoformat(date)

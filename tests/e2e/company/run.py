@@ -1,4 +1,5 @@
 """Lets the company live for many days, and checks that every warning of ipam is true."""
+from company.capacity_checks import CapacityChecks
 from company.dhcp import lease_file
 from company.discovery_checks import DiscoveryChecks
 from company.incidents import Incidents
@@ -16,6 +17,7 @@ def live(env, days):
     team = Team(world, product, verdict)
     life, incidents = Life(world, team), Incidents(world, team, days)
     discovery = DiscoveryChecks(world, product, verdict)
+    capacity = CapacityChecks(world, life.pools, product, verdict)
     for time in rounds(world, days):
         hours, world.now = time - world.now, time
         product.restart(has_due_leases=bool(life.leased))
@@ -26,6 +28,7 @@ def live(env, days):
         for report in world.random.sample(reports, len(reports)):
             report()
         discovery.check_round(hours)
+        capacity.check_round()
     verdict.check(days)
     env.notes.append(f'seed {env.seed}: {verdict.figures()}')
 

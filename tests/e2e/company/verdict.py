@@ -4,9 +4,10 @@ import collections
 from company.layout import DAY
 from harness import check
 
-GOOD = ('true events', 'reported incidents')
+GOOD = ('true events', 'reported incidents', 'true capacity warnings')
 BAD = ('false events', 'missed incidents', 'false statuses', 'statuses that outlasted their cause',
-       'allocations of used addresses', 'refused allocations', 'rounds with too many observations')
+       'allocations of used addresses', 'refused allocations', 'rounds with too many observations',
+       'false capacity warnings', 'missed capacity warnings', 'wrong forecasts')
 DAYS_PER_FALSE_EVENT = 80
 EXAMPLES_MAX = 8
 
