@@ -123,6 +123,12 @@ CommandTable make_table(const Hooks& hooks) {
   for (const Command& command : table.own) table.specs.push_back(command.spec);
   table.specs.insert(table.specs.end(),
                      {completion_spec(), man_spec(), version_spec(), help_spec()});
+  // The recommended way to set up a cluster comes before the other commands of its group.
+  auto front = std::ranges::find_if(
+      table.specs, [](const CommandSpec& spec) { return spec.words.starts_with("cluster "); });
+  for (auto spec = front; spec != table.specs.end(); ++spec)
+    if (spec->words == "cluster create" || spec->words == "cluster invite")
+      std::rotate(front++, spec, spec + 1);
   return table;
 }
 

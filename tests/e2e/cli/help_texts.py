@@ -61,6 +61,13 @@ def help_of_every_command_is_complete_and_wrapped(env):
 
 
 @test()
+def help_of_cluster_begins_with_the_recommended_commands(env):
+    text = env.ipam('cluster', '--help').stdout
+    check_equal(re.findall(r'^  cluster (\S+)', text, re.M)[:2], ['create', 'invite'], 'commands')
+    check('Examples:\n  ipam cluster create' in text, text)
+
+
+@test()
 def help_wraps_to_the_terminal(env):
     for words in ('', 'network', 'site add', 'allocate', 'server', 'cluster init', 'help --all'):
         for width in (50, 80):
