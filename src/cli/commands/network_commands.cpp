@@ -417,7 +417,7 @@ CommandResult network_show(Context& context) {
     if (!response) return base::fail(response.error());
     const auto stats = context.client.object(*response);
     if (!stats) return base::fail(stats.error());
-    (*network)["utilization"] = used_share(*stats);
+    add_usage_fields(*network, *stats);
   }
   context.io.out << render_fields(
       with_field_labels(context, "network", IdNames(context).with_names(with_netmask(*network))));

@@ -1,4 +1,4 @@
-// Shows how full networks are: in lists on a terminal, and in `ipam network fullest`.
+// Shows how full networks are: on a terminal, and in `ipam network fullest`.
 #pragma once
 
 #include <vector>
@@ -12,6 +12,8 @@ namespace cli {
 void add_stats_parameter(const Context& context, Query& query);
 // Shows networks sorted by address, with their VRF, VLAN, site and utilization.
 ListLayout network_overview();
+// Adds the utilization and the capacity to the fields that `ipam network show` prints.
+void add_usage_fields(boost::json::object& fields, const boost::json::object& stats);
 
 // Returns the option --in-64s, which shows the size of an IPv6 block as a number of /64 subnets.
 // Output on a terminal does this by default.

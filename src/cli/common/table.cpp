@@ -104,8 +104,8 @@ CellKind append_cell_key(std::string& key, const std::string& text) {
 // Converts a JSON key to a title. For example, "vlan_id" becomes "VLAN ID", and "created_at"
 // becomes "Created at".
 std::string field_title(std::string_view key) {
-  constexpr std::array<std::string_view, 7> acronyms = {"cidr", "dns", "id", "ip",
-                                                        "mac",  "vlan", "vrf"};
+  constexpr std::array<std::string_view, 8> acronyms = {"cidr", "dhcp", "dns",  "id",
+                                                        "ip",   "mac",  "vlan", "vrf"};
   std::string title;
   while (!key.empty()) {
     std::string word(base::take_until(key, '_'));

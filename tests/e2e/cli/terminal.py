@@ -75,6 +75,33 @@ def terminal_shows_more_and_a_pipe_keeps_its_layout(env):
 
 
 @test()
+def terminal_shows_the_capacity_of_each_supply(env):
+    _, client = start_server(env)
+    for cidr, count in (('10.0.1.0/24', 4), ('10.0.2.0/28', 13), ('10.0.3.0/30', 2),
+                        ('2001:db8::/64', 1)):
+        env.ipam('network', 'add', cidr)
+        env.ipam('allocate', cidr, '-k', str(count))
+    env.ipam('reservation', 'add', '10.0.1.0/24', '10.0.1.100', '10.0.1.109', '-t', 'dhcp')
+
+    def lines(*arguments):
+        return [' '.join(words) for words in on_terminal(env, 'network', *arguments)]
+    check_equal(lines('fullest'),
+                ['CIDR Supply Usage State Full by', '10.0.2.0/28 static 13 of 14 low -',
+                 '10.0.1.0/24 static 4 of 244 DHCP unknown -', '2001:db8::/64 static 0.0% ok -'],
+                'before the leases')
+    check('DHCP: no recent data; import' in lines('show', 'net-1')[-2], 'there is no hint')
+    client.post('/observations', {'hosts': [{'ip': f'10.0.1.{host}', 'evidence': 'lease'}
+                                            for host in range(100, 110)]}, 200)
+    check_equal(lines('fullest')[1], '10.0.1.0/24 DHCP 10 of 10 seen full now', 'the full pool')
+    check_equal(lines('show', 'net-1')[-4:],
+                ['Capacity:', 'State: full', 'DHCP: 10 of 10 seen', 'Static: 4 of 244'], 'show')
+    check_equal(lines('fullest', '--sort', 'available', '--columns', 'id,vrf')[1], 'net-2 default',
+                'columns of the piped table')
+    check_equal([row[0] for row in in_pipe(env, 'network', 'fullest')[1:]],
+                ['net-3', 'net-2', 'net-1', 'net-4'], 'the order in a pipe')
+
+
+@test()
 def terminal_commands_take_cidrs_columns_durations_and_dates(env):
     add_networks(env)
     check_equal(in_pipe(env, 'network', 'list', '--sort', 'cidr', '--limit', '1', '--columns',

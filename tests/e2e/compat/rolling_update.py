@@ -10,6 +10,7 @@ import shutil
 from typing import Any, Dict, List
 
 from cli.standalone import start_server
+from cli.terminal import on_terminal
 from cluster.cluster import make_networks
 from harness import Cluster, Node, Skip, check, check_equal, same_on_all, test, wait_until
 from harness.retrying import RetryingLoad
@@ -207,6 +208,18 @@ def node_of_today_joins_a_released_cluster(env: Any, release: str) -> None:
     [released] = json.loads(same_on_all(nodes[:-1], '/allocations'))
     [today] = nodes[-1].get('/allocations').json()
     check_equal({field: today[field] for field in released}, released, 'the allocation')
+
+
+@test()
+def terminal_shows_utilization_if_the_server_has_no_capacity(env: Any) -> None:
+    install(env, released_program(env, '7a524b8'))
+    start_server(env)
+    install(env, env.binary)
+    env.ipam('network', 'add', '10.0.0.0/28')
+    env.ipam('allocate', '10.0.0.0/28', '-k', '7')
+    check_equal(on_terminal(env, 'network', 'fullest')[1],
+                ['net-1', '10.0.0.0/28', 'default', '50.0%', '7'], 'fullest')
+    check_equal(on_terminal(env, 'network', 'show', 'net-1')[-1], ['Utilization:', '50.0%'], 'show')
 
 
 @test()
