@@ -29,9 +29,10 @@ tests:
       - {series: 'ipam_clock_offset_seconds{job="ipam",instance="a",member="2"}', values: '0x4 -7200x20'}
       - {series: 'ipam_clock_offset_seconds{job="ipam",instance="b",member="3"}', values: '0.5x24'}
       - {series: 'ipam_raft_member_lag_entries{job="ipam",instance="a",member="3"}', values: '0x4 20000x20'}
-      - {series: 'ipam_network_used_ratio{network="net-1",cidr="10.0.0.0/24",vrf="default"}', values: '0.95x24'}
-      - {series: 'ipam_network_used_ratio{network="net-2",cidr="10.1.0.0/24",vrf="default"}', values: '0.5x24'}
-      - {series: 'ipam_network_threshold_reached{network="net-2",cidr="10.1.0.0/24",vrf="default"}', values: '1x24'}
+      - {series: 'ipam_network_capacity_state{network="net-1",cidr="10.0.0.0/24",vrf="default",supply="static"}', values: '2x24'}
+      - {series: 'ipam_network_capacity_state{network="net-1",cidr="10.0.0.0/24",vrf="default",supply="dhcp"}', values: '1x24'}
+      - {series: 'ipam_network_capacity_state{network="net-2",cidr="10.1.0.0/24",vrf="default",supply="static"}', values: '0x24'}
+      - {series: 'ipam_network_capacity_state{network="net-2",cidr="10.1.0.0/24",vrf="default",supply="dhcp"}', values: '3x24'}
       - {series: 'ipam_raft_connections_refused_total{job="ipam",instance="a",reason="twin"}', values: '0x8 1 2 3x20'}
       - {series: 'ipam_warnings{job="ipam",instance="b"}', values: '1x24'}
       # The test starts at Unix time 0, so these certificates expire in one day and in 20 days.
@@ -121,14 +122,14 @@ tests:
       - eval_time: 3m
         alertname: IpamNetworkNearlyFull
         exp_alerts:
-          - exp_labels: {severity: warning, network: net-1, cidr: 10.0.0.0/24, vrf: default}
+          - exp_labels: {severity: warning, network: net-1, cidr: 10.0.0.0/24, vrf: default, supply: static}
             exp_annotations:
-              summary: "10.0.0.0/24 (net-1, VRF default) is nearly full"
-              description: "Release unused addresses, or enlarge the network."
-          - exp_labels: {severity: warning, network: net-2, cidr: 10.1.0.0/24, vrf: default}
+              summary: "10.0.0.0/24 (net-1, VRF default) is running out of its static supply"
+              description: "Release unused addresses, or enlarge the network or its pool. If it is meant to be full, give it the metadata `capacity.warn=no`."
+          - exp_labels: {severity: warning, network: net-2, cidr: 10.1.0.0/24, vrf: default, supply: dhcp}
             exp_annotations:
-              summary: "10.1.0.0/24 (net-2, VRF default) is nearly full"
-              description: "Release unused addresses, or enlarge the network."
+              summary: "10.1.0.0/24 (net-2, VRF default) is running out of its dhcp supply"
+              description: "Release unused addresses, or enlarge the network or its pool. If it is meant to be full, give it the metadata `capacity.warn=no`."
   - interval: 1m
     input_series:
       - {series: 'ipam_address_conflicts{job="ipam",instance="a"}', values: '0x4 2x70'}

@@ -204,13 +204,14 @@ groups:
           summary: "The history of {{ $labels.instance }} has diverged from that of {{ $value }} of the other nodes"
           description: "Some nodes were rolled back to old disk snapshots. Do not delete any data directory before you have read docs/run/recovery.md."
 
+      # The states are 0 (ok), 1 (unknown), 2 (low) and 3 (full).
       - alert: IpamNetworkNearlyFull
-        expr: max by (network, cidr, vrf) (ipam_network_used_ratio) > 0.9 or max by (network, cidr, vrf) (ipam_network_threshold_reached) == 1
+        expr: max by (network, cidr, vrf, supply) (ipam_network_capacity_state) >= 2
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.cidr }} ({{ $labels.network }}, VRF {{ $labels.vrf }}) is nearly full"
-          description: "Release unused addresses, or enlarge the network."
+          summary: "{{ $labels.cidr }} ({{ $labels.network }}, VRF {{ $labels.vrf }}) is running out of its {{ $labels.supply }} supply"
+          description: "Release unused addresses, or enlarge the network or its pool. If it is meant to be full, give it the metadata `capacity.warn=no`."
 
       - alert: IpamAddressConflict
         expr: max by (job) (ipam_address_conflicts) > 0

@@ -3,10 +3,13 @@ import json
 import os
 import re
 import subprocess
+import urllib.parse
 import urllib.request
+from pathlib import Path
 
+from cli.standalone import start_server
 from cluster.cluster import make_networks
-from harness import ROOT, Cluster, check, check_equal, test, wait_until
+from harness import ROOT, Client, Cluster, check, check_equal, free_port, test, wait_until
 from harness.programs import need
 
 EXAMPLES = os.path.join(ROOT, 'examples', 'monitoring')
@@ -94,6 +97,59 @@ def promtool_accepts_the_metrics_and_the_examples(env):
         promtool('check', 'metrics', stdin=scrape(node))
     promtool('check', 'config', 'prometheus.yml')
     promtool('test', 'rules', 'ipam-alerts-test.yml')
+
+
+def add_links_and_subnets(env, client):
+    """Adds 300 full links and six /24 networks, of which three run out."""
+    operations = []
+
+    def add(cidr, count, **fields):
+        operations.append({'op': 'network.create', 'cidr': cidr, **fields})
+        operations.extend([{'op': 'allocation.create', 'network_id': cidr}] * count)
+    add('10.60.0.0/24', 0, status='container')
+    for link in range(300):
+        add(f'10.60.{link // 64}.{link % 64 * 4}/30', 2)
+    add('10.1.0.0/24', 245)
+    add('10.2.0.0/24', 30, threshold_percent=10)
+    add('10.3.0.0/24', 254, metadata={'capacity.warn': 'no'})
+    add('10.4.0.0/24', 1)
+    add('10.5.0.0/24', 1)
+    client.post('/transactions', {'operations': operations}, 200)
+    env.ipam('reservation', 'add', '10.4.0.0/24', '10.4.0.20', '10.4.0.254', '-t', 'dhcp')
+    env.ipam('reservation', 'add', '10.5.0.0/24', '10.5.0.20', '10.5.0.29', '-t', 'dhcp')
+    client.post('/observations', {'hosts': [{'ip': f'10.5.0.{host}', 'evidence': 'lease'}
+                                            for host in range(20, 30)]}, 200)
+
+
+@test()
+def prometheus_alerts_only_for_subnets_that_run_out(env):
+    _, client = start_server(env)
+    add_links_and_subnets(env, client)
+    Path(env.path('prometheus.yml')).write_text(json.dumps({
+        'global': {'scrape_interval': '2s', 'evaluation_interval': '1s'},
+        'rule_files': [os.path.join(EXAMPLES, 'ipam-alerts.yml')],
+        'scrape_configs': [{'job_name': 'ipam',
+                            'static_configs': [{'targets': [f'127.0.0.1:{client.port}']}]}]}))
+    prometheus = Client(free_port())
+    env.start('prometheus', [need('prometheus'), '--config.file=prometheus.yml',
+                             f'--web.listen-address=127.0.0.1:{prometheus.port}'])
+
+    def query(expression):
+        response = prometheus.request('GET', '/query?query=' + urllib.parse.quote(expression))
+        return response.json()['data']['result'] if response.status == 200 else []
+
+    def supplies(series):
+        return {(one['metric']['cidr'], one['metric']['supply']) for one in series}
+    # A pending alert counts, because the tests for promtool cover its delay.
+    alerts = wait_until('the rule has a result',
+                        lambda: query('ALERTS{alertname="IpamNetworkNearlyFull"}'), 60)
+    running_out = {('10.1.0.0/24', 'static'), ('10.2.0.0/24', 'static'), ('10.5.0.0/24', 'dhcp')}
+    check_equal(supplies(alerts), running_out, 'alerts')
+    panels = {panel['title']: panel['targets'][0]['expr'] for panel in
+              json.loads(Path(EXAMPLES, 'grafana-dashboard.json').read_text())['panels']}
+    check_equal(supplies(query(panels['Fullest networks'])),
+                running_out | {('10.4.0.0/24', 'static'), ('10.5.0.0/24', 'static')}, 'the panel')
+    check_equal(query(panels['Networks that are running out'])[0]['value'][1], '3', 'the total')
 
 
 @test()
