@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import re
 import signal
 import time
 
@@ -9,6 +10,7 @@ from cli.standalone import complains, start_server
 from harness import check, check_equal, free_port, test, wait_until
 from netbox.netbox import Netbox
 from network_services.dhcp_lab import Lab, kea_command, need_programs
+from operations.documents import read_document, with_ipam_in_the_path
 from operations.guide import need_ports
 from operations.tutorial import follow
 
@@ -296,6 +298,30 @@ def dhcp_networks_of_an_imported_router_are_tagged(env):
     subnets = json.loads(env.ipam('export', '--format', 'kea').stdout)
     check_equal([(one['subnet'], one['pools']) for one in subnets],
                 [('10.0.0.0/24', [{'pool': '10.0.0.100 - 10.0.0.149'}])], 'exported subnets')
+
+
+@test()
+def dhcp_guide_imports_the_leases_of_kea(env):
+    lab = Lab(env, 'kea-dhcp4')
+    env.run(['mount', '-t', 'tmpfs', 'tmpfs', '/var/lib'])
+    env.closers.append(lambda: env.run(['umount', '--lazy', '/var/lib']))
+    os.mkdir('/var/lib/kea', 0o750)
+    _, client = start_plan(env)
+    sync = lab.configure_kea()
+    lab.write('kea.conf', lab.read('kea.conf').replace('"persist": false', '"persist": true'))
+    env.ipam(*sync, '--once')
+    lab.start_kea()
+    check_equal(lab.address(mac(99)), '10.77.0.101', 'a dynamic client')
+
+    def state():
+        return client.get('/networks/net-1/stats').json()['capacity']['state']
+    check_equal(state(), 'unknown', 'the capacity before the import')
+    with_ipam_in_the_path(env)
+    job, = re.findall(r'^(?:[*/\d]+ ){5}root (.*)', read_document('docs/connect/dhcp.md'), re.M)
+    for _ in range(2):
+        done = env.run(['sh', '-ec', job])
+        check_equal(done.stdout + done.stderr, '', 'output that cron would mail')
+        check_equal(state(), 'full', 'the capacity after the import')
 
 
 @test()
