@@ -37,7 +37,7 @@ double share_of_supply(const boost::json::value& used, const boost::json::object
 
 std::vector<boost::json::object> supplies_of(const boost::json::object& stats) {
   std::vector<boost::json::object> supplies;
-  const boost::json::value capacity = client::member(stats, "capacity");
+  const boost::json::value& capacity = client::member(stats, "capacity");
   for (const auto& supply : client::elements_of(client::member(capacity, "supplies")))
     if (supply.is_object()) supplies.push_back(supply.get_object());
   return supplies;
@@ -87,7 +87,7 @@ std::string usage_sparkline(const boost::json::object& network) {
   constexpr std::array bars = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   constexpr std::size_t weeks_per_bar = 8;
   const boost::json::object supply = ranked_supply(network);
-  const boost::json::array weeks = client::elements_of(client::member(network, "weeks"));
+  const boost::json::array& weeks = client::elements_of(client::member(network, "weeks"));
   std::string line;
   if (weeks.size() <= weeks_per_bar) return line;
   for (std::size_t i = (weeks.size() - 1) % weeks_per_bar; i < weeks.size(); i += weeks_per_bar) {
