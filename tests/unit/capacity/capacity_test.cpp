@@ -11,7 +11,7 @@ using namespace api_test;
 
 struct Planner : World {
   void must(const http::Request& request) {
-    const http::Response response = perform(request);
+    const http::Response response = perform(api::route(request, api::Caller(), now));
     REQUIRE_MESSAGE(response.status < 300, response.body);
   }
   void wait(ipam::TimeMs days) {
