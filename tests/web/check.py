@@ -6,7 +6,7 @@ Debian.
 
 `check.py keyboard,mouse` runs only those parts of parts.json, and `check.py lint` runs none.
 `--sign-in token` runs all parts with a token.
-`check.py picture` recreates docs/page.png from the sample data of `ipam demo`, and
+`check.py picture` recreates docs/page.png and docs/overview.png from `ipam demo`, and
 `check.py cluster-picture` recreates docs/cluster.png.
 """
 import argparse
@@ -107,6 +107,15 @@ def start_own(name, env):
     """Starts a standalone server that will hold only the objects of one part."""
     url = f'http://127.0.0.1:{standalone.start_server(env, "--db", env.path(name))[1].port}'
     return {name: {'url': url, 'api': url}}
+
+
+def start_grown(env):
+    """Starts a standalone server with a subnet that has grown every month for a year."""
+    directory = env.path('capacity')
+    run_days_ago(env, 366, directory, ['network', 'add', '10.1.0.0/24'])
+    for days in range(365, 0, -30):
+        run_days_ago(env, days, directory, ['allocate', '10.1.0.0/24', '--count', '17'])
+    return start_own('capacity', env)
 
 
 def start_wordless(env):
@@ -214,7 +223,7 @@ def main():
     env, guarded_env, disposable_env, relayed_env = environments
     starters = [(start_open, env, {'none'}), (start_guarded, guarded_env, {'token', 'proxy'}),
                 (start_standalone, env, {'alone', 'migration', 'demo'}),
-                (start_aged, env, {'aged'}),
+                (start_aged, env, {'aged'}), (start_grown, env, {'capacity'}),
                 (functools.partial(start_own, 'filters'), env, {'filters'}),
                 (functools.partial(start_own, 'fields'), env, {'fields'}),
                 (form_relayed, relayed_env, {'relayed'}),
@@ -239,6 +248,7 @@ def main():
                        'parts': parts, 'sources': os.path.join(ROOT, 'web'),
                        'isTimed': arguments.timed, 'delayMs': arguments.delay,
                        'picture': os.path.join(ROOT, 'docs/page.png'),
+                       'overviewPicture': os.path.join(ROOT, 'docs/overview.png'),
                        'clusterPicture': os.path.join(ROOT, 'docs/cluster.png'),
                        'screenshots': arguments.screenshots,
                        'filters': os.path.join(ROOT, 'tests/e2e/api/filter_table.json'),

@@ -49,9 +49,10 @@ await flow('the map of a /16 opens down to one address, and leads out again', as
 await flow('free space between networks becomes one', async (page) => {
   await page.getByRole('button', {name: 'Columns'}).click();
   await page.getByLabel('Show free space').check();
-  await row(page, '10.3.0.0 Free').getByText('up to 10.255.255.255').waitFor(); // without a parent
+  await row(page, '10.128.0.0/9 Free').getByText('plus 10.3.0.0/16').waitFor(); // without a parent
   await page.keyboard.press('Escape');
-  await row(page, '10.2.5.0').getByText('Free, 64.3 k addresses, up to 10.2.255.255').click();
+  await row(page, '10.2.128.0/17')
+      .getByText('Free, plus 10.2.5.0/24, 10.2.6.0/23, 10.2.8.0/21 and 3 more').click();
   await page.getByRole('button', {name: 'Create', exact: true}).click();
   await heading(page, '10.2.128.0/17');
 }, {hash: '#/vrf/default/networks'});

@@ -143,11 +143,11 @@ await flow('the maps of a /8, a /16 and a /48 label their rows and subnets', asy
 }, at('10.0.0.0/8'));
 
 await flow('task: see full subnets without links and containers', async (page) => {
-  await press(page, 'Nearly full');
+  await press(page, 'Running out');
   await listed(page, '10.61.30.0/29');
   await page.getByLabel('Filter networks').fill('used>=80');
   await listed(page, '10.61.30.0/29', '10.61.31.0/30', '10.61.32.0/24');
-  checkEqual(await table(page, 'networks').getByTitle('Nearly full').count(), 1);
+  checkEqual(await table(page, 'networks').getByTitle('Running out').count(), 1);
 }, {hash: `${home}/networks`});
 
 await flow('a free range offers its first address', async (page) => {

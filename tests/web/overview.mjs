@@ -24,7 +24,7 @@ await fillNetwork('10.30.1.0/28', 14);
 await fillNetwork('10.30.2.0/28', 7);
 
 await flow('a full subnet needs attention, and full links and containers do not', async (page) => {
-  const fullest = page.getByRole('table', {name: 'Fullest networks'}).getByRole('link');
+  const fullest = page.getByRole('table', {name: 'Running out'}).getByRole('link', {name: '/'});
   await fullest.first().waitFor();
   checkEqual(await fullest.allTextContents(), ['10.30.1.0/28', '10.30.2.0/28']);
   await problem(page, '10.30.1.0/28 is full').waitFor();

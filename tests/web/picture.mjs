@@ -1,4 +1,4 @@
-// Takes the picture of the web UI for the README. It shows the sample data of `ipam demo`.
+// Takes the pictures for the README and the guide. They show the sample data of `ipam demo`.
 import {writeFileSync} from 'node:fs';
 import {flow, heading, live, row, servers} from './browser.mjs';
 import {withPalette} from './png.mjs';
@@ -11,3 +11,10 @@ await flow('the picture', async (page) => {
   await live(page);
   writeFileSync(servers.picture, withPalette(await page.screenshot()));
 }, {hash: `#/vrf/default/net/${office}`, viewport: {width: 1366, height: 760}});
+
+await flow('the picture of the overview', async (page) => {
+  for (const sign of ['.attention .item', '.sparkline', '.totals', '.entry'])
+    await page.locator(sign).first().waitFor();
+  await live(page);
+  writeFileSync(servers.overviewPicture, withPalette(await page.screenshot()));
+}, {viewport: {width: 1366, height: 760}});

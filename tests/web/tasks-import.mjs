@@ -28,7 +28,7 @@ await flow('task: see when networks will run out', async (page) => {
   const [{cidr, exhaustion_date: date}] = await api('stats/fullest');
   check(date, 'the API has no forecast');
   await page.getByRole('row', {name: cidr}).getByTitle(`Full around ${date}`)
-      .getByText(/^Full in \d+ days$/).waitFor();
+      .getByText(/^\d+ days$/).waitFor();
 });
 
 await flow('task: import subnets from CSV', async (page) => {

@@ -172,12 +172,12 @@ await flow('task: carve /64s from a /48', async (page) => {
   await page.getByLabel('Prefix length').fill('64');
   await page.getByLabel('Number of subnets').fill('8');
   await page.getByRole('dialog').getByRole('button', {name: 'Create', exact: true}).click();
-  await page.getByTitle('8 of 65,536 /64s used').waitFor();
+  await page.locator('.facts').getByText('8 of 65,536 /64s').waitFor();
   const subnets = page.getByRole('grid', {name: 'Subnets'});
   const children = await api(`networks/${idOf('2001:db8:10::/48')}/children`);
   check(children.length === 8, `there are ${children.length} subnets`);
   await listed(subnets, children.map(({cidr}) => cidr));
-  await subnets.getByText('Free, 65.5 k /64s').waitFor();
+  await subnets.getByText('2001:db8:10:8000::/49').waitFor();
 }, {hash: `${home}/net/2001:DB8:10:0::/48`});
 
 await flow('task: export the current view', async (page) => {
@@ -253,16 +253,16 @@ await flow('task: share a link', async (page, noise) => {
 }, {hash: `${home}/networks`, timezoneId: 'Asia/Tokyo'});
 
 await flow('task: list nearly full subnets', async (page) => {
-  // Reserved addresses count as used.
+  // Only four addresses are not reserved.
   const {id} = await api('networks', {vrf, cidr: '10.30.50.0/28', threshold_percent: 80});
   await api(`networks/${id}/reservations`, {start: '10.30.50.5', end: '10.30.50.14'});
   await api('allocations', {network_id: id, count: 4, contiguous: false});
-  await page.getByRole('button', {name: 'Nearly full'}).click();
+  await page.getByRole('button', {name: 'Running out'}).click();
   const full = (await api(`stats/fullest?vrf=${vrf}`)).filter((one) => one.used_percent >= 80);
   check(full.length === 2 && full[0].threshold_reached, JSON.stringify(full));
   await listed(tree(page), full.map(({cidr}) => cidr));
   for (const {cidr, used_percent: used} of full)
-    await row(page, cidr).getByTitle('Nearly full').getByText(`${Math.floor(used)}%`).waitFor();
+    await row(page, cidr).getByTitle('Running out').getByText(`${Math.floor(used)}%`).waitFor();
 }, {hash: `${home}/networks`});
 
 await flow('task: use a phone', async (page) => {
@@ -336,9 +336,9 @@ await flow("task: see a colleague's change live", async (page) => {
   const made = await api('allocations',
       {network_id: idOf('10.10.200.0/27'), hostname: 'fw-1', count: 15});
   await address(page, made.ip).getByText('fw-1').waitFor();
-  await page.locator('.facts').getByText('50%').waitFor();
+  await page.locator('.facts').getByText('15 of 30').waitFor();
   await api('allocations', {network_id: idOf('10.10.200.0/27'), count: 12, contiguous: false});
-  await row(page, '10.10.200.0/27').getByText('90%').waitFor();
+  await row(page, '10.10.200.0/27').getByTitle('Running out: Static, 27 of 30').waitFor();
 }, {hash: `${home}/net/10.10.200.0/27?addresses.filter=fw`});
 
 await flow('task: print a subnet', async (page) => {

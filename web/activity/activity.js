@@ -3,7 +3,7 @@ import {formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
 import {read, screenOf} from '../core/api.js';
 import {fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
-import {earlierTimeAction, menuButton, pageHeader} from '../core/widgets.js';
+import {earlierTimeAction, exportButton, pageHeader} from '../core/widgets.js';
 
 const {showChanges} = await screenOf('activity/changes');
 
@@ -57,16 +57,11 @@ async function queryFor({vrf, cidr: about, by, q, from, to, at}) {
     {...filter ?? {resource: newest.id}, actor: by, q, since, until} : null};
 }
 
-function exportButton() {
-  const exporting = (/** @type {'csv' | 'xlsx'} */ format) => async () => {
-    const [{query}, {exportChanges}] =
-      await Promise.all([queryFor(place()), screenOf('activity/activity-export')]);
-    if (query) await exportChanges(query, format);
-  };
-  const button = menuButton([{text: 'Excel workbook', act: exporting('xlsx')},
-    {text: 'CSV file', act: exporting('csv')}], 'Export');
-  button.querySelector('svg')?.replaceWith(icon('save'));
-  return button;
+/** @param {'csv' | 'xlsx'} format */
+async function exportShown(format) {
+  const [{query}, {exportChanges}] =
+    await Promise.all([queryFor(place()), screenOf('activity/activity-export')]);
+  if (query) await exportChanges(query, format);
 }
 
 /** Builds the filter form. Each input is named after the URL parameter that it sets. */
@@ -81,7 +76,7 @@ function filterForm() {
   }}, field('About', 'cidr', {placeholder: 'Address, CIDR, hostname or site=NAME'}),
   field('User', 'by'), field('Message', 'q'), field('From', 'from', {type: 'date'}),
   field('To', 'to', {type: 'date'}), make('button', {class: 'do'}, icon('filter'), 'Show'),
-  exportButton());
+  exportButton(exportShown));
   return form;
 }
 

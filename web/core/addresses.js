@@ -156,12 +156,10 @@ export function prefixOf(first, last) {
 export function blocksOf({family, value}, last) {
   const blocks = [];
   while (value <= last) {
-    let length = bitsOf(family);
-    const isBlock = (/** @type {number} */ one) => {
-      const size = 1n << BigInt(bitsOf(family) - one);
-      return value % size === 0n && value + size - 1n <= last;
-    };
-    while (length > 0 && isBlock(length - 1)) --length;
+    // A block is limited by the remaining addresses and by the lowest set bit of its start.
+    const [rest, alignment] = [last - value + 1n, value & -value];
+    const sizeMax = alignment > 0n && alignment < rest ? alignment : rest;
+    const length = bitsOf(family) - (sizeMax.toString(2).length - 1);
     blocks.push({family, value, length});
     value += sizeOf(blocks[blocks.length - 1]);
   }

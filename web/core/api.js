@@ -3,7 +3,8 @@
 /**
  * @template [Data=any]
  * @typedef {{data: Data, etag: string | null, next: string | null, total: number | null,
- *   revision: string | null, warnings: string[], warningReasons: Record<number, string>}} Answer
+ *   revision: string | null, warnings: string[], warningReasons: Record<number, string>,
+ *   header: (name: string) => string | null}} Answer
  *   `revision` is set only for a write that changed something and can be undone.
  */
 
@@ -283,7 +284,7 @@ async function send(method, path, headers, body, signal) {
   const link = /<([^>]*)>/.exec(header('Link') ?? '');
   const total = header('X-Total-Count');
   return {data, etag: header('ETag'), next: link && link[1], total: total ? Number(total) : null,
-    revision: header('X-Ipam-Undo-Revision'),
+    revision: header('X-Ipam-Undo-Revision'), header,
     warningReasons: Object.fromEntries(
         header('X-Ipam-Warning-Reason')?.split(',').map((one) => one.trim().split('=')) ?? []),
     warnings: [...(header('Warning') ?? '').matchAll(/"((?:\\.|[^"\\])*)"/g)]

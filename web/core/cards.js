@@ -29,10 +29,9 @@ export const ago = (/** @type {string} */ time) =>
  * Returns a usage bar with its percentage.
  * @param {number} percent
  */
-export const share = (percent, isFull = false) =>
-  make('span', {class: isFull ? 'usage warn' : 'usage'},
-      make('span', {class: isFull ? 'use full' : 'use'}, make('i',
-        {style: {width: `${percent}%`}})),
+export const share = (percent) =>
+  make('span', {class: 'usage'},
+      make('span', {class: 'use'}, make('i', {style: {width: `${percent}%`}})),
       make('span', {}, percent > 0 && percent < 1 ? '<1%' : `${Math.floor(percent)}%`));
 
 /** Returns a term for the filter of a table. @param {string} key @param {string} value */

@@ -84,20 +84,27 @@ const paths = {
 /** @typedef {keyof typeof paths} Icon */
 
 /**
+ * Creates an SVG element. Empty attributes are omitted.
+ * @param {string} tag
+ * @param {Record<string, string | number>} attributes
+ * @param {Child[]} children
+ */
+export function makeSvg(tag, attributes, ...children) {
+  const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  for (const [name, value] of Object.entries(attributes))
+    if (value !== '') element.setAttribute(name, String(value));
+  fill(element, ...children);
+  return element;
+}
+
+/**
  * Returns a decorative SVG image of 16 by 16 units.
  * @param {string} name
  * @param {string[]} shapes
  */
-function picture(name, shapes) {
-  const namespace = 'http://www.w3.org/2000/svg';
-  const svg = document.createElementNS(namespace, 'svg');
-  svg.setAttribute('viewBox', '0 0 16 16');
-  svg.setAttribute('aria-hidden', 'true');
-  if (name) svg.setAttribute('class', name);
-  for (const shape of shapes)
-    svg.appendChild(document.createElementNS(namespace, 'path')).setAttribute('d', shape);
-  return svg;
-}
+const picture = (name, shapes) =>
+  makeSvg('svg', {viewBox: '0 0 16 16', 'aria-hidden': 'true', class: name},
+      ...shapes.map((shape) => makeSvg('path', {d: shape})));
 
 export const icon = (/** @type {Icon} */ name, className = '') => picture(className, [paths[name]]);
 

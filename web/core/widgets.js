@@ -42,6 +42,14 @@ export function menuButton(actions, label = 'More actions', className = 'do') {
   return Object.assign(button, {ariaHasPopup: 'menu', ariaExpanded: 'false'});
 }
 
+/** @param {(format: 'xlsx' | 'csv') => unknown} save */
+export function exportButton(save, className = 'do') {
+  const button = menuButton([{text: 'Excel workbook', act: () => save('xlsx')},
+    {text: 'CSV file', act: () => save('csv')}], 'Export', className);
+  button.querySelector('svg')?.replaceWith(icon('save'));
+  return button;
+}
+
 /**
  * Returns a page header with a title, one primary button, at most two other buttons and a menu.
  * @param {{title: string, isMono?: boolean, note?: Child, parent?: {text: string, href: string},

@@ -6,12 +6,15 @@ const groupCells = 16;
 const margin = 2; // pixels around the cells, for the outline of the selected cell
 const freeCellsMin = 8; // A free block with this many cells is drawn as one labeled piece.
 const numberWidthMin = 17;
+// The opacities of a parent's empty space, and of the darkest shade that keeps labels readable.
+const parentOpacity = 0.45;
+const coveredOpacityMax = 0.4;
 
 /**
  * @typedef {import('./map.js').Shown} Shown
  * @typedef {[x: number, y: number, width: number, height: number]} Box
- * @typedef {{from: number, to: number, cidr: string, length: number, description?: string}} Block
- *   The cells of a subnet, or of free space if `cidr` is empty.
+ * @typedef {{from: number, to: number, cidr: string, length: number, description?: string,
+ *   isLeaf?: boolean}} Block The cells of a subnet, or of free space if `cidr` is empty.
  * @typedef {{from: number, to: number, block: Block, box: Box}} Piece a block's part in one row
  */
 
@@ -26,11 +29,11 @@ export function blocksIn({first, size, count, data}, subnets) {
   const end = first.value + BigInt(count) * size;
   /** @type {Block[]} */
   const blocks = [];
-  for (const {cidr, description} of subnets) {
+  for (const {cidr, description, children_count: children} of subnets) {
     const prefix = parsePrefix(cidr);
     if (!prefix || sizeOf(prefix) < size || prefix.value < first.value || prefix.value >= end)
       continue;
-    blocks.push({cidr, description, length: prefix.length,
+    blocks.push({cidr, description, length: prefix.length, isLeaf: !children,
       from: cellOf(prefix.value), to: Math.min(cellOf(lastOf(prefix).value), count - 1)});
   }
   if (data.states) return blocks;
@@ -129,7 +132,7 @@ export class Paint {
     this.colours = {free: colour('free'), taken: colour('taken'), child: colour('child'),
       kept: colour('kept'), keptGround: colour('kept-ground'), rest: colour('rest'),
       text: colour('text'), quiet: colour('quiet'), onTaken: colour('on-taken'),
-      sheet: colour('sheet')};
+      sheet: colour('sheet'), warning: colour('warn-fill')};
     Object.assign(context,
         {font: `10px ${style.fontFamily}`, textAlign: 'center', textBaseline: 'middle'});
   }
@@ -140,6 +143,41 @@ export class Paint {
     this.context.beginPath();
     this.context.roundRect(...box, box[3] > 13 ? 3 : 2);
     this.context.fill();
+  }
+
+  /**
+   * Draws space that belongs to subnets. The more of it that networks without children cover, the
+   * darker it is.
+   * @param {number | undefined} covered in thousandths; unknown for an earlier time
+   * @param {Box} box
+   */
+  subnets(covered, box) {
+    const {colours, context} = this;
+    context.globalAlpha = covered === 0 ? parentOpacity : 1;
+    this.box(colours.child, box);
+    context.globalAlpha = (coveredOpacityMax * (covered ?? 0)) / 1000;
+    this.box(colours.taken, box);
+    context.globalAlpha = 1;
+  }
+
+  /**
+   * Draws the triangle of a network that is running out.
+   * @param {Box} box
+   * @param {boolean} isMarked whether a discovery mark needs the middle of the cell
+   */
+  warning([x, y, width, height], isMarked) {
+    const {colours, context} = this;
+    const side = Math.min(isMarked ? 8 : 11, width - 1, height);
+    const [left, bottom] = isMarked ? [x + width - side, y + side - 2] :
+      [x + (width - side) / 2, y + (height + side) / 2 - 1];
+    context.beginPath();
+    context.moveTo(left, bottom);
+    context.lineTo(left + side, bottom);
+    context.lineTo(left + side / 2, bottom - side + 1);
+    context.closePath();
+    context.lineJoin = 'round';
+    Object.assign(context, {strokeStyle: colours.sheet, lineWidth: 2.5}).stroke();
+    Object.assign(context, {fillStyle: colours.warning}).fill();
   }
 
   /** @param {string} state @param {string} text @param {Box} box */
@@ -171,10 +209,11 @@ export class Paint {
   share(data, cell, box) {
     const {colours, context} = this;
     this.box(colours.free, box);
+    if (data.delegated?.[cell]) this.subnets(data.covered?.[cell], box);
     for (const [parts, colour] of /** @type {const} */ ([[data.reserved, colours.kept],
-      [data.delegated, colours.child], [data.allocated, colours.taken]])) {
+      [data.allocated, colours.taken]])) {
       if (!parts?.[cell]) continue;
-      const least = parts === data.delegated ? 0.8 : 0.35;
+      const least = 0.35;
       context.globalAlpha = least + ((1 - least) * parts[cell]) / 1000;
       this.box(colour, box);
     }

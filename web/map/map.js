@@ -4,7 +4,7 @@
 import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix, prefixOf, shortNumber,
   sizeOf} from '../core/addresses.js';
 import {isPast, read, screenOf} from '../core/api.js';
-import {fill, make} from '../core/elements.js';
+import {counted, fill, make} from '../core/elements.js';
 import {Grid, Paint, blocksIn} from './map-drawing.js';
 import {go} from '../core/place.js';
 
@@ -267,9 +267,10 @@ export class AddressMap {
    * Draws the legend, which lists only the states that can be seen on the map.
    * @param {Api.NetworkMap} data
    */
-  drawLegend({states: letters, delegated}) {
+  drawLegend({states: letters, delegated, running_out: runningOut}) {
     const keys = [['taken', 'Allocated', true],
       ['child', 'In subnets', letters?.includes('d') ?? delegated?.some(Boolean)],
+      ['low', 'Running out', runningOut?.some(Boolean)],
       // A point-in-time view says "Not allocated" instead of "Free", because reservations have no
       // history.
       ['kept', 'Reserved', !isPast()], ['free', isPast() ? 'Not allocated' : 'Free', true],
@@ -320,19 +321,25 @@ export class AddressMap {
     context.scale(scale, scale);
     const paint = new Paint(context, getComputedStyle(canvas));
     const pieces = this.blocks.flatMap((block) => grid.piecesOf(block));
-    const covered = new Uint8Array(count);
+    /** @type {(import('./map-drawing.js').Block | undefined)[]} */
+    const blockOfCell = Array(count);
     for (const {from, to, block, box} of pieces) {
-      covered.fill(1, from, to + 1);
-      paint.box(block.cidr ? paint.colours.child : paint.colours.free, box);
+      blockOfCell.fill(block, from, to + 1);
+      if (block.cidr) paint.subnets(data.covered && (block.isLeaf ? data.covered[from] : 0), box);
+      else paint.box(paint.colours.free, box);
     }
     const chosen = data.states ? Number(valueOf(this.chosen) - shown.first.value) : -1;
     for (let cell = 0; cell < count; ++cell) {
       const box = grid.boxOf(cell);
       const number = grid.hasNumbers ? this.lastNumber(cell) : '';
-      if (!covered[cell] && data.states) paint.address(data.states[cell], number, box);
-      else if (!covered[cell]) paint.share(data, cell, box);
+      const block = blockOfCell[cell];
+      if (!block && data.states) paint.address(data.states[cell], number, box);
+      else if (!block) paint.share(data, cell, box);
+      else if (!block.isLeaf && data.covered?.[cell]) paint.subnets(data.covered[cell], box);
       if (data.observed?.[cell]) paint.mark('unknown', '?', box);
       this.marks?.draw(paint, cell, number, box);
+      if (data.running_out?.[cell] && (!block?.isLeaf || cell === block.from))
+        paint.warning(box, Boolean(data.observed?.[cell] || this.marks?.cells.has(cell)));
       if (this.changed.has(cell)) paint.outline(box, paint.colours.kept);
     }
     if (chosen >= 0 && chosen < count) paint.outline(grid.boxOf(chosen));
@@ -396,7 +403,9 @@ export class AddressMap {
     const {data, size} = this.shown;
     const {first, last} = this.rangeOf(cell);
     const ip = formatAddress(first);
-    const marked = this.marks?.describe(cell) || (data.observed?.[cell] ? ', observed host' : '');
+    const low = data.running_out?.[cell];
+    const marked = (low ? `, ${counted(low, 'subnet')} running out` : '') +
+      (this.marks?.describe(cell) || (data.observed?.[cell] ? ', observed host' : ''));
     const subnet = this.subnetAt(cell);
     const title = subnet && [subnet.cidr, subnet.description].filter(Boolean).join(', ');
     if (data.states) {
@@ -404,10 +413,12 @@ export class AddressMap {
       return `${ip}: ${name ? `${name}, ` : ''}${nameOfState(data.states[cell])}` +
         `${title ? ` (${title})` : ''}${marked}`;
     }
-    if (title) return `Subnet ${title}${marked}`;
     const part = (/** @type {number[]} */ of = []) =>
       `${(of[cell] / 10).toFixed(of[cell] % 10 ? 1 : 0)} %`;
     const name = nameOf(ip, formatAddress({...first, value: last}));
+    const inside = data.covered && !subnet?.isLeaf ?
+      `: ${part(data.covered)} of ${name} in subnets` : '';
+    if (title) return `Subnet ${title}${inside}${marked}`;
     return `${name}, ${shortNumber(size)} addresses: ${part(data.allocated)} allocated, ` +
       `${part(data.delegated)} in subnets` +
       (isPast() ? '' : `, ${part(data.reserved)} reserved${marked}`);

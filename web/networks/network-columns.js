@@ -5,8 +5,8 @@ import {icon, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {metadataColumn, tagsColumn} from '../table/table-layout.js';
 import {networkLink, vlanLink} from '../core/widgets.js';
+import {isRunningOut, supplyNames, supplyText} from './capacity.js';
 
-const nearlyFullPercent = 90; // the warning threshold for networks that do not set their own
 // A network of up to this many addresses is a point-to-point link, as in GET /stats/fullest.
 const linkAddressesMax = 4;
 const vlansMax = 2000; // the maximum number of VLANs whose names are loaded for a table
@@ -17,8 +17,7 @@ export const prefixOfNetwork = (/** @type {{cidr: string}} */ {cidr}) =>
   /** @type {import('../core/addresses.js').Prefix} */ (parsePrefix(cidr));
 
 /**
- * Returns whether a network holds subnets, a point-to-point link or hosts. Only a network of hosts
- * can run out of addresses.
+ * Returns whether a network holds subnets, a point-to-point link or hosts.
  * @param {Api.Network} network
  */
 function holdsOf({cidr, status, children_count: subnets}) {
@@ -27,17 +26,24 @@ function holdsOf({cidr, status, children_count: subnets}) {
   return 2 ** hostBits <= linkAddressesMax ? 'link' : 'hosts';
 }
 
-/** Returns whether to warn that a network is nearly full. Links and containers are meant to fill
- * up, so they get a warning only if they have an explicit threshold. */
-export const isNearlyFull = (/** @type {Api.Network} */ network) => Boolean(network.stats &&
-  (network.stats.threshold_percent ? network.stats.threshold_reached :
-    Number(network.stats.used_percent) >= nearlyFullPercent && holdsOf(network) === 'hosts'));
+/** Names the supply that is running out, if there is one. @param {Api.Network} network */
+function warningOf({cidr, stats}) {
+  const supply = stats?.capacity?.supplies.find(isRunningOut);
+  return supply && `Running out: ${supplyNames[supply.kind]}, ${supplyText(cidr, supply)}`;
+}
+
+/** The narrow tree has room for only one word. @param {Api.Network} network */
+function warningWord(network) {
+  const title = warningOf(network);
+  return title && make('span', {class: 'usage warn', title},
+      network.stats?.capacity?.state === 'full' ? 'Full' : 'Low');
+}
 
 /**
  * Returns a bar that shows how much of a network is allocated, in subnets and reserved.
  * @param {Api.Stats} stats
  */
-export function usageBar(stats, isFull = false) {
+function usageBar(stats, isFull = false) {
   const total = Number(stats.total_ips);
   const delegated = Number(stats.delegated_ips);
   const part = (/** @type {number} */ count) =>
@@ -48,23 +54,22 @@ export function usageBar(stats, isFull = false) {
 }
 
 /** @param {Api.Stats} stats */
-export const usedText = ({used_percent: used = 0, allocated_ips: allocated, reserved_ips: kept}) =>
+const usedText = ({used_percent: used = 0, allocated_ips: allocated, reserved_ips: kept}) =>
   (used < 1 && (Number(allocated) || Number(kept)) ? '<1%' : `${Math.floor(used)}%`);
 
-/** The bar and the percentage, with a warning if the network is nearly full. */
+/** The bar and the percentage, with a warning if the network is running out. */
 export function usageOf(/** @type {Api.Network} */ network) {
-  const isFull = isNearlyFull(network);
-  return network.stats && make('span',
-      {class: isFull ? 'usage warn' : 'usage', title: isFull && 'Nearly full'},
-      usageBar(network.stats, isFull), make('span', {}, usedText(network.stats)),
-      isFull && icon('warn'));
+  const title = warningOf(network);
+  return network.stats && make('span', {class: title ? 'usage warn' : 'usage', title},
+      usageBar(network.stats, Boolean(title)), make('span', {}, usedText(network.stats)),
+      title && icon('warn'));
 }
 
 /**
  * Formats a network's free space. An IPv6 network that is larger than a /64 is counted in /64s.
  * @param {Api.Network} network
  */
-export function freeText(network) {
+function freeText(network) {
   const unit = network.cidr.includes(':') ? subnetUnitOf(prefixOfNetwork(network)) : 1n;
   const free = BigInt(network.stats?.available_ips ?? 0);
   return unit === 1n ? shortNumber(free) : `${shortNumber((free + 1n) / unit)} /64s`;
@@ -116,7 +121,7 @@ export const networkColumns = (table, inset) => [
   {...metadataColumn('tenant'), isStandard: true, widthMin: 70},
   {key: 'used', label: 'Usage', value: (one) => one.stats?.used_percent, isNumber: true,
     isBar: true, width: 128, isStandard: true, phone: 'end',
-    cell: (one) => ((!table.isCompact() || isNearlyFull(one)) && usageOf(one)) || ''},
+    cell: (one) => (table.isCompact() ? warningWord(one) : usageOf(one)) || ''},
   {key: 'free', label: 'Free', value: (one) => one.stats?.available_ips, isNumber: true,
     width: 80, isStandard: true, order: (one) => one.stats && Number(one.stats.available_ips),
     cell: (one) => one.stats && freeText(one)},

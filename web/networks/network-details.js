@@ -1,10 +1,26 @@
-// The Details tab of a network, which shows the attributes that are not in the page header.
-import {formatRange, lastOf, maskOf} from '../core/addresses.js';
+// The Details tab of a network, with the attributes that are not in its header, and its growth.
+import {formatRange, lastOf, maskOf, shortNumber, subnetUnitOf} from '../core/addresses.js';
+import {screenOf} from '../core/api.js';
 import {customField, customFields, fieldEntries, labelOf} from '../core/custom-fields.js';
 import {duration, fill, localTime, make, tagList} from '../core/elements.js';
+import {leaseImportCommand} from './capacity.js';
 import {prefixOfNetwork, vlanOf} from './network-columns.js';
-import {isParent, usageText} from './network.js';
+import {isParent} from './network.js';
 import {card, pairs, siteLink, stateBadge, tenantLink, withLinks} from '../core/widgets.js';
+
+const {showUsage} = await screenOf('networks/usage-chart');
+
+/** @param {Api.Network} network @param {Api.Stats} stats */
+function usageText(network, stats) {
+  const unit = subnetUnitOf(prefixOfNetwork(network));
+  const number = (/** @type {bigint} */ value) =>
+    (value < 10n ** 8n ? value.toLocaleString('en') : shortNumber(value));
+  const total = BigInt(stats.total_ips);
+  const used = total - BigInt(stats.available_ips);
+  if (unit > 1n)
+    return `${number((used + unit - 1n) / unit)} of ${number((total + 1n) / unit)} /64s used`;
+  return `${number(used)} of ${number(total)} used or reserved, ${number(total - used)} free`;
+}
 
 /**
  * Returns the DNS and DHCP settings that a network takes from its ancestors, with their source.
@@ -42,8 +58,14 @@ export function showDetails(element, network, ancestors, vlan) {
     key === 'vlan' || (Boolean(vlan?.name) && /^vlan[ _-]?name$/i.test(key));
   const others = Object.entries(metadata).filter(([key]) => !isShownElsewhere(key))
       .concat(inheritedSettings(network, ancestors));
-  fill(element,
+  const hasUnknownPool = stats?.capacity?.supplies.some(({used}) => used === null);
+  if (!element.firstChild)
+    fill(element, make('div', {class: 'attributes'}), make('div', {class: 'growth'}));
+  const [attributes, growth] = element.children;
+  fill(attributes,
       card('Addresses', [], pairs([['Usage', stats && usageText(network, stats)],
+        ['DHCP usage', hasUnknownPool && make('span', {}, 'To measure it, run this regularly: ',
+            make('code', {}, leaseImportCommand()))],
         ['Netmask', mono(prefix.family === 4 && maskOf(prefix))], ['Hosts', mono(hosts)],
         ['Gateway', mono(network.gateway)],
         ['Warning threshold', stats?.threshold_reached ?
@@ -60,4 +82,5 @@ export function showDetails(element, network, ancestors, vlan) {
         ['ID', mono(network.id)]])),
       others.length > 0 && card('Metadata', [],
           pairs(others.map(([key, value]) => [labelOf(key), withLinks(value)]))));
+  return showUsage(growth, network);
 }

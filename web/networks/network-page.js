@@ -66,8 +66,10 @@ export async function show(element, context) {
 export const shows = (/** @type {Set<string>} */ ids) =>
   pane.shows(ids) || (tree.table.element.isConnected && tree.shows(ids));
 
-export const poll = async () =>
-  (await pane.hasNewObservations() ? [pane.scope.network?.id ?? 'all addresses'] : []);
+// The map of a parent is polled too, because it marks networks at any depth.
+export const poll = async () => (await pane.hasNewObservations() ||
+  (pane.map.element.isConnected && pane.scope.network?.children_count) ?
+  [pane.scope.network?.id ?? 'all addresses'] : []);
 
 /** @param {HTMLElement} element @param {Context} context */
 async function showNetwork(element, context) {

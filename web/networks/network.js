@@ -4,8 +4,8 @@ import {shortNumber, subnetUnitOf} from '../core/addresses.js';
 import {Refusal, isPast, read, screenOf} from '../core/api.js';
 import {copy, fill, icon, make, tagList} from '../core/elements.js';
 import {AddressMap} from '../map/map.js';
-import {freeText, nextAddressOf, prefixOfNetwork, readVlans, usageOf,
-  vlanOf} from './network-columns.js';
+import {capacityFacts} from './capacity.js';
+import {nextAddressOf, prefixOfNetwork, readVlans, usageOf, vlanOf} from './network-columns.js';
 import {beginNavigation, go, linkTo, place} from '../core/place.js';
 import {phone} from '../table/table.js';
 import {NetworkTable} from './tree.js';
@@ -220,15 +220,13 @@ export class NetworkPane {
 
   /** @param {Api.Network} network @param {Api.Network | undefined} parent @param {string} view */
   top(network, parent, view) {
-    const {cidr, description, stats, status, tags, metadata = {}} = network;
+    const {cidr, description, status, tags, metadata = {}} = network;
     const header = pageHeader({title: cidr, isMono: true, ...this.actionsFor(network),
       back: linkTo(parent ? {view: 'net', cidr: parent.cidr} : {view: 'networks', cidr: ''}),
       note: make('span', {}, description, ' ',
           tagList(status === 'active' ? tags : [status, ...tags]))});
-    const usage = stats && make('span', {class: 'line', title: usageText(network, stats)},
-        usageOf(network), make('span', {class: 'quiet desktop'}, `· ${freeText(network)} free`));
     return [header,
-      facts([['Usage', usage, 'used'],
+      facts([...usageFacts(network),
         ['Gateway', network.gateway && make('span', {class: 'mono'}, network.gateway), 'desktop'],
         ['Site', siteLink(metadata.site)], ['VLAN', vlanOf(network, this.known.vlan)],
         ['Tenant', tenantLink(metadata.tenant), 'desktop'],
@@ -351,14 +349,11 @@ async function readVlanOf({id, metadata: {vlan: vid} = {}}) {
   return vid ? (await readVlans({vid})).get(id) : undefined;
 }
 
-/** @param {Api.Network} network @param {Api.Stats} stats */
-export function usageText(network, stats) {
-  const unit = subnetUnitOf(prefixOfNetwork(network));
-  const number = (/** @type {bigint} */ value) =>
-    (value < 10n ** 8n ? value.toLocaleString('en') : shortNumber(value));
-  const total = BigInt(stats.total_ips);
-  const used = total - BigInt(stats.available_ips);
-  if (unit > 1n)
-    return `${number((used + unit - 1n) / unit)} of ${number((total + 1n) / unit)} /64s used`;
-  return `${number(used)} of ${number(total)} used, ${number(total - used)} free`;
+/** @param {Api.Network} network @returns {import('../core/widgets.js').Entries} */
+function usageFacts(network) {
+  // The unused static addresses of a parent only repeat what its subnets leave free.
+  const supplies = network.stats?.capacity?.supplies.filter(({kind, used}) =>
+    kind !== 'static' || Number(used) > 0 || !isParent(network));
+  return supplies?.length ? capacityFacts(network.cidr, supplies) :
+    [['Usage', usageOf(network), 'used']];
 }

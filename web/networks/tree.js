@@ -1,13 +1,10 @@
 // The tables of networks: the expandable tree of a VRF, and the subnets of one network. A level
 // holds the children of one network, or the top-level networks of a VRF, and is loaded in pages.
-import {blocksOf, contains, formatAddress, formatPrefix, lastOf, parsePrefix, shortNumber,
-  subnetUnitOf} from '../core/addresses.js';
+import {blocksOf, contains, formatPrefix, lastOf, parsePrefix} from '../core/addresses.js';
 import {canWrite, isPast, read, readNext} from '../core/api.js';
 import {networkColumns, prefixOfNetwork, readVlans} from './network-columns.js';
 import {withVrf} from '../table/table-layout.js';
 import {Table, phone} from '../table/table.js';
-
-export {isNearlyFull, usageBar, usedText} from './network-columns.js';
 
 const pageSize = 200;
 // The maximum number of networks of one level in memory. If more are loaded, the first ones are
@@ -19,6 +16,7 @@ const smallMax = 1000;
 // The maximum number of top-level networks that are expanded automatically in a larger VRF.
 const openedMax = 8;
 const expandedMax = 50; // A VRF with up to this many networks starts with all levels expanded.
+const freeNamesMax = 3; // the number of further blocks that a row of free space names
 const treeInset = 62; // pixels for the arrow and for three levels of indentation
 
 // Free space between top-level networks is shown only within these ranges.
@@ -147,7 +145,7 @@ export class NetworkTable {
     /** @type {Table} */
     this.table = new Table({type: 'network', columns: this.columns, isTree, showsFree: !isTree,
       ...(isTree ? {name: 'networks', label: 'Networks', noun: 'network',
-        presets: {'Nearly full': {filter: 'used>=80 holds=hosts', sort: '-used'}}} :
+        presets: {'Running out': {filter: 'capacity=low', sort: '-used'}}} :
         {name: 'subnets', label: 'Subnets', noun: 'subnet'}),
       example: 'site=London vlan=120', open: ({cidr, vrf}) => actions.choose(cidr, vrf),
       changed: actions.changed, total: () => this.total, list: () => this.list(),
@@ -251,7 +249,7 @@ export class NetworkTable {
 
   get dependsOnUsage() {
     const {filter, sort} = this.table.state;
-    return /\b(used|usage|free)\b/i.test(`${filter} ${sort}`);
+    return /\b(used|usage|free|capacity)\b/i.test(`${filter} ${sort}`);
   }
 
   /**
@@ -335,27 +333,26 @@ export class NetworkTable {
   }
 
   /**
+   * Returns a row that is named after the largest free block, which a click proposes as a subnet.
    * @param {{whole: Prefix, first: bigint, last: bigint}} gap
    * @param {Level['network']} parent
    * @param {number} depth
    * @returns {Row}
    */
   gapRow({whole, first, last}, parent, depth) {
-    const start = {family: whole.family, value: first};
-    const size = last - first + 1n;
-    const unit = size >= subnetUnitOf(whole) ? subnetUnitOf(whole) : 1n;
+    const blocks = blocksOf({family: whole.family, value: first}, last);
+    const block = blocks.reduce((largest, one) => (one.length < largest.length ? one : largest));
+    const others = blocks.filter((one) => one !== block);
+    const names = others.slice(0, phone.matches ? 0 : freeNamesMax).map(formatPrefix);
+    const rest = others.length > names.length && `${others.length - names.length} more`;
+    const also = [names.join(', '), rest].filter(Boolean).join(' and ');
     const hasHosts = Number(parent?.stats?.allocated_ips ?? 0) > 0;
     const open = () => {
-      const [block] = blocksOf(start, last).sort((a, b) => a.length - b.length);
       const length = Math.max(block.length, whole.length + 1);
       if (canWrite('editor')) this.actions.makeNetwork(formatPrefix({...block, length}));
     };
-    const end = unit > 1n ? formatPrefix({...start, value: last + 1n - unit, length: 64}) :
-      formatAddress({...start, value: last});
-    return {key: `gap ${depth} ${first}`, kind: 'gap', depth, open, head: formatAddress(start),
-      text: `${hasHosts ? 'No subnet' : 'Free'}, ${shortNumber(size / unit)} ` +
-        (unit > 1n ? '/64s' : size > 1n ? 'addresses' : 'address') +
-        (size > unit && !phone.matches ? `, up to ${end}` : '')};
+    return {key: `gap ${depth} ${first}`, kind: 'gap', depth, open, head: formatPrefix(block),
+      text: `${hasHosts ? 'No subnet' : 'Free'}${also && `, plus ${also}`}`};
   }
 }
 

@@ -1,14 +1,14 @@
 // The "Needs attention" card of the overview. It lists problems with the cluster, services,
-// observed addresses and nearly full networks. Each problem has one row with one action.
-import {shortNumber} from '../core/addresses.js';
+// observed addresses and networks that run out. Each problem has one row with one action.
 import {read, screenOf} from '../core/api.js';
 import {counted, icon, make, sentence, unbroken} from '../core/elements.js';
 import {checkHealth, lastHealth, nodeStates, troubledNodes} from '../shell/health.js';
 import {beginNavigation, go, linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink, stateBadge, timeAgo} from '../core/widgets.js';
+import {isRunningOut, supplyText, timeUntil} from '../networks/capacity.js';
 
-const {countTag, numberText, redraw, repeatWhileShown, unlessRefused} =
-  await screenOf('core/cards');
+const [{countTag, numberText, redraw, repeatWhileShown, unlessRefused}, {networksWithCapacity}] =
+  await Promise.all([screenOf('core/cards'), screenOf('overview/running-out')]);
 
 const rowsMax = 4; // the number of rows that are shown until the user asks for all
 // The maximum number of addresses that are listed for each status. One more row shows the total.
@@ -16,10 +16,10 @@ const addressesMax = 10;
 // How long live updates reuse the summary of observations, which is expensive to compute.
 const findingsMs = 10_000;
 const healthMs = 2000; // the interval at which this card is redrawn with the latest health state
-const nearlyFullPercent = 90;
-const soonDays = 30;
+const namedMax = 3; // If more networks are running out, they share one row.
 
 /**
+ * @typedef {import('./running-out.js').Ranking} Ranking
  * @typedef {object} Problem
  * @property {'bad' | 'warn' | 'odd' | 'quiet'} tone
  * @property {import('../core/elements.js').Icon} icon
@@ -70,14 +70,6 @@ const serviceProblems = () => lastHealth().services.flatMap((service) => {
       why: `It last reported ${timeAgo(service.reported_at)}. Check that it is still running.`};
 });
 
-/** @param {Api.FullNetwork} network */
-export const daysLeft = ({exhaustion_date: date}) =>
-  (date ? Math.max(1, Math.ceil((Date.parse(date) - Date.now()) / 86_400_000)) : Infinity);
-
-/** @param {Api.FullNetwork} network */
-export const isFilling = (network) => network.threshold_reached ||
-  network.used_percent >= nearlyFullPercent || daysLeft(network) <= soonDays;
-
 /** Opens the parent of a network, which shows the free blocks around it. */
 async function findSpace(/** @type {Api.FullNetwork} */ {network_id: id, cidr, vrf}) {
   const isWanted = beginNavigation();
@@ -86,15 +78,27 @@ async function findSpace(/** @type {Api.FullNetwork} */ {network_id: id, cidr, v
   if (isWanted()) go({vrf, view: 'net', cidr: outer});
 }
 
-/** @param {Api.FullNetwork} network @returns {Problem} */
-function fillingProblem(network) {
-  const {description, metadata: {site}, available_ips: free, used_percent: used} = network;
-  const [days, isFull] = [daysLeft(network), Number(free) === 0];
-  return {tone: 'warn', icon: 'rise', action: 'Find space', to: () => findSpace(network),
-    what: [networkLink(network), inVrf(network.vrf), isFull ? ' is full.' : days <= soonDays ?
-      ` will be full in about ${counted(days, 'day')}.` : ` is ${Math.floor(used)}% full.`],
-    why: `${description || 'The network'}${site ? ` in ${site}` : ''} has ` +
-      `${isFull ? 'no' : shortNumber(free)} free address${Number(free) === 1 ? '' : 'es'}.`};
+/** @param {Ranking['rows'][number]} row @returns {Problem} */
+function supplyProblem({network, supply}) {
+  const {cidr, vrf, description, metadata: {site}} = network;
+  const {kind, state, exhaustion_date: date} = supply;
+  const outlook = state === 'full' ? ' is full.' :
+    date ? ` will be full in about ${timeUntil(date)}.` : ' is running out.';
+  const ending = {static: ' static addresses in use', dhcp: '', subnets: ' in subnets'}[kind];
+  const name = [description, site].filter(Boolean).join(' in ');
+  return {tone: state === 'full' ? 'bad' : 'warn', icon: 'rise',
+    ...(kind === 'dhcp' ? {action: 'Show pool', to: {vrf, view: 'reservations', cidr}} :
+      {action: 'Find space', to: () => findSpace(network)}),
+    what: [kind === 'dhcp' && 'The DHCP pool of ', networkLink(network), inVrf(vrf), outlook],
+    why: `${name && `${name}: `}${supplyText(cidr, supply)}${ending}.`};
+}
+
+/** @param {Ranking} ranking @returns {Problem[]} */
+function capacityProblems({rows, runningOut}) {
+  const named = rows.filter(({supply}) => isRunningOut(supply)).map(supplyProblem);
+  return runningOut <= namedMax ? named : [{tone: named[0].tone, icon: 'rise', why: '',
+    what: [`${counted(runningOut, 'subnet')} are running out.`], action: 'Show subnets',
+    to: networksWithCapacity('low')}];
 }
 
 /** @param {Api.ObservedAddress} observation @returns {Problem} */
@@ -154,8 +158,8 @@ export class Attention {
   constructor(vrf) {
     this.vrf = vrf;
     this.element = make('div', {class: 'attention'});
-    /** @type {Api.FullNetwork[] | null} */
-    this.fullest = null;
+    /** @type {Ranking | null} */
+    this.ranking = null;
     /** @type {{summary: Api.ObservationSummary | null, addresses: Api.ObservedAddress[]} | null} */
     this.findings = null;
     this.readAt = 0;
@@ -173,22 +177,22 @@ export class Attention {
     this.findings = {summary, addresses: lists.flatMap((list) => list?.data ?? [])};
   }
 
-  /** @param {Promise<Api.FullNetwork[]> | null} fullest null keeps the current list */
-  async refresh(fullest) {
-    const isDue = !fullest || !this.findings || Date.now() - this.readAt > findingsMs;
-    const [networks] = await Promise.all([fullest, isDue && this.readFindings(),
+  /** @param {Promise<Ranking>} reading @param {boolean} isPoll */
+  async refresh(reading, isPoll) {
+    const isDue = isPoll || !this.findings || Date.now() - this.readAt > findingsMs;
+    const [ranking] = await Promise.all([reading, isDue && this.readFindings(),
       isDue && checkHealth()]);
     if (isDue) this.readAt = Date.now();
-    this.fullest = networks ?? this.fullest;
+    this.ranking = ranking;
     this.draw();
   }
 
   draw() {
-    if (!this.findings || !this.fullest) return;
+    if (!this.findings || !this.ranking) return;
     const {summary, addresses} = this.findings;
     const tones = ['bad', 'warn', 'odd', 'quiet'];
     const problems = [...clusterProblems(), ...serviceProblems(),
-      ...this.fullest.filter(isFilling).map(fillingProblem),
+      ...capacityProblems(this.ranking),
       ...(summary ? discoveryProblems(summary, addresses) : [])]
         .sort((a, b) => tones.indexOf(a.tone) - tones.indexOf(b.tone));
     // Never hide just one row, because the button that reveals it would take the same space.

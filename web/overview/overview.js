@@ -1,19 +1,14 @@
-// The overview of one or all VRFs: what needs attention, the fullest networks, totals and recent
-// changes.
-import {shortNumber} from '../core/addresses.js';
+// The overview of one or all VRFs: what needs attention, what runs out, totals and recent changes.
 import {isPast, read, screenOf} from '../core/api.js';
-import {counted, fill, make} from '../core/elements.js';
+import {fill, make} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
-import {card, earlierTimeAction, importAction, networkLink, pageHeader, siteLink, stateBadge}
-  from '../core/widgets.js';
+import {card, earlierTimeAction, importAction, pageHeader} from '../core/widgets.js';
 
-const [{Attention, daysLeft, isFilling}, {refreshTimes, showChanges},
-  {cardLink, figures, quiet, redraw, share, table, unlessRefused}] =
-  await Promise.all([screenOf('overview/attention'), screenOf('activity/changes'),
-    screenOf('core/cards')]);
+const [{Attention}, {readRanking, runningOutCard}, {refreshTimes, showChanges},
+  {cardLink, figures, redraw, unlessRefused}] =
+  await Promise.all([screenOf('overview/attention'), screenOf('overview/running-out'),
+    screenOf('activity/changes'), screenOf('core/cards')]);
 
-const fullestMax = 7;
-const fillingMax = 20; // the number of fullest networks that are checked for "Needs attention"
 const changesMax = 7;
 // The allocations are counted only if the server has issued at most this many IDs, because counting
 // examines every allocation.
@@ -54,37 +49,19 @@ async function showTotals(element, vrf, vrfs) {
     ['VLANs', vlans, {view: 'vlans'}]]));
 }
 
-/** @param {Api.FullNetwork} network */
-function forecastOf(network) {
-  const {available_ips: free, exhaustion_date: date, growth_per_day: growth} = network;
-  if (Number(free) === (network.observed_ips ?? 0)) return stateBadge('warn', 'Full');
-  if (!date) return quiet('Not growing');
-  const days = daysLeft(network);
-  const text = `Full in ${days < 60 ? counted(days, 'day') : days < 730 ?
-    counted(Math.round(days / 30.4), 'month') : counted(Math.round(days / 365), 'year')}`;
-  return make('span', {title: `Full around ${date}, at ${Number(growth?.toPrecision(2))} new ` +
-    'addresses per day'}, isFilling(network) ? stateBadge('warn', text, 'rise') : text);
-}
-
-/** @param {Api.FullNetwork[]} networks */
-const fullestCard = (networks) => card('Fullest networks',
-    [cardLink('All networks', {view: 'networks'})],
-    networks.length === 0 ? make('p', {class: 'quiet'}, 'No subnet has any hosts yet.') :
-      table('Fullest networks', [['Network', 'key'], ['Description', 'fill'],
-        ['Site', 'desktop name'], ['Usage', 'bar'], ['Free', 'desktop number'],
-        ['Forecast', 'desktop number key']], networks.slice(0, fullestMax).map((network) =>
-        [networkLink(network),
-          make('span', {}, !listedVrf() && quiet(`${network.vrf} · `), network.description),
-          siteLink(network.metadata.site),
-          share(network.used_percent, isFilling(network)), shortNumber(network.available_ips),
-          forecastOf(network)])));
-
 /**
  * The parts of the visible overview. They are created again if `layout` changes.
- * @type {{layout: string, attention: InstanceType<typeof Attention>, fullest: Element,
+ * @type {{layout: string, attention: InstanceType<typeof Attention>, ranked: Element,
  *   totals: Element, recent: Element} | undefined}
  */
 let parts;
+
+/** @param {NonNullable<typeof parts>} shown @param {boolean} isPoll */
+function showProblems({attention, ranked}, isPoll) {
+  const ranking = readRanking(attention.vrf);
+  return Promise.all([attention.refresh(ranking, isPoll),
+    ranking.then((found) => redraw(ranked, runningOutCard(found)))]);
+}
 
 /** @param {HTMLElement} element @param {import('../shell/screens.js').Context} context */
 export async function show(element, context) {
@@ -99,19 +76,15 @@ export async function show(element, context) {
   const layout = !vrf ? 'All VRFs' :
     [hasVrfs && `VRF ${vrf}`, stored?.description].filter(Boolean).join(': ');
   if (parts?.layout !== layout || !element.contains(parts.recent)) {
-    parts = {layout, attention: new Attention(vrf), fullest: make('div'), totals: make('div'),
+    parts = {layout, attention: new Attention(vrf), ranked: make('div'), totals: make('div'),
       recent: card('Recent changes', [cardLink('All activity', {view: 'activity'})])};
     fill(element, headerOf(context, layout), make('div', {class: at ? 'overview' :
       'overview page-columns'},
-    !at && make('div', {class: 'stack'}, parts.attention.element, parts.fullest),
+    !at && make('div', {class: 'stack'}, parts.attention.element, parts.ranked),
     make('div', {class: 'stack'}, parts.totals, parts.recent)));
   }
-  const {attention, fullest, totals, recent} = parts;
-  /** @type {Promise<Api.FullNetwork[]> | null} */
-  const networks = at ? null :
-    read('stats/fullest', {vrf, host_networks: 'true', limit: fillingMax}).then(({data}) => data);
-  await Promise.all([showTotals(totals, vrf, vrfs), networks && attention.refresh(networks),
-    networks?.then((list) => redraw(fullest, fullestCard(list))),
+  const {totals, recent} = parts;
+  await Promise.all([showTotals(totals, vrf, vrfs), !at && showProblems(parts, false),
     // Filter by VRF only if there are several, because the filter hides changes to VLANs and
     // labels.
     showChanges(recent, hasVrfs ? {vrf} : {}, {at, limit: changesMax})]);
@@ -121,5 +94,5 @@ export async function show(element, context) {
 export async function poll(element) {
   if (!parts || !element.contains(parts.recent)) return;
   refreshTimes(parts.recent);
-  await parts.attention.refresh(null);
+  await showProblems(parts, true);
 }

@@ -6,7 +6,7 @@ import {counted, fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {Layout, textOf} from './table-layout.js';
 import {Selection} from './table-selection.js';
-import {iconButton, menuButton} from '../core/widgets.js';
+import {exportButton, iconButton} from '../core/widgets.js';
 
 export {metadataColumn, tagsColumn, textOf} from './table-layout.js';
 
@@ -98,16 +98,13 @@ export class Table {
     const columns = iconButton('columns', 'Columns', async () =>
       (await tools()).toggleMenu(this, columns, menu));
     columns.setAttribute('aria-expanded', 'false');
-    const exportButton = menuButton([
-      {text: 'Excel workbook', act: async () => (await tools()).exportRows(this, 'xlsx')},
-      {text: 'CSV file', act: async () => (await tools()).exportRows(this, 'csv')},
-    ], 'Export', 'plain');
-    exportButton.querySelector('svg')?.replaceWith(icon('save'));
+    const exporter =
+      exportButton(async (format) => (await tools()).exportRows(this, format), 'plain');
     this.presets = make('span', {class: 'presets'});
     this.tools = make('div', {class: 'tools'},
         make('div', {class: 'box'}, icon('filter'), this.filter, this.suggestions),
         this.presets, this.count,
-        make('span', {class: 'table-actions'}, columns, menu, exportButton));
+        make('span', {class: 'table-actions'}, columns, menu, exporter));
     this.bulk = make('div', {class: 'bulk', hidden: true});
     this.all = make('input', {type: 'checkbox', 'aria-label': 'Select all', onclick: async () =>
       (this.selected.size > 0 ? this.select([]) : (await tools()).selectAll(this))});

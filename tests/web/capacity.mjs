@@ -1,0 +1,141 @@
+// What runs out and when: the overview, a network's header, its chart and the map of a parent.
+import {api, check, flow, heading, live, row} from './browser.mjs';
+import {boxOf, checkAccessible, checkEqual, exported, listedIn, pane,
+  untilEqual} from './steps.mjs';
+
+const growing = '10.1.0.0/24'; // check.py has allocated 17 addresses every 30 days.
+const [busy, unseen] = ['10.7.0.0/24', '10.8.0.0/24'];
+const at = (path) => ({hash: `#/vrf/default/${path}`});
+const goTo = (page, path) => page.evaluate((hash) => (location.hash = hash), at(path).hash);
+const region = (page, name) => page.getByRole('region', {name});
+const problems = (page) => region(page, 'Needs attention').getByRole('listitem');
+const factsAre = (page, expected) =>
+  untilEqual(async () => (await page.locator('.top .facts :is(dt, dd)').allTextContents())
+      .slice(0, expected.length), expected);
+
+async function addPool(cidr, description, first, last) {
+  const {id} = await api('networks', {cidr, description});
+  await api(`networks/${id}/reservations`,
+      {start: cidr.replace('0/24', first), end: cidr.replace('0/24', last), tags: ['dhcp']});
+  return id;
+}
+
+async function addServers(cidr) {
+  const {id} = await api('networks', {cidr});
+  await api('allocations', {network_id: id, count: 240});
+  return id;
+}
+
+for (const cidr of ['10.0.0.0/8', '10.0.0.0/10', '10.16.0.0/16']) await api('networks', {cidr});
+const busyId = await addPool(busy, '<b>Wi-Fi', 100, 199);
+const unseenId = await addPool(unseen, 'Guests', 10, 254);
+
+await flow('an unobserved pool is no alarm, and is called unknown', async (page) => {
+  await region(page, 'Running out').getByRole('row', {name: unseen}).waitFor();
+  await region(page, 'Needs attention').waitFor();
+  checkEqual(await problems(page).filter({hasText: '/24'}).count(), 0);
+  await region(page, 'Running out').getByRole('link', {name: '2 networks'}).click();
+  await listedIn(pane(page), [busyId, unseenId]);
+  await goTo(page, `details/${unseen}`);
+  await factsAre(page, ['Static', '0 of 9', 'DHCP', 'No recent data', 'Forecast', '–']);
+  await region(page, 'Addresses').getByText('ipam observation import').waitFor();
+  await page.getByRole('img', {name: 'Too little steady growth for a forecast.'}).waitFor();
+  checkEqual(await page.locator('.chart .forecast').count(), 0);
+}, at(''));
+
+await flow('the overview learns of an exhausted pool, and lists it first', async (page) => {
+  const rows = region(page, 'Running out').locator('tbody tr');
+  await rows.first().waitFor();
+  await live(page);
+  await api('observations', {trust: true,
+    hosts: Array.from({length: 100}, (_, i) => ({ip: `10.7.0.${100 + i}`, evidence: 'lease'}))});
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
+  await problems(page).getByText(`The DHCP pool of ${busy} is full.`).waitFor();
+  await untilEqual(() => rows.locator('td').allTextContents(), [
+    busy, '<b>Wi-Fi', 'DHCP', '100 of 100 seen', '', 'Full',
+    growing, '', 'Static', '221 of 254', '', '2 months',
+    unseen, 'Guests', 'DHCP', 'No recent data', '', '–']);
+  await checkAccessible(page, '#network');
+  await rows.nth(1).getByRole('link', {name: 'Show the chart'}).click();
+  await factsAre(page, ['Static', '221 of 254', 'Forecast', 'Full in 2 months']);
+  await row(page, busy).getByTitle('Running out: DHCP, 100 of 100 seen').click();
+  await factsAre(page, ['Static', '0 of 154', 'DHCP', '100 of 100 seen', 'DHCP forecast', 'Full']);
+}, at(''));
+
+await flow('the chart shows each week, exports them, and follows changes', async (page) => {
+  const [{id}] = await api(`networks?cidr=${growing}`);
+  const {weeks, exhaustion_date: date} = await api(`networks/${id}/usage`);
+  const month =
+    new Date(date).toLocaleDateString('en', {month: 'long', year: 'numeric', timeZone: 'UTC'});
+  const name = `17 more each month. Full around ${month}.`;
+  const chart = page.getByRole('img', {name});
+  const shows = (text) => page.locator('.growth').getByRole('status').getByText(text).waitFor();
+  const showsWeek = (week) => shows(`${week.date}: ${week.used} of 254`);
+  await shows('today: 221 of 254');
+  checkEqual(await chart.evaluate((one) => one.clientHeight), 180);
+  await chart.locator('.forecast').waitFor();
+  await chart.hover({position: {x: 1, y: 90}});
+  await showsWeek(weeks[0]);
+  await chart.press('ArrowRight');
+  await showsWeek(weeks[1]);
+  await checkAccessible(page, 'main');
+  checkEqual(String(await exported(region(page, name), 'CSV file')).trim().split('\r\n').slice(1),
+      weeks.map((week) => `${growing},static,${week.date},${week.used},254`));
+  await chart.focus();
+  await live(page);
+  await api('allocations', {network_id: id});
+  await shows('today: 222 of 254');
+  await page.locator('.chart:focus').waitFor();
+}, at(`details/${growing}`));
+
+/** Returns the RGBA colors in the middle of cells in the first row of a map. */
+const colorsOf = (page, cells) => page.locator('canvas').evaluate((canvas, columns) => {
+  const {data} = canvas.getContext('2d').getImageData(0, 14, canvas.width, 1);
+  return columns.map((column) => Math.floor(2 + ((canvas.width - 3) * (column + 0.5)) / 64))
+      .map((x) => [...data.subarray(4 * x, 4 * x + 4)]);
+}, cells);
+
+await flow('the map of a /8 shades and marks what is inside its subnets', async (page) => {
+  await page.locator('.legend').getByText('Running out').waitFor();
+  const [empty, sparse, covered, low] = await colorsOf(page, [2, 1, 16, 7]);
+  check(empty[3] < sparse[3] && covered[0] < sparse[0], `shades: ${empty}; ${sparse}; ${covered}`);
+  check(low[0] > low[2] && sparse[0] < sparse[2], `only ${low} should be amber, not ${sparse}`);
+  for (let cell = 0; cell < 7; ++cell) await page.locator('canvas').press('ArrowRight');
+  await page.getByRole('status').getByText('of 10.7.0.0/16 in subnets, 1 subnet running out')
+      .waitFor();
+  await page.getByRole('row', {name: '10.128.0.0/9 Free, plus 10.64.0.0/10'}).waitFor();
+  await checkAccessible(page, '#network');
+}, at('net/10.0.0.0/8'));
+
+await flow('a phone shows the supplies, the forecast and the chart completely', async (page) => {
+  for (const [path, last] of [['', 'td:has-text("2 months")'], [`details/${growing}`, '.chart'],
+    [`net/${busy}`, '.facts dd:has-text("Full")']]) {
+    await goTo(page, path);
+    const {x, width} = await boxOf(page.locator(last));
+    check(x + width <= 360, `${last} ends at ${x + width}`);
+    await untilEqual(() => page.locator('html, .card, .part, .facts').evaluateAll((all) =>
+      all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.className)), []);
+    await checkAccessible(page, '#network');
+  }
+}, {viewport: {width: 360, height: 740}, isMobile: true});
+
+await flow('three networks are named, and more share a row that leads to all', async (page) => {
+  const ids = [busyId];
+  const addUpTo = async (count) => {
+    while (ids.length < count) ids.push(await addServers(`10.9.${ids.length}.0/24`));
+  };
+  await live(page);
+  await addUpTo(3);
+  await untilEqual(() => problems(page).filter({hasText: '/24'}).count(), 3);
+  await addUpTo(9);
+  await problems(page).filter({hasText: '9 subnets are running out.'}).getByRole('link').click();
+  await heading(page, 'Networks');
+  await listedIn(pane(page), ids);
+}, at(''));
+
+await flow('the overview works if an older node refuses the ranking', async (page) => {
+  await page.route('**/stats/fullest?*', (route) => route.fulfill({status: 400, json: {}}));
+  await goTo(page, '');
+  await region(page, 'Running out').getByText('Capacity is unknown').waitFor();
+  await region(page, 'Needs attention').waitFor();
+}, {...at('vlans'), isAlone: true});

@@ -1,0 +1,78 @@
+// The "Running out" card of the overview, which lists networks in the server's order of urgency.
+import {Refusal, read, screenOf} from '../core/api.js';
+import {counted, make, makeSvg} from '../core/elements.js';
+import {linkTo, listedVrf} from '../core/place.js';
+import {card, networkLink} from '../core/widgets.js';
+import {forecastOf, supplyBar, supplyNames} from '../networks/capacity.js';
+
+const {cardLink, quiet, table} = await screenOf('core/cards');
+
+const rowsMax = 7;
+const yearWeeks = 53;
+
+/**
+ * The counts include the networks that are not listed.
+ * @typedef {{rows: {network: Api.FullNetwork, supply: Api.Supply}[], runningOut: number,
+ *   unknown: number, isUnsupported?: boolean}} Ranking
+ */
+
+/** The link target for all networks in a state. @param {'low' | 'unknown'} state */
+export const networksWithCapacity = (state) =>
+  ({view: 'networks', cidr: '', 'networks.filter': `capacity=${state}`});
+
+/** @param {string} vrf empty for all VRFs @returns {Promise<Ranking>} */
+export async function readRanking(vrf) {
+  try {
+    /** @type {import('../core/api.js').Answer<Api.FullNetwork[]>} */
+    const {data, header} = await read('stats/fullest', {vrf, order: 'capacity', limit: rowsMax});
+    const rows = data.flatMap((network) => {
+      // An unknown pool is shown only if no other supply is in use.
+      const supplies = network.capacity?.supplies ?? [];
+      const supply = supplies.find(({used}) => Number(used) > 0) ?? supplies[0];
+      return supply ? [{network, supply}] : [];
+    });
+    return {rows, runningOut: Number(header('X-Ipam-Running-Out')),
+      unknown: Number(header('X-Ipam-Unknown-Capacity'))};
+  } catch (error) {
+    // During an upgrade, a load balancer can choose a node that does not know `order`.
+    if (!(error instanceof Refusal) || error.status !== 400) throw error;
+    return {rows: [], runningOut: 0, unknown: 0, isUnsupported: true};
+  }
+}
+
+/** Draws a year from zero to the supply's size. @param {Api.Supply} supply */
+function sparkline(/** @type {Api.FullNetwork} */ {weeks = []}, supply) {
+  if (weeks.length < 2 || supply.kind === 'dhcp') return null;
+  const left = yearWeeks - weeks.length;
+  const line = weeks.map((used, i) =>
+    `${i ? 'L' : 'M'}${left + i} ${1 - Number(used) / Number(supply.size)}`).join('');
+  return makeSvg('svg', {class: 'sparkline', viewBox: `0 0 ${yearWeeks - 1} 1`,
+    preserveAspectRatio: 'none', 'aria-hidden': 'true'},
+  makeSvg('path', {class: 'area', d: `${line}V1H${left}Z`}),
+  makeSvg('path', {class: 'steps', d: line}));
+}
+
+/** @param {Ranking['rows'][number]} row */
+function cellsOf({network, supply}) {
+  const {cidr, vrf, description, metadata: {site}} = network;
+  const year = sparkline(network, supply);
+  return [networkLink(network),
+    make('span', {}, !listedVrf() && quiet(`${vrf} · `), description,
+        site && quiet(description && ' · ', site)),
+    supplyNames[supply.kind], supplyBar(cidr, supply),
+    year && make('a', {href: linkTo({vrf, view: 'details', cidr}), title: 'Show the chart'}, year),
+    forecastOf(supply)];
+}
+
+/** @param {Ranking} ranking */
+export const runningOutCard = ({rows, unknown, isUnsupported}) => card('Running out',
+    [cardLink('All networks', {view: 'networks'})],
+    rows.length === 0 ? make('p', {class: 'quiet'}, isUnsupported ?
+      'Capacity is unknown, because the node that responded has an older version.' :
+      'No subnet that can run out is in use.') :
+      table('Running out', [['Network', 'key'], ['Name', 'desktop fill'], ['Supply', 'desktop key'],
+        ['Usage', 'bar'], ['Year', 'desktop key'], ['Full in', 'number key']], rows.map(cellsOf)),
+    unknown > 0 && make('p', {class: 'card-foot quiet'}, 'The DHCP pools of ',
+        make('a', {href: linkTo(networksWithCapacity('unknown'))}, counted(unknown, 'network')),
+        ' have no recent data. Import their leases with ',
+        make('code', {}, 'ipam observation import'), '.'));
