@@ -37,6 +37,16 @@ void count_listed(const std::vector<Host>& listed, const RangeSet& plan, RouterS
   }
 }
 
+// The router that delivered the pings has their entries. A standby router has only a few.
+bool lists_most_replies(const std::vector<Host>& table, const std::vector<Host>& hosts,
+                        const Range& range) {
+  std::ptrdiff_t balance = 0;
+  for (const Host& host : entries_in(hosts, range))
+    if (!host.is_cached && !host.mac)
+      balance += entries_in(table, {host.ip, host.ip}).empty() ? -1 : 1;
+  return balance >= 0;
+}
+
 bool looks_random(const Address& ip) {
   const auto identifier = static_cast<std::uint64_t>(ip.value);
   const bool is_eui64 = (identifier >> 24 & 0xffff) == 0xfffe;
@@ -85,7 +95,9 @@ RouterSummary merge_tables(const std::vector<RouterTable>& tables,
   sort_unique(findings.hosts);
   for (const Network& network : networks) {
     const auto examine = [&](const std::string& cidr, const Range& range) {
-      if (!entries_in(covered, range).empty()) return;
+      if (!entries_in(covered, range).empty() &&
+          (summary.failed == 0 || lists_most_replies(covered, findings.hosts, range)))
+        return;
       // An attached network needs no router, but a part of a table must not pass for all of it.
       if (!findings.attached.contains(network.cidr) || !entries_in(listed, range).empty())
         findings.partial.push_back(range);

@@ -154,6 +154,64 @@ TEST_CASE("the trace of a former holder is no conflict with the next holder") {
     }
 }
 
+TEST_CASE("a ping of the next holder does not confirm the former holder's MAC address") {
+  for (const int recorded : {0, 2})
+    for (const bool is_pinged_first : {false, true}) {
+      Office office;
+      office.scan_without_hosts("cache");
+      office.release(office.allocate(2, recorded));
+      office.allocate(2, 0);
+      if (is_pinged_first) office.report({entry("reply", 2, 0)});
+      for (const int mac : {2, 3}) office.report({entry("reply", 2, 0), entry("cache", 2, mac)});
+      CHECK(office.seen(2) == "ok");
+      CHECK(office.events() == 0);
+      office.report({entry("cache", 2, 4)});
+      CHECK(office.seen(2) == "conflict");
+    }
+}
+
+TEST_CASE("a scan does not free an expired host whose lease began on an earlier day") {
+  Office office;
+  office.allocate(2, 2, R"(,"ttl":90000)");
+  office.report({entry("lease", 2, 2)});
+  office.wait(1);
+  office.report({entry("reply", 2, 2)});
+  for (int day = 0; day < 2; ++day) office.wait(1);
+  office.scan_without_hosts("reply");
+  CHECK(office.withheld() == 1);
+  office.scan_without_hosts("lease");
+  CHECK(office.withheld() == 0);
+}
+
+TEST_CASE("an undone allocation of a traced address keeps the full protection") {
+  Office office;
+  office.release(office.allocate(2, 2));
+  office.report({entry("cache", 2, 2)});
+  office.allocate(2, 2);
+  office.send(fmt::format("revisions/{}/undo", office.revision().value()), "{}");
+  office.wait(1);
+  office.scan_without_hosts("cache");
+  CHECK(office.withheld() == 1);
+}
+
+TEST_CASE("a released host is recognized after its network has moved to another VRF") {
+  Office office;
+  office.release(office.allocate(2, 2));
+  office.send("vrfs", R"({"name":"blue"})");
+  REQUIRE(office.perform(patch("networks/net-1", R"({"vrf":"blue"})")).status == 200);
+  office.report({entry("cache", 2, 2)}, R"(,"vrf":"blue")");
+  CHECK(office.withheld() == 1);
+  CHECK(office.events() == 0);
+}
+
+TEST_CASE("a release under a clock that was ahead hides no later reply") {
+  Office office;
+  office.state.load_departure({ipam::vrf_default, ipam::parse_address("10.0.0.2").value(), 0,
+                               ipam::day_of(office.now) + 99, office.revision()});
+  office.report({entry("reply", 2, 2)});
+  CHECK(office.seen(2) == "unknown");
+}
+
 TEST_CASE("ping does not end the protection of an expired host that answered ARP") {
   Office office;
   office.allocate(2, 2, R"(,"ttl":60)");
@@ -191,6 +249,7 @@ TEST_CASE("the clients of a pool succeed each other") {
       office.report({entry(first, 100, 2, R"(,"hostname":"first")")});
       office.report({entry(second, 100, 3, R"(,"hostname":"second")")});
       if (std::string_view(second) != "cache") office.report({entry("cache", 100, 2)});
+      if (std::string_view(second) == "reply") office.report({entry("lease", 100, 2)});
       CHECK(office.seen(100, "hostname") == "second");
       CHECK(office.seen(100) == "reserved");
       CHECK(office.events() == 0);

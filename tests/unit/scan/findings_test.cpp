@@ -44,6 +44,7 @@ TEST_CASE("a routed network is partial unless a router that was read has an entr
   const RouterTable broken{"c", good.hosts, "timeout"}, down{"c", {}, "timeout"};
   CHECK_FALSE(is_partial({good, broken}, {}));
   CHECK_FALSE(is_partial({good, RouterTable{"c"}}, {}));
+  CHECK(is_partial({good, down}, {.hosts = {{lan(1)}, {lan(2)}, {lan(3)}}}));
   CHECK(is_partial({elsewhere, broken}, {}));
   CHECK(is_partial({elsewhere, down}, {}));
   CHECK(is_partial({broken}, {.attached = {"10.0.0.0/24"}}));

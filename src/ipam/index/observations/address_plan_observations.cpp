@@ -133,11 +133,14 @@ SightingContext AddressPlan::sighting_context(const NetworkState& state, const A
                                               Revision began_at) const {
   const PackedAllocation holder = state.first_allocation_in(address.value, address.value);
   const Reservation* const range = state.first_reservation_in(address.value, address.value);
+  std::vector<Departure> departures = departures_.at(state.network.vrf, address);
+  // After the clock was set back, a departure from the future would excuse every reply.
+  std::erase_if(departures, [this](const Departure& one) { return one.day > today_; });
   return {.is_allocated = static_cast<bool>(holder),
           .planned_mac = holder ? planned_mac_of(holder.unpacked()) : 0,
           .is_leasable = !holder && range != nullptr && is_dhcp_pool(*range) &&
                          state.network.gateway() != address,
-          .departures = departures_.at(state.network.vrf, address),
+          .departures = std::move(departures),
           .began_at = began_at};
 }
 

@@ -53,8 +53,10 @@ bool is_outweighed(const Observation& known, const Sighting& sighting) {
   if (sighting.day > known.mac_seen + cache_days_max) return false;
   if (is_conflict(known) && (known.evidence & seen_by_reply) != 0)
     return sighting.day <= known.mac_seen || sighting.evidence != Evidence::reply;
-  return sighting.evidence == Evidence::cache && sighting.mac == known.other_mac &&
-         (known.evidence & (seen_as_lease | seen_by_reply)) != 0;
+  if (sighting.mac != known.other_mac || sighting.evidence == Evidence::reply) return false;
+  if (sighting.evidence == Evidence::lease)
+    return sighting.day <= known.mac_seen && (known.evidence & seen_by_reply) != 0;
+  return (known.evidence & (seen_as_lease | seen_by_reply)) != 0;
 }
 
 bool is_trace_of(const Departure& host, const Sighting& sighting, const SightingContext& context) {
@@ -78,12 +80,15 @@ Observation with_sighting(const Observation* known, VrfId vrf, const Sighting& s
   else if (sighting.mac != 0)
     merge_mac(record, sighting.mac, day);
   const bool is_latest_host = sighting.mac == 0 || sighting.mac == record.mac;
-  // A lease is dated by its start, but it names the present client.
+  // A lease is dated by its start, but it holds for the present client on later days too.
   const bool is_present = day >= record.last_seen || sighting.evidence == Evidence::lease;
   const bool may_name = record.hostname.empty() ? is_present : day > record.last_seen;
   if (is_latest_host && may_name && !sighting.hostname.empty()) record.hostname = sighting.hostname;
-  if (day > record.last_seen) record.evidence = 0;
-  if (day >= record.last_seen) record.evidence |= evidence_of(sighting);
+  const bool keeps_lease =
+      known != nullptr && known->mac == record.mac && sighting.evidence != Evidence::unstated;
+  if (day > record.last_seen) record.evidence &= keeps_lease ? seen_as_lease : 0;
+  if (day >= record.last_seen || (is_present && is_latest_host))
+    record.evidence |= evidence_of(sighting);
   record.last_seen = std::max(record.last_seen, day);
   const Day scanned = known != nullptr ? known->last_scanned() : 0;
   record.partial_days = record.last_seen - (sighting.is_partial ? scanned : std::max(scanned, day));
@@ -111,7 +116,9 @@ std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sig
   const MacNumber mac = sighting.mac != 0 ? sighting.mac : context.planned_mac;
   const bool is_other = known != nullptr && known->mac != 0 && mac != 0 && known->mac != mac;
   std::optional<Departure> former = former_holder(sighting, context);
-  if (has_trace && !former) {
+  // A host without a known MAC address accounts for only one. A trace outlasts its departure.
+  if (has_trace && is_other && former && former->mac == 0) former.reset();
+  if (has_trace && !former && sighting.evidence == Evidence::lease) {
     const Departure traced{vrf, known->address, known->mac, known->released_on};
     if (is_trace_of(traced, sighting, context)) former = traced;
   }
@@ -122,7 +129,11 @@ std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sig
 
   Observation record =
       with_sighting(replaces_trace ? nullptr : known, vrf, sighting, is_pool_client);
-  record.released_on = former && !has_host ? std::max(record.released_on, former->day) : 0;
+  // On an allocated address, a ping does not tell whether the MAC address is the new holder's.
+  if (former && (!has_host || (context.is_allocated && known->mac == 0)))
+    record.released_on = std::max(record.released_on, former->day);
+  else if (!context.is_allocated || sighting.mac != 0)
+    record.released_on = 0;
   if (has_trace && former) record.evidence = known->evidence | evidence_of(sighting);
   if (known != nullptr && record == *known) return std::nullopt;
   record.first_seen = std::min(record.first_seen, sighting.day);

@@ -12,6 +12,12 @@ namespace ipam {
 // before any of them is deleted.
 void note_departure(Decision& decision, const Network& network, const Allocation& ended);
 
+// After a move or an undo, the host may still be there, so none of its observations is a trace.
+void note_remaining_host(Decision& decision, VrfId vrf, const Allocation& ended);
+
+// Call this before a network moves to another VRF. The originals stay in case it moves back.
+void copy_departures(Decision& decision, const Network& network, VrfId to);
+
 // Deletes the departures and the observations of unallocated addresses that are no longer recent.
 // The first log entry of each day calls it, so it also covers networks that nobody reports on.
 void forget_outdated(AddressPlan& plan, std::vector<Change>& changes);

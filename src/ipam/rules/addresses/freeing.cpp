@@ -53,7 +53,7 @@ bool has_just_moved(const Decision& decision, const Allocation& ended) {
 // Deletes the observations of a host that is gone. Outdated observations are deleted too, because
 // they would make the next holder look stale.
 void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, Ending ending) {
-  if (ending == Ending::undo) return;
+  if (ending == Ending::undo) return note_remaining_host(decision, vrf, ended);
   if (!decision.rules.releases_keep_other_devices) {
     if (ending == Ending::release || !decision.rules.expiry_keeps_observations)
       decision.delete_observations(vrf, ended.first, ended.last);
@@ -64,7 +64,9 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
   if (mac == 0 && observations.size() == 0) return;
   const bool is_gone = ending == Ending::release && !has_just_moved(decision, ended);
   const NetworkState& state = *decision.plan.network(ended.network_id);
-  if (decision.rules.departures_are_recorded && (is_gone || ending == Ending::expiry))
+  if (!is_gone && ending == Ending::release)
+    note_remaining_host(decision, vrf, ended);
+  else if (decision.rules.departures_are_recorded)
     note_departure(decision, state.network, ended);
   const Day today = day_of(decision.counters.now);
   std::vector<AddressRange> runs;
@@ -157,7 +159,8 @@ std::vector<Observation> observations_of_move(const Decision& decision, const Co
   const VrfId vrf = plan.network(host.network_id())->network.vrf;
   std::vector<Observation> recent;
   plan.observations().visit(vrf, host.first(), host.last().value, [&](PackedObservation one) {
-    if (is_recent(one.last_seen(), plan.today())) recent.push_back(one.unpacked(vrf));
+    if (is_recent(one.last_seen(), plan.today()))
+      recent.emplace_back(one.unpacked(vrf)).released_on = 0;
     return true;
   });
   return recent;

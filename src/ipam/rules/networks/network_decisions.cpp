@@ -3,6 +3,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/index/free_blocks.hpp"
+#include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
@@ -380,6 +381,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   const std::string fields = changed_fields(state->network, network);
   if (is_moved) {
     note_foreign_gateways(*this, state->network);
+    copy_departures(*this, state->network, network.vrf);
     std::vector<Observation> seen = take_observations(*this, state->network);
     plan.move_network(command.id, network.vrf);
     warn_of_hosts_in_pools(*this, network);
