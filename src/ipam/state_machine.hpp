@@ -24,6 +24,7 @@ class RecentChanges;  // recent_changes.hpp
 struct SightingContext;  // sighting_rules.hpp
 class Superseded;  // superseded.hpp
 class TextIndex;  // text_index.hpp
+class UsageIndex;  // usage_index.hpp
 
 class StateMachine {
  public:
@@ -187,6 +188,7 @@ class StateMachine {
   const std::shared_ptr<RecentChanges>& recent_changes() const;
   // Reads build this index, and no decision may depend on it.
   TextIndex& text_index() const;
+  UsageIndex& usage() const;  // No decision may depend on this index either.
   // Returns the work that all commands so far have counted against change_steps_max.
   std::uint64_t steps() const;
 

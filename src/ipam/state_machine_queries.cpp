@@ -288,7 +288,7 @@ void StateMachine::visit_networks_within(VrfId vrf, const Prefix& prefix,
   in->tree.visit_within(prefix, [&](const NetworkState& state) { return visit(state.network); });
 }
 
-UsageIndex& usage_of(const StateMachine& state) { return *state.recent_changes()->usage; }
+UsageIndex& StateMachine::usage() const { return implementation_->plan.usage(); }
 
 TextIndex& StateMachine::text_index() const { return implementation_->plan.text_index(); }
 

@@ -80,7 +80,7 @@ Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
 Capacity capacity_of(const ipam::StateMachine& state, ipam::NetworkId id) {
   const ipam::Network* const network = state.network(id);
   if (network == nullptr) return {};
-  return judge_capacity(*network, ipam::usage_of(state).measure(id));
+  return judge_capacity(*network, state.usage().measure(id));
 }
 
 std::string_view capacity_name(CapacityState state) {

@@ -10,7 +10,7 @@ namespace api {
 namespace {
 
 std::uint64_t allocated_in_pools(const ipam::StateMachine& state, ipam::NetworkId id) {
-  const ipam::U128 count = ipam::usage_of(state).measure(id).pools.used;
+  const ipam::U128 count = state.usage().measure(id).pools.used;
   return static_cast<std::uint64_t>(std::min<ipam::U128>(count, UINT32_MAX));
 }
 

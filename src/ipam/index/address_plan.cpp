@@ -55,7 +55,6 @@ bool NetworkState::is_threshold_reached() const {
 }
 
 AddressPlan::AddressPlan() {
-  recent_changes_->usage = &usage_;
   Vrf vrf;
   vrf.id = vrf_default;
   vrf.name = vrf_default_name;

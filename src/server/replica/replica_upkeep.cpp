@@ -69,7 +69,7 @@ void Replica::save_records() {
 void Replica::set_retention(ipam::TimeMs history_ms, ipam::TimeMs audit_ms) {
   // Cutting the audit log also deletes the history.
   const auto [shorter, longer] = std::minmax(history_ms, audit_ms);
-  ipam::usage_of(state_machine_).set_retention(shorter > 0 ? shorter : longer);
+  state_machine_.usage().set_retention(shorter > 0 ? shorter : longer);
   // Delete nothing while the boot guard is active, because a clock that is years ahead after a boot
   // would make everything look old.
   if ((boot_ && boot_->is_replaying()) || boot_guard()) history_ms = audit_ms = 0;

@@ -184,7 +184,7 @@ void Executor::perform_for(api::Action&& action, Reply&& reply) {
 void Executor::perform_now(api::Body&& body, Reply&& reply) {
   api::give_own_revision(reply.route(), body);
   if (const auto* const write = std::get_if<api::Write>(&body); !write || !write->is_plain())
-    ipam::usage_of(replica_.state_machine()).set_clock(ServiceKeeper::now());
+    replica_.state_machine().usage().set_clock(ServiceKeeper::now());
   const auto act = [&](auto& action) {
     using Kind = std::remove_cvref_t<decltype(action)>;
     if constexpr (std::is_same_v<Kind, api::Answer>) reply(std::move(action.response));

@@ -184,7 +184,7 @@ base::Result<Loaded, std::string> Database::load() {
     if (keys_ && !NODE_MUTANT(keys_not_loaded))
       keys_->load(machine, ipam::Revision(position_.index));
     machine.finish_loading();
-    ipam::UsageIndex& usage = ipam::usage_of(machine);
+    ipam::UsageIndex& usage = machine.usage();
     if (machine.allocation_count() + 1 < counters_.next_allocation)
       load_usage(connection_, counters_.now, usage);
     if (oldest_known_) {

@@ -16,7 +16,7 @@ struct Planner : World {
   }
   void wait(ipam::TimeMs days) {
     now += days * 86'400'000;
-    ipam::usage_of(state).set_clock(now);
+    state.usage().set_clock(now);
   }
   void allocate(int network, int count) {
     must(post("allocations",

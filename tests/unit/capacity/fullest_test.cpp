@@ -61,7 +61,7 @@ TEST_CASE("the fullest networks include reservations, and only growth gives a da
   CHECK(list[2].at("exhaustion_date").is_null());
   CHECK(text_at(world.perform(get("networks/net-3/stats")), "used_percent") == "100");
 
-  ipam::usage_of(world.state).set_retention(2 * one_day);
+  world.state.usage().set_retention(2 * one_day);
   CHECK(parsed(world.perform(get("stats/fullest"))).at(1).at("exhaustion_date").is_null());
 }
 
@@ -73,7 +73,7 @@ TEST_CASE("a forecast counts the days on which nobody wrote") {
     world.perform(post("allocations", R"({"network_id":"net-1","count":10})"));
   }
   const auto date_after = [&world](ipam::TimeMs days) {
-    ipam::usage_of(world.state).set_clock(world.now + days * one_day);
+    world.state.usage().set_clock(world.now + days * one_day);
     const auto list = parsed(world.perform(get("stats/fullest")));
     return list.at(0).at("exhaustion_date");
   };

@@ -19,7 +19,7 @@ using namespace api_test;
 std::string all_usage(const ipam::StateMachine& state) {
   std::string text;
   state.for_each_network([&](const ipam::Network& network) {
-    const ipam::MeasuredUse use = ipam::usage_of(state).measure(network.id);
+    const ipam::MeasuredUse use = state.usage().measure(network.id);
     for (const ipam::SupplyUse* supply : {&use.hosts, &use.pools, &use.subnets}) {
       REQUIRE((supply->used <= supply->size));
       std::map<ipam::Day, double> days;

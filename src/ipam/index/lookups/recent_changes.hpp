@@ -26,14 +26,9 @@ struct ChangedPlace {
   Prefix block = {};
 };
 
-class UsageIndex;
-
 class RecentChanges {
  public:
   using Mark = std::uint64_t;
-
-  // The daily sums of the changes. The pointer is valid while the address plan exists.
-  UsageIndex* usage = nullptr;
 
   // Returns the current position in the list of changes, for a later call of visit_since().
   // Recording starts with the first call of this function.

@@ -17,7 +17,6 @@ namespace ipam {
 
 class AddressPlan;
 struct NetworkState;
-class StateMachine;
 
 inline constexpr Day usage_days_max = 365;
 
@@ -97,7 +96,5 @@ class UsageIndex {
   TimeMs retention_ = 0;
   TimeMs history_begin_ = 0;
 };
-
-UsageIndex& usage_of(const StateMachine& state);
 
 }  // namespace ipam
