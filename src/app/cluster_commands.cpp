@@ -12,7 +12,6 @@
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
-#include "cli/common/shell_quoting.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/new_file.hpp"
 #include "server/config/secret.hpp"
@@ -167,14 +166,12 @@ base::Result<base::Ok, CommandError> prepare_directory(const std::string& direct
                                       std::string_view("state.db-wal")}) {
     // symlink_status: a dangling link is something, too.
     if (!fs::exists(fs::symlink_status(fs::path(directory) / name, error))) continue;
-    const fs::path config = fs::path(directory) / cluster_config_name;
-    const std::string start =
-        fs::exists(config, error)
-            ? fmt::format("start it with `ipam server --cluster --config {}` and its usual "
-                          "authentication and TLS options, or ", cli::shell_word(config.string()))
+    const std::string_view reuse =
+        fs::exists(fs::path(directory) / cluster_config_name, error)
+            ? "to replace that node, first empty it (see docs/run/membership.md), or "
             : "";
     return base::fail(failed(fmt::format("{} already holds data ({}): {}choose another --data-dir",
-                                         directory, name, start)));
+                                         directory, name, reuse)));
   }
   error = make_data_directory(directory);
   if (error)

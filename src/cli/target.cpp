@@ -153,7 +153,7 @@ base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments
 TargetResult choose_target(const Arguments& arguments, const Environment& environment,
                            const Hooks& hooks, bool cluster_command, bool needs_server,
                            DataUse use) {
-  bool cluster = cluster_command || arguments.has("cluster");
+  bool cluster = arguments.has("cluster") || cluster_command;
   if (!cluster) {
     if (const auto text = environment.get("IPAM_CLUSTER_MODE")) {
       const auto mode = parse_boolean("IPAM_CLUSTER_MODE", *text);
@@ -189,7 +189,8 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   }
   if (auto service = service_of_machine(hooks, tls, cluster)) return std::move(*service);
   // A database that was created here during a restart would hide the service from then on.
-  if (const auto unit = cluster ? std::nullopt : hooks.enabled_unit()) {
+  // A cluster command also gets here while a standalone service runs.
+  if (const auto unit = hooks.enabled_unit(); unit && hooks.machine_servers().empty()) {
     return base::fail(CommandError{
         ExitCode::not_reachable,
         fmt::format("the service {0} is enabled on this machine, but it is not running. Start it "

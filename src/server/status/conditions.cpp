@@ -25,8 +25,9 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::snapshot_not_stored, "snapshot_not_stored", Effect::not_ready},
     {Condition::raft_log_incomplete, "raft_log_incomplete", Effect::not_ready},
     {Condition::not_a_member, "not_a_member", Effect::not_ready,
-     "If it is new, add it with `ipam cluster add-node` or POST /api/v1/cluster/nodes. If it has "
-     "lost its data, it waits for the leader of the other nodes (see docs/run/recovery.md)"},
+     "If it was invited or has lost its data, it waits for the leader, so check that the other "
+     "nodes run, reach its Raft port and have the same keys (see docs/run/recovery.md). Only a "
+     "node that `ipam cluster status` on a member does not list needs `ipam cluster add-node`"},
     {Condition::duplicate_refused, "duplicate_refused", Effect::not_ready},
     {Condition::certificate_refused, "certificate_refused", Effect::not_ready,
      "Replace the file, and reload or restart the node. If the certificates of a majority of the "

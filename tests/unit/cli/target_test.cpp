@@ -137,6 +137,18 @@ TEST_CASE("no default database is created while the service of the machine is st
   CHECK(target_of(world, {}) == "embedded ipam-data");
 }
 
+TEST_CASE("a cluster command names the service of the machine only if that is stopped") {
+  World world;
+  world.nothing_here = true;
+  world.enabled_unit = "ipam-cluster@3.service";
+  CHECK(world.run({"cluster", "status"}) == 3);
+  CHECK(world.err.find("`systemctl start ipam-cluster@3.service`") != std::string::npos);
+  world.enabled_unit = "ipam.service";
+  world.machine_servers.push_back({"http://127.0.0.1:8080", "", "/var/lib/ipam", 0});
+  CHECK(world.run({"cluster", "status"}) == 3);
+  CHECK(world.err.find("systemctl") == std::string::npos);
+}
+
 TEST_CASE("a command notes that the default database hides the service of the machine") {
   World world;
   const auto has_note = [&world](const std::vector<std::string>& options) {

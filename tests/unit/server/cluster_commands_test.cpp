@@ -123,8 +123,8 @@ TEST_CASE("neither command ever overwrites a directory that holds data") {
       CHECK(outcome.err.starts_with("Error: " + directory.path().string() +
                                     " already holds data (" + name + "): "));
       CHECK(outcome.err.ends_with("choose another --data-dir\n"));
-      const bool startable = outcome.err.find("start it with `ipam server") != std::string::npos;
-      CHECK(startable == (name == "cluster.json"));
+      const bool is_node = outcome.err.find("first empty it") != std::string::npos;
+      CHECK(is_node == (name == "cluster.json"));
       CHECK(read_file(directory / name) == "precious");
       const std::filesystem::directory_iterator files(directory.path());
       CHECK(std::distance(begin(files), end(files)) == 1);

@@ -165,7 +165,6 @@ TEST_CASE("the guide's three nodes on one machine") {
   CHECK(shell.run("./ipam cluster init --node-id 1 --cluster-id 100 --raft-addr localhost:5001 "
                   "--data-dir node1-data " + members) == 1);
   CHECK(shell.err ==
-        "Error: node1-data already holds data (cluster.json): start it with `ipam server --cluster "
-        "--config node1-data/cluster.json` and its usual authentication and TLS options, or "
-        "choose another --data-dir\n");
+        "Error: node1-data already holds data (cluster.json): to replace that node, first empty "
+        "it (see docs/run/membership.md), or choose another --data-dir\n");
 }
