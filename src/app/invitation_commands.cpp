@@ -23,6 +23,7 @@
 #include "net/authority.hpp"
 #include "net/loopback.hpp"
 #include "server/config/cluster_secret.hpp"
+#include "server/config/new_file.hpp"
 #include "server/config/options.hpp"
 #include "server/config/secret.hpp"
 #include "server/config/settings.hpp"
@@ -55,11 +56,10 @@ cli::CommandResult identify_node(const std::string& id, const std::string& addre
   return base::Ok();
 }
 
-cli::CommandResult add_new_keys(Invitation& node) {
+cli::CommandResult add_new_keys(const std::string& ca_name, Invitation& node) {
   const std::time_t now = std::time(nullptr);
-  const auto authority =
-      net::create_authority(fmt::format("ipam cluster {}", node.config.cluster_id),
-                            now - authority_backdating.count(), now + authority_lifetime.count());
+  const auto authority = net::create_authority(ca_name, now - authority_backdating.count(),
+                                               now + authority_lifetime.count());
   if (!authority) return base::fail(cli::failed(authority.error()));
   node.files = {{"ca.pem", authority->certificate},
                 {"ca.key", authority->key},
@@ -77,6 +77,7 @@ cli::CommandResult create_cluster(const cli::Arguments& arguments, cli::OutputFo
   ClusterConfig& config = node.config;
   const std::string id = arguments.get("node-id").value_or("1");
   TRY_VOID(identify_node(id, arguments.positional(0), config));
+  listen_on_both_families(config);
   TRY_VOID(read_address_option(arguments, "api-addr", config.api_addr));
   if (arguments.has("name")) {
     const std::string names = fmt::format("{}", fmt::join(arguments.all("name"), ","));
@@ -88,7 +89,7 @@ cli::CommandResult create_cluster(const cli::Arguments& arguments, cli::OutputFo
   std::random_device random;
   config.cluster_id =
       std::uniform_int_distribution<std::uint64_t>(100'000'000, 999'999'999)(random);
-  TRY_VOID(add_new_keys(node));
+  TRY_VOID(add_new_keys(fmt::format("ipam cluster {}", config.cluster_id), node));
   TRY(const auto directory, choose_directory(arguments, default_node_directory(config.node_id)));
   if (const auto backup = arguments.get("from"))
     return restore_backup(*backup, node, directory, arguments, io);
@@ -96,15 +97,34 @@ cli::CommandResult create_cluster(const cli::Arguments& arguments, cli::OutputFo
   return create_node_directory(node, directory, arguments, io);
 }
 
+cli::CommandResult generate_keys(const cli::Arguments& arguments, cli::OutputFormat,
+                                 const cli::Hooks&, cli::Io& io) {
+  const std::filesystem::path directory = arguments.positional(0);
+  if (directory.empty()) return base::fail(cli::usage("the directory must not be empty"));
+  std::error_code ec = make_data_directory(directory);
+  if (ec || !std::filesystem::is_empty(directory, ec))
+    return base::fail(cli::failed(fmt::format("cannot write keys to {}: {}. Name a new directory",
+                                              directory.string(),
+                                              ec ? ec.message() : "it is not empty")));
+  // Clients look up a CA by its name, so the old and the new CA get different ones.
+  Invitation made;
+  TRY_VOID(add_new_keys(fmt::format("ipam cluster CA {:08x}", std::random_device()()), made));
+  for (const auto& [name, content] : made.files)
+    if (const auto written = write_new_file(directory / name, content, base::owner_only); !written)
+      return base::fail(cli::failed(written.error()));
+  io.out << fmt::format("Wrote ca.pem, ca.key and cluster.secret to {}\n"
+                        "No node uses them yet. Copy them to each node over SSH, and install them "
+                        "in the order of\n\"Change the keys\" in docs/run/tls.md.\n",
+                        directory.string());
+  return base::Ok();
+}
+
 // Looks in the same order as cli::choose_target().
 std::string find_member_config(const cli::Context& context) {
   const auto in = [](std::string_view directory) {
     return fmt::format("{}/{}", directory, cluster_config_name);
   };
-  if (const auto file = context.arguments.get("config")) return *file;
-  if (const auto directory = context.arguments.get("db")) return in(*directory);
-  if (const auto file = context.environment.get("IPAM_CONFIG_FILE")) return *file;
-  if (const auto directory = context.environment.get("IPAM_DB_PATH")) return in(*directory);
+  if (const auto file = named_config_file(context.arguments, context.environment)) return *file;
   if (!context.hooks.has_database(std::string(cluster_data_dir_default)))
     for (const cli::RunningServer& server : context.hooks.machine_servers())
       if (server.cluster_id != 0) return in(server.data_dir);
@@ -277,11 +297,21 @@ cli::CommandSpec invite_node_spec() {
            "ipam cluster invite 3 192.0.2.3:5003 --db node1-data --file node3.invitation"}};
 }
 
+cli::CommandSpec generate_keys_spec() {
+  return {"cluster keygen",
+          "Generate a new CA and cluster secret. The command contacts no node. To change the keys "
+          "of a running cluster, install them with 'ipam config set' as docs/run/tls.md describes.",
+          {{"DIR", "private directory to create for the keys"}},
+          {},
+          {"ipam cluster keygen new-keys"}};
+}
+
 }  // namespace
 
 std::vector<cli::Command> invitation_commands() {
   return {{.spec = create_cluster_spec(), .perform_alone = create_cluster},
-          {invite_node_spec(), check_invite, invite_node, true}};
+          {invite_node_spec(), check_invite, invite_node, true},
+          {.spec = generate_keys_spec(), .perform_alone = generate_keys}};
 }
 
 }  // namespace server

@@ -21,6 +21,7 @@
 #include "app/recovery/backup_facts.hpp"
 #include "app/recovery/recover_command.hpp"
 #include "app/recovery/restore_command.hpp"
+#include "app/settings/config_commands.hpp"
 #include "app/unmade_database.hpp"
 #include "cli/common/help_text.hpp"
 #include "cli/run.hpp"
@@ -147,7 +148,7 @@ int main(int argc, char** argv) {
                          server::restore_spec()};
   hooks.further_commands = {scan::commands, syncer::dns::commands, syncer::dhcp::commands,
                             syncer::notify::commands, cni::commands, server::demo_commands,
-                            server::invitation_commands};
+                            server::invitation_commands, server::config_commands};
   hooks.commit = server::source_commit();
   hooks.libraries = server::linked_libraries();
   hooks.check_backup = server::check_backup;

@@ -1,6 +1,7 @@
 #include "app/node_directory.hpp"
 
 #include <fmt/format.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #include "app/cluster_commands.hpp"
 #include "app/recovery/start_advice.hpp"
 #include "base/file.hpp"
+#include "base/file_descriptor.hpp"
 #include "base/try.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "client/endpoint.hpp"
@@ -36,7 +38,10 @@ base::Result<Invitation, cli::CommandError> read_invitation(const std::string& s
     return base::fail(cli::failed(read.error()));
   }
   auto invitation = decode_invitation(text);
-  if (invitation) return std::move(*invitation);
+  if (invitation) {
+    listen_on_both_families(invitation->config);
+    return std::move(*invitation);
+  }
   const std::string name = source == "-" ? "standard input" : source;
   return base::fail(
       cli::failed(fmt::format("{}: {}. Nothing was changed", name, invitation.error())));
@@ -45,6 +50,21 @@ base::Result<Invitation, cli::CommandError> read_invitation(const std::string& s
 std::string default_node_directory(std::uint64_t node_id) {
   const auto unit = installed_unit(node_id);
   return unit && ::geteuid() == 0 ? unit->data_dir : std::string(cluster_data_dir_default);
+}
+
+std::optional<std::string> named_config_file(const cli::Arguments& arguments,
+                                             const cli::Environment& environment) {
+  if (auto file = arguments.get("config")) return file;
+  auto directory = arguments.get("db");
+  if (auto file = environment.get("IPAM_CONFIG_FILE"); file && !directory) return file;
+  if (!directory) directory = environment.get("IPAM_DB_PATH");
+  if (!directory) return std::nullopt;
+  return fmt::format("{}/{}", *directory, cluster_config_name);
+}
+
+void listen_on_both_families(ClusterConfig& config) {
+  const base::FileDescriptor probe(::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (probe.is_open() && config.api_addr == ClusterConfig().api_addr) config.api_addr = "[::]:8080";
 }
 
 base::Result<std::string, cli::CommandError> choose_directory(const cli::Arguments& arguments,

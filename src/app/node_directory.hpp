@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "cli/commands.hpp"
@@ -15,6 +16,13 @@ base::Result<Invitation, cli::CommandError> read_invitation(const std::string& s
 
 // Returns the directory of the node's systemd unit if root runs this on a machine with that unit.
 std::string default_node_directory(std::uint64_t node_id);
+
+// Returns the cluster.json that an option or variable names, in the order of cli::choose_target().
+std::optional<std::string> named_config_file(const cli::Arguments& arguments,
+                                             const cli::Environment& environment);
+
+// Extends the default address of the API to IPv6, if this machine supports it.
+void listen_on_both_families(ClusterConfig& config);
 
 // Returns --data-dir, --db or else `fallback`.
 base::Result<std::string, cli::CommandError> choose_directory(const cli::Arguments& arguments,

@@ -29,8 +29,8 @@ constexpr std::string_view commands_with_network[] = {
 
 // The command groups that have no --message option. Their commands make no change that the history
 // records with a message.
-constexpr std::string_view groups_without_message[] = {"backup", "cluster", "demo",   "dhcp",
-                                                       "dns",    "notify",  "service"};
+constexpr std::string_view groups_without_message[] = {
+    "backup", "cluster", "config", "demo", "dhcp", "dns", "notify", "service"};
 
 constexpr std::string_view lookup_vrf_help =
     "look only in this VRF; needed if the same CIDR or address exists in several VRFs";

@@ -8,7 +8,8 @@ namespace cli {
 namespace {
 
 constexpr std::string_view commands_with_only_text[] = {
-    "cluster invite", "completion", "demo", "help", "notify", "version"};
+    "cluster invite", "cluster keygen", "completion", "config set", "config unset",
+    "demo",           "help",           "notify",     "version"};
 
 constexpr std::string_view commands_without_csv[] = {
     "audit verify",    "backup",           "backup verify", "cluster init", "cluster join",

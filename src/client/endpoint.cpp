@@ -131,8 +131,8 @@ base::Result<Url, std::string> parse_url(std::string_view text) {
 
 std::string local_url(const Endpoint& listen, bool tls) {
   Endpoint endpoint = listen;
-  if (endpoint.host == "0.0.0.0") endpoint.host = "127.0.0.1";
-  if (endpoint.host == "::") endpoint.host = "::1";
+  // A server on :: also accepts IPv4, and ::1 does not exist where IPv6 is turned off.
+  if (endpoint.host == "0.0.0.0" || endpoint.host == "::") endpoint.host = "127.0.0.1";
   return to_string(ServerUrl{endpoint, "", tls});
 }
 

@@ -64,7 +64,7 @@ MODULES = (
     'operations.cluster_script', 'operations.damage', 'operations.deployment',
     'cluster.joining',
     'operations.deployment_access', 'operations.deployment_domain', 'operations.deployment_tls',
-    'operations.deployment_upgrades',
+    'operations.deployment_upgrades', 'operations.settings',
     'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',
     'operations.installing', 'operations.monitoring', 'operations.packaging',
     'operations.portability', 'operations.soak',

@@ -6,10 +6,8 @@
 #include <filesystem>
 
 #include "cli/common/shell_quoting.hpp"
-#include "server/datadir/machine_servers.hpp"
 
 namespace server {
-namespace {
 
 std::optional<ServerUnit> unit_of_directory(std::uint64_t node_id, const std::string& directory) {
   auto unit = installed_unit(node_id);
@@ -17,8 +15,6 @@ std::optional<ServerUnit> unit_of_directory(std::uint64_t node_id, const std::st
   if (unit && std::filesystem::equivalent(unit->data_dir, directory, ec)) return unit;
   return std::nullopt;
 }
-
-}  // namespace
 
 bool was_secured(const ipam::StateMachine& state) {
   bool is_secured = state.counters().requires_authentication;

@@ -6,8 +6,12 @@
 
 #include "ipam/state_machine.hpp"
 #include "server/config/cluster_config.hpp"
+#include "server/datadir/machine_servers.hpp"
 
 namespace server {
+
+// Returns the installed systemd unit of this node, if it uses this directory.
+std::optional<ServerUnit> unit_of_directory(std::uint64_t node_id, const std::string& directory);
 
 // Returns true if a server has required authentication on this data. Data from before 1.3.0 has no
 // record of that, but only such a server notes the use of a token.

@@ -23,11 +23,6 @@ namespace {
 constexpr std::string_view invitation_prefix = "ipam_invitation_";
 constexpr std::string_view invitation_version = "1";
 
-bool is_free_file_name(std::string_view name) {
-  return !name.empty() && client::percent_encode(name) == name && !name.starts_with('.') &&
-         !name.starts_with("raft.") && !name.starts_with("state.") && name != cluster_config_name;
-}
-
 bool has_exactly_its_files(const Invitation& invitation) {
   std::set<std::string> needed{std::string(cluster_secret_name)};
   for (const Setting& setting : server_settings()) {
@@ -42,6 +37,11 @@ bool has_exactly_its_files(const Invitation& invitation) {
 }
 
 }  // namespace
+
+bool is_free_file_name(std::string_view name) {
+  return !name.empty() && client::percent_encode(name) == name && !name.starts_with('.') &&
+         !name.starts_with("raft.") && !name.starts_with("state.") && name != cluster_config_name;
+}
 
 base::Result<Invitation, std::string> draft_invitation(const ClusterConfig& member,
                                                        const std::string& file) {

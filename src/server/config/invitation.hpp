@@ -23,6 +23,9 @@ struct Invitation {
   std::map<std::string, std::string> files = {};  // The key is a name in the data directory.
 };
 
+// Returns true for a name without a directory that is neither cluster.json nor that of a database.
+bool is_free_file_name(std::string_view name);
+
 // Reads the cluster ID, the keys and the shared settings of the member whose cluster.json is
 // `file`. The caller adds the new node's identity and the members.
 base::Result<Invitation, std::string> draft_invitation(const ClusterConfig& member,

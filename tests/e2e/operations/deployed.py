@@ -9,6 +9,7 @@ import http.client
 import json
 import os
 import re
+import shlex
 import shutil
 import signal
 import ssl
@@ -110,8 +111,8 @@ class Deployment:
                 systemctl.stop(self.root(node), file.stem, signal.SIGKILL)
 
     def set(self, node, **settings):
-        file = self.root(node) / f'var/lib/ipam-node{node}/cluster.json'
-        file.write_text(json.dumps({**json.loads(file.read_text()), **settings}, indent=2))
+        pairs = (f'{key}={value}' for key, value in settings.items())
+        self.on(node, f'ipam config set {shlex.join(pairs)}')
 
     def start(self):
         self.follow('deployment', '1. Create the first node', 1)

@@ -162,10 +162,9 @@ def deployed_node_on_localhost_gets_peers_and_is_rolled_back(env):
     check('localhost:5001, which other machines cannot reach' in warning, warning)
     wait_until('the warning is logged', lambda: "this node's address localhost:5001"
                in (cluster.root(1) / 'journal').read_text())
+    cluster.on(1, 'sed -i s/localhost:5001/node1.example.com:5001/ /etc/ipam/node-1.env')
     for block in blocks('membership', "Change a node's address"):
-        cluster.on(1, block.replace('node3.example.com:5000', 'localhost:5001')
-                   .replace('cluster.json', 'cluster.json /etc/ipam/node-1.env')
-                   .replace('node3.example.com:5013', 'node1.example.com:5001')
+        cluster.on(1, block.replace('node3.example.com:5013', 'node1.example.com:5001')
                    .replace('set-address 3', 'set-address 1'))
         cluster.wait_until_secured(1)
     wait_until('node 2 votes', lambda: 2 in cluster.voters())
@@ -264,7 +263,7 @@ def cluster_without_systemd_stays_secured_after_a_restart(env):
         cluster.wait_until_secured(1)
         cluster.follow('without-systemd', 'Stop the node', 1)
         check_equal(server.wait(), 0, 'exit code on SIGTERM')
-    check('serves https://0.0.0.0:8080 ' in server.log(), server.log())
+    check('serves https://[::]:8080 ' in server.log(), server.log())
 
 
 @test(240)

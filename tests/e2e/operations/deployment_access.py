@@ -58,8 +58,8 @@ def deployed_cluster_signs_people_in_behind_a_load_balancer(env):
     check_equal(cluster.request(3, 'GET', '/networks').json().get('sign_in'), True, 'invitation')
     refused = sign_in()
     check(refused.status >= 400 and b'secret' in refused.body, repr(refused))
-    for node in NODES:
-        cluster.on(node, f'install -m 600 {provider.secret_file} /var/lib/ipam-node$N/')
+    cluster.at_client(f'cp {provider.secret_file} client.secret')
+    cluster.follow('sign-in', 'Replace the client secret', *NODES)
     session = {**ORIGIN, 'Cookie': sign_in().headers['set-cookie'].partition(';')[0]}
     expect_on_all(cluster, session, 200)
 
@@ -94,8 +94,10 @@ def deployed_cluster_passes_directory_sign_in_on_to_an_invited_node(env):
         script = script.replace(example, real)
     for node in NODES:
         check(openldap.NETOPS in cluster.on(node, script), 'the check lists no group')
-    cluster.at_client(f'ipam grant add {openldap.NETOPS} --role editor', 'rm ldap.password')
+        cluster.on(node, 'echo expired | ipam config set ldap_password_file=/dev/stdin')
     cluster.rolling_restart()
+    cluster.follow('directory', 'Replace the service password', *NODES)
+    cluster.at_client(f'ipam grant add {openldap.NETOPS} --role editor', 'rm ldap.password')
     cluster.add(4)
     response = cluster.request(4, 'POST', '/sign-in/password',
                                {'user': 'alice', 'password': openldap.PASSWORD}, ORIGIN)

@@ -1,5 +1,6 @@
 """Follows docs/run/tls.md and the upkeep in docs/reference/own-ca.md."""
 import shlex
+from pathlib import Path
 
 from cluster.preloads import preload_of_faketime
 from harness import check, check_equal, test, wait_until
@@ -120,3 +121,38 @@ def deployed_cluster_gets_a_company_certificate_and_new_keys(env):
     cluster.invite_others()
     cluster.expect()
     cluster.at_client('! curl --cacert old-ca.pem https://node1.example.com:8080/api/v1/health')
+
+
+@test(480)
+def deployed_cluster_changes_a_setting_and_its_keys_without_an_outage(env):
+    def wait_for_allocation():
+        count = client.log().count('allocated\n')
+        wait_until('the client allocates', lambda: client.log().count('allocated\n') > count)
+    cluster = Deployment(env).start()
+    cluster.on(1, 'ipam cluster invite 4 node4.example.com > old.invitation')
+    generate, *ca_steps, secret_step = blocks('tls', 'Change the keys')
+    cluster.at_client(generate, 'cp ca.pem old-ca.pem; cp new-keys/both.pem ca.pem')
+    client = env.start('client', ['bash', '-ec', cluster.exports + (
+        'until test -e done; do ipam allocate 10.0.0.0/16; echo allocated; sleep 0.2; done')])
+    setting, = blocks('deployment', 'Change a setting')
+    for step in (setting + setting.replace('730', '900'), *ca_steps):
+        for node in NODES:
+            cluster.on(node, step)
+        cluster.rolling_restart()
+        wait_for_allocation()
+    for node in cluster.leader_last():
+        cluster.on(node, secret_step)
+        wait_for_allocation()
+    cluster.wait_until_secured(*NODES)
+    Path(env.path('done')).touch()
+    check_equal(client.wait(), 0, client.log())
+    for node in NODES:
+        cluster.on(node, 'for f in ca.pem ca.key cluster.secret; do '
+                   'cmp new-keys/$f /var/lib/ipam-node$N/$f; done',
+                   '! curl --cacert old-ca.pem https://localhost:8080/api/v1/health')
+
+    cluster.on(4, 'ipam cluster join --invitation old.invitation; systemctl start ipam-cluster@4')
+    wait_until('the old keys are refused', lambda: 'certificate' in str(cluster.status(1)))
+    check_equal(tuple(cluster.voters()), NODES, 'voters')
+    cluster.follow('membership', 'Empty a node', 4)
+    cluster.add(4)

@@ -63,7 +63,7 @@ TEST_CASE("a server is named by URL or by host and port") {
 
 TEST_CASE("a wildcard address is reached over loopback") {
   CHECK(client::local_url({"0.0.0.0", 8080}) == "http://127.0.0.1:8080");
-  CHECK(client::local_url({"::", 8080}) == "http://[::1]:8080");
+  CHECK(client::local_url({"::", 8080}) == "http://127.0.0.1:8080");
   CHECK(client::local_url({"0.0.0.0", 8080}, true) == "https://127.0.0.1:8080");
   CHECK(client::local_url({"10.0.0.1", 80}) == "http://10.0.0.1:80");
 }
