@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "base/try.hpp"
 #include "client/attempts.hpp"
+#include "client/probes.hpp"
 #include "client/resend.hpp"
 
 namespace client {
@@ -52,19 +53,46 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
   const RetryClock& clock = options_.clock;
   const RetryClock::TimePoint start = clock.now();
   do {
-    for (std::size_t tried = 0; tried < nodes_.size(); ++tried) {
+    std::vector<std::size_t> untried(nodes_.size());
+    for (std::size_t i = 0; i < untried.size(); ++i) untried[i] = (current_ + i) % nodes_.size();
+    while (!untried.empty()) {
+      if (!has_working_node_) current_ = choose_node(untried, request);
       if (limits_.are_reached()) return base::fail(attempts.error());
+      std::erase(untried, current_);
+      avoided_.reset();
       const Node& node = nodes_[current_];
       const Attempts::Duration began = clock.now() - start;
       Answer answer = attempt(*node.connection, request);
       const Attempts::Next next = attempts.note(current_, node.name, began, answer);
-      if (next == Attempts::Next::accept) return answer;
+      has_working_node_ = next == Attempts::Next::accept;
+      if (has_working_node_) return answer;
       current_ = (current_ + 1) % nodes_.size();
       if (next == Attempts::Next::give_up || has_delivered) return base::fail(attempts.error());
     }
   } while (attempts.end_round(clock.now() - start) &&
            clock.wait_until(limits_, clock.now() + options_.retry.pause));
   return base::fail(attempts.error());
+}
+
+std::size_t FailoverConnection::choose_node(std::vector<std::size_t> candidates,
+                                            const http::Request& request) const {
+  if (candidates.size() > 1 && candidates.back() == avoided_) candidates.pop_back();
+  if (candidates.size() == 1) return candidates.front();
+  std::vector<HttpConnection> probed;
+  for (const std::size_t index : candidates) {
+    // Only a node behind a socket can be silent.
+    const auto* const remote = dynamic_cast<const HttpConnection*>(nodes_[index].connection.get());
+    if (remote == nullptr) return candidates.front();
+    probed.push_back(*remote);
+  }
+  using Duration = WaitLimits::Clock::duration;
+  const auto now = WaitLimits::Clock::now();
+  // The request keeps at least half of the remaining time.
+  Duration time = std::min<Duration>(options_.probe_time, (limits_.deadline - now) / 2);
+  // A node that is not ready can serve a stale read, so a slow one is not worth waiting for.
+  if (request.query.find("consistency=stale") != std::string::npos)
+    time = std::min<Duration>(time, probe_head_start * std::ssize(candidates));
+  return candidates[race_probes(std::move(probed), {now + time, limits_.interrupt})];
 }
 
 base::Result<http::Response, ConnectionError> FailoverConnection::perform(
@@ -107,7 +135,11 @@ void FailoverConnection::limit_waits(WaitLimits limits) {
 }
 
 bool FailoverConnection::leave_streaming_node() {
-  if (current_ == streaming_) current_ = (current_ + 1) % nodes_.size();
+  if (current_ == streaming_) {
+    avoided_ = current_;
+    current_ = (current_ + 1) % nodes_.size();
+    has_working_node_ = false;
+  }
   return nodes_.size() > 1;
 }
 

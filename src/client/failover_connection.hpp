@@ -1,7 +1,8 @@
 // A Connection to one ipam server or to several nodes of one cluster. This class contains the
 // client's only retry loop. It sends each request to the node that last worked. If that node is
-// unreachable, does not respond, or returns 502, 503 or 504, the other nodes are tried in turn. All
-// calls block, and only one thread may use the connection.
+// unreachable, does not respond, or returns 502, 503 or 504, each of the others is tried. For the
+// first request and after a failure, probes (probes.hpp) decide which node comes next. All calls
+// block, and only one thread may use the connection.
 //
 // A write gets a random Idempotency-Key if its route supports the header and the caller has not set
 // it. A write without an idempotency key is retried only if it was certainly not applied. A request
@@ -12,6 +13,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +36,8 @@ struct FailoverOptions {
   WaitLimits::Clock::time_point deadline = WaitLimits::Clock::time_point::max();
   RetryPolicy retry = {};
   RetryClock clock = {};
+  // How long the probes may look for a ready node. With 0, the nodes are tried in order.
+  std::chrono::milliseconds probe_time{1000};
 };
 
 class FailoverConnection : public Connection {
@@ -68,11 +72,16 @@ class FailoverConnection : public Connection {
   // Runs `attempt` on one node after another until it succeeds or the retries end. `has_delivered`
   // becomes true when an attempt has passed response bytes to the caller.
   Answer try_nodes(http::Request request, const Attempt& attempt, const bool& has_delivered);
+  // Returns the element of `candidates`, which are node indexes, that should get the request next.
+  std::size_t choose_node(std::vector<std::size_t> candidates, const http::Request& request) const;
 
   std::vector<Node> nodes_;
   FailoverOptions options_;
   WaitLimits limits_;
   std::size_t current_ = 0;
+  bool has_working_node_ = false;  // True if the current node served the latest request.
+  // The node that leave_streaming_node() has left. The next attempt goes to another node.
+  std::optional<std::size_t> avoided_;
   std::size_t streaming_ = 0;  // The index of the node that received the latest stream request.
 };
 

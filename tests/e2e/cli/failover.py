@@ -10,6 +10,7 @@ from cli.standalone import start_server
 from compat.promises import for_each_release
 from compat.rolling_update import install, released_program
 from harness import Cluster, check, check_equal, test, wait_until
+from harness.probes import PROBE, read_request, without_probes
 
 CIDR = '10.0.0.0/24'
 
@@ -18,21 +19,19 @@ def url_of(node):
     return f'http://{node.host}:{node.http_port}'
 
 
-def read_request(reader):
-    head = b''.join(iter(reader.readline, b'\r\n')) + b'\r\n'
-    _, has_body, rest = head.partition(b'Content-Length: ')
-    return head + reader.read(int(rest.split()[0]) if has_body else 0)
-
-
 def kill_before_the_response(listener, node):
-    """Forwards one request, and kills the node when it has responded. Returns the status line."""
-    client, _ = listener.accept()
-    with client, client.makefile('rb') as reader, \
-            socket.create_connection((node.host, node.http_port), 30) as server:
-        server.sendall(read_request(reader))
-        status = server.recv(12)
-        node.kill()
-    return status
+    """Forwards the first request that is not a probe, and kills the node when it has responded.
+    Returns the status line."""
+    while True:
+        with listener.accept()[0] as client, client.makefile('rb') as reader:
+            request = read_request(reader)
+            if not request or request.startswith(PROBE):
+                continue
+            with socket.create_connection((node.host, node.http_port), 30) as server:
+                server.sendall(request)
+                status = server.recv(12)
+                node.kill()
+                return status
 
 
 def start_lossy_proxy(env, port):
@@ -125,8 +124,9 @@ def cli_fails_over_and_allocates_each_address_once(env):
     with socket.create_server(('127.0.0.1', 0)) as listener, \
             concurrent.futures.ThreadPoolExecutor() as pool:
         listener.settimeout(30)
+        spare = without_probes(env, next(n for n in cluster.nodes if n is not leader).http_port)
         status = pool.submit(kill_before_the_response, listener, leader)
-        allocate(f'127.0.0.1:{listener.getsockname()[1]},{urls(leader)}', 'unacknowledged')
+        allocate(f'127.0.0.1:{listener.getsockname()[1]},127.0.0.1:{spare}', 'unacknowledged')
         check_equal(status.result(), b'HTTP/1.1 201', 'the response that was lost')
     allocate(urls(leader), 'between')
     wait_until('the watch has resumed', lambda: '"between"' in watch.log())
@@ -156,3 +156,22 @@ def cli_fails_over_and_allocates_each_address_once(env):
         node.kill()
     error = env.ipam('list', CIDR, '--server', urls(leader), expect=3).stderr
     check(all(url_of(node) in error for node in cluster.nodes), f'a node is not named: {error}')
+
+
+@test()
+def cli_waits_for_the_first_election_if_no_probe_succeeds(env):
+    first, *others = Cluster(env).form().nodes
+    first.start()
+    wait_until('the node responds', lambda: not first.healthy())
+    with socket.create_server(('127.0.0.1', 0)) as silent:
+        silent.settimeout(30)
+        command = env.start('command', [
+            './ipam', 'network', 'add', CIDR, '--token', 'ipam_secret',
+            '--server', f'127.0.0.1:{silent.getsockname()[1]},{url_of(first)}'])
+        with silent.accept()[0] as client, client.makefile('rb') as reader:
+            probe = reader.read()  # This returns when the command has chosen a node.
+    check(probe.startswith(PROBE) and b'ipam_secret' not in probe, f'the probe is {probe}')
+    for node in others:
+        node.start()
+    check_equal(command.wait(), 0, 'the exit code')
+    check_equal([one['cidr'] for one in first.get('/networks').json()], [CIDR], 'the networks')

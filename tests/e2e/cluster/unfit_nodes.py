@@ -7,6 +7,7 @@ from cluster.conditions import expect_condition
 from cluster.histories import stop_all
 from cluster.slow_disks import HANGS_MS, slow_down, speed_up, start_with_slow_syncs
 from harness import Cluster, check, check_equal, metric, test, wait_until
+from harness.probes import without_probes
 from operations.damage import CIDR, compact_logs, flip_a_bit, make_history
 from operations.scheduled_backups import LAST_BACKUP
 
@@ -48,7 +49,8 @@ def unfit_node_finds_its_damage_and_leaves_the_backup_to_another(env):
     damaged.process.stop()
     flip_a_bit(os.path.join(damaged.directory, 'state.db'), b'retired')
     damaged.start().wait_healthy()
-    env.ipam('backup', 'ipam.db', '--server', f'{url(damaged)},{url(sound)}')
+    spare = without_probes(env, sound.http_port)
+    env.ipam('backup', 'ipam.db', '--server', f'{url(damaged)},127.0.0.1:{spare}')
     expect_condition(damaged, 'state_damaged', 200, 'state.db is damaged')
     damaged.post('/cluster/backup', None, expect=503)
     with damaged.connected() as client:

@@ -12,6 +12,7 @@ from api.tls import Server, make_certificates
 from cli.standalone import complains, start_server
 from harness import (Client, Cluster, Skip, check, check_equal, free_port,
                      same_on_all, test, wait_until)
+from harness.probes import without_probes
 from harness.programs import need_root
 from network_services.cni_runtime import REFERENCE_PLUGINS, VERSIONS, Runtime, addresses_of, url
 from operations.documents import commands_in, read_document, with_ipam_in_the_path
@@ -62,7 +63,7 @@ def cni_calls_behave_as_specified_in_every_version(env):
     client = with_networks(start_server(env)[1])
     client.post('/networks', {'cidr': '10.9.0.0/32'})
     client.post('/allocations', {'cidr': '10.9.0.0/32', 'owner': 'cni/other/pods/full/eth0'})
-    proxy = lossy_proxy(env, client.port)
+    proxy, spare = lossy_proxy(env, client.port), without_probes(env, client.port)
     for version in VERSIONS:
         runtime = Runtime(env, [client.port], [V4, V6], version)
         result = runtime.call('ADD', 'a')
@@ -85,7 +86,7 @@ def cni_calls_behave_as_specified_in_every_version(env):
         check_equal(containers(client), ['other/full'], 'after an ADD in a full network')
         full.call('DEL', 'c')
 
-        lossy = Runtime(env, [proxy.server_port, client.port], [V4, V6], version)
+        lossy = Runtime(env, [proxy.server_port, spare], [V4, V6], version)
         proxy.statuses.clear()
         check_equal(lossy.add('d'), addresses_of(result), 'an ADD whose response was lost')
         check_equal(proxy.statuses, [200], 'the lost responses')

@@ -6,6 +6,7 @@ import time
 
 from cli.standalone import EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains
 from harness import check, check_equal, free_port, metric, test
+from harness.probes import without_probes
 from operations.deployed import blocks
 from operations.drills import drill_cluster
 
@@ -71,7 +72,8 @@ def time_of_the_last_backup_follows_the_node_and_survives_a_restart(env):
     cluster = drill_cluster(env, 3)
     _, second, third = cluster.nodes
     script, = blocks('backup', 'Use cron instead')
-    servers = ','.join(f'http://localhost:{port}' for port in (8082, 8083, 8081))
+    ports = (8082, without_probes(env, 8083), without_probes(env, 8081))
+    servers = ','.join(f'http://localhost:{port}' for port in ports)
     script = f'export IPAM_SERVER={servers}\n{script}'
 
     def time_on(node):

@@ -71,7 +71,7 @@ class ScriptedNode {
 
 struct Following {
   explicit Following(client::Timeouts timeouts = {})
-      : connection({first.url(), second.url()}, nullptr, timeouts) {}
+      : connection({first.url(), second.url()}, nullptr, timeouts, {.probe_time = 0ms}) {}
   std::string follow_at(ScriptedNode& node, std::string_view response = stream_head) {
     return node.respond([this] { follower.follow(5, {{"view", "touched"}}); }, response);
   }

@@ -1,0 +1,91 @@
+"""Tests that a node that is off, frozen or cut off hardly delays a new client."""
+import json
+import os
+import signal
+import time
+
+from compat.promises import for_each_release
+from compat.rolling_update import install, released_program
+from harness import check, check_equal, test, wait_until
+from network_services.cni_runtime import Runtime
+from network_services.service_status import SYNC, prepare_plan
+from operations.guide_hosts import BRIDGE, address, ask, leader_seen_by, start_guide_cluster
+
+CIDR = '10.0.0.0/24'
+URLS = [f'http://{address(node)}:8080' for node in (1, 2, 3)]
+DELAY_SECONDS_MAX = 0.5
+# This limit also holds on a busy machine. A request to the first node would cost over 3 seconds.
+BUSY_DELAY_SECONDS_MAX = 2
+
+
+def check_delay(env, what, client):
+    """Compares the time that client(urls) takes with and without the first node's URL."""
+    def seconds(urls):
+        began = time.monotonic()
+        client(urls)
+        return time.monotonic() - began
+    rounds = [(seconds(URLS[1:]), seconds(URLS)) for _ in range(3)]
+    usual, delayed = map(min, zip(*rounds))
+    message = f'{what} {delayed - usual:+.2f} s'
+    check(delayed - usual < BUSY_DELAY_SECONDS_MAX, message)
+    env.check_time(delayed - usual < DELAY_SECONDS_MAX, message)
+    env.notes.append(message)
+
+
+def check_clients(env, fault):
+    wait_until('the other nodes have a leader', lambda: all(
+        leader_seen_by(node) in (2, 3) and ask(node, 'GET', '/health').status == 200
+        for node in (2, 3)))
+
+    def addresses():
+        return sorted(one['ip'] for one in ask(2, 'GET', '/allocations').json())
+    expected = addresses()
+
+    def cli(urls):
+        done = env.ipam('allocate', CIDR, '--output', 'json', '--server', ','.join(urls))
+        expected.append(json.loads(done.stdout)['ip'])
+
+    def plugin(urls):
+        added, = Runtime(env, [], [CIDR], server=urls).add(f'pod{len(expected)}')
+        expected.append(added.partition('/')[0])
+
+    def service(urls):
+        env.ipam(*SYNC, '--once', '--server', ','.join(urls))
+    for client in (cli, plugin, service):
+        check_delay(env, f'{fault}: {client.__name__}', client)
+    check_equal(addresses(), sorted(expected), 'the allocated addresses')
+
+
+def fail_the_first_node(env, machines, servers):
+    prepare_plan(env, '--server', URLS[0])
+    for peer in (2, 3):
+        env.run([*machines[0].inside(), 'ip', 'route', 'add', 'blackhole', address(peer)])
+    wait_until('the node is not ready', lambda: ask(1, 'GET', '/health').status == 503)
+    check_clients(env, 'cut off')
+
+    servers[0].popen.send_signal(signal.SIGSTOP)
+    check_clients(env, 'frozen')
+
+    # As behind a router, no failure of ARP tells the client that the machine is gone.
+    machines[0].unplug()
+    env.run(['ip', 'neigh', 'replace', address(1), 'lladdr', '02:00:00:00:00:01', 'dev', BRIDGE])
+    check_clients(env, 'off')
+
+    servers[2].kill()
+    wait_until('no node is ready', lambda: ask(2, 'GET', '/health').status == 503)
+    check_delay(env, 'stale read',
+                lambda urls: env.ipam('list', '--stale', '--server', ','.join(urls)))
+
+
+@test(300)
+def unavailable_node_hardly_delays_new_clients(env):
+    fail_the_first_node(env, *start_guide_cluster(env))
+
+
+@for_each_release(300, commands_min=6)
+def unavailable_node_is_skipped_in_a_cluster_of(env, release):
+    current = os.path.realpath(env.path('ipam'))
+    install(env, released_program(env, release))
+    machines, servers = start_guide_cluster(env)
+    install(env, current)
+    fail_the_first_node(env, machines, servers)
