@@ -145,6 +145,16 @@ TEST_CASE("monthly growth gives a forecast and weekly counts without a query of 
   CHECK(boost::json::serialize(weeks.back()) == R"({"date":"2025-02-08","used":224})");
 }
 
+TEST_CASE("the first allocations of a network do not make it low") {
+  Planner world;
+  add_network(world, "10.0.1.0/27");
+  for (const int count : {5, 2, 1, 2}) {
+    world.allocate(1, count);
+    world.wait(2);
+  }
+  CHECK(world.judged(1) == "ok, static 10/30");
+}
+
 TEST_CASE("a parent counts its present children by their creation") {
   Planner world;
   world.must(post("networks", R"({"cidr":"10.0.0.0/16","status":"container"})"));
@@ -170,7 +180,9 @@ TEST_CASE("the ranking, its totals, the filter and the map agree, also on a fore
   world.allocate(4, 254);
   world.allocate(5, 200);
   for (int day = 0; day < 5; ++day, world.wait(1)) world.allocate(3, 10);
-  CHECK(world.judged(3) == "low, static 50/254");
+  CHECK(world.judged(3) == "ok, static 50/254");  // It has less than a week of history.
+  for (int day = 0; day < 2; ++day, world.wait(1)) world.allocate(3, 10);
+  CHECK(world.judged(3) == "low, static 70/254");
   CHECK(world.listed("stats/fullest?order=capacity", "network_id") ==
         "net-4 net-3 net-2 net-5 net-1");
   CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-2 net-3 net-4");
