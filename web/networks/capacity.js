@@ -25,7 +25,8 @@ export function unitOf(cidr, kind) {
     const count = (BigInt(addresses) + size - 1n) / size;
     return count < 100_000n ? count.toLocaleString('en') : shortNumber(count);
   };
-  return {size: Number(size), suffix: size > 1n ? ' /64s' : '', format};
+  const suffix = size > 1n ? ' /64s' : kind === 'subnets' ? ' addresses' : '';
+  return {size: Number(size), suffix, format};
 }
 
 /**
