@@ -56,7 +56,10 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
     std::vector<std::size_t> untried(nodes_.size());
     for (std::size_t i = 0; i < untried.size(); ++i) untried[i] = (current_ + i) % nodes_.size();
     while (!untried.empty()) {
-      if (!has_working_node_) current_ = choose_node(untried, request);
+      // A request that is already slow sends no more probes, because the nodes may be overloaded.
+      if (!has_working_node_ && clock.now() - start < options_.probe_time)
+        current_ = choose_node(untried, request);
+      while (std::ranges::count(untried, current_) == 0) current_ = (current_ + 1) % nodes_.size();
       if (limits_.are_reached()) return base::fail(attempts.error());
       std::erase(untried, current_);
       avoided_.reset();
