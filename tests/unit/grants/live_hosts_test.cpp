@@ -161,7 +161,7 @@ TEST_CASE("a partial scan protects the hosts that it saw, and changes the status
   CHECK(world.count_of("ok") == 1);
   CHECK(world.count_of("silent") == 1);
   CHECK(summary("stale") == 0);
-  CHECK(summary("unknown") == 2);
+  CHECK(summary("unknown") == 1);  // The other observation has aged.
   world.see("10.0.1.1");
   CHECK(world.count_of("silent") == 2);
   CHECK(summary("stale") == 1);
