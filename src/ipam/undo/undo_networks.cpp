@@ -228,8 +228,12 @@ void Undoing::take_out_networks() {
     if (changes_vrf) displace_observations(*now, *earlier, vrf);
     displace(state, vrf, earlier == nullptr);
     note_place(decision_, *now);
+    const PoolUse peaks = plan_.pool_use(now->id);
     plan_.remove_network(now->id);
-    if (earlier != nullptr) continue;
+    if (earlier != nullptr) {
+      plan_.put_pool_use(peaks);  // The network returns with the same id.
+      continue;
+    }
     decision_.changes.push_back(NetworkDeleted{now->id, now->vrf});
     audit(step, *now);
   }
