@@ -39,13 +39,25 @@ void check_told(const Step& step, const json::value& value) {
   }
 }
 
+// The first log entry of a day deletes old observations of unallocated addresses, even if its
+// command is refused.
+bool have_only_aged(const Step& step) {
+  auto expected = step.before.observations;
+  std::erase_if(expected, [&step](const auto& entry) {
+    if (step.after.observations.contains(entry.first)) return false;
+    const Protection before = step.before.protection_of(entry.first);
+    return before.holder == nullptr && !before.is_observed(step.now);
+  });
+  return expected == step.after.observations;
+}
+
 }  // namespace
 
 void Oracle::check(const Step& step, bool has_succeeded) {
   scopes_.check(step, has_succeeded);
   if (!has_succeeded || step.intent.is_dry_run) {
     if (step.before != step.after || step.before.quarantines != step.after.quarantines ||
-        step.before.observations != step.after.observations)
+        !have_only_aged(step))
       throw Violation("change without a write", "the request was refused or was a dry run");
     return;
   }
