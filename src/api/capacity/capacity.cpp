@@ -12,6 +12,7 @@ namespace {
 constexpr std::uint32_t low_percent_default = 90;
 constexpr double low_forecast_days = 30;
 constexpr ipam::Day low_history_days_min = 7;
+constexpr double low_growth_min = 20;
 constexpr ipam::Day pool_report_days = 7;
 // Fewer static addresses beside a pool are usually meant for routers, and all in use.
 constexpr ipam::U128 static_remainder_min = 8;
@@ -35,17 +36,18 @@ std::optional<std::uint64_t> recent_pool_peak(const ipam::PoolUse& peaks, ipam::
 }
 
 // The hosts that move into a new network say little about its growth. A forecast therefore warns
-// only if a week or more after their first day confirms it.
+// only if a week, or many addresses, after their first day confirm it.
 bool runs_out_soon(const Supply& supply) {
   if (!supply.forecast || supply.forecast->days_left > low_forecast_days) return false;
   if (!supply.use.history.began_empty) return true;
   ipam::UsageHistory later{.changes = supply.use.history.changes};
   later.days = std::ranges::max(later.changes, {}, &ipam::UsageHistory::Change::age).age;
-  if (later.days < low_history_days_min) return false;
   std::erase_if(later.changes, [&later](const auto& change) { return change.age == later.days; });
   const auto forecast =
       forecast_exhaustion(later, static_cast<double>(supply.use.size - supply.use.used));
-  return forecast && forecast->days_left <= low_forecast_days;
+  return forecast && forecast->days_left <= low_forecast_days &&
+         (later.days >= low_history_days_min ||
+          forecast->growth_per_day * later.days >= low_growth_min);
 }
 
 CapacityState state_of_supply(const Supply& supply, std::uint32_t low_percent) {

@@ -180,9 +180,7 @@ TEST_CASE("the ranking, its totals, the filter and the map agree, also on a fore
   world.allocate(4, 254);
   world.allocate(5, 200);
   for (int day = 0; day < 5; ++day, world.wait(1)) world.allocate(3, 10);
-  CHECK(world.judged(3) == "ok, static 50/254");  // It has less than a week of history.
-  for (int day = 0; day < 2; ++day, world.wait(1)) world.allocate(3, 10);
-  CHECK(world.judged(3) == "low, static 70/254");
+  CHECK(world.judged(3) == "low, static 50/254");
   CHECK(world.listed("stats/fullest?order=capacity", "network_id") ==
         "net-4 net-3 net-2 net-5 net-1");
   CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-2 net-3 net-4");
