@@ -125,6 +125,7 @@ TEST_CASE("the findings of all scanned networks are listed, and unscanned hosts 
 
   world.add_host("net-2", "10.2.1.200", R"("hostname":"adopted")");
   world.now += ipam::TimeMs{40} * 86'400'000;
+  world.expire_leases();  // This advances the replicated clock.
   succeed(world, post("observations", R"({"hosts":[{"ip":"10.2.1.7"},{"ip":"10.2.9.9"}]})"));
   CHECK(world.listed("addresses?discovery=stale").ends_with("10.2.1.200"));
   CHECK(world.listed("addresses?discovery=unseen") == "10.2.0.1 10.2.9.1");
