@@ -24,6 +24,7 @@ async function readVocabulary({type = 'allocation', filterFields}) {
   const [own, outer] = await Promise.all(types.map(async (one) =>
     (await read('fields', {type: one, limit: 1000})).data));
   const fields = new Map(own.filters?.map(({name, values}) => [name, values]));
+  if (own.capacity_states && !fields.has('capacity')) fields.set('capacity', own.capacity_states);
   const add = (/** @type {string} */ name, /** @type {Api.FieldValues} */ {values}) =>
     fields.set(name, [...fields.get(name) ?? [], ...values.map(({value}) => value)]);
   add('tag', own.tags);

@@ -257,6 +257,7 @@ const SchemaText schemas[] = {
 "next_cursor":{"type":["string","null"]}}})"},
     {"FieldsInUse", R"({"type":"object","required":["complete","tags","metadata"],"properties":{
 "complete":{"type":"boolean"},"tags":{"$ref":"#/components/schemas/FieldValues"},
+"capacity_states":{"type":"array","items":{"type":"string"}},
 "filters":{"type":"array","items":{"type":"object","required":["name","values"],"properties":{
 "name":{"type":"string"},"values":{"type":"array","items":{"type":"string"}}}}},
 "metadata":{"type":"array","items":{"$ref":"#/components/schemas/FieldValues"}}}})"},

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "api/capacity/capacity.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/filter/candidates.hpp"
@@ -193,7 +194,7 @@ class FieldCounter {
     json.key("filters");
     json.begin_array();
     for (const FilterKey* const key : filter_keys_of(scope.types))
-      write(key->name, key->choices(wanted_.table));
+      if (key->name != "capacity") write(key->name, key->choices(wanted_.table));
     Values keys;
     const auto kind = ipam::kinds_with_fields.at(static_cast<std::size_t>(wanted_.table));
     for (const ipam::CustomField* const field : catalog.custom_fields(kind)) {
@@ -204,6 +205,12 @@ class FieldCounter {
       write(filter_name_of_field(scope, field->key), values);
     }
     if (!keys.empty()) write(misfit_filter, keys);
+    json.end_array();
+    // The elements of `filters` keep their released positions, so this filter has its own member.
+    if (wanted_.table != ipam::Table::networks) return;
+    json.key("capacity_states");
+    json.begin_array();
+    for (const std::string_view state : capacity_state_names) json.text(state);
     json.end_array();
   }
 

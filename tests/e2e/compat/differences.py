@@ -34,10 +34,6 @@ def differences(old: Any, new: Any, place: str = '') -> Iterator[Difference]:
             else:
                 yield Difference(f'{place}.{name}', 'is gone')
     elif isinstance(old, list) and isinstance(new, list):
-        # This list describes the API rather than the data, so a new filter is an addition.
-        if 'GET /fields' in place and place.endswith('.filters'):
-            released = {one['name'] for one in old}
-            new = [one for one in new if one['name'] in released]
         if len(old) != len(new):
             yield Difference(place, f'has {len(new)} elements, not {len(old)}: {short(new)}')
             return
