@@ -83,10 +83,13 @@ inline StateMachine loaded_from(const Stored& stored, const Counters& counters,
   for (const auto& [key, observation] : stored.observations) machine.load_observation(observation);
   for (const Departure& departure : stored.departures) machine.load_departure(departure);
   std::vector<Network> networks;
+  networks.reserve(stored.networks.size());
   for (const auto& [id, network] : stored.networks) networks.push_back(network);
   std::vector<Allocation> allocations;
+  allocations.reserve(stored.active.size());
   for (const auto& [id, allocation] : stored.active) allocations.push_back(allocation);
   std::vector<Reservation> reservations;
+  reservations.reserve(stored.reservations.size());
   for (const auto& [id, reservation] : stored.reservations) reservations.push_back(reservation);
   shuffle(networks, random);
   shuffle(reservations, random);
