@@ -29,6 +29,9 @@ CONNECTIONS = 64
 REQUESTS = 32 * CONNECTIONS
 ROWS = 10_000
 SECONDS_MAX = 300
+# Callgrind slows the server down, so with the real clock, its time slices and timers would make the
+# counts depend on the machine. The instructions for reading the slow clock are not counted.
+SLOW_CLOCK = ['LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1', 'FAKETIME=+0 x0.1']
 # Callgrind only numbers the threads, so a function that a thread has run identifies it.
 THREAD_FUNCTIONS = {'raft.db': 'raft::StorageThread::run', 'state.db': 'state::ThreadQueue::run'}
 THREADS = ['io', *THREAD_FUNCTIONS, 'other']
@@ -43,7 +46,8 @@ class Server:
     def __init__(self, env: Environment, database: str, profiles: str | None) -> None:
         self.env, self.profiles, self.port = env, profiles, free_port()
         self.process = env.start(database, [
-            'valgrind', '--tool=callgrind', '--separate-threads=yes',
+            'env', *SLOW_CLOCK, 'valgrind', '--tool=callgrind', '--separate-threads=yes',
+            '--toggle-collect=clock_gettime', '--collect-atstart=yes',
             f'--callgrind-out-file=profile{self.port}', f'--vgdb-prefix={env.path("vgdb")}',
             './ipam', 'server', '--address', f'127.0.0.1:{self.port}', '--db', database])
         self.client = Client(self.port, seconds_max=SECONDS_MAX)
