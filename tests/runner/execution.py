@@ -35,6 +35,7 @@ class Execution:
         self.failures: list[list[str]] = []
         self.is_in_failure = self.was_stopped = False
         self.started = time.monotonic()
+        self.limit = threading.Timer(check.seconds_max, self.stop)
         os.makedirs(LOGS, exist_ok=True)
         self.log_path = os.path.join(LOGS, re.sub(r'[^\w.-]+', '_', check.name) + '.log')
         priority = ['nice', '-n', '19'] if check.in_background else []
@@ -45,6 +46,10 @@ class Execution:
                 stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT,
                 env={**VARIABLES, **os.environ}, process_group=0)
 
+    def start_limit(self) -> None:
+        if self.limit.ident is None:
+            self.limit.start()
+
     def stop(self) -> None:
         self.was_stopped = True
         with contextlib.suppress(ProcessLookupError):
@@ -52,12 +57,10 @@ class Execution:
 
     def finish(self) -> bool:
         """Waits for the command, and returns whether nothing in it failed."""
-        limit = threading.Timer(self.check.seconds_max, self.stop)
-        limit.start()
         try:
             lines, processor_seconds = self._follow_log()
         finally:
-            limit.cancel()
+            self.limit.cancel()
         name, seconds = self.check.name, time.monotonic() - self.started
         self.report.duration(name, seconds, processor_seconds)
         problem = self._problem('\n'.join(lines))

@@ -14,6 +14,12 @@ def has_room(check: Check, running: list[Check]) -> bool:
     return check.cores + sum(one.cores for one in running if not one.in_background) <= CORES
 
 
+def start_limits(running: list[Execution]) -> None:
+    """Other checks can take all processor time from a background check, which is no hang."""
+    for execution in [one for one in running if not one.check.in_background] or running:
+        execution.start_limit()
+
+
 def run_checks(checks: list[Check], report: Report, finished: dict[str, bool]) -> None:
     """Runs the checks that are not yet in `finished`, and records there whether each passed.
 
@@ -40,6 +46,7 @@ def run_checks(checks: list[Check], report: Report, finished: dict[str, bool]) -
         try:
             while waiting or running:
                 waiting = [check for check in waiting if not start_if_possible(check)]
+                start_limits(list(running.values()))
                 for done in wait(running, return_when=FIRST_COMPLETED).done:
                     finished[running.pop(done).check.name] = done.result()
         finally:

@@ -71,7 +71,15 @@ class Runner(unittest.TestCase):
                          (1, '0 passed, 2 failed'))
 
     def test_a_hanging_check_is_stopped(self):
-        self.assertEqual(run(Check('a', 'tail -f /dev/null', seconds_max=0.1)), ONE_FAILURE)
+        for in_background in (False, True):
+            self.assertEqual(run(Check('a', 'tail -f /dev/null', seconds_max=0.1,
+                                       in_background=in_background)), ONE_FAILURE)
+
+    def test_a_background_check_is_not_stopped_while_other_checks_run(self):
+        starved = Check('a', 'until [ -e began ]; do :; done', in_background=True, seconds_max=0)
+        busy = Check('b', 'touch began; until [ -e ended ]; do :; done', cores=0, seconds_max=600)
+        self.assertEqual(run(busy, Check('c', 'touch ended', (starved,))),
+                         (0, '3 passed, 0 failed'))
 
     def test_only_background_checks_share_busy_cores_and_none_joins_a_measurement(self):
         wide, alone = Check('a', '', cores=CORES), Check('b', '', is_alone=True)
