@@ -13,3 +13,7 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       part: ci
+  sanitizers:
+    uses: ./.github/workflows/test.yml
+    with:
+      part: asan
