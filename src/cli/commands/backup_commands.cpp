@@ -125,13 +125,15 @@ CommandResult check_received(Context& context, const DraftFile& draft,
   return base::Ok{};
 }
 
-// Downloads the backup into `draft` and checks it.
-CommandResult receive_from_one_node(Context& context, DraftFile& draft, BackupFacts& facts) {
+// Downloads the backup into `draft` and checks it. `sender` stays unset if nothing has arrived.
+CommandResult receive_from_one_node(Context& context, DraftFile& draft, BackupFacts& facts,
+                                    std::optional<std::string>& sender) {
   if (!draft.error().empty()) return base::fail(failed(draft.error()));
   base::Result<http::Response, CommandError> head = http::Response();
   {
     Progress progress(context.io, context.format == OutputFormat::table);
     const auto take = [&](std::string_view bytes) {
+      if (!sender) sender = context.client.connection().node_in_use();
       progress.add(bytes.size());
       return draft.write(bytes);
     };
@@ -147,14 +149,14 @@ CommandResult receive_from_one_node(Context& context, DraftFile& draft, BackupFa
 CommandResult receive_backup(Context& context, const std::string& file,
                              std::optional<DraftFile>& draft, BackupFacts& facts) {
   client::Connection& connection = context.client.connection();
-  std::set<std::string> tried{connection.node_in_use()};
+  std::set<std::string> tried;
   while (true) {
     DraftFile& attempt = draft.emplace(file);
-    auto received = receive_from_one_node(context, attempt, facts);
-    std::error_code ec;
+    std::optional<std::string> sender;
+    auto received = receive_from_one_node(context, attempt, facts, sender);
     // If nothing has arrived, the connection has already tried every node.
-    if (received || !attempt.error().empty() || std::filesystem::is_empty(attempt.draft(), ec) ||
-        !connection.leave_streaming_node() || !tried.insert(connection.node_in_use()).second)
+    if (received || !attempt.error().empty() || !sender || !tried.insert(*sender).second ||
+        !connection.leave_streaming_node() || tried.contains(connection.node_in_use()))
       return received;
     context.client.warn("another node was used after this failure: " + received.error().message);
   }

@@ -113,6 +113,17 @@ TEST_CASE("a backup that fails verification is requested once from each other no
   CHECK(content(folder / "ipam.db") == "SQLite");
 }
 
+TEST_CASE("a skipped first node is still tried after an unusable backup") {
+  const TemporaryDirectory folder;
+  World world;
+  world.answers.push_back(base::fail(
+      client::ConnectionError{client::ConnectionError::Kind::not_reachable, "a is starting"}));
+  answer_backup(world, "1111111111111111");
+  answer_backup(world);
+  CHECK(world.run({"backup", folder / "ipam.db", "--server", "http://a:1,http://b:1"}) == 0);
+  CHECK(world.requests.size() == 3);
+}
+
 TEST_CASE("backup verify speaks to nobody") {
   World world;
   CHECK(world.run({"backup", "verify", "a.db", "--output", "json"}) == 0);
