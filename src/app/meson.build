@@ -21,7 +21,8 @@ app_sources = files(
   'recovery/recover_command.cpp', 'recovery/restore_command.cpp', 'recovery/restore_source.cpp',
   'unmade_database.cpp', 'invitation_commands.cpp', 'node_directory.cpp',
   'recovery/restored_access.cpp', 'recovery/start_advice.cpp', 'demo/demo_command.cpp',
-  'settings/config_change.cpp', 'settings/config_commands.cpp', 'settings/service_environment.cpp')
+  'settings/config_change.cpp', 'settings/config_commands.cpp', 'settings/service_environment.cpp',
+  'recovery/restored_settings.cpp')
 
 # scripts/third-party-notices.sh has the same names, with the packages and the licenses.
 asio_version = has_asio ? cpp.compute_int('ASIO_VERSION', prefix: '#include <asio/version.hpp>') : 0

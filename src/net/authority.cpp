@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <utility>
 
 #include "base/try.hpp"
 #include "net/certificate.hpp"
@@ -90,6 +91,25 @@ std::string alternative_names(const std::vector<std::string>& hosts) {
   return names;
 }
 
+struct Authority {
+  Certificate certificate;
+  Key key;
+};
+
+base::Result<Authority, std::string> read_authority(const std::string& ca_file,
+                                                    const std::string& ca_key_file) {
+  TRY(auto authorities, read_certificates(ca_file));
+  TRY(Key key, read_key(ca_key_file));
+  const auto issuer = std::ranges::find_if(authorities, [&key](const Certificate& authority) {
+    return X509_check_private_key(authority.get(), key.get()) == 1;
+  });
+  ERR_clear_error();
+  if (issuer == authorities.end())
+    return base::fail(fmt::format("the private key in {} matches no certificate in {}",
+                                  ca_key_file, ca_file));
+  return Authority{std::move(*issuer), std::move(key)};
+}
+
 }  // namespace
 
 base::Result<CertifiedKey, std::string> create_authority(const std::string& name,
@@ -101,23 +121,22 @@ base::Result<CertifiedKey, std::string> create_authority(const std::string& name
   return draft.sign(draft.key());
 }
 
+base::Result<AuthorityIdentity, std::string> identify_authority(const std::string& ca_file,
+                                                                const std::string& ca_key_file) {
+  TRY(const auto found, read_authority(ca_file, ca_key_file));
+  return AuthorityIdentity{fingerprint_of(*found.certificate), not_before_of(*found.certificate)};
+}
+
 base::Result<CertifiedKey, std::string> issue_certificate(const CertificateOrder& order) {
-  TRY(const auto authorities, read_certificates(order.ca_file));
-  TRY(const Key key, read_key(order.ca_key_file));
-  const auto issuer = std::ranges::find_if(authorities, [&key](const Certificate& authority) {
-    return X509_check_private_key(authority.get(), key.get()) == 1;
-  });
-  ERR_clear_error();
-  if (issuer == authorities.end())
-    return base::fail(fmt::format("the private key in {} matches no certificate in {}",
-                                  order.ca_key_file, order.ca_file));
-  CertificateDraft draft(order.name, issuer->get(), not_before_of(**issuer), order.not_after);
+  TRY(const auto issuer, read_authority(order.ca_file, order.ca_key_file));
+  CertificateDraft draft(order.name, issuer.certificate.get(), not_before_of(*issuer.certificate),
+                         order.not_after);
   draft.extend(NID_authority_key_identifier, "keyid,issuer");
   draft.extend(NID_basic_constraints, "critical,CA:FALSE");
   draft.extend(NID_key_usage, "critical,digitalSignature");
   draft.extend(NID_ext_key_usage, "serverAuth,clientAuth");
   draft.extend(NID_subject_alt_name, alternative_names(order.hosts));
-  return draft.sign(key.get());
+  return draft.sign(issuer.key.get());
 }
 
 }  // namespace net

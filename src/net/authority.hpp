@@ -20,6 +20,15 @@ base::Result<CertifiedKey, std::string> create_authority(const std::string& name
                                                          std::time_t not_before,
                                                          std::time_t not_after);
 
+struct AuthorityIdentity {
+  std::string fingerprint;
+  std::time_t not_before = 0;
+};
+
+// Describes the CA in `ca_file` that belongs to the key.
+base::Result<AuthorityIdentity, std::string> identify_authority(const std::string& ca_file,
+                                                                const std::string& ca_key_file);
+
 struct CertificateOrder {
   std::string ca_file;  // It may hold other CAs besides the one that belongs to the key.
   std::string ca_key_file;

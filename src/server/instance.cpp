@@ -145,6 +145,10 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
     if (!self->is_read_only_) self->last_backup_->note(end);
   };
   instance->shared_settings_ = options.shared_settings;
+  if (options.node.is_server)
+    instance->provenance_ =
+        std::make_unique<ProvenanceKeeper>(logger, self->file_system_, options.node.data_dir,
+                                           options.provenance, self->settings_of_voters());
   instance->ignored_settings_ = options.ignored_settings;
   instance->status_->use_settings(options.ignored_settings, node.note);
   instance->executor_ =
@@ -206,14 +210,22 @@ bool Instance::expire_due_leases() {
 }
 
 // The settings of a voter that is not connected are unknown, so nothing is deleted meanwhile.
-void Instance::agree_on_retention() {
+std::vector<std::string> Instance::settings_of_voters() const {
   const std::vector<raft::PeerStatus> peers = node_->peers();
   std::vector<std::string> settings{shared_settings_};
+  // A new node does not know the voters yet, and must not delete history from its first snapshot.
+  if (!node_->core().configuration().contains(node_->core().id())) settings.emplace_back();
   for (const auto& [id, member] : node_->core().configuration().members) {
     if (id == node_->core().id() || member.learner()) continue;
     const auto peer = std::ranges::find(peers, id, &raft::PeerStatus::id);
     settings.push_back(peer == peers.end() ? std::string() : peer->note);
   }
+  return settings;
+}
+
+void Instance::agree_on_retention() {
+  const std::vector<std::string> settings = settings_of_voters();
+  if (provenance_) provenance_->update(settings);
   replica_->set_retention(longest_retention_ms("history-retention", settings),
                           longest_retention_ms("audit-retention", settings));
 }

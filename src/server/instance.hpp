@@ -16,6 +16,7 @@
 #include "api/watch/watch_hub.hpp"
 #include "base/log.hpp"
 #include "server/datadir/directory_lock.hpp"
+#include "server/datadir/provenance_keeper.hpp"
 #include "server/replica/node_files.hpp"
 #include "server/replica/replica.hpp"
 #include "server/requests/executor.hpp"
@@ -43,6 +44,7 @@ struct InstanceOptions {
   std::map<std::uint64_t, std::string> known_members;
   std::vector<std::string> ignored_settings;  // One sentence for each setting that does not apply.
   std::string shared_settings;                // See config/shared_settings.hpp.
+  state::Provenance provenance = {};          // The caller fills in only the CA.
   std::function<raft::ClockReading(raft::ClockReading real)> simulated_clocks = {};
 };
 
@@ -78,6 +80,7 @@ class Instance {
       : logger_(logger), lock_(std::move(lock)), lease_timer_(io), keep_alive_timer_(io),
         upkeep_timer_(io) {}
   void schedule_leases();
+  std::vector<std::string> settings_of_voters() const;
   void agree_on_retention();
   void apply_auth_mode();
   void check_watches();
@@ -90,6 +93,7 @@ class Instance {
   std::unique_ptr<api::WatchHub> hub_;
   NodeMetrics metrics_;
   std::unique_ptr<LastBackup> last_backup_;
+  std::unique_ptr<ProvenanceKeeper> provenance_;  // Only a server has one.
   std::unique_ptr<ServiceKeeper> services_;
   std::string shared_settings_;
   std::vector<std::string> ignored_settings_;

@@ -21,6 +21,7 @@
 #include "client/endpoint.hpp"
 #include "http/server.hpp"
 #include "net/loopback.hpp"
+#include "net/authority.hpp"
 #include "server/certificate_keeper.hpp"
 #include "server/config/cluster_secret.hpp"
 #include "server/config/new_file.hpp"
@@ -73,6 +74,10 @@ InstanceOptions instance_options(const ServerOptions& options) {
   out.node.cluster_id = config.cluster_id;
   out.node.raft_addr = config.raft_addr;
   out.raft_listen = options.raft_listen;
+  // CertificateKeeper reports a CA that cannot be read.
+  if (!options.peer_tls_ca_key.empty())
+    if (const auto ca = net::identify_authority(options.peer_tls_ca, options.peer_tls_ca_key))
+      out.provenance = {.ca_fingerprint = ca->fingerprint, .ca_not_before = ca->not_before};
   out.node.initial_members = config.initial_members;
   if (config.initial_members.empty() && !config.join)
     out.node.initial_members = {{config.node_id, config.raft_addr}};

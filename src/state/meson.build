@@ -34,6 +34,7 @@ state_sources = files(
   'worker_checks.cpp',
   'worker_copies.cpp',
   'worker_verification.cpp',
+  'copies/provenance.cpp',
 )
 state_lib = static_library('state', state_sources,
   dependencies: [busy, base, ipam, sqlite_wrapper, threads])

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sqlite/files.hpp"
+#include "state/copies/provenance.hpp"
 #include "state/worker.hpp"
 
 namespace state {
@@ -186,6 +187,11 @@ void Worker::finish_backup_check(BackupSlot& slot) {
       return fail_unchecked_backup(slot, damaged_source());
     }
     slot.check.reset();
+    if (const auto provenance = provenance_of_directory(files_, directory_)) {
+      const std::string trailer = encode_provenance(*provenance);
+      files_.open(path_of(slot), sqlite::FileMode::write)->write_at(slot.made.bytes, trailer);
+      slot.made.bytes += trailer.size();
+    }
     slot.file = files_.open(path_of(slot), sqlite::FileMode::read);
   } catch (const std::exception& error) {
     return fail_unchecked_backup(slot, {Reason::failed, error.what()});

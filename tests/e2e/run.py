@@ -68,6 +68,7 @@ MODULES = (
     'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',
     'operations.installing', 'operations.monitoring', 'operations.packaging',
     'operations.portability', 'operations.soak',
+    'operations.restored_settings',
     'operations.retention', 'operations.scheduled_backups', 'operations.tutorial',
     'performance.performance', 'performance.scale',
     'reference',

@@ -14,12 +14,14 @@
 #include "app/recovery/gap_option.hpp"
 #include "app/recovery/restore_source.hpp"
 #include "app/recovery/restored_access.hpp"
+#include "app/recovery/restored_settings.hpp"
 #include "app/recovery/start_advice.hpp"
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
 #include "cli/support/backup_stream.hpp"
 #include "cli/target.hpp"
+#include "server/config/options.hpp"
 #include "server/datadir/directory_lock.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/random_epochs.hpp"
@@ -151,13 +153,17 @@ base::Result<base::Ok, CommandError> undo_cut_off(sqlite::FileSystem& files,
   return base::Ok();
 }
 
+struct FilledDirectory {
+  Restoration restoration;
+  std::optional<state::Provenance> provenance;
+  std::string retention_note;
+};
+
 // The copy in the new directory is checked, not the source, which may be readable only once.
 // REQUIRES: the directory holds no data, and is locked.
-base::Result<Restoration, std::string> fill_directory(sqlite::FileSystem& files,
-                                                      const std::string& source,
-                                                      const NodeSpec& spec,
-                                                      const state::GapOptions& gap,
-                                                      PersonalTokens personal, cli::Io& io) {
+base::Result<FilledDirectory, std::string> fill_directory(
+    sqlite::FileSystem& files, const std::string& source, const NodeSpec& spec,
+    ClusterConfig* cluster, const state::GapOptions& gap, PersonalTokens personal, cli::Io& io) {
   const std::filesystem::path draft = restoration_draft(spec.data_dir);
   try {
     if (!spec.cluster_mode && is_cluster_directory(files, spec.data_dir))
@@ -171,10 +177,14 @@ base::Result<Restoration, std::string> fill_directory(sqlite::FileSystem& files,
   }
   auto checked = state::check_backup(files, draft);
   if (!checked) return base::fail(checked.error());
+  TRY(auto provenance, take_provenance(files, source, draft));
+  // This comes first, so that an interruption leaves no data without its retention.
+  TRY(auto note, inherit_retention(provenance, cluster, spec.data_dir));
   std::random_device random;
   const std::uint64_t incarnation = std::uint64_t{random()} << 32 | random();
-  return restore_directory(files, std::move(*checked), spec, incarnation, random_epochs(), gap,
-                           personal);
+  TRY(auto restoration, restore_directory(files, std::move(*checked), spec, incarnation,
+                                          random_epochs(), gap, personal));
+  return FilledDirectory{std::move(restoration), std::move(provenance), std::move(note)};
 }
 
 // Removes what a failed attempt has left, so that it can be repeated.
@@ -182,6 +192,9 @@ void discard_attempt(const std::filesystem::path& directory, bool was_created) {
   std::error_code ec;
   for (const char* suffix : {"-wal", "-journal", ""})
     std::filesystem::remove(sqlite::with_suffix(restoration_draft(directory), suffix), ec);
+  if (!std::filesystem::exists(directory / "state.db", ec))
+    for (const char* name : {state::provenance_name, restored_retention_name})
+      std::filesystem::remove(directory / name, ec);
   if (!was_created) return;
   std::filesystem::remove(directory / "lock", ec);
   std::filesystem::remove(directory, ec);  // only if it is empty
@@ -203,6 +216,7 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
                                   cli::Io& io) {
   const auto gap = read_gap(arguments);
   if (!gap) return base::fail(gap.error());
+  const bool is_invited = node && node->config.join;
   std::optional<ClusterConfig> cluster;
   if (node) {
     // The log names the members. Without it, the node must wait for a leader.
@@ -226,7 +240,8 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
   if (!*lock) return base::fail(failed(directory + " is in use by another ipam process"));
   const PersonalTokens personal =
       arguments.has("revoke-personal-tokens") ? PersonalTokens::revoke : PersonalTokens::keep;
-  const auto done = fill_directory(files, file, spec_of(cluster, directory), *gap, personal, io);
+  const auto done = fill_directory(files, file, spec_of(cluster, directory),
+                                   node ? &node->config : nullptr, *gap, personal, io);
   if (!done) {
     discard_attempt(directory, is_new);
     return base::fail(failed(cli::about_source(done.error(), restoration_draft(directory), file)));
@@ -238,9 +253,12 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
   if (node)
     if (auto written = write_node_files(*node, directory); !written) return written;
   if (arguments.get("output") == "json")
-    print_json(*done, cluster, directory, *gap, io);
+    print_json(done->restoration, cluster, directory, *gap, io);
   else
-    print_table(*done, cluster, directory, *gap, io);
+    print_table(done->restoration, cluster, directory, *gap, io);
+  io.err << done->retention_note;
+  if (const auto& source = done->provenance; source && node && is_invited)
+    io.err << compare_authorities(*source, node->config, directory);
   return base::Ok();
 }
 

@@ -92,4 +92,17 @@ base::Result<base::Ok, std::string> copy_restore_source(sqlite::FileSystem& file
   return state::fold_write_ahead_log(files, draft);
 }
 
+base::Result<std::optional<state::Provenance>, std::string> take_provenance(
+    sqlite::FileSystem& files, const std::string& source, const std::filesystem::path& draft) {
+  if (is_node_database(source))
+    return state::provenance_of_directory(files, resolved(source).parent_path());
+  try {
+    const state::BackupTrailer trailer = state::read_trailer(files, draft);
+    std::filesystem::resize_file(draft, trailer.offset);
+    return trailer.provenance;
+  } catch (const std::system_error& error) {
+    return base::fail(std::string(error.what()));
+  }
+}
+
 }  // namespace server

@@ -8,6 +8,7 @@
 #include "base/result.hpp"
 #include "cli/run.hpp"
 #include "sqlite/file_system.hpp"
+#include "state/copies/provenance.hpp"
 
 namespace server {
 
@@ -23,5 +24,10 @@ base::Result<base::Ok, std::string> copy_restore_source(sqlite::FileSystem& file
                                                         const std::string& source,
                                                         const std::filesystem::path& draft,
                                                         cli::Io& io);
+
+// Returns what is known about the origin of `source`, and leaves only the database in `draft`, its
+// checked copy.
+base::Result<std::optional<state::Provenance>, std::string> take_provenance(
+    sqlite::FileSystem& files, const std::string& source, const std::filesystem::path& draft);
 
 }  // namespace server

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "base/file.hpp"
+#include "base/text.hpp"
 #include "base/try.hpp"
 #include "client/endpoint.hpp"
 #include "server/config/cluster_secret.hpp"
@@ -77,6 +79,23 @@ Step read_file(ServerOptions& options) {
     }
   }
   return base::Ok{};
+}
+
+Step read_restored_retention(ServerOptions& options) {
+  const Setting& setting = server_setting("history-retention");
+  const std::string file = std::filesystem::path(options.data_dir) / restored_retention_name;
+  std::error_code ec;
+  if (options.cluster || options.origins.contains(setting.option) ||
+      !std::filesystem::exists(file, ec))
+    return base::Ok{};
+  constexpr std::size_t line_bytes = 64;
+  const auto text = base::read_file(file, line_bytes);
+  if (!text)
+    return base::fail(usage(fmt::format("cannot read {}: {}. Check its owner, or pass "
+                                        "--history-retention",
+                                        file, text.error().message())));
+  options.origins[std::string(setting.option)] = {Origin::Source::file, file};
+  return apply_setting(setting, file, std::string(base::trim(*text, "\n")), options);
 }
 
 base::Result<bool, CommandError> is_cluster_mode(const cli::Arguments& arguments,
@@ -275,6 +294,7 @@ base::Result<ServerOptions, CommandError> parse_server_options(
   if (auto done = read_data_dir(*arguments, environment, options); !done)
     return base::fail(done.error());
   if (auto done = read_file(options); !done) return base::fail(done.error());
+  TRY_VOID(read_restored_retention(options));
   if (auto done = choose_issued_certificate(options); !done) return base::fail(done.error());
   if (auto done = check_peer_tls(options); !done) return base::fail(done.error());
   if (auto done = read_cluster_secret(environment, options); !done)

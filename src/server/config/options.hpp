@@ -22,6 +22,10 @@
 
 namespace server {
 
+// A standalone server has no cluster.json, so a restore leaves the default of --history-retention
+// in this file of the data directory.
+inline constexpr const char* restored_retention_name = "history-retention";
+
 // Where a value came from.
 struct Origin {
   enum class Source : std::uint8_t { option, variable, file };

@@ -5,6 +5,7 @@
 #include "base/assert.hpp"
 #include "base/sha256.hpp"
 #include "sqlite/files.hpp"
+#include "state/copies/provenance.hpp"
 #include "state/database/database.hpp"
 #include "state/tables/rows.hpp"
 
@@ -95,6 +96,10 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                          : "is not a SQLite database. If the backup is compressed or encrypted, "
                            "pipe it through gunzip or gpg. Pass - as the file name to read "
                            "standard input."));
+      if (read_trailer(files, file).is_damaged)
+        return base::fail(fmt::format("{}: is damaged (its record of the retention and the CA has "
+                                      "a wrong checksum). Use another backup.",
+                                      file.string()));
     }
     auto database = Database::open_copy(files, file, migrations);
     if (!database) return base::fail(database.error());
