@@ -28,18 +28,30 @@ await flow('however much others write, the page asks four times a second at most
 while (Number((await api(`networks/${id}/stats`)).allocated_ips) <= 100_000)
   await Promise.all(Array.from({length: 20}, () => api('transactions', {operations})));
 const {ip} = await api('allocations', {network_id: id, hostname: 'newest'});
+const former = await api('allocations', {network_id: id, hostname: 'former'});
+await api('transactions', {operations: [{op: 'allocation.release', id: former.id}]});
 
-await flow('the search box finds the last of many hosts and reads no history', async (page) => {
+await flow('the search box finds the last of many hosts, and a former one', async (page) => {
   const box = page.getByRole('combobox', {name: 'Search'});
   const options = page.locator('#found [role=option]');
-  let readsHistory = false;
-  page.on('request', (request) => (readsHistory ||= request.url().includes('all=true')));
   await box.fill('ewest');
   await untilEqual(() => options.allTextContents(), [`${ip}newest`]);
-  await box.fill('absent');
-  await options.getByText('newest').waitFor({state: 'detached'});
-  check(!readsHistory, 'the page looked for former hosts');
+  await box.fill('former');
+  await options.getByText('former · released').waitFor();
 }, {hash});
+
+await flow('the search box aborts obsolete requests and reads no networks', async (page) => {
+  const box = page.getByRole('combobox', {name: 'Search'});
+  let readsNetwork = false;
+  page.on('request', (request) => (readsNetwork ||= request.url().endsWith(`networks/${id}`)));
+  const obsolete = /search\?q=obsolete/;
+  await page.route(obsolete, () => {}); // It never gets a response.
+  await Promise.all([page.waitForRequest(obsolete), box.fill('obsolete')]);
+  await Promise.all([page.waitForEvent('requestfailed', (request) => obsolete.test(request.url())),
+    box.fill('newest')]);
+  await untilEqual(() => page.locator('#found [role=option]').allTextContents(), [`${ip}newest`]);
+  check(!readsNetwork, 'the page read the network of a result');
+}, {hash: '#/vrf/default/vlans'});
 
 // A search examines only a limited amount of the networks' text.
 for (let batch = 0; !(await api('search?q=absent')).next_cursor; ++batch) {

@@ -326,16 +326,20 @@ const stale = (/** @type {string} */ path) => (/^(health|services|cluster\/statu
 /**
  * Sends a GET request. It is a consistent read if the cluster has a quorum, and a stale read
  * otherwise.
+ * @param {string} path
+ * @param {AbortSignal} [cancel]
  */
-const get = (/** @type {string} */ path) => signedIn(async () => {
-  if (readOnly) return readOnce(stale(path));
+const get = (path, cancel) => signedIn(async () => {
+  const readStale = () => send('GET', stale(path), {}, undefined, cancel);
+  if (readOnly) return readStale();
   const {signal} = consistentReads;
   try {
-    return await send('GET', path, {}, undefined, signal);
+    const either = cancel ? AbortSignal.any([signal, cancel]) : signal;
+    return await send('GET', path, {}, undefined, either);
   } catch (error) {
     if (error instanceof Refusal && error.status === 503) await checkQuorum();
     if (!readOnly && !signal.aborted) throw error;
-    return readOnce(stale(path));
+    return readStale();
   }
 });
 
@@ -357,10 +361,11 @@ export function withQuery(path, query) {
 /**
  * @param {string} path
  * @param {Query} [query]
+ * @param {AbortSignal} [signal] aborts the request, which then fails
  */
-export function read(path, query = {}) {
+export function read(path, query = {}, signal) {
   if (moment && knownAt.test(path)) query = {...query, at: moment, ...unknownThen};
-  return get(withQuery(path, query));
+  return get(withQuery(path, query), signal);
 }
 
 /**

@@ -13,9 +13,6 @@ const resultsMax = 1000;
 const termsMax = 4; // the most search terms that are taken from a pasted text
 const sitesMax = 4;
 const tracesMax = 4;
-// Finding a former host reads the whole history, which takes too long with more hosts than this.
-const tracedHostsMax = 100000;
-const networksAtOnce = 6; // the number of parallel requests, which is a browser's limit per host
 
 /**
  * @typedef {import('./screens.js').Actions} Actions
@@ -87,9 +84,10 @@ function observedResult(observation) {
  * Result.
  * @param {string} text
  * @param {number} max
- * @param {() => boolean} goesOn whether to continue if the server has examined only a part
+ * @param {{goesOn?: () => boolean, filter?: string, signal?: AbortSignal}} options `goesOn` says
+ *   whether to continue if the server has examined only a part.
  */
-async function findAll(text, max, goesOn, filter = '') {
+async function findAll(text, max, {goesOn, filter, signal}) {
   const address = addressIn(text);
   /** @type {Api.SearchResults['results']} */
   const results = [];
@@ -101,29 +99,28 @@ async function findAll(text, max, goesOn, filter = '') {
   do {
     /** @type {import('../core/api.js').Answer<Api.SearchResults>} */
     const {data, warnings} = await read('search',
-        {q: address || text, broad: 'true', filter, limit: max - results.length, cursor});
+        {q: address || text, broad: 'true', filter, limit: max - results.length, cursor}, signal);
     results.push(...data.results);
     sites.push(...data.sites ?? []);
     if (!isPast()) observed.push(...(data.observations ?? []).map(observedResult));
     hasMore = !isPast() && data.more_observations;
     warning ??= warnings[0];
     cursor = data.next_cursor ?? undefined;
-  } while (cursor && results.length < max && goesOn());
-  const networks =
-    new Map(results.flatMap(({network}) => (network ? [[network.id, network]] : [])));
-  /** @type {(Found & {type: string, isMention: boolean})[]} */
-  const typed =
-    results.map((one) => ({...one[one.type], type: one.type, isMention: one.mention === true}));
-  const missing = [...new Set(typed.flatMap((one) => one.network_id ?? []))]
-      .filter((id) => !networks.has(id));
-  while (missing.length > 0) {
-    await Promise.all(missing.splice(0, networksAtOnce).map(async (id) =>
-      networks.set(id, (await read(`networks/${id}`)).data)));
+  } while (cursor && results.length < max && goesOn?.());
+  // During an upgrade, an older node may respond, whose results do not name their networks.
+  /** @type {Map<string | undefined, Api.Network>} */
+  const networks = new Map();
+  for (const {allocation, reservation, vrf} of results) {
+    const id = (allocation ?? reservation)?.network_id;
+    if (id && !vrf && !networks.has(id))
+      networks.set(id, (await read(`networks/${id}`, {}, signal)).data);
   }
   /** @type {Result[]} */
-  const objects = typed.map((one) => {
-    const network = networks.get(one.network_id ?? '');
-    return {...one, vrf: one.vrf ?? network?.vrf, network: network?.cidr,
+  const objects = results.map((result) => {
+    /** @type {Found & {type: string, isMention: boolean}} */
+    const one = {...result[result.type], type: result.type, isMention: result.mention === true};
+    const network = networks.get(one.network_id) ?? {vrf: result.vrf, cidr: result.network_cidr};
+    return {...one, vrf: one.vrf ?? network.vrf, network: network.cidr,
       text: one.cidr ?? one.ip ?? (one.vid ? `VLAN ${one.vid}` : `${one.start} – ${one.end}`),
       title: hostName(one) || one.reason || one.description || '',
       match: matchOf(one, one.isMention ? address : text)};
@@ -148,8 +145,9 @@ function open(one, actions) {
  * Reads a list. The list is empty if the server rejects the query as invalid or denies access.
  * @param {string} path
  * @param {import('../core/api.js').Query} query
+ * @param {AbortSignal} signal
  */
-const readList = (path, query) => read(path, query).catch((error) => {
+const readList = (path, query, signal) => read(path, query, signal).catch((error) => {
   if (error instanceof Refusal && [400, 403].includes(error.status)) return {data: []};
   throw error;
 });
@@ -157,26 +155,29 @@ const readList = (path, query) => read(path, query).catch((error) => {
 /**
  * Suggests the former addresses of a hostname or MAC address, which the server's search omits.
  * @param {string} text
+ * @param {AbortSignal} signal
  * @returns {Promise<Suggestion[]>}
  */
-async function traces(text) {
+async function traces(text, signal) {
   const isMac = macPattern.test(text);
   if (isPast() || (!isMac && !/^[\w.-]+$/.test(text))) return [];
-  const {total} = await read('allocations', {count: 'true', limit: 1});
-  if (Number(total) > tracedHostsMax) return [];
   /** @type {{data: Api.Allocation[]}} */
   const former = await readList('allocations',
-      {[isMac ? 'mac' : 'hostname']: text, all: 'true', sort: '-id', limit: tracesMax});
+      {[isMac ? 'mac' : 'hostname']: text, all: 'true', sort: '-id', limit: tracesMax}, signal);
   return former.data.map((one) => ({text: one.ip, open: () => go({view: 'find', cidr: one.id}),
     more: [hostName(one), one.status, one.released_at && localTime(one.released_at).slice(0, 10)]
         .filter(Boolean).join(' · ')}));
 }
 
-/** Returns the sites and tenants that have this name. @param {string} text */
-async function labelsNamed(text) {
+/**
+ * Returns the sites and tenants that have this name.
+ * @param {string} text
+ * @param {AbortSignal} signal
+ */
+async function labelsNamed(text, signal) {
   if (isPast() || parseAddress(text.split('/')[0])) return [];
   /** @type {{data: Api.Label[]}} */
-  const {data} = await readList('labels', {like: text});
+  const {data} = await readList('labels', {like: text}, signal);
   return data.filter(({kind}) => kind === 'site' || kind === 'tenant');
 }
 
@@ -198,26 +199,37 @@ export class Search {
     this.found = [];
     this.active = 0;
     this.text = ''; // the text for which the suggestions were found
-    this.asked = 0;
+    this.requests = new AbortController();
     input.addEventListener('blur', () => this.close());
   }
 
-  wait() {
-    const asked = ++this.asked;
-    setTimeout(() => asked === this.asked && void this.find(asked), pauseMs);
+  /** Aborts the requests for the previous text, and returns the signal for the new ones. */
+  restart() {
+    this.requests.abort();
+    this.requests = new AbortController();
+    return this.requests.signal;
   }
 
-  /** @param {number} asked */
-  async find(asked) {
+  wait() {
+    const signal = this.restart();
+    setTimeout(() => signal.aborted || void this.find(signal), pauseMs);
+  }
+
+  /** @param {AbortSignal} signal */
+  async find(signal) {
     const text = this.input.value.trim();
     if (!text) return this.close();
-    const [found, rest] = await this.suggest(text);
-    if (found.length === 0 && asked === this.asked) {
+    const suggest = (/** @type {string} */ term) => this.suggest(term, signal).catch((error) => {
+      if (!signal.aborted) throw error;
+      return /** @type {Suggestion[][]} */ ([[], []]);
+    });
+    const [found, rest] = await suggest(text);
+    if (found.length === 0 && !signal.aborted) {
       const best = await Promise.all(termsIn(text).map(async (term) =>
-        (await this.suggest(term)).flat().slice(0, 1)));
+        (await suggest(term)).flat().slice(0, 1)));
       found.push(...new Map(best.flat().map((one) => [`${one.text} ${one.vrf}`, one])).values());
     }
-    if (asked !== this.asked) return undefined;
+    if (signal.aborted) return undefined;
     [this.text, this.found, this.active] = [text, [...found, ...rest], 0];
     return this.draw();
   }
@@ -225,16 +237,17 @@ export class Search {
   /**
    * Returns the matches, and the suggestion that leads to all results if there may be more.
    * @param {string} text
+   * @param {AbortSignal} signal
    * @returns {Promise<[Suggestion[], Suggestion[]]>}
    */
-  async suggest(text) {
+  async suggest(text, signal) {
     // For an address, request more results than are shown. The server searches one VRF after
     // another, and a later VRF may have the allocation.
     const [{objects, sites, warning, isComplete}, named] = await Promise.all([
-      findAll(text, addressIn(text) ? resultsMax : suggestionsMax, () => false),
-      labelsNamed(text)]);
+      findAll(text, addressIn(text) ? resultsMax : suggestionsMax, {signal}),
+      labelsNamed(text, signal)]);
     if (text === this.input.value.trim()) this.warning = warning;
-    const direct = await this.direct(text, objects);
+    const direct = await this.direct(text, objects, signal);
     /** @type {Suggestion[]} */
     const found = objects.slice(0, suggestionsMax).map((one) => ({text: one.text, vrf: one.vrf,
       open: () => open(one, this.actions),
@@ -247,7 +260,7 @@ export class Search {
     found.push(...sites.filter(({id}) => !named.some((one) => one.id === id)).slice(0, sitesMax)
         .map(labelPage));
     if (isComplete && found.length === objects.length && objects.every((one) => one.observation))
-      found.push(...await traces(text));
+      found.push(...await traces(text, signal));
     if (isComplete && objects.length <= 1) return [found, []];
     return [found, [{text: 'Show all results', open: () => go({view: 'search', cidr: '', q: text}),
       more: isComplete ? String(objects.length) :
@@ -259,14 +272,15 @@ export class Search {
    * allocation or network.
    * @param {string} text
    * @param {Result[]} objects
+   * @param {AbortSignal} signal
    * @returns {Promise<Suggestion[]>}
    */
-  async direct(text, objects) {
+  async direct(text, objects, signal) {
     const vrf = this.actions.vrf();
     const ip = addressIn(text);
     if (ip) {
       if (!isPast() && objects.some((one) => isHolder(one) && one.vrf === vrf)) return [];
-      const {data: {status}} = await read(`addresses/${ip}`, {vrf});
+      const {data: {status}} = await read(`addresses/${ip}`, {vrf}, signal);
       const more = status === 'free' && canWrite('allocator') ? 'Allocate this free address' :
         status === 'unmanaged' ? 'not in any network' : `${status} address`;
       return [{text: ip, more, vrf, open: () => this.actions.openAddress(ip)}];
@@ -274,7 +288,7 @@ export class Search {
     const prefix = parsePrefix(text);
     if (!prefix) return [];
     const cidr = formatPrefix(prefix);
-    const {data: [network]} = await read('networks', {vrf, cidr});
+    const {data: [network]} = await read('networks', {vrf, cidr}, signal);
     const at = objects.findIndex(({id}) => id === network?.id);
     if (at >= 0) objects.unshift(...objects.splice(at, 1));
     else if (network)
@@ -316,8 +330,8 @@ export class Search {
   /** @param {string} key an arrow, Enter or Escape */
   async onKey(key) {
     if (key === 'Enter') {
-      if (this.text !== this.input.value.trim()) await this.find(++this.asked);
-      if (this.input.value.trim()) this.open(this.active);
+      if (this.text !== this.input.value.trim()) await this.find(this.restart());
+      if (this.text === this.input.value.trim()) this.open(this.active);
     } else if (key === 'Escape') {
       this.input.blur();
     } else if (this.input.value.trim()) {
@@ -351,7 +365,7 @@ export async function show(element, {place: {q: text}, actions}) {
       {...column('description', 'Description'), isOptional: true}],
     objects: async (filter, hints) => {
       const {objects, warning} = await (!filter ? finding :
-        findAll(wanted, resultsMax, () => filter === table?.state.filter, filter));
+        findAll(wanted, resultsMax, {goesOn: () => filter === table?.state.filter, filter}));
       if (warning) hints?.push(warning);
       return objects;
     },
@@ -367,7 +381,7 @@ export async function show(element, {place: {q: text}, actions}) {
   wanted = text;
   const status = /** @type {Element} */ (element.querySelector('.searched'));
   const {options} = table;
-  finding = findAll(text, resultsMax, () => status.isConnected).then((found) => {
+  finding = findAll(text, resultsMax, {goesOn: () => status.isConnected}).then((found) => {
     // On a phone, the VRF column takes space from the name, so it is shown only if it is needed.
     const isMixed = found.objects.some(({vrf}) => vrf && vrf !== actions.vrf());
     options.columns = options.columns.map((one) =>

@@ -244,6 +244,8 @@ const SchemaText schemas[] = {
 "results":{"type":"array","items":{"type":"object","required":["type"],"properties":{
 "type":{"type":"string","enum":["network","reservation","allocation","vlan"]},
 "mention":{"description":"The object only mentions the address in a text","type":"boolean"},
+"network_cidr":{"description":"The network of an allocation or a reservation","type":"string"},
+"vrf":{"description":"The name of that network's VRF","type":"string"},
 "vlan":{"$ref":"#/components/schemas/Vlan"},
 "reservation":{"$ref":"#/components/schemas/Reservation"},
 "network":{"$ref":"#/components/schemas/Network"},

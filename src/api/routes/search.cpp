@@ -146,12 +146,14 @@ class Search {
     if (!is_wanted(reservation)) return;
     begin("reservation");
     write_reservation(json_, reservation);
+    write_place(reservation.network_id);
     json_.end_object();
   }
   void found(const ipam::Allocation& allocation) {
     if (!is_wanted(allocation)) return;
     begin("allocation");
     write_allocation(json_, allocation);
+    write_place(allocation.network_id);
     json_.end_object();
   }
 
@@ -216,6 +218,13 @@ class Search {
     json_.text("type", type);
     if (is_mention_) json_.boolean("mention", true);
     json_.key(type);
+  }
+
+  void write_place(ipam::NetworkId id) {
+    const ipam::Network* const network = plan_.network(id);
+    ASSERT(network != nullptr);
+    json_.text("network_cidr", ipam::to_string(network->prefix));
+    json_.text("vrf", plan_.vrf(network->vrf)->name);
   }
 
   bool is_wanted(const auto& object) const {

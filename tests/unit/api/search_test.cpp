@@ -47,6 +47,13 @@ std::string listed(World& world, const std::string& query) {
 
 }  // namespace
 
+TEST_CASE("a search result names the network and the VRF of an allocation") {
+  World world = filled();
+  const auto result = parsed(world.perform(get("search?q=web-01"))).at("results").at(0);
+  CHECK(result.at("network_cidr") == "10.1.0.0/24");
+  CHECK(result.at("vrf") == "default");
+}
+
 TEST_CASE("an address says who holds it and who held it") {
   World world = filled();
   const auto response = world.perform(get("addresses/10.1.0.1"));
