@@ -35,6 +35,8 @@ state_sources = files(
   'worker_copies.cpp',
   'worker_verification.cpp',
   'copies/provenance.cpp',
+  'history/audit_search.cpp',
+  'history/audit_sets.cpp',
 )
 state_lib = static_library('state', state_sources,
   dependencies: [busy, base, ipam, sqlite_wrapper, threads])

@@ -1,8 +1,6 @@
 // GET /audit lists the audit log, and GET /audit/verify checks its integrity.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "api/core/problems.hpp"
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
@@ -33,21 +31,14 @@ struct WantedAudit {
       query.resource = resources.front();
       if (actors.size() == 1) query.actor = actors.front();
       if (actions.size() == 1) query.action = actions.front();
-    } else if (!actors.empty() || !actions.empty()) {
-      std::vector<ipam::AuditCondition>& conditions = query.places.emplace().conditions;
-      if (!actors.empty()) conditions.push_back({ipam::AuditField::actor, actors});
-      if (!actions.empty()) conditions.push_back({ipam::AuditField::action, actions});
+    } else if (!resources.empty() || !actors.empty() || !actions.empty()) {
+      ipam::AuditPlacesQuery& places = query.places.emplace();
+      places.resources = resources;
+      if (!actors.empty()) places.conditions.push_back({ipam::AuditField::actor, actors});
+      if (!actions.empty()) places.conditions.push_back({ipam::AuditField::action, actions});
     }
   }
 };
-
-// Returns the id that follows the last entry before this time. The times never decrease.
-Task<ipam::AuditId> audit_id_at(Steps& steps, ipam::TimeMs time) {
-  const ipam::AuditQuery query{.limit = 1, .until = time};
-  const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
-  co_await steps.yield();
-  co_return entries.empty() ? ipam::AuditId(1) : entries.front().id + 1;
-}
 
 http::Response render_audit(const WantedAudit& wanted, const std::vector<ipam::AuditEntry>& found) {
   std::string body;
@@ -68,23 +59,11 @@ http::Response render_audit(const WantedAudit& wanted, const std::vector<ipam::A
 Task<http::Response> read_audit_page(Steps& steps, const WantedAudit& wanted,
                                      ipam::AuditQuery query) {
   wanted.narrow(query);
-  // A search in the index takes ids instead of times.
-  if (query.places && query.until) {
-    const ipam::AuditId end = co_await audit_id_at(steps, *query.until);
-    query.before = std::min(query.before.value_or(end), end);
-    query.until.reset();
-  }
-  if (query.places && query.since) {
-    query.from = co_await audit_id_at(steps, *query.since);
-    query.since.reset();
-  }
-  bool expects_mismatches =
-      wanted.resources.size() > 1 || wanted.actors.size() > 1 || wanted.actions.size() > 1;
+  bool expects_mismatches = false;
   std::vector<ipam::AuditEntry> found;
   while (true) {
     // One extra entry shows that another page follows.
     query.limit = expects_mismatches ? list_visits_max : wanted.limit + 1 - found.size();
-    if (query.places) query.from = std::max(query.from, steps.state().counters().audit_cut.id + 1);
     const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
     for (const ipam::AuditEntry& entry : entries) {
       if (wanted.admits(entry)) found.push_back(entry);

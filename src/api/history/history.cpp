@@ -69,12 +69,13 @@ class HistoryPage {
       before = std::min(before, first_later);
     }
     if (filter.is_of_network() && filter.object->number >= counters.next_network) before = oldest;
-    while (before > oldest) {
-      const ipam::AuditQuery query = entries_query(steps.state(), oldest, before);
+    // The first query usually fills the page, and one more entry shows that another page follows.
+    for (std::uint64_t count = std::min<std::uint64_t>(wanted_.limit + 1, list_objects_max);
+         before > oldest; count = list_objects_max) {
+      const ipam::AuditQuery query = entries_query(steps.state(), oldest, before, count);
       auto audit = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
-      const bool may_be_short = query.places || !query.message_text.empty();
-      const bool is_query_exhausted = may_be_short ? audit.empty() : audit.size() < query.limit;
-      before = is_query_exhausted ? query.from : audit.back().id;
+      const bool is_exhausted = query.is_search() ? audit.empty() : audit.size() < query.limit;
+      before = is_exhausted ? query.from : audit.back().id;
       auto reading = read_for_filter(steps, wanted_, std::move(audit));
       std::vector<HistoryEntry> entries = co_await reading;
       if (!add_matching(entries)) break;
@@ -103,22 +104,18 @@ class HistoryPage {
   }
 
   ipam::AuditQuery entries_query(const ipam::StateMachine& state, ipam::AuditId oldest,
-                                 ipam::AuditId before) const {
+                                 ipam::AuditId before, std::uint64_t count) const {
     const HistoryFilter& filter = wanted_.filter;
-    ipam::AuditQuery query = wanted_.query(list_objects_max);
+    ipam::AuditQuery query = wanted_.query(count);
     query.before = before;
     query.from = oldest;
     query.revision = filter.revision;
     if (filter.prefix) query.address_text = common_text(*filter.prefix);
     if (filter.object && !filter.is_of_network()) query.resource = to_string(*filter.object);
-    if (!query.resource && !query.revision) {
+    if (!query.resource) {
       query.message_text = filter.message_text;
-      if (query.message_text.empty()) query.places = places(state);
-      if (query.places || !query.message_text.empty()) return query;
-      // No index applies, so each query scans a limited part of the audit log, which takes a few
-      // milliseconds.
-      if (before.value() >= oldest.value() + history_examined_max)
-        query.from = before - history_examined_max;
+      query.places = places(state);
+      return query;
     }
     query.actor = filter.actor;
     if (filter.actions.size() == 1) query.action = filter.actions.front();

@@ -39,6 +39,7 @@ struct AuditPlacesQuery {
   NetworkId network = {};
   std::vector<VrfId> vrfs = {};  // any of them
   std::vector<AuditCondition> conditions = {};
+  std::vector<std::string> resources = {};  // any of them
 };
 
 // Newest first. Entries that were cut are never returned.
@@ -54,11 +55,10 @@ struct AuditQuery {
   std::optional<Revision> revision = std::nullopt;
   // An entry about a single allocated address may be left out if its details lack this text.
   std::string address_text = {};
-  // Only `limit`, `before`, `from` and `address_text` go with this. The answer may have entries of
+  // `resource`, `actor` and `action` are ignored with this. The answer may have entries of
   // other places, and fewer than the limit. Only an empty answer means that there are no more.
   std::optional<AuditPlacesQuery> places = std::nullopt;
-  // Searches the messages for this text, whose case is folded. Like `places`, it may return other
-  // entries too, and only `limit`, `before`, `from` and `address_text` go with it.
+  // Searches the messages for this text, whose case is folded. The rules of `places` apply.
   std::string message_text = {};
   // If there are any, an entry has its message only if its complete write lies in these VRFs.
   std::vector<VrfId> readable_vrfs = {};
@@ -66,6 +66,8 @@ struct AuditQuery {
   bool is_oldest_first = false;
   // `until` is the limit of a retention period, so jumps of the clock do not count (AgeLimit).
   bool discounts_jumps = false;
+
+  bool is_search() const { return places || !message_text.empty(); }
 };
 // Is what this node has on its disk what was written there?
 struct VerifyQuery {};

@@ -105,10 +105,7 @@ class Database {
   std::vector<ipam::Allocation> holders_of(const ipam::AddressQuery& query);
   ObjectVersions object_versions();
   std::vector<ipam::AuditEntry> query_entries(const ipam::AuditQuery& query);
-  std::vector<ipam::AuditEntry> query_messages(const ipam::AuditQuery& query);
-  std::vector<ipam::AuditEntry> query_places(const ipam::AuditQuery& query);
-  bool find_places(const ipam::AuditPlacesQuery& wanted, NewestIds& found);
-  void find_address(const ipam::AuditPlacesQuery& wanted, NewestIds& found);
+  std::vector<ipam::AuditEntry> search_entries(const ipam::AuditQuery& query);
   template <class Object>
   ipam::PieceAt<Object> piece_at(const ipam::AtQuery<Object>& query);
   void write(const ipam::Change& change, std::uint64_t revision);

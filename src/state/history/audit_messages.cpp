@@ -12,8 +12,9 @@
 namespace state {
 namespace {
 
-// One search compares at most this many messages, which takes a few milliseconds.
-constexpr std::size_t compared_messages_max = 2000;
+// After this many messages without a match, the search can pause or let another filter skip ahead.
+constexpr std::size_t compared_messages_max = 500;
+constexpr std::size_t compared_message_cost = 3;  // See AuditSearch::charge().
 constexpr int message_checksum_column = 4;
 
 }  // namespace
@@ -67,7 +68,12 @@ const StoredMessage* MessageLookup::find(ipam::AuditId entry) {
 
 AuditMessages::AuditMessages(sqlite::Connection& connection)
     : connection_(connection),
-      put_(connection.prepare("INSERT INTO audit_messages VALUES(?,?,?,?,?)")) {}
+      put_(connection.prepare("INSERT INTO audit_messages VALUES(?,?,?,?,?)")),
+      // The subquery includes a message whose entries continue past the id ?2.
+      select_older_(connection.prepare(
+          "SELECT * FROM audit_messages WHERE last_entry >= ?1 AND first_entry <= ?2 AND "
+          "last_entry <= coalesce((SELECT min(last_entry) FROM audit_messages "
+          "WHERE last_entry >= ?2), ?2) ORDER BY last_entry DESC")) {}
 
 void AuditMessages::write(const StoredMessage& message) {
   std::string vrfs;
@@ -91,29 +97,31 @@ void AuditMessages::attach(std::vector<ipam::AuditEntry>& entries, const ipam::A
   }
 }
 
-std::set<std::uint64_t> AuditMessages::search(const ipam::AuditQuery& query, std::uint64_t begin,
-                                              std::uint64_t end) {
-  // Select the messages that overlap the id range, newest first. The subquery also includes a
-  // message whose entries start before `end` and continue past it.
-  sqlite::Statement rows = connection_.prepare(
-      "SELECT * FROM audit_messages WHERE last_entry >= ?1 AND first_entry < ?2 AND last_entry <= "
-      "coalesce((SELECT min(last_entry) FROM audit_messages WHERE last_entry >= ?2), ?2) "
-      "ORDER BY last_entry DESC");
-  std::set<std::uint64_t> found;
-  std::size_t compared = 0;
-  for (rows.start(begin, end); found.size() < query.limit && rows.step();) {
-    const StoredMessage message = read_message(rows);
-    const std::uint64_t first = std::max(message.first_entry, begin);
+void AuditMessages::narrow(AuditSearch& search, const ipam::AuditQuery& query) {
+  AuditIds ids;
+  ids.add([this, &search, &query](std::uint64_t highest, std::size_t) {
+    return AuditBlocks{newest_match(search, query, highest)};
+  });
+  search.require(std::move(ids));
+}
+
+AuditBlock AuditMessages::newest_match(AuditSearch& search, const ipam::AuditQuery& query,
+                                       std::uint64_t highest) {
+  AuditBlock found;
+  select_older_.start(search.begin(), highest);
+  for (std::size_t compared = 1; found.bits == 0 && select_older_.step(); ++compared) {
+    search.charge(compared_message_cost);
+    const StoredMessage message = read_message(select_older_);
     if (message.is_visible_in(query.readable_vrfs) &&
         base::fold_case(message.text).find(query.message_text) != std::string::npos) {
-      std::uint64_t id = std::min(message.last_entry + 1, end);
-      while (id > first && found.size() < query.limit) found.insert(found.begin(), --id);
+      found = AuditBlock::ending_at(std::min(message.last_entry, highest));
+      const AuditBlock earlier = AuditBlock::ending_at(message.first_entry - 1);
+      if (earlier.number == found.number) found.bits &= ~earlier.bits;
     } else if (compared >= compared_messages_max) {
-      found.insert(first);
-      break;
+      found = AuditBlock::of(message.first_entry);
     }
-    ++compared;
   }
+  select_older_.reset();
   return found;
 }
 

@@ -13,6 +13,7 @@
 #include "ipam/model/change.hpp"
 #include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/history/audit_search.hpp"
 #include "state/tables/row.hpp"
 
 namespace state {
@@ -63,15 +64,16 @@ class AuditMessages {
   // Fills in the message of each entry in `entries`. A message is omitted if the reader who made
   // `query` may not see it.
   void attach(std::vector<ipam::AuditEntry>& entries, const ipam::AuditQuery& query);
-  // Returns the ids of the newest audit entries in [begin, end) whose message contains
-  // query.message_text. The search may stop early to limit its time. The result then also includes
-  // the id at which it stopped, so that the next search can continue there.
-  std::set<std::uint64_t> search(const ipam::AuditQuery& query, std::uint64_t begin,
-                                 std::uint64_t end);
+  // Narrows the search to the entries whose message contains query.message_text. The query must
+  // outlive the search.
+  void narrow(AuditSearch& search, const ipam::AuditQuery& query);
 
  private:
+  AuditBlock newest_match(AuditSearch& search, const ipam::AuditQuery& query,
+                          std::uint64_t highest);
+
   sqlite::Connection& connection_;
-  sqlite::Statement put_;
+  sqlite::Statement put_, select_older_;
 };
 
 }  // namespace state

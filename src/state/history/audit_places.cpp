@@ -10,7 +10,6 @@
 namespace state {
 namespace {
 
-constexpr std::uint64_t entries_per_block = 64;
 constexpr std::int64_t kind_of_vrf = 1;
 constexpr std::int64_t kind_of_cover = 2;
 // For an AuditField, AuditKey::kind is this constant plus the numeric value of the field.
@@ -22,12 +21,9 @@ constexpr std::int64_t kind_of_ipv6 = 200;
 constexpr int prefix_bits_max = 64;
 // The prefix length of a region is a multiple of this, so up to 64 networks of one size share it.
 constexpr int region_step_bits = 6;
-// The maximum number of networks that networks_around() returns, because each network costs one
-// index search. If more networks overlap a prefix, most audit entries probably match anyway.
-constexpr std::size_t networks_around_max = 2000;
-// The approximate limit on the rows that one call of find_in_all() reads. Reading them takes a few
-// milliseconds.
-constexpr std::size_t intersected_rows_max = 5000;
+// If more networks of a prefix share a block, so many of its entries match that it is cheaper to
+// read them all than to look up each network.
+constexpr std::size_t block_networks_max = 24;
 constexpr int place_checksum_column = 5;
 
 // Returns an IPv4 address, or the first 64 bits of an IPv6 address, as a signed integer. The top
@@ -67,32 +63,26 @@ AuditKey AuditKey::of_value(ipam::AuditField field, std::string_view value) {
           static_cast<std::int64_t>(digest.value()), 0};
 }
 
-void NewestIds::stop_at(std::uint64_t id) {
-  add(id);
-  ids_.erase(ids_.begin(), ids_.lower_bound(id));
-}
-
-void NewestIds::add(std::uint64_t id) {
-  if (id < begin_ || id >= end_) return;
-  ids_.insert(id);
-  if (ids_.size() > limit_) ids_.erase(ids_.begin());
-  if (ids_.size() == limit_ && !ids_.empty()) begin_ = *ids_.begin();
-}
-
 AuditPlaces::AuditPlaces(sqlite::Connection& connection)
     : connection_(connection),
       insert_(connection.prepare("INSERT OR IGNORE INTO audit_places VALUES(?,?,?,?,?,?)")),
       replace_(connection.prepare("INSERT OR REPLACE INTO audit_places VALUES(?,?,?,?,?,?)")),
       select_(connection.prepare("SELECT * FROM audit_places WHERE kind=? AND value=? AND "
                                  "network_id=? AND block BETWEEN ? AND ? ORDER BY block DESC")),
+      // With a separate range of `value`, SQLite would walk through all blocks of each network.
       select_next_(connection.prepare(
-          "SELECT value, network_id FROM audit_places WHERE (kind, value, network_id) >= "
-          "(?1, ?2, ?3) AND kind=?1 AND value BETWEEN ?2 AND ?4 "
-          "ORDER BY kind, value, network_id LIMIT 1")),
+          "SELECT value, network_id FROM audit_places WHERE kind=? AND "
+          "(value, network_id) >= (?, ?) ORDER BY value, network_id LIMIT 1")),
+      // ?2 and ?3 are the kinds of the shortest and the longest prefix. The shift clears the host
+      // bits of the first address, which gives the network of each length that contains it.
+      select_in_block_(connection.prepare(
+          "SELECT kind, value, network_id FROM audit_places INDEXED BY audit_places_by_block "
+          "WHERE block=?1 AND kind BETWEEN ?2 AND ?3 AND value <= ?5 AND "
+          "(value >= (?4 & (-1 << (?3 - kind))) OR kind=?2)")),
       delete_(connection.prepare("DELETE FROM audit_places WHERE block < ?")) {}
 
 void AuditPlaces::add(ipam::AuditId entry, const AuditKey& place) {
-  if (const std::uint64_t block = entry.value() / entries_per_block; block != block_) {
+  if (const std::uint64_t block = entry.value() / AuditBlock::size; block != block_) {
     flush();
     block_ = block;
   }
@@ -100,7 +90,7 @@ void AuditPlaces::add(ipam::AuditId entry, const AuditKey& place) {
                                   [&place](const auto& one) { return one.first == place; });
   std::uint64_t& bits =
       known != waiting_.rend() ? known->second : waiting_.emplace_back(place, 0).second;
-  bits |= std::uint64_t{1} << (entry.value() % entries_per_block);
+  bits |= std::uint64_t{1} << (entry.value() % AuditBlock::size);
 }
 
 // Returns the stored bitmap of `place` for the current block of audit entries. If the row is
@@ -131,62 +121,45 @@ void AuditPlaces::flush() {
   waiting_.clear();
 }
 
-void AuditPlaces::forget_before(std::uint64_t entry) { delete_.run(entry / entries_per_block); }
+void AuditPlaces::forget_before(std::uint64_t entry) { delete_.run(entry / AuditBlock::size); }
 
-void AuditPlaces::find(const AuditKey& place, NewestIds& found) {
+AuditBlocks AuditPlaces::find(const AuditKey& place, std::uint64_t highest, std::size_t count) {
   ASSERT(waiting_.empty());
-  select_.start(place.kind, place.value, place.network_id, found.begin() / entries_per_block,
-                found.end() / entries_per_block);
-  while (select_.step()) {
+  AuditBlocks blocks;
+  select_.start(place.kind, place.value, place.network_id, std::uint64_t{0},
+                highest / AuditBlock::size);
+  while (blocks.size() < count && select_.step()) {
     check_row("audit_places", select_, place_checksum_column);
-    const std::uint64_t first = select_.number(3) * entries_per_block;
-    const std::uint64_t bits = select_.number(4);
-    if (first + entries_per_block <= found.begin()) break;
-    for (std::uint64_t bit = 0; bit < entries_per_block; ++bit)
-      if ((bits >> bit & 1U) != 0) found.add(first + bit);
+    const AuditBlock block{select_.number(3), select_.number(4)};
+    if (block.newest(highest) != 0) blocks.push_back(block);
   }
   select_.reset();
+  return blocks;
 }
 
-AuditPlaces::Block AuditPlaces::newest_block(const std::vector<AuditKey>& places,
-                                             std::uint64_t highest) {
-  Block newest;
-  for (const AuditKey& place : places) {
-    select_.start(place.kind, place.value, place.network_id, newest.number, highest);
-    if (select_.step()) {
-      check_row("audit_places", select_, place_checksum_column);
-      if (select_.number(3) > newest.number) newest = {select_.number(3), 0};
-      newest.bits |= select_.number(4);
-    }
-    select_.reset();
-  }
-  return newest;
+AuditBlock AuditPlaces::find_in_block(std::uint64_t block, const ipam::Prefix& prefix,
+                                      const std::function<bool(const AuditKey&)>& is_wanted) {
+  const auto kind_of = [&prefix](int length) {
+    return AuditKey::of_network({}, {prefix.base, length}).kind;
+  };
+  sqlite::Statement& rows = select_in_block_;
+  rows.start(block, kind_of(0), kind_of(ipam::bits_of(prefix.base.family)),
+             leading_bits(prefix.base), leading_bits(prefix.last()));
+  std::vector<AuditKey> places;
+  while (places.size() <= block_networks_max && rows.step())
+    if (const AuditKey place{rows.integer(0), rows.integer(1), rows.integer(2)}; is_wanted(place))
+      places.push_back(place);
+  rows.reset();
+  const std::uint64_t last = (block + 1) * AuditBlock::size - 1;
+  if (places.size() > block_networks_max) return AuditBlock::ending_at(last);
+  AuditBlock found{block, 0};
+  for (const AuditKey& place : places)
+    for (const AuditBlock& row : find(place, last, 1)) found.bits |= row.bits;
+  return found;
 }
 
-// Intersects the sets, from the newest block to the oldest. Each set skips the blocks in which it
-// has no entries, so the cost depends on the smallest set.
-void AuditPlaces::find_in_all(const std::vector<std::vector<AuditKey>>& sets, NewestIds& found) {
-  ASSERT(waiting_.empty() && !sets.empty() && found.end() > 0);
-  std::uint64_t block = (found.end() - 1) / entries_per_block;
-  for (std::size_t rows = 0; (block + 1) * entries_per_block > found.begin();) {
-    if (rows > intersected_rows_max) return found.stop_at((block + 1) * entries_per_block - 1);
-    const std::uint64_t wanted = block;
-    std::uint64_t bits = std::numeric_limits<std::uint64_t>::max();
-    for (const std::vector<AuditKey>& places : sets) {
-      const Block newest = newest_block(places, block);
-      if (newest.bits == 0) return;
-      rows += places.size();
-      block = newest.number;
-      bits &= newest.bits;
-    }
-    if (block != wanted) continue;
-    for (std::uint64_t bit = 0; bit < entries_per_block; ++bit)
-      if ((bits >> bit & 1U) != 0) found.add(block * entries_per_block + bit);
-    if (block-- == 0) return;
-  }
-}
-
-std::optional<std::vector<AuditKey>> AuditPlaces::networks_around(const ipam::Prefix& prefix) {
+std::optional<std::vector<AuditKey>> AuditPlaces::networks_around(const ipam::Prefix& prefix,
+                                                                  std::size_t count_max) {
   std::vector<AuditKey> places;
   const int length_max = std::min(ipam::bits_of(prefix.base.family), prefix_bits_max);
   for (int length = 0; length <= length_max; ++length) {
@@ -194,12 +167,12 @@ std::optional<std::vector<AuditKey>> AuditPlaces::networks_around(const ipam::Pr
     lowest.base.value &= lowest.mask();
     const std::int64_t highest = leading_bits(prefix.last());
     for (AuditKey from = AuditKey::of_network({}, lowest);; ++from.network_id) {
-      select_next_.start(from.kind, from.value, from.network_id, highest);
-      const bool is_found = select_next_.step();
+      select_next_.start(from.kind, from.value, from.network_id);
+      const bool is_found = select_next_.step() && select_next_.integer(0) <= highest;
       if (is_found) from = {from.kind, select_next_.integer(0), select_next_.integer(1)};
       select_next_.reset();
       if (!is_found) break;
-      if (places.size() == networks_around_max) return std::nullopt;
+      if (places.size() == count_max) return std::nullopt;
       places.push_back(from);
     }
   }

@@ -6,8 +6,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -15,6 +15,7 @@
 #include "ipam/model/history.hpp"
 #include "ipam/model/model.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/history/audit_search.hpp"
 
 namespace state {
 
@@ -45,29 +46,6 @@ struct AuditKey {
   friend bool operator==(const AuditKey&, const AuditKey&) = default;
 };
 
-// Collects the highest audit entry ids in the range [begin, end), up to `limit` ids.
-class NewestIds {
- public:
-  NewestIds(std::uint64_t begin, std::uint64_t end, std::size_t limit)
-      : begin_(begin), end_(end), limit_(limit) {}
-
-  void add(std::uint64_t id);
-  // Ends the search early at `id`. Adds `id` to the result and drops all lower ids, so that the
-  // next search continues below `id`.
-  void stop_at(std::uint64_t id);
-  // Returns the lowest id that can still be added to the result.
-  std::uint64_t begin() const { return begin_; }
-  std::uint64_t end() const { return end_; }
-  std::size_t limit() const { return limit_; }
-  const std::set<std::uint64_t>& ids() const { return ids_; }
-
- private:
-  std::uint64_t begin_;
-  const std::uint64_t end_;
-  const std::size_t limit_;
-  std::set<std::uint64_t> ids_;
-};
-
 class AuditPlaces {
  public:
   explicit AuditPlaces(sqlite::Connection& connection);
@@ -78,27 +56,22 @@ class AuditPlaces {
   // Deletes the blocks that lie completely before this entry.
   void forget_before(std::uint64_t entry);
 
-  void find(const AuditKey& place, NewestIds& found);
-  // Adds the audit entries that match all `sets` to `found`. An entry matches a set if it concerns
-  // at least one place in that set.
-  void find_in_all(const std::vector<std::vector<AuditKey>>& sets, NewestIds& found);
+  // Returns the newest `count` blocks in which the place has an entry up to `highest`.
+  AuditBlocks find(const AuditKey& place, std::uint64_t highest, std::size_t count);
+  // Returns the entries of a block that concern a wanted network or region that overlaps the
+  // prefix. If there are many such networks, it returns the whole block.
+  AuditBlock find_in_block(std::uint64_t block, const ipam::Prefix& prefix,
+                           const std::function<bool(const AuditKey&)>& is_wanted);
   // Returns the networks and regions that have ever overlapped the prefix, or nullopt if there are
-  // too many.
-  std::optional<std::vector<AuditKey>> networks_around(const ipam::Prefix& prefix);
+  // more than `count_max`.
+  std::optional<std::vector<AuditKey>> networks_around(const ipam::Prefix& prefix,
+                                                       std::size_t count_max);
 
  private:
-  struct Block {
-    std::uint64_t number = 0;
-    std::uint64_t bits = 0;
-  };
-
   std::uint64_t stored_bits(const AuditKey& place);
-  // Returns the newest block that has an entry for any of the places. Blocks above `highest` are
-  // ignored. If there is no such block, the result has no bits set.
-  Block newest_block(const std::vector<AuditKey>& places, std::uint64_t highest);
 
   sqlite::Connection& connection_;
-  sqlite::Statement insert_, replace_, select_, select_next_, delete_;
+  sqlite::Statement insert_, replace_, select_, select_next_, select_in_block_, delete_;
   std::uint64_t block_ = 0;  // The number of the block that the entries in waiting_ belong to.
   std::vector<std::pair<AuditKey, std::uint64_t>> waiting_;
 };

@@ -17,6 +17,7 @@ namespace state {
 namespace {
 
 constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
+constexpr std::size_t read_entry_cost = 4;  // See AuditSearch::charge().
 
 struct IdRange {
   std::int64_t first = 1, end = 1;  // `end` is not part of the range
@@ -97,6 +98,31 @@ std::int64_t first_retained_entry(sqlite::Connection& connection, ipam::TimeMs t
   return first_entry_not(connection, is_dated_before_sql, limit.date(), period);
 }
 
+IdRange wanted_entries(sqlite::Connection& connection, const ipam::AuditQuery& query,
+                       ipam::AuditId cut) {
+  std::int64_t end = most;
+  if (query.before)
+    end = static_cast<std::int64_t>(std::min<std::uint64_t>(query.before->value(), most));
+  const auto first_since = [&](ipam::TimeMs time) {
+    const IdRange all = all_entries(connection, cut);
+    return query.discounts_jumps ? first_retained_entry(connection, time, all)
+                                 : first_entry_since(connection, time, all);
+  };
+  if (query.until) end = std::min(end, first_since(*query.until));
+  auto begin = static_cast<std::int64_t>(
+      std::min<std::uint64_t>(std::max(query.from, cut + 1).value(), most));
+  if (query.since) begin = std::max(begin, first_since(*query.since));
+  if (query.revision) {
+    const auto first_entry = [&](std::string_view is_before) {
+      return first_entry_not(connection, is_before, query.revision->value(),
+                             all_entries(connection, cut));
+    };
+    begin = std::max(begin, first_entry("SELECT 1 FROM audit WHERE id=? AND revision < ?"));
+    end = std::min(end, first_entry("SELECT 1 FROM audit WHERE id=? AND revision <= ?"));
+  }
+  return {begin, end};
+}
+
 }  // namespace
 
 ipam::Revision last_old_revision(sqlite::Connection& connection, ipam::TimeMs time,
@@ -120,15 +146,24 @@ std::optional<ipam::AuditEntry> entry_that_made(sqlite::Connection& connection,
   return entry;
 }
 
-std::vector<ipam::AuditEntry> read_entries(sqlite::Connection& connection,
-                                           const std::set<std::uint64_t>& ids,
+AuditSearch start_search(sqlite::Connection& connection, const ipam::AuditQuery& query,
+                         ipam::AuditId cut) {
+  const IdRange wanted = wanted_entries(connection, query, cut);
+  const auto end = std::clamp<std::int64_t>(wanted.end, 1, all_entries(connection, cut).end);
+  return {static_cast<std::uint64_t>(wanted.first), static_cast<std::uint64_t>(end)};
+}
+
+std::vector<ipam::AuditEntry> read_entries(sqlite::Connection& connection, AuditSearch& search,
                                            const ipam::AuditQuery& query) {
   sqlite::Statement row = connection.prepare(
       fmt::format("{} WHERE id=?1 AND (?6 = '' OR {})", select_audit_sql, has_address_text));
   std::vector<ipam::AuditEntry> entries;
-  for (auto id = ids.rbegin(); id != ids.rend() && entries.size() < query.limit; ++id) {
-    const std::string_view text = *id == *ids.begin() ? "" : std::string_view(query.address_text);
-    row.start(*id, nullptr, nullptr, nullptr, nullptr, text);
+  while (entries.size() < query.limit) {
+    const std::uint64_t id = search.next();
+    if (id == 0) break;
+    search.charge(read_entry_cost);
+    const std::string_view text = search.is_paused() ? "" : std::string_view(query.address_text);
+    row.start(id, nullptr, nullptr, nullptr, nullptr, text);
     if (row.step()) entries.push_back(read_audit(row));
   }
   return entries;
@@ -145,26 +180,7 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
   if (!query.address_text.empty()) sql += fmt::format(" AND {}", has_address_text);
   ASSERT(!query.is_oldest_first || !query.resource);
   sql += query.is_oldest_first ? " ORDER BY id LIMIT ?7" : " ORDER BY id DESC LIMIT ?7";
-  std::int64_t end = most;
-  if (query.before)
-    end = static_cast<std::int64_t>(std::min<std::uint64_t>(query.before->value(), most));
-  const auto first_since = [&](ipam::TimeMs time) {
-    const IdRange all = all_entries(connection, cut);
-    return query.discounts_jumps ? first_retained_entry(connection, time, all)
-                                 : first_entry_since(connection, time, all);
-  };
-  if (query.until) end = std::min(end, first_since(*query.until));
-  auto begin = static_cast<std::int64_t>(
-      std::min<std::uint64_t>(std::max(query.from, cut + 1).value(), most));
-  if (query.since) begin = std::max(begin, first_since(*query.since));
-  if (query.revision) {
-    const auto first_entry = [&](std::string_view is_before) {
-      return first_entry_not(connection, is_before, query.revision->value(),
-                             all_entries(connection, cut));
-    };
-    begin = std::max(begin, first_entry("SELECT 1 FROM audit WHERE id=? AND revision < ?"));
-    end = std::min(end, first_entry("SELECT 1 FROM audit WHERE id=? AND revision <= ?"));
-  }
+  const auto [begin, end] = wanted_entries(connection, query, cut);
   sqlite::Statement rows = connection.prepare(sql);
   rows.start(begin, end, query.resource, query.actor, query.action, query.address_text,
              std::min<std::uint64_t>(query.limit, most));

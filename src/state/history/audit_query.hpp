@@ -2,11 +2,11 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "ipam/model/history.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/history/audit_search.hpp"
 
 namespace state {
 
@@ -24,10 +24,13 @@ ipam::Revision last_old_revision(sqlite::Connection& connection, ipam::TimeMs ti
 std::optional<ipam::AuditEntry> entry_that_made(sqlite::Connection& connection,
                                                 ipam::AllocationId allocation, ipam::AuditId cut);
 
-// Reads these entries, newest first, up to the query's limit and without those that its
-// `address_text` excludes. The oldest one is never left out, so the caller can go on from there.
-std::vector<ipam::AuditEntry> read_entries(sqlite::Connection& connection,
-                                           const std::set<std::uint64_t>& ids,
+// Starts a search among the entries that have the query's ids, times and revision.
+AuditSearch start_search(sqlite::Connection& connection, const ipam::AuditQuery& query,
+                         ipam::AuditId cut);
+
+// Reads the entries that the search finds, up to the query's limit and without those that its
+// `address_text` excludes. If the search pauses, the last entry tells the caller where to continue.
+std::vector<ipam::AuditEntry> read_entries(sqlite::Connection& connection, AuditSearch& search,
                                            const ipam::AuditQuery& query);
 
 }  // namespace state

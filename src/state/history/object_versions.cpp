@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <map>
+#include <utility>
+
 #include "ipam/model/released_text.hpp"
 
 namespace state {
@@ -21,6 +24,50 @@ ipam::ObjectId latest_id(sqlite::Statement& last_entry, ipam::ObjectId id) {
   }
 }
 
+// Reads the changes of one query. Many of them share a network, which is decoded only once.
+class ChangeReader {
+ public:
+  explicit ChangeReader(ObjectVersions& versions) : versions_(versions) {}
+
+  ipam::ObjectChange read(const ipam::ObjectId& id, ipam::Revision revision) {
+    ipam::ObjectChange change;
+    change.after = find(id, revision);
+    change.vrf_after = vrf_of(change.after, revision);
+    const auto* const host = change.after ? std::get_if<ipam::Allocation>(&*change.after) : nullptr;
+    if (host == nullptr) change.before = find(id, revision - 1);
+    else change.before = versions_.allocations.as_of(*host, revision - 1);
+    change.vrf_before = vrf_of(change.before, revision - 1);
+    return change;
+  }
+
+ private:
+  std::optional<ipam::PlanObject> find(const ipam::ObjectId& id, ipam::Revision at) {
+    if (id.kind == ipam::ObjectKind::network) return network_at(id.number, at);
+    return versions_.find(id, at);
+  }
+
+  // A version is valid from its own revision up to any revision at which it was found.
+  const std::optional<ipam::Network>& network_at(std::uint64_t id, ipam::Revision at) {
+    auto& [network, found_at] = networks_[id];
+    if (!network || at < network->revision || at > found_at) {
+      network = versions_.networks.find(id, at);
+      found_at = at;
+    }
+    return network;
+  }
+
+  ipam::VrfId vrf_of(const std::optional<ipam::PlanObject>& object, ipam::Revision at) {
+    const auto container = object ? ipam::container_of(*object) : std::nullopt;
+    if (!container) return {};
+    if (container->kind == ipam::ObjectKind::vrf) return ipam::VrfId(container->number);
+    const std::optional<ipam::Network>& network = network_at(container->number, at);
+    return network ? network->vrf : ipam::VrfId();
+  }
+
+  ObjectVersions& versions_;
+  std::map<std::uint64_t, std::pair<std::optional<ipam::Network>, ipam::Revision>> networks_;
+};
+
 }  // namespace
 
 std::optional<ipam::PlanObject> ObjectVersions::find(const ipam::ObjectId& id, ipam::Revision at) {
@@ -30,15 +77,6 @@ std::optional<ipam::PlanObject> ObjectVersions::find(const ipam::ObjectId& id, i
       if (auto record = versions->find(id.number, at)) found = *std::move(record);
   });
   return found;
-}
-
-ipam::VrfId ObjectVersions::vrf_of(const std::optional<ipam::PlanObject>& object,
-                                   ipam::Revision at) {
-  const auto container = object ? ipam::container_of(*object) : std::nullopt;
-  if (!container) return {};
-  if (container->kind == ipam::ObjectKind::vrf) return ipam::VrfId(container->number);
-  const auto network = networks.find(container->number, at);
-  return network ? network->vrf : ipam::VrfId();
 }
 
 ipam::ObjectChanges ObjectVersions::query(const ipam::ChangesQuery& query) {
@@ -53,12 +91,10 @@ ipam::ObjectChanges ObjectVersions::query(const ipam::ChangesQuery& query) {
     if (id && query.with_latest_ids && !answer.latest_ids.contains(*id))
       answer.latest_ids.emplace(*id, latest_id(last_entry, *id));
   };
+  ChangeReader reader(*this);
+  answer.changes.reserve(query.objects.size());
   for (const auto& [id, revision] : query.objects) {
-    ipam::ObjectChange& change = answer.changes.emplace_back();
-    change.before = find(id, revision - 1);
-    change.after = find(id, revision);
-    change.vrf_before = vrf_of(change.before, revision - 1);
-    change.vrf_after = vrf_of(change.after, revision);
+    const ipam::ObjectChange& change = answer.changes.emplace_back(reader.read(id, revision));
     follow(id);
     if (change.before) follow(ipam::container_of(*change.before));
     if (change.after) follow(ipam::container_of(*change.after));

@@ -38,9 +38,6 @@ struct ObjectVersions {
   ipam::ObjectChanges query(const ipam::ChangesQuery& query);
   std::vector<ipam::ObjectId> query(const ipam::SupersededQuery& query);
   std::optional<ipam::PlanObject> find(const ipam::ObjectId& id, ipam::Revision at);
-
- private:
-  ipam::VrfId vrf_of(const std::optional<ipam::PlanObject>& object, ipam::Revision at);
 };
 
 }  // namespace state

@@ -1,7 +1,9 @@
 // Tests the truncation of the audit log, its index by location, and the verification of a large
 // file.
 #include <algorithm>
+#include <array>
 
+#include "base/unicode.hpp"
 #include "helpers.hpp"
 #include "state/copies/backup_file.hpp"
 #include "state/database/database.hpp"
@@ -92,12 +94,15 @@ bool lies_in(const ipam::AuditPlacesQuery& places, const ipam::ObjectId& id,
          std::ranges::count(places.vrfs, change.vrf_after) > 0;
 }
 
-std::set<ipam::AuditId> search(Store& store, const ipam::AuditPlacesQuery& places) {
+std::set<ipam::AuditId> all_pages(Store& store, ipam::AuditQuery query) {
   std::set<ipam::AuditId> found;
-  ipam::AuditQuery query{.limit = 7, .places = places};
   for (Entries page; !(page = store.entries(query)).empty(); query.before = page.back().id)
     for (const ipam::AuditEntry& entry : page) REQUIRE(found.insert(entry.id).second);
   return found;
+}
+
+std::set<ipam::AuditId> search(Store& store, const ipam::AuditPlacesQuery& places) {
+  return all_pages(store, {.limit = 7, .places = places});
 }
 
 void check_searches(Store& store, base::Random& random) {
@@ -206,33 +211,183 @@ TEST_CASE("the index finds the entries of an actor, an action or a site, and com
 }
 
 TEST_CASE("a search for two values that rarely meet continues where its step has ended") {
-  Store store(6);
-  store.write(10);  // The first write creates the tables.
-  store.settle();
-  store.store.reset();
-  sqlite::Connection file(store.directory.path() / "state.db", sqlite::OpenMode::existing);
-  file.execute("BEGIN");
-  file.execute("DELETE FROM audit_places");
-  state::AuditPlaces places(file);
-  const auto alice = state::AuditKey::of_value(ipam::AuditField::actor, "alice");
-  const auto oslo = state::AuditKey::of_value(ipam::AuditField::site, "Oslo");
-  // Both have an entry in each block, and they share only entry 65.
-  constexpr std::uint64_t end = std::uint64_t{64} * 3000;
-  places.add(ipam::AuditId(65), oslo);
-  for (std::uint64_t first = 64; first < end; first += 64) {
-    places.add(ipam::AuditId(first + 1), alice);
-    places.add(ipam::AuditId(first + 2), oslo);
+  // Both sets have an entry in each block, and they share only entry 65.
+  std::uint64_t end = 30'000 * state::AuditBlock::size;
+  std::size_t lookups = 0;
+  for (const bool is_first_step : {true, false}) {
+    state::AuditSearch step(1, end);
+    for (const std::uint64_t bits : {4, 8}) {
+      state::AuditIds ids;
+      ids.add([&, bits](std::uint64_t highest, std::size_t count) {
+        state::AuditBlocks blocks;
+        for (auto n = state::AuditBlock::of(highest).number; n > 0 && blocks.size() < count; --n)
+          if (const state::AuditBlock one{n, n == 1 ? 2 : bits}; one.newest(highest) != 0)
+            blocks.push_back(one);
+        ++lookups;
+        step.charge(blocks.size());
+        return blocks;
+      });
+      step.require(std::move(ids));
+    }
+    end = step.next();
+    CHECK(step.is_paused() == is_first_step);
+    CHECK(step.next() == 0);
   }
-  places.add(ipam::AuditId(3), state::AuditKey());
-  places.flush();
-  state::NewestIds first_step(1, end, 10);
-  places.find(state::AuditKey(), first_step);
-  places.find_in_all({{alice}, {oslo}}, first_step);
-  REQUIRE(first_step.ids().size() == 1);
-  REQUIRE(*first_step.ids().begin() > 65);
-  state::NewestIds second_step(1, *first_step.ids().begin(), 10);
-  places.find_in_all({{alice}, {oslo}}, second_step);
-  CHECK(second_step.ids() == std::set<std::uint64_t>{65});
+  CHECK(end == 65);
+  CHECK(lookups < 1000);
+}
+
+// Creates so many networks that the index is searched by block for a prefix around them.
+void create_many_networks(Store& store, std::string_view pattern) {
+  for (int i = 0; i < 300; ++i) {
+    ipam::CreateNetwork network;
+    network.prefix =
+        ipam::parse_prefix(fmt::format(fmt::runtime(pattern), 100 + i / 100, i % 100)).value();
+    store.node->apply(*store.store, network);
+  }
+}
+
+TEST_CASE("a prefix with a second filter reads only the entries that pass both") {
+  Store store(9);
+  create_many_networks(store, "10.{}.{}.0/24");
+  store.node->apply(*store.store, ipam::DeleteNetwork{ipam::NetworkId(1), false});
+  // A long time follows in which nothing happens in the prefix.
+  for (int i = 0; i < 17'000; ++i)
+    store.node->apply(*store.store, ipam::RecordEvent{"leader_elected", "node-1", "Node 1 leads"});
+  for (const auto& [cidr, count] : {std::pair("10.0.0.0/8", 301U), {"10.100.0.0/16", 101U}}) {
+    const ipam::Prefix prefix = ipam::parse_prefix(cidr).value();
+    const auto entries_read = [&store](const ipam::AuditPlacesQuery& places) {
+      return store.entries({.limit = 1000, .places = places}).size();
+    };
+    const ipam::AuditCondition deleted{ipam::AuditField::action, {"network_deleted"}};
+    CHECK(entries_read({.prefix = prefix}) == count);
+    CHECK(entries_read({.prefix = prefix, .conditions = {deleted}}) == 1);
+    CHECK(entries_read({.prefix = prefix, .vrfs = {ipam::VrfId(2)}}) == 0);
+  }
+}
+
+// Tries to undo the edits and deletions of the latest write.
+void undo_latest(Store& store) {
+  ipam::Undo undo{.revision = ipam::Revision(store.node->position().index)};
+  const auto ids = store.query(ipam::SupersededQuery{undo.revision});
+  for (const ipam::ObjectId& id : std::get<std::vector<ipam::ObjectId>>(ids)) {
+    const ipam::ChangesQuery asked{.objects = {{id, undo.revision}}};
+    const auto change = std::get<ipam::ObjectChanges>(store.query(asked)).changes.at(0);
+    const bool exists = change.after && !ipam::has_ended(*change.after);
+    undo.reversals.push_back({id, exists ? undo.revision : ipam::Revision(), change.before});
+  }
+  if (!undo.reversals.empty()) store.node->apply(*store.store, undo);
+}
+
+struct ScannedEntry {
+  ipam::AuditEntry audit;
+  ipam::ObjectId id;
+  ipam::ObjectChange change;
+};
+
+std::vector<ScannedEntry> scan_log(Store& store) {
+  std::vector<ScannedEntry> all;
+  ipam::ChangesQuery together;
+  std::vector<ipam::ObjectChange> changes;
+  for (const ipam::AuditEntry& entry : store.entries()) {
+    const auto id = ipam::parse_object_id(entry.resource);
+    if (!id) continue;
+    const ipam::ChangesQuery one{.objects = {together.objects.emplace_back(*id, entry.revision)}};
+    changes.push_back(std::get<ipam::ObjectChanges>(store.query(one)).changes.at(0));
+    all.push_back({entry, *id, changes.back()});
+  }
+  CHECK((std::get<ipam::ObjectChanges>(store.query(together)).changes == changes));
+  return all;
+}
+
+// Combines filters that the entry is likely to pass.
+ipam::AuditQuery random_query(Store& store, const ScannedEntry& like, base::Random& random) {
+  using enum ipam::AuditField;
+  ipam::AuditQuery query{.limit = random.between(5, 200)};
+  ipam::AuditPlacesQuery& places = query.places.emplace();
+  const auto narrow = [&](const ipam::Address& address, ipam::NetworkId network) {
+    if (random.chance(20)) places.network = network;
+    if (random.chance(30)) return;
+    const int bits = ipam::bits_of(address.family);
+    ipam::Prefix prefix{address, std::array{0, 8, bits - 16, bits - 8, bits}.at(random.below(5))};
+    prefix.base.value &= prefix.mask();
+    places.prefix = prefix;
+    for (const ipam::Allocation& holder : store.node->machine().allocations_holding(address))
+      places.held_by.push_back(holder.id);
+  };
+  const auto narrow_to = [&](const auto& one) {
+    if constexpr (requires { one.prefix; }) narrow(one.prefix.base, one.id);
+    else if constexpr (requires { one.first; }) narrow(one.first, one.network_id);
+  };
+  if (const auto& object = like.change.before ? like.change.before : like.change.after)
+    std::visit(narrow_to, *object);
+  const ipam::VrfId vrf = random.chance(50) ? like.change.vrf_before : like.change.vrf_after;
+  if (vrf) places.vrfs = {vrf};
+  if (random.chance(30)) places.conditions.push_back({actor, {like.audit.user}});
+  if (random.chance(40)) places.conditions.push_back({action, {like.audit.action, "ip_released"}});
+  if (random.chance(10)) places.conditions.push_back({site, {unit::random_label_name(random)}});
+  if (random.chance(10)) places.resources = {like.audit.resource, "net-1"};
+  if (random.chance(15)) query.message_text = "ticket 1";
+  if (random.chance(10)) query.revision = like.audit.revision;
+  if (random.chance(20)) query.from = like.audit.id;
+  return query;
+}
+
+bool passes(Store& store, const ipam::AuditQuery& query, const ScannedEntry& entry) {
+  const ipam::AuditPlacesQuery& places = query.places.value();
+  const ipam::AuditEntry& audit = entry.audit;
+  const auto holds = [&](const ipam::AuditCondition& one) {
+    if (one.field == ipam::AuditField::site) return has_site(store, audit, one.any_of.front());
+    const bool is_actor = one.field == ipam::AuditField::actor;
+    return std::ranges::count(one.any_of, is_actor ? audit.user : audit.action) > 0;
+  };
+  return audit.id >= query.from && query.revision.value_or(audit.revision) == audit.revision &&
+         base::fold_case(audit.message).find(query.message_text) != std::string::npos &&
+         (places.resources.empty() || std::ranges::count(places.resources, audit.resource) > 0) &&
+         (!places.prefix || lies_in({.prefix = places.prefix}, entry.id, entry.change)) &&
+         (!places.network || lies_in({.network = places.network}, entry.id, entry.change)) &&
+         (places.vrfs.empty() || lies_in({.vrfs = places.vrfs}, entry.id, entry.change)) &&
+         std::ranges::all_of(places.conditions, holds);
+}
+
+void check_combined_searches(Store& store, base::Random& random) {
+  const std::vector<ScannedEntry> all = scan_log(store);
+  std::size_t matching = 0, returned = 0;
+  for (int round = 0; round < 120; ++round) {
+    const ipam::AuditQuery query = random_query(store, all[random.below(all.size())], random);
+    const std::set<ipam::AuditId> found = all_pages(store, query);
+    returned += found.size();
+    for (const ScannedEntry& entry : all) {
+      if (!passes(store, query, entry)) continue;
+      ++matching;
+      REQUIRE_MESSAGE(found.contains(entry.audit.id), "round ", round, ": ", entry.audit.details);
+    }
+  }
+  CHECK(matching > 1000);
+  CHECK(returned < 2 * matching);
+}
+
+TEST_CASE("combined filters find what a scan of the audit log finds") {
+  INFO("replay: test_state --test-case='combined filters find*'");
+  Store store(1);
+  base::Random random(1);
+  for (int i = 0; i < 2500; ++i) {
+    store.write(1);
+    if (random.chance(15)) undo_latest(store);
+    if (i == 1800) create_many_networks(store, "10.{}.{}.0/24");
+    if (i == 2000) create_many_networks(store, "2001:db8:{}:{}::/120");
+  }
+  for (const std::string action : {"label_updated", "network_updated", "network_split",
+                                   "network_merged", "network_deleted", "write_undone"})
+    CHECK_MESSAGE(!store.entries({.action = action}).empty(), action);
+  check_combined_searches(store, random);
+
+  store.cut_before(store.entries({.limit = 1, .before = ipam::AuditId(200)}).at(0).timestamp);
+  store.reopen();
+  store.store->keep_history(2'000'000);
+  store.settle();
+  REQUIRE(std::get<ipam::ObjectChanges>(store.query(ipam::ChangesQuery{})).oldest.value() > 500);
+  check_combined_searches(store, random);
 }
 
 TEST_CASE("the index finds every entry of an address, a prefix, a network or a VRF") {
