@@ -72,9 +72,13 @@ class Client {
   using Work = base::UniqueFunction<void()>;
 
   Client() = default;  // A default-constructed client has no scheduler, so its work runs at once.
-  explicit Client(std::shared_ptr<Account> account) : account_(std::move(account)) {}
+  explicit Client(std::shared_ptr<Account> account,
+                  std::shared_ptr<const bool> has_abandoned_read = nullptr)
+      : account_(std::move(account)), has_abandoned_read_(std::move(has_abandoned_read)) {}
 
   std::string_view name() const;
+  // Returns true if the current request is a GET or HEAD whose connection has been closed.
+  bool has_abandoned_read() const { return has_abandoned_read_ && *has_abandoned_read_; }
   // Runs `work` when it is this client's turn, which may be immediately. `bytes` is the amount of
   // data that the work will send or receive.
   void in_turn(Lane lane, Work work, std::size_t bytes = 0) const;
@@ -82,6 +86,7 @@ class Client {
 
  private:
   std::shared_ptr<Account> account_;
+  std::shared_ptr<const bool> has_abandoned_read_;
 };
 
 }  // namespace http

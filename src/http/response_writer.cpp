@@ -62,7 +62,7 @@ void write_head(std::string& out, const Response& response, const WriteOptions& 
     bytes_max += field_bytes(header.name, header.value);
   const std::size_t begin = out.size();
   out.resize(begin + bytes_max);
-  char* at = put(out.data() + begin, "HTTP/1.1 ");
+  char* at = put(out.data() + begin, status_line_start);
   at = put_number(at, static_cast<std::uint64_t>(response.status));
   *at++ = ' ';
   at = put(put(at, reason_phrase(response.status)), "\r\n");

@@ -8,6 +8,9 @@
 
 namespace http {
 
+// Every response begins with these bytes.
+inline constexpr std::string_view status_line_start = "HTTP/1.1 ";
+
 struct WriteOptions {
   Method method = Method::get;     // of the request: HEAD gets the length but no body
   unsigned minor_version = 1;      // of the request: an HTTP/1.0 client must be told of keep-alive

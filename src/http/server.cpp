@@ -31,12 +31,13 @@ std::string lower_first(std::string text) {
   return text;
 }
 
-// Deadlines are kept to an eighth of the shortest timeout.
+// Deadlines are kept to an eighth of the shortest timeout. Noticing an abandoned read takes three
+// sweeps, and must take less than two seconds.
 milliseconds sweep_period(const Limits& limits) {
   const milliseconds shortest = std::min({limits.handshake_timeout, limits.request_timeout,
                                           limits.idle_timeout, limits.write_timeout,
                                           limits.linger_timeout});
-  return std::clamp(shortest / 8, milliseconds(1), milliseconds(1000));
+  return std::clamp(shortest / 8, milliseconds(1), milliseconds(400));
 }
 
 }  // namespace

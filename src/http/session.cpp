@@ -71,6 +71,8 @@ asio::awaitable<BodySource::Piece> next_piece(std::shared_ptr<BodySource> source
       std::move(start), asio::use_awaitable);
 }
 
+// Leading zeros do not change the size of a chunk. Some parsers accept only a few digits.
+constexpr std::string_view chunk_size_padding = "00";
 constexpr std::string_view continue_text = "HTTP/1.1 100 Continue\r\n\r\n";
 constexpr std::string_view plain_http_text = "this port speaks https: use https:// in the URL";
 constexpr std::string_view request_timeout_text =
@@ -125,7 +127,7 @@ Session::Session(std::shared_ptr<SessionContext> context, asio::ip::tcp::socket 
   const asio::ip::address client = client_of(stream_.socket());
   place_ = context_->connections.add(this, source_of(client));
   account_ = context_->scheduler.account(place_->source);
-  parser_.set_client(Client(account_));
+  parser_.set_client(Client(account_, has_abandoned_read_));
   if (!client.is_unspecified()) parser_.set_client_address(client.to_string());
   parser_.set_over_tls(stream_.has_tls());
 }
@@ -261,6 +263,7 @@ asio::awaitable<bool> Session::answer() {
   enter_handling();
   Response response;
   bool failed = false;
+  begin_probe(status_line_start);
   try {
     response = co_await handler_();
   } catch (const std::exception& error) {
@@ -268,6 +271,7 @@ asio::awaitable<bool> Session::answer() {
                            request.path, error.what());
     failed = true;
   }
+  const std::size_t sent_early = end_probe();
   if (!stream_.is_open()) co_return false;  // aborted meanwhile
   if (failed) response = context_->render_error(500, "internal error");
   const bool streams = response.stream && has_body(response.status, request.method);
@@ -276,7 +280,9 @@ asio::awaitable<bool> Session::answer() {
       response.stream && !stream_bytes && request.minor_version == 0;
   const bool keep_alive = request.keep_alive && !context_->stopping && !ends_with_connection;
   std::shared_ptr<BodySource> source = response.stream;
+  const std::size_t head_begin = output_.size();
   put(std::move(response), keep_alive);
+  if (sent_early > 0) output_.erase(head_begin, sent_early);
   if (streams) {
     const bool whole = co_await stream(std::move(source), stream_bytes);
     if (whole && !keep_alive) co_await linger();
@@ -301,15 +307,21 @@ asio::awaitable<bool> Session::stream(std::shared_ptr<BodySource> source,
   // What ends with the connection, and is cut off, ends with a reset: a FIN would make it whole.
   const bool ends_with_connection = !chunked && !bytes;
   if (ends_with_connection) reset_on_close(true);
+  std::string_view padding = chunked ? chunk_size_padding : std::string_view();
+  bool is_padded = false;
   source_ = source;
   account_->watches += source->is_of_events();
   if (context_->stopping) cancel_source();
   bool whole = false;
   while (true) {
     enter_handling();
+    begin_probe(padding);
     const BodySource::Piece piece = co_await next_piece(
         source, parser_.request().client, &is_cancelled_, stream_.socket().get_executor());
-    if (!stream_.is_open()) break;  // aborted meanwhile
+    const std::size_t zeros = end_probe();
+    is_padded = is_padded || zeros > 0;
+    padding = chunked && !piece.bytes.empty() ? chunk_size_padding : padding.substr(zeros);
+    if (!stream_.is_open() || *has_abandoned_read_) break;
     given_bytes += piece.bytes.size();
     if (bytes && given_bytes > *bytes) break;  // what follows would be taken for another answer
     if (!chunked) output_.append(piece.bytes);
@@ -323,8 +335,9 @@ asio::awaitable<bool> Session::stream(std::shared_ptr<BodySource> source,
   if (!whole) source->cancel();
   account_->watches -= source->is_of_events();
   source_.reset();
-  if (ends_with_connection && whole) reset_on_close(false);
-  else if (ends_with_connection) stream_.close();
+  const bool resets = ends_with_connection || is_padded;
+  if (resets && whole) reset_on_close(false);
+  else if (resets) stream_.close();
   co_return whole;
 }
 
@@ -438,7 +451,7 @@ bool Session::begin_request() {
   const bool is_another = admission.sender.name != account_->name;
   if (is_another) {
     account_ = context_->scheduler.account(admission.sender.name);
-    parser_.set_client(Client(account_));
+    parser_.set_client(Client(account_, has_abandoned_read_));
   }
   ++account_->requests;
   if (is_anonymous_) return true;
@@ -501,9 +514,42 @@ void Session::release_answer() {
   context_->counts.answer_bytes -= std::exchange(answer_bytes_, 0);
 }
 
-bool Session::has_peer_gone() {
+// Returns 0 while the client may still send, and includes POLLHUP after a reset.
+int Session::peer_events() {
   pollfd asked{stream_.socket().native_handle(), POLLRDHUP, 0};
-  return ::poll(&asked, 1, 0) > 0;
+  return ::poll(&asked, 1, 0) > 0 ? asked.revents : 0;
+}
+
+void Session::begin_probe(std::string_view bytes) {
+  const Method method = parser_.request().method;
+  const bool reads = method == Method::get || method == Method::head;
+  *has_abandoned_read_ = reads && is_peer_gone_;
+  if (reads) probe_ = Probe{bytes};
+}
+
+// The connection stays open, because a write may be pipelined behind the abandoned read.
+void Session::continue_probe(Probe& probe) {
+  const int events = peer_events();
+  if ((events & POLLHUP) != 0) {
+    *has_abandoned_read_ = is_peer_gone_ = true;
+    return;
+  }
+  // The first sweep sends nothing, so that a quick response always arrives in one piece.
+  if (events == 0 || !std::exchange(has_input_ended_, true)) return;
+  if (probe.sent < probe.bytes.size()) {
+    output_ += probe.bytes[probe.sent++];
+    // If the body broke off here, a lenient client would take the zero for the last chunk.
+    if (source_) reset_on_close(true);
+  }
+  std::error_code ignored;  // The next sweep or flush() finds the same error.
+  output_.erase(0, stream_.try_write_some({asio::buffer(output_), asio::const_buffer()}, ignored));
+}
+
+// Returns the number of bytes that were sent early.
+std::size_t Session::end_probe() {
+  const std::size_t sent = probe_ ? probe_->sent : 0;
+  probe_.reset();
+  return sent;
 }
 
 void Session::cancel_source() {
@@ -513,7 +559,8 @@ void Session::cancel_source() {
 }
 
 void Session::expire(Clock::time_point now) {
-  if (source_ && source_->is_of_events() && has_peer_gone()) return abort();
+  if (source_ && source_->is_of_events() && peer_events() != 0) return abort();
+  if (probe_ && !(source_ && source_->is_of_events())) continue_probe(*probe_);
   if (now < deadline_) return;
   expired_ = true;  // again each time: a cancel between two waits is lost
   // cancel() only: after a request timeout the session still answers 408.

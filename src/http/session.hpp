@@ -92,6 +92,12 @@ class Session {
   // What the session waits for, and so what its deadline means.
   enum class Phase : unsigned char { handshake, idle, receiving, handling, writing, lingering };
 
+  // Tells a client that has gone from one that has only closed its sending side (README.md).
+  struct Probe {
+    std::string_view bytes;  // The next output begins with these bytes in any case.
+    std::size_t sent = 0;
+  };
+
   asio::awaitable<bool> secure();
   asio::awaitable<void> serve();
   asio::awaitable<bool> admit_body();
@@ -109,7 +115,10 @@ class Session {
   void enter_handling();
   bool begin_request();
   void end_request();
-  bool has_peer_gone();
+  int peer_events();
+  void begin_probe(std::string_view bytes);
+  void continue_probe(Probe& probe);
+  std::size_t end_probe();
   bool may_hold_request();
   void count_request_bytes(std::size_t bytes);
   void hold_answer();
@@ -132,6 +141,10 @@ class Session {
   Phase phase_ = Phase::idle;
   std::shared_ptr<BodySource> source_;  // of the body that is being streamed
   bool is_cancelled_ = false;           // its source
+  std::optional<Probe> probe_;          // Set while a read waits for its handler or its source.
+  bool has_input_ended_ = false;
+  bool is_peer_gone_ = false;
+  const std::shared_ptr<bool> has_abandoned_read_ = std::make_shared<bool>(false);
   bool expired_ = false;  // the deadline of this phase passed
 };
 

@@ -40,6 +40,9 @@ class Executor::Effects {
     if ((executor_.is_stopping_ && !request_->is_query) || request_->is_cancelled)
       return fail(api::problem_shutting_down());
     if (replica().is_replacing_state()) return fail(api::problem_installing_snapshot());
+    // Nobody receives this response, and the metrics must not count it as a failure of the server.
+    if (reply().client().has_abandoned_read() && !runner().is_write())
+      return fail(api::problem_for_status(408, "the client has closed the connection"));
     resume();
   }
 
