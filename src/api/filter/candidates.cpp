@@ -116,9 +116,8 @@ std::vector<ipam::Term> hostname_terms(const Condition& condition) {
   return terms;
 }
 
-// Returns one index term for each VRF that both the caller and the filter allow. Each term finds
-// the networks of its VRF. The result is empty if all VRFs or too many VRFs are allowed.
-std::vector<ipam::Term> vrf_terms(const Filter& filter, std::span<const ipam::VrfId> allowed) {
+// Returns the VRFs that both the caller and the filter allow, or nothing if they allow all.
+std::vector<ipam::VrfId> wanted_vrfs(const Filter& filter, std::span<const ipam::VrfId> allowed) {
   std::vector<ipam::VrfId> vrfs(allowed.begin(), allowed.end());
   for (const Condition& one : filter.conditions()) {
     if (one.field != object_fields::vrf_id || one.comparison != Comparison::equal || one.is_negated)
@@ -132,10 +131,14 @@ std::vector<ipam::Term> vrf_terms(const Filter& filter, std::span<const ipam::Vr
       vrfs.push_back(is_allowed ? id : ipam::VrfId());
     }
   }
-  std::vector<ipam::Term> terms;
-  if (vrfs.size() <= ipam::searched_vrfs_max)
-    for (const ipam::VrfId vrf : vrfs) terms.push_back(ipam::Term::any_network().in_vrf(vrf));
-  return terms;
+  return vrfs;
+}
+
+// Gathering such VRFs would visit more allocations than the walk could then skip.
+bool hold_most_allocations(const ipam::StateMachine& state, std::span<const ipam::VrfId> vrfs) {
+  std::size_t count = 0;
+  for (const ipam::VrfId vrf : vrfs) count += state.allocation_count_in(vrf);
+  return count > state.allocation_count() / 2;
 }
 
 }  // namespace
@@ -158,14 +161,17 @@ Candidates::Candidates(ipam::Table table, const Filter& filter, std::span<const 
   std::ranges::sort(networks);
   if (is_in_network && !networks.empty() && !has_owner_or_hostname())
     groups_.push_back({{}, {}, networks, gathering});
-  const std::vector<ipam::Term> in_vrfs = vrf_terms(filter, vrfs);
-  if (in_vrfs.empty()) return;
+  const std::vector<ipam::VrfId> wanted = wanted_vrfs(filter, vrfs);
+  if (wanted.empty() || wanted.size() > ipam::searched_vrfs_max) return;
+  std::vector<ipam::Term> in_vrfs;
+  in_vrfs.reserve(wanted.size());
+  for (const ipam::VrfId vrf : wanted) in_vrfs.push_back(ipam::Term::any_network().in_vrf(vrf));
   // Gather all objects of the VRFs only if there is no narrower condition. This work would slow
   // down the gathering for a narrower condition.
   if (!is_in_network)
     groups_.push_back({in_vrfs});
   else if (!is_selective())
-    groups_.push_back({{}, in_vrfs, {}, gathering});
+    groups_.push_back({.network_terms = in_vrfs, .stage = gathering, .vrfs = wanted});
 }
 
 bool Candidates::use_indexes(const Condition& condition) {
@@ -199,8 +205,11 @@ bool Candidates::use_indexes(const Condition& condition) {
 void Candidates::gather(const ipam::StateMachine& state, const ipam::StateMachine& networks) {
   if (sieve_) sieve_->begin_step(networks);
   index_hostnames(state);
-  for (Group& group : groups_)
+  for (Group& group : groups_) {
     if (!group.prefixes.empty()) locate_prefixes(group, state);
+    if (table_ == ipam::Table::allocations && hold_most_allocations(state, group.vrfs))
+      group = {.stage = Group::Stage::abandoned};
+  }
   const auto open = std::ranges::count(groups_, Group::Stage::gathering, &Group::stage);
   for (Group& group : groups_)
     if (group.stage == Group::Stage::gathering)

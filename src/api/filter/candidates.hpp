@@ -119,6 +119,7 @@ class Candidates {
     ipam::U128 address = 0;
     // A sparse bitmap with one bit for each gathered id.
     std::map<std::uint64_t, std::uint64_t> blocks = {};
+    std::vector<ipam::VrfId> vrfs = {};  // Set if the group stands for everything in these VRFs.
   };
 
   // Returns false if no index can list the objects that meet the condition.
