@@ -15,6 +15,7 @@
 #include "syncer/dhcp/installer.hpp"
 #include "syncer/dhcp/kea_base.hpp"
 #include "syncer/dhcp/plan_reader.hpp"
+#include "syncer/dhcp/served_networks.hpp"
 #include "syncer/dhcp/sync_state.hpp"
 #include "syncer/follow/follower.hpp"
 #include "syncer/follow/service_reporter.hpp"
@@ -117,8 +118,7 @@ class Synchronizer {
         arguments_(context.arguments),
         server_(server_of(arguments_)),
         installer_(server_, [this](const std::string& text) { warn(text); }),
-        plan_(context.client,
-              arguments_.get("vrf").value_or(fmt::format("vrf-{}", ipam::vrf_default.value()))),
+        plan_(context.client, vrf()),
         reporter_(cli::service_settings(context), {.kind = "dhcp",
                                                    .vrf = arguments_.get("vrf").value_or(""),
                                                    .target = server_.file,
@@ -143,19 +143,25 @@ class Synchronizer {
   cli::CommandResult run_until_stopped() {
     Follower follower(context_.client);
     Schedule schedule{std::random_device()()};
+    ServedNetworks served(context_.client, vrf(), tag());
     bool is_following = false;
     while (!follower.is_stopping()) {
       if (steady_time() >= schedule.next_round() || has_kea_changed()) {
+        if (!is_following) served.forget();
+        served.update();
         const Schedule::Round outcome = logged_round();
         schedule.round_ended(outcome, steady_time());
         if (revision_ && !std::exchange(is_following, true))
-          follower.follow(*revision_, {{"view", "touched"}, {"interval_ms", event_interval_ms}});
+          follower.follow(std::min(*revision_, served.revision()),
+                          {{"view", "touched"}, {"interval_ms", event_interval_ms}});
       }
       Schedule::Time deadline = schedule.next_round();
       if (poll_interval_) deadline = std::min(deadline, steady_time() + *poll_interval_);
       const Wakeup wakeup = follower.wait(Clock::time_point(deadline));
       if (wakeup.kind == Wakeup::Kind::stop) break;
-      if (wakeup.kind == Wakeup::Kind::changes && !wakeup.events.empty()) schedule.plan_changed();
+      // A guard may have refused the last round because of a network that is no longer served.
+      for (const std::string& event : wakeup.events)
+        if (served.is_affected_by(event) || has_failed_) schedule.plan_changed();
       if (wakeup.kind == Wakeup::Kind::lost) {
         is_following = false;
         schedule.stream_lost();
@@ -167,6 +173,13 @@ class Synchronizer {
   }
 
  private:
+  std::string vrf() const {
+    return arguments_.get("vrf").value_or(fmt::format("vrf-{}", ipam::vrf_default.value()));
+  }
+  std::string tag() const {
+    return arguments_.get("tag").value_or(std::string(transfer::dhcp::dhcp_tag));
+  }
+
   base::Result<std::string, cli::CommandError> fetch() {
     cli::Query query{{"format", arguments_.positional(0)}};
     for (const char* const option : {"vrf", "tag"})
@@ -202,8 +215,7 @@ class Synchronizer {
     if (!text) return unchanged(text.error());
     std::vector<std::string> omissions = left_out_in(*text);
     for (std::string& omission : omissions) omission.insert(0, "left out ");
-    const auto ignored =
-        plan_.ipv6_networks(arguments_.get("tag").value_or(std::string(transfer::dhcp::dhcp_tag)));
+    const auto ignored = plan_.ipv6_networks(tag());
     if (!ignored) omissions.push_back("tagged IPv6 networks were not checked: " + ignored.error());
     for (const ipam::Prefix& prefix : ignored ? *ignored : std::set<ipam::Prefix>())
       omissions.push_back(fmt::format("left out {}: DHCPv6 is not supported. Remove the tag from "
@@ -255,6 +267,7 @@ class Synchronizer {
   Schedule::Round logged_round() {
     using Kind = Installed::Kind;
     const auto result = round();
+    has_failed_ = !result;
     if (const auto measured = publish(result); !measured) warn(measured.error().message);
     std::string problem = result ? result->reason : result.error().message;
     if (result && result->outage) problem = result->outage->reason;
@@ -356,6 +369,7 @@ class Synchronizer {
   // The reason why the last round postponed a reload.
   std::optional<std::string> postponement_;
   std::optional<std::chrono::milliseconds> poll_interval_;  // Unset while the server is in sync.
+  bool has_failed_ = false;  // The last round ended with an error.
   std::string stream_problem_;
   std::string bookmark_problem_;
 };

@@ -1,6 +1,7 @@
 syncer_dhcp_sources = files('command.cpp', 'config_text.cpp', 'decisions.cpp', 'guard.cpp',
   'installer.cpp', 'kea_base.cpp', 'kea_commands.cpp', 'kea_config.cpp', 'kea_control.cpp',
   'kea_comparison.cpp', 'kea_requirements.cpp', 'lease_safety.cpp',
-  'plan_reader.cpp', 'processes.cpp', 'reload_timing.cpp', 'subnet_merger.cpp', 'sync_state.cpp')
+  'plan_reader.cpp', 'processes.cpp', 'reload_timing.cpp', 'subnet_merger.cpp', 'sync_state.cpp',
+  'served_networks.cpp')
 syncer_dhcp = declare_dependency(dependencies: syncer_follow,
   link_with: static_library('syncer_dhcp', syncer_dhcp_sources, dependencies: [usual, syncer_follow]))
