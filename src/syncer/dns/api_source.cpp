@@ -2,18 +2,24 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/try.hpp"
 #include "cli/common/arguments.hpp"
 #include "client/json.hpp"
 #include "syncer/dns/plan_json.hpp"
 #include "syncer/follow/refusal.hpp"
 #include "syncer/follow/required_fields.hpp"
+#include "transfer/export/zone.hpp"
+#include "transfer/export/zone_record.hpp"
 
 namespace syncer::dns {
 namespace {
 
 // The number of objects per page. At this size, the parsed JSON of a page takes a few megabytes.
 constexpr std::string_view page_objects = "5000";
+// Networks are read one by one only if they are at most this many, and at most half of the VRF.
+constexpr std::size_t single_networks_max = 500;
 
 SourceError malformed_response() {
   return {SourceError::Kind::failed,
@@ -28,7 +34,26 @@ SourceError source_error(const cli::CommandError& error) {
           error.message};
 }
 
+// Returns the ranges of the zones if they are all reverse zones. Any host can have a name in a
+// forward zone, and a dry run also lists the hosts that no zone contains.
+std::vector<ipam::Prefix> needed_ranges(const Options& options) {
+  std::vector<ipam::Prefix> ranges;
+  for (const std::string& zone : options.zones) {
+    const auto range = transfer::reverse_prefix(zone);
+    if (!range || options.mode == Mode::dry_run || ranges.size() == single_networks_max) return {};
+    ranges.push_back(*range);
+  }
+  return ranges;
+}
+
 }  // namespace
+
+ApiSource::ApiSource(cli::Client& client, std::string vrf, std::string domain,
+                     const Options& options)
+    : client_(client),
+      vrf_(std::move(vrf)),
+      domain_(std::move(domain)),
+      ranges_(needed_ranges(options)) {}
 
 base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
                                                           const cli::Query& query) {
@@ -55,12 +80,12 @@ base::Result<ApiSource::Page, SourceError> ApiSource::get(std::string_view path,
 }
 
 std::optional<SourceError> ApiSource::read_list(
-    std::string_view path, const Plan& plan, bool& may_be_current,
+    std::string_view path, const cli::Query& filter, const Plan& plan, bool& may_be_current,
     const std::function<bool(const boost::json::value&)>& take) {
   std::string cursor;
   do {
-    cli::Query query = {{"vrf", fmt::format("vrf-{}", plan.vrf())},
-                        {"limit", std::string(page_objects)}};
+    cli::Query query = filter;
+    query.emplace_back("limit", page_objects);
     if (!cursor.empty()) query.emplace_back("cursor", cursor);
     // Request the page without the `at` parameter first, and use the response if the server is
     // still at the plan's revision. A read of the current state is several times faster than a read
@@ -84,14 +109,30 @@ base::Result<Plan, SourceError> ApiSource::fill(Plan plan, bool may_be_current) 
     if (object) plan.load(*object);
     return object.has_value();
   };
-  auto error = read_list("/networks", plan, may_be_current, [&](const boost::json::value& one) {
-    return load(read_network(one));
-  });
-  if (!error)
-    error = read_list("/allocations", plan, may_be_current, [&](const boost::json::value& one) {
-      return load(read_allocation(one));
-    });
-  if (error) return base::fail(*std::move(error));
+  const cli::Query of_vrf = {{"vrf", fmt::format("vrf-{}", plan.vrf())}};
+  // The filter `within` would miss a block of addresses that begins in a zone and ends outside it.
+  std::vector<cli::Query> parts;
+  std::size_t networks = 0;
+  const auto take_network = [&](const boost::json::value& one) {
+    const auto network = read_network(one);
+    const auto overlaps = [&network](const ipam::Prefix& range) {
+      return network && (range.contains(network->prefix) || network->prefix.contains(range));
+    };
+    ++networks;
+    if (parts.size() <= single_networks_max && std::ranges::any_of(ranges_, overlaps))
+      parts.emplace_back().emplace_back("network_id", client::view_of(client::member(one, "id")));
+    return load(network);
+  };
+  if (auto error = read_list("/networks", of_vrf, plan, may_be_current, take_network))
+    return base::fail(*std::move(error));
+  if (ranges_.empty() || parts.size() > std::min(single_networks_max, networks / 2))
+    parts.assign(1, of_vrf);
+  else
+    may_be_current = false;  // One of the networks may have been deleted by now.
+  const auto take_host = [&](const boost::json::value& one) { return load(read_allocation(one)); };
+  for (const cli::Query& part : parts)
+    if (auto error = read_list("/allocations", part, plan, may_be_current, take_host))
+      return base::fail(*std::move(error));
   return plan;
 }
 

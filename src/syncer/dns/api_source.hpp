@@ -7,8 +7,10 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "cli/client/client.hpp"
+#include "syncer/dns/options.hpp"
 #include "syncer/dns/plan.hpp"
 
 namespace syncer::dns {
@@ -16,8 +18,8 @@ namespace syncer::dns {
 class ApiSource : public PlanSource {
  public:
   // `client` outlives the source. `vrf` is a name or an id.
-  ApiSource(cli::Client& client, std::string vrf, std::string domain)
-      : client_(client), vrf_(std::move(vrf)), domain_(std::move(domain)) {}
+  // A plan may lack the hosts that cannot have a record in the zones of `options`.
+  ApiSource(cli::Client& client, std::string vrf, std::string domain, const Options& options);
 
   base::Result<Plan, SourceError> current() override;
   base::Result<Plan, SourceError> at(std::uint64_t vrf, std::uint64_t revision) override;
@@ -33,14 +35,15 @@ class ApiSource : public PlanSource {
   base::Result<Page, SourceError> get(std::string_view path, const cli::Query& query);
   // Reads all pages of a list and passes each object to `take`, which returns false for a malformed
   // object. `may_be_current` is cleared once the server has moved past the plan's revision.
-  std::optional<SourceError> read_list(std::string_view path, const Plan& plan,
-                                       bool& may_be_current,
+  std::optional<SourceError> read_list(std::string_view path, const cli::Query& filter,
+                                       const Plan& plan, bool& may_be_current,
                                        const std::function<bool(const boost::json::value&)>& take);
   base::Result<Plan, SourceError> fill(Plan plan, bool may_be_current);
 
   cli::Client& client_;
   const std::string vrf_;
   const std::string domain_;
+  std::vector<ipam::Prefix> ranges_;  // If this is not empty, hosts elsewhere are not needed.
 };
 
 }  // namespace syncer::dns

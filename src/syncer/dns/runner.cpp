@@ -54,7 +54,7 @@ class Runner {
         reporter_(cli::service_settings(context),
                   {"dns", configuration.vrf,
                    fmt::to_string(fmt::join(configuration.options.zones, " ")), !follows_}),
-        source_(context.client, configuration.vrf, configuration.domain),
+        source_(context.client, configuration.vrf, configuration.domain, configuration.options),
         report_(context.io.out, context.format),
         synchronizer_(configuration.options, source_,
                       {[this](const std::string& zone, const Row& row) { report_.add(zone, row); },

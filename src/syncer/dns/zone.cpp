@@ -133,6 +133,15 @@ void Zone::own_implied() {
   }
 }
 
+void Zone::own_all_but_newest() {
+  std::uint64_t newest = 0;
+  for (const auto& [line, state] : records_)
+    if (state.implied > 0 && state.is_present) newest = std::max(newest, state.claim.allocation);
+  for (auto& [line, state] : records_)
+    state.is_owned = state.implied > 0 && state.claim.allocation <= newest;
+  is_reviewed_ = false;
+}
+
 void Zone::own_nothing() {
   for (auto& [line, state] : records_) state.is_owned = false;
   is_reviewed_ = false;

@@ -60,6 +60,8 @@ class Zone {
   void withdraw(const Record& record, const Host& host, Ending ending);
   void own(const Record& record, const Host& host, Ending ending);
   void own_implied();
+  // Owns the implied records, except those of allocations that are newer than all published ones.
+  void own_all_but_newest();
   void own_nothing();
   // Returns whether the record is present although the current plan does not imply it.
   bool is_leftover(const Record& record) const;

@@ -188,15 +188,16 @@ std::optional<SourceError> ZoneSync::find_owned(const Plan& plan, const Past& pa
   // Equal checksums mean that the address plan requires the same records now as it did at the
   // bookmark's revision.
   const bool is_unchanged = bookmark_->sum == zone_->implied_sum();
-  const auto earlier = past.plan_at(revision, !is_unchanged);
+  // If hosts were only added since then, the checksum also confirms a guess of the earlier records.
+  if (!is_unchanged) zone_->own_all_but_newest();
+  const bool is_known = is_unchanged || bookmark_->sum == zone_->owned_sum();
+  const auto earlier = past.plan_at(revision, !is_known);
   if (!earlier && earlier.error().kind != SourceError::Kind::no_such_revision)
     return earlier.error();
   if (!earlier)
     return unusable(fmt::format("has revision {}, whose history was compacted or lost", revision));
-  if (is_unchanged) {
-    zone_->own_implied();
-    return std::nullopt;
-  }
+  if (is_unchanged) zone_->own_implied();
+  if (is_known) return std::nullopt;
   for (const bool by_former_rules : {false, true}) {
     zone_->own_nothing();
     if (auto error = own_hosts(**earlier, past, by_former_rules)) return error;
