@@ -104,8 +104,8 @@ std::string set_up(Connection& connection, const fs::path& path, const Format& f
 
 }  // namespace
 
-std::string check_structure(Connection& connection) {
-  connection.read_ahead();
+std::string check_structure(Connection& connection, const std::function<bool()>& is_cancelled) {
+  connection.read_ahead(is_cancelled);
   return connection.text("PRAGMA quick_check(1)");
 }
 

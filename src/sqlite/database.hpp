@@ -38,8 +38,8 @@ base::Result<Connection, std::string> open_database(FileSystem& files,
                                                     Check check = Check::now);
 
 // Whether every page is where it belongs, and every key in its order (PRAGMA quick_check): "ok" or
-// what is wrong. Throws Error.
-std::string check_structure(Connection& connection);
+// what is wrong. Throws Error. `is_cancelled` is passed to Connection::read_ahead().
+std::string check_structure(Connection& connection, const std::function<bool()>& is_cancelled = {});
 
 // Opens a standalone copy to be read; nothing is written, in the file or beside it. Its structure
 // is not checked. The same errors; one that has or wants a write-ahead log is refused.

@@ -309,14 +309,16 @@ void Connection::scan(std::string_view table, std::string_view where, const RowV
   if (scan.failure) std::rethrow_exception(scan.failure);
 }
 
-void Connection::read_ahead() {
+void Connection::read_ahead(const std::function<bool()>& is_cancelled) {
   constexpr int piece_bytes = 64 << 10;  // the largest page: a VFS need not take more
   sqlite3_file& file = main_file(handle());
   sqlite3_int64 size = 0;
   require_ok(file.pMethods->xFileSize(&file, &size));
   std::string piece(piece_bytes, '\0');
-  for (sqlite3_int64 at = 0; at + piece_bytes <= size; at += piece_bytes)
+  for (sqlite3_int64 at = 0; at + piece_bytes <= size; at += piece_bytes) {
+    if (is_cancelled && is_cancelled()) return;
     require_ok(file.pMethods->xRead(&file, piece.data(), piece_bytes, at));
+  }
 }
 
 void Connection::checkpoint_on_close(bool is_wanted) {

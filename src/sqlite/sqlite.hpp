@@ -144,7 +144,8 @@ class Connection {
   void sync();
   // Reads the file from end to end, into the system's cache. A walk through one table skips the
   // pages of the others, and would fetch its own from the disk one by one.
-  void read_ahead();
+  // It ends early once `is_cancelled` returns true.
+  void read_ahead(const std::function<bool()>& is_cancelled = {});
   // Visits all columns of the matching rows in the order of their primary key. The values are valid
   // during the call. An aggregate function receives them, which is faster than a Statement.
   using RowVisitor = std::function<void(std::span<const Statement::Value>)>;

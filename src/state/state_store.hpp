@@ -47,6 +47,8 @@ struct WatchSchedule {
   Moment::duration first_scan_delay = std::chrono::minutes(1);
   Moment::duration scan_interval = std::chrono::hours(24);
   Moment::duration step_delay = std::chrono::milliseconds(100);
+  // If the start has not checked the structure, that begins after most local commands have ended.
+  Moment::duration structure_delay = std::chrono::seconds(1);
 };
 
 // Problems that the store survives. Each listener may be empty, and is called on the io thread.
@@ -134,6 +136,8 @@ class StateStore {
     Position position;
     std::uint64_t digest = 0;  // ipam::Counters::digest as of `position`
     std::uint64_t bytes = 0;
+    std::uint32_t checksum = 0;  // The CRC32C of all bytes.
+    std::uint64_t rows = 0;      // The number of rows that were verified.
   };
   struct BackupFailure {
     enum class Reason : std::uint8_t { too_many, no_room, damaged, failed };

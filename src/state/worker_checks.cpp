@@ -80,6 +80,7 @@ void Worker::open_database() {
 void Worker::watch_files(const WatchSchedule& schedule) {
   schedule_ = schedule;
   watch_due_ = now_;
+  structure_due_ = now_ + schedule.structure_delay;
   scan_due_ = now_ + schedule.first_scan_delay;
 }
 
@@ -87,10 +88,23 @@ void Worker::watch_if_due() {
   if (!schedule_) return;
   if (now_ >= watch_due_) {
     database_->check_files();
+    watch_structure();
     watch_due_ = now_ + file_check_interval;
   }
   // The scan runs between transactions, so a malformed page cannot prevent a commit.
   if (now_ >= scan_due_ && !database_->in_transaction()) continue_scan();
+}
+
+void Worker::watch_structure() {
+  try {
+    database_->poll_structure_check();
+    if (now_ < structure_due_) return;
+    structure_due_ = now_ + structure_retry_interval;
+    database_->begin_structure_check();
+  } catch (const std::runtime_error& error) {
+    // After another failure, such as a lack of file descriptors, the check is repeated.
+    if (is_damage(error)) set_damage(error.what());
+  }
 }
 
 void Worker::continue_scan() {

@@ -538,11 +538,16 @@ void Database::commit() {
 void Database::check_files() { guard_->check(); }
 
 void Database::checkpoint_if_large() {
+  if (structure_check_ && !structure_check_->can_finish()) {
+    if (connection_.wal_pages() < postponed_wal_pages_max) return;
+    structure_check_.reset();
+  }
   if (connection_.wal_pages() >= files_.tuning().wal_pages_max) guard_->checkpoint();
 }
 
 void Database::seal() {
   ASSERT(!in_transaction_);
+  structure_check_.reset();
   if (connection_.text("PRAGMA journal_mode=DELETE") != "delete")
     throw Damage("SQLite could not merge the write-ahead log into the database file");
 }

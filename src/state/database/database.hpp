@@ -16,6 +16,7 @@
 #include "sqlite/file_guard.hpp"
 #include "sqlite/file_system.hpp"
 #include "sqlite/sqlite.hpp"
+#include "sqlite/structure_check.hpp"
 #include "state/checks/schema.hpp"
 #include "state/database/loaded.hpp"
 #include "state/history/audit_messages.hpp"
@@ -29,6 +30,12 @@
 #include "state/tables/row_counts.hpp"
 
 namespace state {
+
+// After a clean stop, the start waits for the check of the structure only up to this size, which
+// takes less than a tenth of a second.
+inline constexpr std::uint64_t checked_at_start_bytes_max = 8 << 20;
+// A background check postpones checkpoints until the write-ahead log has this many pages (64 MiB).
+inline constexpr int postponed_wal_pages_max = 16'384;
 
 class Database {
  public:
@@ -45,8 +52,13 @@ class Database {
   // Reads everything into a state machine. The text is for the user.
   base::Result<Loaded, std::string> load();
   // The same for a file whose structure was not checked when it was opened: a thread of its own
-  // checks that meanwhile.
+  // checks that meanwhile. A large file that was closed cleanly is left unchecked.
   base::Result<Loaded, std::string> load_and_check();
+  // Begins to check such a file in the background, unless that is already running or done. Heavy
+  // writing cancels the check, so call this again from time to time.
+  void begin_structure_check();
+  // Never waits. Throws Damage or sqlite::Error if the check has ended with a finding.
+  void poll_structure_check();
   // This entry identifies the cluster, and survives audit retention.
   std::optional<ipam::AuditEntry> first_audit_entry();
 
@@ -143,6 +155,9 @@ class Database {
   std::uint64_t last_network_ = 0, last_allocation_ = 0;  // those with higher ids are new
   ipam::Revision oldest_known_;  // what was there is known from this revision on
   bool in_transaction_ = false;
+  bool is_structure_unchecked_ = false;
+  // Declared after the connection, whose end is a checkpoint.
+  std::unique_ptr<sqlite::StructureCheck> structure_check_;
 };
 
 }  // namespace state

@@ -24,11 +24,19 @@ namespace fs = std::filesystem;
 // What is read at the start goes to the other thread in pieces of so many.
 constexpr std::size_t rows_per_block = 256;
 
-// Selects the allocations that may be active. SQLite filters before any checksum is verified, so a
-// row is skipped only if two columns agree that it has ended. Verifying all ended rows was
-// rejected, because they are never deleted, and damaged history must not prevent a start.
-constexpr std::string_view unless_ended_sql =
-    "WHERE released_at IS NULL OR (status IS NOT 2 AND status IS NOT 3)";
+// Selects the allocations that may be active, and the ended ones that forecasts need. One that
+// ended on its first day changed no daily sum.
+//
+// SQLite filters before any checksum is verified, so a row counts as ended only if two columns
+// agree. Verifying ended rows was rejected, because they are never deleted, and damaged history
+// must not prevent a start.
+std::string loaded_allocations_sql(ipam::TimeMs now) {
+  constexpr ipam::TimeMs one_day_ms = 86'400'000;
+  return fmt::format(
+      "WHERE released_at IS NULL OR (status IS NOT 2 AND status IS NOT 3) OR "
+      "(released_at >= {0} AND allocated_at / {1} <> released_at / {1})",
+      now - ipam::usage_days_max * one_day_ms, one_day_ms);
+}
 
 // The numbers of a table's rows, as they are read in their order. One from the counter on would be
 // handed out again; one that comes twice is of a damaged tree, in which the reader may go round for
@@ -102,28 +110,23 @@ void load_observations(sqlite::Connection& connection, std::int32_t format,
   }
 }
 
-// Only forecasts use these rows, so their checksums are not verified (see unless_ended_sql). An
-// allocation that ended on its first day changed no daily sum.
-void load_usage(sqlite::Connection& connection, ipam::TimeMs now, ipam::UsageIndex& usage) {
-  constexpr ipam::TimeMs one_day_ms = 86'400'000;
-  sqlite::Statement rows = connection.prepare(fmt::format(
-      "SELECT network_id, ip, end_ip, allocated_at, released_at, revision FROM allocations "
-      "WHERE released_at >= {0} AND allocated_at / {1} <> released_at / {1}",
-      now - ipam::usage_days_max * one_day_ms, one_day_ms));
+// Compares the columns `status` and `released_at`, as loaded_allocations_sql() does.
+bool is_ended_row(const Row& row) {
+  return (row.integer(7) == 2 || row.integer(7) == 3) && !row.is_null(10);
+}
+
+void load_usage(const Row& row, ipam::UsageIndex& usage) {
+  const auto first = ipam::parse_address(row.text(2));
+  const auto last = row.is_null(3) ? first : ipam::parse_address(row.text(3));
+  if (!first || !last) return;
   ipam::Allocation ended;
-  while (rows.step()) {
-    const Row row(rows);
-    const auto first = ipam::parse_address(row.text(1));
-    const auto last = row.is_null(2) ? first : ipam::parse_address(row.text(2));
-    if (!first || !last) continue;
-    ended.network_id = ipam::NetworkId(row.number(0));
-    ended.first = *first;
-    ended.last = *last;
-    ended.allocated_at = row.integer(3);
-    ended.released_at = row.integer(4);
-    ended.revision = ipam::Revision(row.number(5));
-    usage.note_ended(ended);
-  }
+  ended.network_id = ipam::NetworkId(row.number(1));
+  ended.first = *first;
+  ended.last = *last;
+  ended.allocated_at = row.integer(8);
+  ended.released_at = row.integer(10);
+  ended.revision = ipam::Revision(row.number(11));
+  usage.note_ended(ended);
 }
 
 }  // namespace
@@ -161,14 +164,14 @@ base::Result<Loaded, std::string> Database::load() {
       sqlite::Statement pools = connection_.prepare("SELECT * FROM pool_uses");
       while (pools.step()) machine.load_pool_use(read_pool_use(pools));
     }
+    for_each_numbered(connection_, "reservations", counters_.next_reservation, [&](const Row& row) {
+      machine.load_reservation(read_reservation(row));
+    });
     load_allocations(machine);
     sqlite::Statement quarantines = connection_.prepare("SELECT * FROM quarantines");
     while (quarantines.step()) machine.load_quarantine(read_quarantine(quarantines));
     sqlite::Statement owners = connection_.prepare("SELECT * FROM last_held");
     while (owners.step()) machine.load_last_held(read_last_held(owners));
-    for_each_numbered(connection_, "reservations", counters_.next_reservation, [&](const Row& row) {
-      machine.load_reservation(read_reservation(row));
-    });
     if (grants_) grants_->check_token_rows();
     for_each_numbered(connection_, "tokens", counters_.next_token, [&](const Row& row) {
       ipam::Token token = read_token(row);
@@ -185,8 +188,6 @@ base::Result<Loaded, std::string> Database::load() {
       keys_->load(machine, ipam::Revision(position_.index));
     machine.finish_loading();
     ipam::UsageIndex& usage = machine.usage();
-    if (machine.allocation_count() + 1 < counters_.next_allocation)
-      load_usage(connection_, counters_.now, usage);
     if (oldest_known_) {
       const ipam::AuditCut& cut = counters_.audit_cut;
       const ipam::TimeMs oldest = query_revision(connection_, {oldest_known_}, cut.id).time;
@@ -220,6 +221,12 @@ base::Result<Loaded, std::string> Database::load_and_check() {
         return base::fail(explain(Damage(found)));
       return load();
     }
+    if (bytes() > checked_at_start_bytes_max) {
+      is_structure_unchecked_ = true;
+      const sqlite::StructureCheck reader(path_, files_.vfs(),
+                                          sqlite::StructureCheck::Work::read_ahead);
+      return load();
+    }
     sqlite::StructureCheck check(path_, files_.vfs());
     auto loaded = load();
     if (!loaded) return loaded;
@@ -231,14 +238,35 @@ base::Result<Loaded, std::string> Database::load_and_check() {
   }
 }
 
+void Database::begin_structure_check() {
+  if (is_structure_unchecked_ && !structure_check_)
+    structure_check_ = std::make_unique<sqlite::StructureCheck>(path_, files_.vfs());
+}
+
+void Database::poll_structure_check() {
+  if (!structure_check_ || !structure_check_->can_finish()) return;
+  std::string found = std::exchange(structure_check_, nullptr)->finish();
+  is_structure_unchecked_ = false;
+  std::ranges::replace(found, '\n', ' ');
+  if (found != "ok") throw Damage(found);
+}
+
+// REQUIRES: the reservations are loaded, because the usage of a pool is counted separately.
 void Database::load_allocations(ipam::StateMachine& machine) {
-  OrderedWorker<RowBlock> worker([&machine](const RowBlock& block) {
-    block.for_each([&](const Row& row) { machine.load_allocation(read_allocation(row)); });
+  NumberCheck numbers("allocations", counters_.next_allocation);
+  OrderedWorker<RowBlock> worker([&](const RowBlock& rows) {
+    rows.for_each([&](const Row& row) {
+      if (is_ended_row(row)) {
+        load_usage(row, machine.usage());
+      } else {
+        numbers.see(row.number(0));
+        machine.load_allocation(read_allocation(row));
+      }
+    });
   });
   RowBlock block;
-  NumberCheck numbers("allocations", counters_.next_allocation);
-  connection_.scan("allocations", unless_ended_sql, [&](std::span<const Row::Value> row) {
-    numbers.see(static_cast<std::uint64_t>(row.front().integer));
+  const std::string wanted = loaded_allocations_sql(counters_.now);
+  connection_.scan("allocations", wanted, [&](std::span<const Row::Value> row) {
     block.add(row);
     if (block.size() == rows_per_block) worker.give(std::exchange(block, block.empty_like()));
   });
