@@ -152,6 +152,7 @@ int main(int argc, char** argv) {
   hooks.commit = server::source_commit();
   hooks.libraries = server::linked_libraries();
   hooks.check_backup = server::check_backup;
+  hooks.check_download = server::check_download;
   hooks.cluster_of_backup = server::cluster_of_backup;
   hooks.read_cluster_config = read_endpoint;
   return cli::run(arguments, environment, hooks, io);

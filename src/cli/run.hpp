@@ -109,6 +109,10 @@ struct Hooks {
   std::vector<CommandSpec> foreign_specs = {};
   // Reads and checks all of a backup. The error names the file.
   std::function<base::Result<BackupFacts, std::string>(const std::string& file)> check_backup;
+  // Checks a download against the CRC32C of a server that has verified so many rows of it.
+  std::function<base::Result<BackupFacts, std::string>(const std::string& file,
+                                                       std::uint32_t checksum, std::uint64_t rows)>
+      check_download = {};
   // Identifies the cluster of a backup. It reads only a few pages of the file.
   std::function<BackupCluster(const std::string& file)> cluster_of_backup = {};
   // The error names the file.

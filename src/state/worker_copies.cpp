@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/crc32c.hpp"
 #include "sqlite/files.hpp"
 #include "state/copies/provenance.hpp"
 #include "state/worker.hpp"
@@ -182,15 +183,19 @@ void Worker::start_backup(BackupDone done) {
 
 void Worker::finish_backup_check(BackupSlot& slot) {
   try {
-    if (const std::string damage = slot.check->finish().problem; !damage.empty()) {
-      set_damage(damage);
+    const ipam::Verification found = slot.check->finish();
+    if (!found.intact) {
+      set_damage(found.problem);
       return fail_unchecked_backup(slot, damaged_source());
     }
+    slot.made.checksum = slot.check->checksum();
+    slot.made.rows = found.rows;
     slot.check.reset();
     if (const auto provenance = provenance_of_directory(files_, directory_)) {
       const std::string trailer = encode_provenance(*provenance);
       files_.open(path_of(slot), sqlite::FileMode::write)->write_at(slot.made.bytes, trailer);
       slot.made.bytes += trailer.size();
+      slot.made.checksum = base::crc32c(trailer, slot.made.checksum);
     }
     slot.file = files_.open(path_of(slot), sqlite::FileMode::read);
   } catch (const std::exception& error) {

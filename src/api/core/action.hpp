@@ -35,6 +35,8 @@ struct Backup {
   std::uint64_t digest = 0;  // ipam::Counters::digest as of that revision
   std::uint64_t bytes = 0;
   std::shared_ptr<http::BodySource> body;  // of so many bytes
+  std::uint32_t checksum = 0;              // The CRC32C of the body.
+  std::uint64_t rows = 0;                  // The number of rows that were verified.
 };
 struct BackupFailure {
   enum class Reason : std::uint8_t { too_many, no_room, failed };

@@ -32,6 +32,8 @@ http::Response render_backup(const base::Result<Backup, BackupFailure>& made) {
       {"Content-Disposition", fmt::format("attachment; filename=\"ipam-{}.db\"", revision)});
   response.headers.push_back({"X-Ipam-Revision", revision});
   response.headers.push_back({"X-Ipam-Digest", digest_text(made->digest)});
+  response.headers.push_back({"X-Ipam-Crc32c", fmt::format_int(made->checksum).str()});
+  response.headers.push_back({"X-Ipam-Verified-Rows", fmt::format_int(made->rows).str()});
   response.stream = made->body;
   response.stream_bytes = made->bytes;
   return response;

@@ -29,6 +29,15 @@ base::Result<cli::BackupFacts, std::string> check_backup(const std::string& file
   return facts_of(*checked);
 }
 
+base::Result<cli::BackupFacts, std::string> check_download(const std::string& file,
+                                                           std::uint32_t checksum,
+                                                           std::uint64_t rows) {
+  sqlite::PosixFileSystem files;
+  const auto checked = state::check_download(files, file, checksum, rows);
+  if (!checked) return base::fail(checked.error());
+  return facts_of(*checked);
+}
+
 cli::BackupCluster cluster_of_backup(const std::string& file) {
   sqlite::PosixFileSystem files;
   const state::BackupCluster cluster = state::cluster_of_backup(files, file);

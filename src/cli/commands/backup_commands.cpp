@@ -7,6 +7,7 @@
 #include <set>
 #include <sys/stat.h>
 
+#include "base/text.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/draft_file.hpp"
 #include "cli/support/backup_series.hpp"
@@ -105,10 +106,20 @@ CommandResult check_backup(const Arguments& arguments) {
   return base::Ok{};
 }
 
+template <class Number>
+std::optional<Number> number_in_header(const http::Response& head, std::string_view name) {
+  const std::string* const value = head.header(name);
+  return value != nullptr ? base::parse_integer<Number>(*value) : std::nullopt;
+}
+
 // What was received is checked as what lies on the disk, against what the server said of it.
 CommandResult check_received(Context& context, const DraftFile& draft,
                              const http::Response& head, BackupFacts& facts) {
-  auto checked = context.hooks.check_backup(draft.draft());
+  // Servers before 1.5.0 send neither header, so their backups are verified again.
+  const auto checksum = number_in_header<std::uint32_t>(head, "X-Ipam-Crc32c");
+  const auto rows = number_in_header<std::uint64_t>(head, "X-Ipam-Verified-Rows");
+  auto checked = checksum && rows ? context.hooks.check_download(draft.draft(), *checksum, *rows)
+                                  : context.hooks.check_backup(draft.draft());
   if (!checked) return base::fail(failed("the backup is incomplete or "
                                          "damaged: " + checked.error()));
   facts = std::move(*checked);

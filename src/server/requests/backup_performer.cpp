@@ -98,7 +98,8 @@ void BackupPerformer::perform(const api::MakeBackup& action, std::string client,
                                 "the repair"));
     if (!backup) return waiting.mapped()(render(base::fail(failure_of(backup.error()))));
     const api::Backup given{backup->position.index, backup->digest, backup->bytes,
-                            std::make_shared<Stream>(shared, *backup, client)};
+                            std::make_shared<Stream>(shared, *backup, client), backup->checksum,
+                            backup->rows};
     waiting.mapped()(render(given));
   };
   shared_->store.make_backup(std::move(made));

@@ -94,8 +94,8 @@ std::string scan_sql(const Table& table, bool resumes) {
   return fmt::format("{} ORDER BY {}", sql, table.key);
 }
 
-void check_scanned_row(std::string_view table, const Row& row) {
-  if (const RowCheck check_values = value_check_of(table)) return check_values(row);
+void check_scanned_row(std::string_view table, RowCheck check_values, const Row& row) {
+  if (check_values != nullptr) return check_values(row);
   if (!table.starts_with("old_")) return check_row(table, row, row.columns() - 1);
   table.remove_prefix(std::string_view("old_").size());
   check_version(table, row);
@@ -116,12 +116,14 @@ bool RowScan::step(sqlite::Connection& connection, std::size_t rows_max,
     int position = 0;
     for (const KeyPart& part : after)
       rows.bind(++position, Row::Value{part.type, part.integer, part.bytes});
+    const bool is_audit = table.name == "audit";
+    const RowCheck check_values = value_check_of(table.name);
     while (rows.step()) {
       const Row row(rows);
-      if (table.name == "audit") follow_chain(row, messages ? &*messages : nullptr);
-      else check_scanned_row(table.name, row);
+      if (is_audit) follow_chain(row, messages ? &*messages : nullptr);
+      else check_scanned_row(table.name, check_values, row);
       ++rows_;
-      if (table.name != "audit" || row.number(0) > cut.id.value())
+      if (!is_audit || row.number(0) > cut.id.value())
         reported_rows_ += reported_count(table.name, row);
       if (++count < rows_max) continue;
       for (const int column : table.key_columns)

@@ -37,11 +37,28 @@ std::optional<ipam::Verification> verdict_of(sqlite::Connection& connection, con
 
 ipam::Verification verify(sqlite::Connection& connection, const Schema& expected,
                           const ipam::Counters& counters) {
+  connection.forget_cached_pages();
+  const ipam::Verification structure = verify_structure(connection);
+  return structure.intact ? verify_content(connection, expected, counters) : structure;
+}
+
+ipam::Verification verify_structure(sqlite::Connection& connection) {
+  ipam::Verification found;
+  try {
+    const std::string structure = connection.text("PRAGMA integrity_check(1)");
+    found.intact = structure == "ok";
+    if (!found.intact) found.problem = structure;
+  } catch (const sqlite::Error& error) {
+    if (!is_damage(error)) throw;
+    found.problem = error.what();
+  }
+  return found;
+}
+
+ipam::Verification verify_content(sqlite::Connection& connection, const Schema& expected,
+                                  const ipam::Counters& counters) {
   RowScan scan(expected.tables);
   const auto verify_all = [&] {
-    connection.forget_cached_pages();
-    const std::string structure = connection.text("PRAGMA integrity_check(1)");
-    if (structure != "ok") throw Damage(structure);
     if (schema_text(connection) != expected.text)
       throw Damage("the tables or indexes of the database differ from those that ipam creates");
     return scan.step(connection, std::numeric_limits<std::size_t>::max(), counters.audit_cut);

@@ -14,6 +14,12 @@ namespace state {
 ipam::Verification verify(sqlite::Connection& connection, const Schema& expected,
                           const ipam::Counters& counters);
 
+// These are the two halves of verify(), which can run on two connections at once. The first checks
+// the pages and indexes, and sets only `intact` and `problem`.
+ipam::Verification verify_structure(sqlite::Connection& connection);
+ipam::Verification verify_content(sqlite::Connection& connection, const Schema& expected,
+                                  const ipam::Counters& counters);
+
 // Continues a verification of the rows and the audit chain alone, and returns nothing until it has
 // finished. It has the same requirements.
 std::optional<ipam::Verification> verify_rows(sqlite::Connection& connection, RowScan& scan,

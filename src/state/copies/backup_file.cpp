@@ -5,6 +5,7 @@
 #include "base/assert.hpp"
 #include "base/sha256.hpp"
 #include "sqlite/files.hpp"
+#include "state/copies/copy_check.hpp"
 #include "state/copies/provenance.hpp"
 #include "state/database/database.hpp"
 #include "state/tables/rows.hpp"
@@ -113,6 +114,31 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
     return CheckedBackup{std::move(loaded).value(), std::move(verification),
                          files.file_size(file)};
   } catch (const std::exception& error) {  // such as a disk that cannot be read
+    return base::fail(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
+  }
+}
+
+base::Result<CheckedBackup, std::string> check_download(sqlite::FileSystem& files,
+                                                        const std::filesystem::path& file,
+                                                        std::uint32_t checksum,
+                                                        std::uint64_t rows) {
+  try {
+    if (checksum_of_file(*files.open(file, sqlite::FileMode::read)) != checksum)
+      return base::fail(fmt::format("{}: is damaged (its checksum differs from the one that the "
+                                    "server sent). Run `ipam backup` again.",
+                                    file.string()));
+    auto database = Database::open_copy(files, file, known_migrations());
+    if (!database) return base::fail(database.error());
+    auto loaded = database.value()->load();
+    if (!loaded) return base::fail(loaded.error());
+    const ipam::Counters& counters = database.value()->counters();
+    ipam::Verification verification;
+    verification.intact = true;
+    verification.rows = rows;
+    verification.entries = counters.next_audit - 1 - counters.audit_cut.id.value();
+    verification.head = counters.audit_hash;
+    return CheckedBackup{std::move(loaded).value(), std::move(verification), files.file_size(file)};
+  } catch (const std::exception& error) {
     return base::fail(fmt::format("{}: cannot be read ({})", file.string(), error.what()));
   }
 }

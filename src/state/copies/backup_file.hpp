@@ -27,6 +27,12 @@ base::Result<CheckedBackup, std::string> check_backup(sqlite::FileSystem& files,
                                                       const std::filesystem::path& file,
                                                       Migrations migrations = known_migrations());
 
+// Loads a backup in which its server has just verified so many `rows`. The verification is not
+// repeated if the file has the server's CRC32C.
+base::Result<CheckedBackup, std::string> check_download(sqlite::FileSystem& files,
+                                                        const std::filesystem::path& file,
+                                                        std::uint32_t checksum, std::uint64_t rows);
+
 struct BackupCluster {
   std::string identity;       // It is the same for all backups of a cluster, also after a restore.
   base::Bytes configuration;  // See Position.
