@@ -172,7 +172,8 @@ void Driver::leave_stalled_storage(HandOverCause cause) {
   // Creating a snapshot may keep the host busy, and a successor would have to start it again.
   const bool may_be_busy = sender_.active() && core_.awaits_snapshot(sender_.peer()) &&
                            storage_watch_.began_during_snapshot();
-  if (cause == HandOverCause::state_stalled && may_be_busy && !host_behind_) return;
+  if (cause == HandOverCause::state_stalled && (may_be_busy || host_migrating_) && !host_behind_)
+    return;
   const unsigned patience_ticks = options_.core.election_timeout_ticks;
   const NodeId target = successor(core_, patience_ticks, [this](const ProgressStatus& peer) {
     return peer.state == Progress::State::replicate && storage_watch_.is_better_off(peer.id);

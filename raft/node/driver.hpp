@@ -163,6 +163,8 @@ class Driver {
   // The host has not taken up yet what was applied (or has now): nothing more is taken from the
   // leader, nor for other nodes, or what waits there would grow without a limit.
   void on_host_behind(bool behind) { host_behind_ = behind; }
+  // See Host::is_migrating().
+  void on_host_migrating(bool migrating) { host_migrating_ = migrating; }
   // After the entry was applied: whether on_digest() wants to know.
   bool wants_digest(Index index) const {
     return index.value() % options_.digest_interval_entries == 0;
@@ -296,6 +298,7 @@ class Driver {
   bool disk_low_ = false;
   bool host_damaged_ = false;
   bool host_behind_ = false;
+  bool host_migrating_ = false;
   std::uint64_t low_disk_retry_tick_ = 0;  // when it may hand over for that again
   std::uint64_t stall_retry_tick_ = 0;     // the same for stalled storage
   // Until this tick, a client of a follower may be waiting for the commit index.

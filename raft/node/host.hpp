@@ -44,6 +44,9 @@ class Host {
   virtual std::optional<std::int64_t> time_set_back_ms() const { return std::nullopt; }
   // So much that was applied is not written yet that nothing more should come for the moment.
   virtual bool is_behind() const { return false; }
+  // Every member is converting its stored state, so a delay in saving it is no reason to transfer
+  // leadership. That changes once the host is behind.
+  virtual bool is_migrating() const { return false; }
   // The stored state is damaged and cannot be sent as a snapshot, so another node should lead.
   virtual bool is_damaged() const { return false; }
   // The stored log has this damage. An empty string means that the damaged entries are gone.

@@ -95,6 +95,7 @@ void HostLoop::turn() {
   read_host_time();
   driver_.on_latest_record(host_.latest_record());
   driver_.on_host_behind(host_.is_behind());
+  driver_.on_host_migrating(host_.is_migrating());
   driver_.on_host_damaged(host_.is_damaged());
   if (driver_.histories().has_diverged()) driver_.on_client_record(host_.latest_client_record());
   const ClockReading now = shell_.clocks();

@@ -55,6 +55,8 @@ bool is_for_all_ended(const ipam::AddressQuery& query) {
 // Changes that state.db has not taken up yet; beyond, writes are refused until it has caught up,
 // and the node takes nothing from a leader.
 constexpr std::size_t queued_changes_max = 500'000;
+// With fewer audit entries, a migration of state.db is too short to explain a stall.
+constexpr std::uint64_t long_migration_entries_min = 10'000;
 
 // The last version that leaves provisional VLANs and labels as they are.
 constexpr ipam::CommandVersion before_records = 2;
@@ -87,6 +89,7 @@ Replica::Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origi
   if (!files.durable.clock_offset_ms || ends_with_gap) lease_expiry_.skip_downtime(state_machine_);
   store_->on_durable([this](std::uint64_t index) {
     store_waits_.note_progress();
+    if (index >= migration_index_) migration_index_ = 0;
     if (node_ != nullptr) node_->on_state_durable(raft::Index(index));
   });
   state::ProblemListeners listeners;
@@ -335,6 +338,7 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   std::vector<ipam::Change> changes;
   state::Position position{entry.position.index.value(), entry.position.term.value(), {}};
   const raft::LogPosition before = std::exchange(applied_, entry.position);
+  const ipam::CommandVersion version_before = version_in_force(configuration_);
   if (entry.kind == raft::EntryKind::command)
     position.command_version = apply_command(entry, changes);
   if (entry.kind == raft::EntryKind::configuration) apply_configuration(entry, changes);
@@ -345,6 +349,9 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   // A standalone server writes commands in its latest version before a configuration activates
   // that version, so either of the two triggers a migration.
   position.command_version = std::max(position.command_version, version_in_force(configuration_));
+  if (position.command_version > version_before &&
+      state_machine_.counters().next_audit > long_migration_entries_min)
+    migration_index_ = position.index;
   // The members as of the beginning of the log are written with the first entry.
   if (entry.kind == raft::EntryKind::configuration || !configuration_stored_) {
     position.configuration = raft::encode(configuration_);

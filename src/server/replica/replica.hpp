@@ -116,6 +116,7 @@ class Replica : public raft::Host {
   // ---- raft::Host ----
   void apply(const raft::AppliedEntry& entry) override;
   bool is_behind() const override;
+  bool is_migrating() const override { return migration_index_ != 0; }
   bool is_damaged() const override { return !state_damage_.empty(); }
   void on_log_damage(const std::string& what) override;
   std::optional<std::uint64_t> digest() const override {
@@ -185,6 +186,7 @@ class Replica : public raft::Host {
   StoreWaits store_waits_;
   std::unique_ptr<state::StateStore> store_;
   bool is_probing_store_ = false;
+  std::uint64_t migration_index_ = 0;  // This entry starts a long migration and is not durable yet.
   bool is_tidying_ = false;  // a CutAudit or SaveRecords of ours is in flight
   ipam::TimeMs searched_for_cut_ = 0;  // The audit entries before this time have been cut.
   bool is_replacing_state_ = false;

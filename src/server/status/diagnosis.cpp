@@ -43,12 +43,12 @@ std::string backlog_text(const Symptoms& now) {
       now.queued_changes);
 }
 
-// Returns how long state.db has been stalled. Returns zero if the node is installing a snapshot and
-// is still within installation_hung_after.
+// Returns how long state.db has been stalled. Returns zero if the node is installing a snapshot or
+// migrating the file, and is still within installation_hung_after.
 Symptoms::Duration unexplained_state_stall(const Symptoms& now) {
-  const bool is_installing =
-      now.snapshot.is_complete() && now.state_stall < installation_hung_after;
-  return is_installing ? Symptoms::Duration() : now.state_stall;
+  const bool is_explained =
+      (now.snapshot.is_complete() || now.is_migrating) && now.state_stall < installation_hung_after;
+  return is_explained ? Symptoms::Duration() : now.state_stall;
 }
 
 // Returns whether the node responds quickly enough to count as ready. A late response is accepted

@@ -66,6 +66,7 @@ struct Symptoms {
   Duration state_stall{};
   // True if writes are refused because too many changes are queued for state.db.
   bool has_backlog = false;
+  bool is_migrating = false;  // state.db is being converted to a new format.
   std::size_t queued_changes = 0;
 
   std::vector<std::string> ignored_settings;

@@ -225,6 +225,7 @@ Symptoms StatusReporter::symptoms() const {
   if (std::chrono::steady_clock::now() - metrics_.last_log_write_end < log_write_memory)
     now.last_log_write = std::chrono::duration_cast<Symptoms::Duration>(metrics_.last_log_write);
   now.state_stall = replica_.state_stall();
+  now.is_migrating = replica_.is_migrating();
   now.has_backlog = replica_.is_behind();
   now.queued_changes = replica_.store().queued_changes();
   now.ignored_settings = ignored_settings_;
