@@ -148,6 +148,7 @@ api_sources = files(
   'discovery/observation_search.cpp',
   'capacity/capacity.cpp',
   'core/capacity_json.cpp',
+  'query/host_sources.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

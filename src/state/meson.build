@@ -37,6 +37,10 @@ state_sources = files(
   'copies/provenance.cpp',
   'history/audit_search.cpp',
   'history/audit_sets.cpp',
+  'history/former_hosts.cpp',
+  'history/host_counts.cpp',
+  'history/host_heads.cpp',
+  'history/past_hosts.cpp',
 )
 state_lib = static_library('state', state_sources,
   dependencies: [busy, base, ipam, sqlite_wrapper, threads])

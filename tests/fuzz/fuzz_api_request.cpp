@@ -46,6 +46,12 @@ struct EmptyHistory {
   ipam::HistoryAnswer operator()(const ipam::AtQuery<Object>& query) const {
     return ipam::PieceAt<Object>{{}, query.to};
   }
+  ipam::HistoryAnswer operator()(const ipam::HostsQuery& query) const {
+    return ipam::PieceAt<ipam::Allocation>{{}, query.is_descending ? query.from : query.to};
+  }
+  ipam::HistoryAnswer operator()(const ipam::HostCountsQuery&) const {
+    return ipam::HostCountsAt();
+  }
   ipam::HistoryAnswer operator()(const ipam::RevisionQuery& query) const {
     const auto* const revision = std::get_if<ipam::Revision>(&query.at);
     return ipam::KnownRevision{revision ? *revision : ipam::Revision(7), 1, ipam::Revision(3)};

@@ -10,9 +10,6 @@ const [{Attention}, {readRanking, runningOutCard}, {refreshTimes, showChanges},
     screenOf('activity/changes'), screenOf('core/cards')]);
 
 const changesMax = 7;
-// The allocations are counted only if the server has issued at most this many IDs, because counting
-// examines every allocation.
-const countedMax = 500_000;
 
 /** @param {import('../shell/screens.js').Context} context @param {string} note */
 function headerOf({place: {vrf}, actions}, note) {
@@ -34,16 +31,12 @@ async function showTotals(element, vrf, vrfs) {
   // VRFs.
   const count = async (/** @type {string} */ path, query = {}) =>
     (await unlessRefused(read(path, {...query, count: 'true', limit: 1})))?.total;
-  const countAllocations = async () => {
-    const newest = await unlessRefused(read('allocations', {sort: '-id', limit: 1}));
-    return Number(newest?.data[0]?.id.split('-')[1]) > countedMax ? null :
-      count('allocations', {vrf: vrfs.length > 1 ? vrf : ''});
-  };
   const [networks, addresses, sites, vlans] = await Promise.all([
     isPast() ? count('networks', {vrf}) :
       vrfs.filter(({name}) => !vrf || name === vrf)
           .reduce((sum, one) => sum + Number(one.network_count), 0),
-    countAllocations(), ...(isPast() ? [] : [count('labels', {kind: 'site'}), count('vlans')])]);
+    count('allocations', {vrf: vrfs.length > 1 ? vrf : ''}),
+    ...(isPast() ? [] : [count('labels', {kind: 'site'}), count('vlans')])]);
   redraw(element, figures([['Networks', networks, {view: 'networks'}],
     ['Allocations', addresses, {view: 'addresses'}], ['Sites', sites, {view: 'sites'}],
     ['VLANs', vlans, {view: 'vlans'}]]));

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <variant>
 
@@ -17,6 +18,7 @@
 #include "api/export/matching_networks.hpp"
 #include "api/filter/filter_parameters.hpp"
 #include "api/filter/sparse_hosts.hpp"
+#include "api/query/host_sources.hpp"
 #include "api/query/past_plan.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
@@ -343,8 +345,9 @@ class PastExport {
     bool is_complete = true;
     for (ipam::AtQuery<ipam::Reservation> query{.at = at_}; query.from != query.to;) {
       const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Reservation>>(query);
+      plan_ = co_await plan_at(steps_, at_);
       for (const ipam::Reservation& one : piece.objects)
-        if (selection_.covers(one))
+        if (selection_.covers(one) && selection_.filter.admits_in(*plan_, one))
           reservations_.emplace(std::pair(one.network_id, one.first.value), one);
       is_complete = is_complete && piece.oldest <= at_;
       query.from = piece.next;
@@ -365,6 +368,7 @@ class PastExport {
       co_await write_records<ipam::Label>();
       co_await write_records<ipam::Vlan>();
     }
+    if (!selection_.network) co_await find_host_networks();
     plan_ = co_await plan_at(steps_, at_);
     write_vrfs(out_.body, *plan_, selection_, file_);
     do {
@@ -387,8 +391,36 @@ class PastExport {
     }
   }
 
+  // Finds the networks whose allocations can match. A host can have a site of its own, so these
+  // are not only the networks that match.
+  Task<> find_host_networks() {
+    ipam::HostsQuery query{.at = at_};
+    query.sources = co_await host_sources(steps_, selection_.filter, at_);
+    if (query.sources.empty()) co_return;
+    query.sources.resize(1);
+    const auto networks = std::exchange(query.sources.front().networks, {});
+    host_networks_.emplace(networks.begin(), networks.end());
+    while (query.from != query.to) {
+      const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
+      co_await require_history(steps_, at_, piece.oldest);
+      plan_ = co_await plan_at(steps_, at_);
+      for (const ipam::Allocation& one : piece.objects)
+        if (selection_.filter.admits_in(*plan_, one)) host_networks_->insert(one.network_id);
+      query.from = piece.next;
+    }
+  }
+
+  bool may_have_hosts(ipam::NetworkId id) const {
+    return !host_networks_ || host_networks_->contains(id);
+  }
+  bool may_have_contents(ipam::NetworkId id) const {
+    const auto reservation = reservations_.lower_bound({id, 0});
+    return may_have_hosts(id) ||
+           (reservation != reservations_.end() && reservation->first.first == id);
+  }
+
   Task<> write_networks() {
-    for (ipam::NetworkId next;;) {
+    for (ipam::NetworkId next = selection_.network.value_or(ipam::NetworkId());;) {
       plan_ = co_await plan_at(steps_, at_);
       std::size_t left = list_visits_max;
       bool has_more = false;
@@ -398,7 +430,7 @@ class PastExport {
         next = network.id + 1;
         if (selection_.admits(network))
           file_.write(out_.body, export_row(*plan_->vrf(network.vrf), network));
-        if (selection_.touches(network)) touched = network;
+        if (selection_.touches(network) && may_have_contents(network.id)) touched = network;
         return has_more && !touched && --left > 0;
       });
       if (!has_more) co_return;
@@ -414,17 +446,19 @@ class PastExport {
     auto reservation = reservations_.lower_bound({network.id, 0});
     while (reservation != reservations_.end() && reservation->first.first == network.id) {
       if (is_full()) co_await end_step();
-      if (selection_.admits(reservation->second, network))
-        file_.write(out_.body, export_row(vrf, reservation->second));
+      file_.write(out_.body, export_row(vrf, reservation->second));
       reservation = reservations_.erase(reservation);
     }
+    if (!may_have_hosts(network.id)) co_return;
     std::map<ipam::U128, ipam::Allocation> run;
-    ipam::AtQuery<ipam::Allocation> query{.at = at_, .network_id = network.id};
+    ipam::HostsQuery query{.at = at_};
+    query.sources.emplace_back().networks.push_back(network.id);
     while (query.from != query.to) {
       const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
       co_await require_history(steps_, at_, piece.oldest);
       for (const ipam::Allocation& one : piece.objects)
-        if (one.status == ipam::AllocationStatus::allocated && selection_.covers(one))
+        if (one.status == ipam::AllocationStatus::allocated && one.network_id == network.id &&
+            selection_.covers(one))
           run.emplace(one.first.value, one);
       query.from = piece.next;
       if (query.from != query.to && run.size() < sorted_allocations_max) continue;
@@ -449,6 +483,7 @@ class PastExport {
   ExportFile file_;
   http::Response out_;  // Its body is the next piece.
   PlanAt plan_;
+  std::optional<std::set<ipam::NetworkId>> host_networks_;  // Without it, any network can match.
   std::map<std::pair<ipam::NetworkId, ipam::U128>, ipam::Reservation> reservations_;
 };
 

@@ -10,6 +10,7 @@
 #include "api/filter/candidates.hpp"
 #include "api/filter/sparse_hosts.hpp"
 #include "api/filter/vrf_counts.hpp"
+#include "api/query/host_sources.hpp"
 #include "api/query/past_plan.hpp"
 
 namespace api {
@@ -31,6 +32,7 @@ struct AllocationSource {
   bool by_address = false;
   ipam::Family family = ipam::Family::ipv4;  // This is the family of a list in address order.
   Candidates candidates = {};
+  std::vector<ipam::HostSource> stored = {};  // These narrow a list that is not from memory.
   SparseHosts hosts = {};  // Only a list in address order uses this.
   // A filtered list of the current revision reads this view, so that concurrent writes do not send
   // it to state.db for the many ids that it skips. If the view is lost, it continues without it.
@@ -106,7 +108,8 @@ class AllocationWalk {
     end_.reset();
     if (descending_) {
       end_ = position_;
-      begin_ = source_.ip ? 1 : window_.before(id_of(*end_).value(), body_.room(), bytes_);
+      const bool is_open = source_.ip || !source_.from_memory;
+      begin_ = is_open ? 1 : window_.before(id_of(*end_).value(), body_.room(), bytes_);
     }
     bytes_ = 0;
   }
@@ -149,11 +152,24 @@ class AllocationWalk {
     co_await read_stored(query);
   }
 
+  // Reads one piece, with which the window ends. The first piece assumes that everything matches.
   Task<> read_history() {
-    const bool shows_all = source_.has_ended && source_.filter.is_empty();
-    return read_stored({.at = source_.at,
-                        .visits_max = shows_all ? body_.room() : list_visits_max,
-                        .network_id = source_.network_id});
+    piece_size_ = source_.filter.is_empty()
+                      ? body_.room()
+                      : std::clamp(2 * piece_size_, body_.room(), list_visits_max);
+    const ipam::HostsQuery query{.at = source_.at,
+                                 .from = id_of(begin_),
+                                 .to = id_of(end_.value_or(ipam::number_max)),
+                                 .is_descending = descending_,
+                                 .has_ended = source_.has_ended,
+                                 .objects_max = piece_size_,
+                                 .sources = source_.stored};
+    const auto piece = co_await steps_.ask<ipam::PieceAt<ipam::Allocation>>(query);
+    co_await require_history(steps_, source_.at, piece.oldest);
+    co_await source_.refresh(steps_);
+    for (const ipam::Allocation& one : piece.objects) keep(one);
+    if (descending_) begin_ = piece.next.value();
+    else if (piece.next < query.to) end_ = piece.next.value();
   }
 
   // Runs the query for the ids of the window, or for all ids if the list is in address order.
@@ -304,6 +320,7 @@ class AllocationWalk {
   std::map<Key, std::string> found_;
   std::size_t bytes_ = 0;             // This is the size of what was found in this window.
   ipam::Revision seen_ = source_.at;  // The changes up to this revision have been read.
+  std::size_t piece_size_ = 0;
   bool has_tried_owner_ = false;
 };
 
@@ -334,9 +351,14 @@ Task<http::Response> read_allocation_page(Steps& steps, AllocationSource source,
   if (source.network_id)
     if (const ipam::Network* const network = steps.state().network(*source.network_id))
       source.family = network->prefix.base.family;
-  // The list walks a network itself, so its allocations need not be gathered.
-  source.candidates =
-      Candidates(ipam::Table::allocations, source.filter.without(object_fields::network_id));
+  if (!source.from_memory && !source.ip)
+    source.stored = co_await host_sources(steps, source.filter, source.at);
+  if (page.is_counted && !count && moment && !source.has_ended && !source.from)
+    count = co_await count_hosts_at(steps, source.filter, source.at);
+  // A list in address order walks its network, so the allocations need not be gathered.
+  source.candidates = Candidates(
+      ipam::Table::allocations,
+      source.by_address ? source.filter.without(object_fields::network_id) : source.filter);
   if (source.by_address) source.hosts = SparseHosts(source.filter, {});
   if (source.from_memory && source.at == steps.view().applied &&
       (source.candidates.is_selective() || source.candidates.has_sieve() ||

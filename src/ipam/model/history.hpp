@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -134,6 +135,50 @@ struct PieceAt {
   decltype(Object::id) unused_from = decltype(Object::id)(number_max);
 };
 
+// A value by which state.db finds the allocations that once had it, in any case and notation.
+struct HostTerm {
+  static constexpr std::string_view hostname = "hostname";
+  static constexpr std::string_view owner = "owner";
+  static constexpr bool is_metadata_key(std::string_view name) {
+    return name == mac_key || name == site_key || name == tenant_key || name == role_key ||
+           name == vlan_key || name == vlan_group_key;
+  }
+
+  std::string key;  // This is one of the above.
+  std::string value;
+};
+// A set of allocations that indexes can list. It is the union of its members.
+struct HostSource {
+  // Each piece looks up every network, so a source with more of them is ignored.
+  static constexpr std::size_t networks_max = 1000;
+
+  std::vector<NetworkId> networks = {};
+  std::vector<Prefix> ended_in = {};  // These find only allocations that have ended.
+  std::vector<HostTerm> terms = {};   // These do not find an active allocation by a current value.
+  std::vector<AllocationId> ids = {};
+};
+// Lists the allocations of a revision that are in all of the sources, and possibly others. The
+// answer is a PieceAt<Allocation>. A descending piece has the ids from `next` up to `to`, highest
+// first, and it is the last one if `next` equals `from`.
+struct HostsQuery {
+  Revision at = revision_max;
+  AllocationId from = AllocationId(1);
+  AllocationId to = AllocationId(number_max);  // This id is not included.
+  bool is_descending = false;
+  bool has_ended = false;          // Allocations that had ended by then are wanted too.
+  std::size_t objects_max = 1000;  // This is at least 1.
+  std::vector<HostSource> sources = {};
+};
+
+// Counts the allocations that were active at a revision, for each network that had any.
+struct HostCountsQuery {
+  Revision at;
+};
+struct HostCountsAt {
+  bool is_known = false;
+  std::vector<std::pair<NetworkId, std::uint64_t>> counts = {};
+};
+
 // The revision that was the last one at a time: by the audit log, in which every change of data is;
 // and how far back it is known what was there.
 struct RevisionQuery {
@@ -183,10 +228,10 @@ struct EncodedOutcome {
 // Both variants also have an AtQuery or a PieceAt for every kind of record.
 using HistoryQuery = base::LargeVariant<PlanKinds::Variant<
     AtQuery, AuditQuery, AllocationQuery, VerifyQuery, AddressQuery, RevisionQuery, SupersededQuery,
-    ChangesQuery, OutcomeQuery>>;
+    ChangesQuery, HostsQuery, HostCountsQuery, OutcomeQuery>>;
 // AllocationQuery gives a list of none or one.
 using HistoryAnswer = base::LargeVariant<PlanKinds::Variant<
     PieceAt, std::vector<AuditEntry>, std::vector<Allocation>, Verification, KnownRevision,
-    std::vector<ObjectId>, ObjectChanges, EncodedOutcome>>;
+    std::vector<ObjectId>, ObjectChanges, HostCountsAt, EncodedOutcome>>;
 
 }  // namespace ipam

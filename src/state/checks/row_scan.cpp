@@ -71,7 +71,8 @@ RowCheck value_check_of(std::string_view table) {
 std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "outcomes") return count_keys(row);
   if (table == "partial_observations" || table == "observation_evidence" || table == "departures" ||
-      table == "pool_uses")
+      table == "pool_uses" || table == "former_terms" || table == "ended_ranges" ||
+      table == "host_counts")
     return 0;
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;

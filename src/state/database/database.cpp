@@ -187,6 +187,7 @@ void Database::prepare_statements() {
   if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
   if (format() >= format_with_access) grants_->open_creators();
   if (format() >= format_with_messages && !messages_) messages_.emplace(connection_);
+  if (format() >= format_with_past_hosts) past_hosts_.open_indexes();
 }
 
 void Database::read_meta() {
@@ -253,6 +254,13 @@ ipam::HistoryAnswer Database::query(const ipam::HistoryQuery& query) {
   if (const auto* retry = std::get_if<ipam::OutcomeQuery>(&query))
     return keys_.value().outcome_of(retry->revision);
   if (const auto* held = std::get_if<ipam::AddressQuery>(&query)) return holders_of(*held);
+  if (const auto* hosts = std::get_if<ipam::HostsQuery>(&query)) {
+    ipam::PieceAt<ipam::Allocation> found = past_hosts_.query(*hosts);
+    found.oldest = oldest_known_;
+    return found;
+  }
+  if (const auto* counts = std::get_if<ipam::HostCountsQuery>(&query))
+    return counts->at < oldest_known_ ? ipam::HostCountsAt() : past_hosts_.query(*counts);
   if (const auto* revision = std::get_if<ipam::RevisionQuery>(&query)) {
     ipam::KnownRevision known = query_revision(connection_, *revision, counters_.audit_cut.id);
     known.oldest = oldest_known_;
@@ -324,6 +332,7 @@ void Database::append(const ipam::Counters& counters, Position position,
   begin();
   migrate(position.command_version);
   for (const ipam::Change& change : changes) write(change, position.index);
+  past_hosts_.end_entry(position.index);
   if (audit_) {
     ObjectVersions versions = object_versions();
     std::optional<StoredMessage> message = find_message(changes);
@@ -364,6 +373,7 @@ void Database::migrate(ipam::CommandVersion version) {
       catalog_->begin_history(ipam::Revision(position_.index), counters_);
     if (format() == format_with_audit_tables) audit_->begin(counters_.next_audit);
     if (format() == format_with_row_counts) row_counts_->begin();
+    if (format() == format_with_past_hosts) past_hosts_.build_indexes(oldest_known_);
   }
 }
 
@@ -377,8 +387,9 @@ bool Database::forget_history(ipam::TimeMs time, std::size_t rows_max) {
   const ipam::Revision oldest = last_old_revision(connection_, time, counters_.audit_cut.id);
   begin();
   oldest_known_ = std::max(oldest_known_, oldest);
-  bool has_more = false;
+  bool has_more = past_hosts_.forget(oldest_known_.value(), rows_max);
   ipam::PlanKinds::for_each([&]<class Record>() {
+    if (std::is_same_v<Record, ipam::Allocation>) return;
     if (Versions<Record>* const versions = object_versions().of<Record>())
       has_more = versions->forget(oldest_known_.value(), rows_max) || has_more;
   });
@@ -420,6 +431,8 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    new_allocations_.flush_around(allocation.id.value());
                    keep(allocation_versions_, allocation.id, counters_.next_allocation,
                         allocation.network_id);
+                   past_hosts_.note(allocation, revision,
+                                    allocation.id.value() <= last_allocation_);
                    write_allocation(allocation);
                    if (!is_new || allocation.status == ipam::AllocationStatus::allocated) return;
                    new_allocations_.flush_around(allocation.id.value());

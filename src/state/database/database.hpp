@@ -22,6 +22,7 @@
 #include "state/history/audit_messages.hpp"
 #include "state/history/audit_tables.hpp"
 #include "state/history/catalog_tables.hpp"
+#include "state/history/past_hosts.hpp"
 #include "state/history/versions.hpp"
 #include "state/tables/discovery_rows.hpp"
 #include "state/tables/grant_rows.hpp"
@@ -134,6 +135,7 @@ class Database {
   Versions<ipam::Vrf> vrf_versions_;
   Versions<ipam::Network> network_versions_;
   Versions<ipam::Allocation> allocation_versions_;
+  PastHosts past_hosts_{connection_, allocation_versions_};
   std::optional<CatalogTables> catalog_;  // from format 9 on
   std::optional<DiscoveryRows> discovery_;
   std::optional<ObservationRows> observations_;  // from format 10 on

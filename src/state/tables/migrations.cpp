@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 10> migration_table = {{
+constexpr std::array<Migration, 11> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -133,6 +133,14 @@ constexpr std::array<Migration, 10> migration_table = {{
                          earlier_peak INTEGER NOT NULL, crc INTEGER NOT NULL);
   INSERT INTO row_counts SELECT column1, 0, row_checksum('row_counts', column1, 0)
     FROM (VALUES ('observation_evidence'), ('departures'), ('pool_uses'));)"},
+    // Format 19 adds the indexes of the history. PastHosts fills its three tables.
+    {7, R"(
+  CREATE TABLE former_terms(term INTEGER NOT NULL, id INTEGER NOT NULL, until INTEGER NOT NULL,
+                            crc INTEGER NOT NULL, PRIMARY KEY(term, id)) WITHOUT ROWID;
+  CREATE TABLE ended_ranges(network_id INTEGER PRIMARY KEY, lowest BLOB NOT NULL,
+                            highest BLOB NOT NULL, crc INTEGER NOT NULL);
+  CREATE TABLE host_counts(revision INTEGER PRIMARY KEY, counts BLOB NOT NULL,
+                           crc INTEGER NOT NULL);)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

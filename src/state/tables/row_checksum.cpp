@@ -4,7 +4,7 @@
 
 namespace state {
 
-void check_row(std::string_view table, const Row& row, int column) {
+bool has_checksum(std::string_view table, const Row& row, int column) {
   using Type = Row::Type;
   RowChecksum checksum(table);
   for (int i = 0; i < column; ++i) {
@@ -16,7 +16,12 @@ void check_row(std::string_view table, const Row& row, int column) {
       case Type::real: break;  // nobody writes one: the checksum differs
     }
   }
-  if (row.type(column) == Type::integer && row.number(column) == checksum.value()) return;
+  return row.type(column) == Type::integer && row.number(column) == checksum.value();
+}
+
+void check_row(std::string_view table, const Row& row, int column) {
+  using Type = Row::Type;
+  if (has_checksum(table, row, column)) return;
   const std::string name = row.type(0) == Type::integer ? fmt::format("{}", row.number(0))
                                                         : fmt::format("{:?}", row.text(0));
   throw Damage(fmt::format("row {} of table {}: its checksum is wrong", name, table));

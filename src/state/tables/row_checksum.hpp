@@ -93,6 +93,7 @@ void put_row(Target& target, std::string_view table, const Values&... values) {
   target.run(values..., checksum.value());
 }
 
+bool has_checksum(std::string_view table, const Row& row, int column);
 // Throws Damage where the row's values do not have the checksum in `column`.
 void check_row(std::string_view table, const Row& row, int column);
 

@@ -120,7 +120,9 @@ http::Response World::run(const api::Run& action) {
     if (auto* const send = std::get_if<api::effect::Send>(&effect)) receive(send->piece);
     bool is_list = action.kind != api::Run::Kind::query;
     if (const auto* const asked = std::get_if<api::effect::Ask>(&effect)) {
-      auto answer = std::visit([this](const auto& query) { return ask(query); }, asked->query);
+      const auto by_model = [this](const auto& query) { return ask(query); };
+      auto answer =
+          stored_history ? stored_history(asked->query) : std::visit(by_model, asked->query);
       is_list = is_list && !asked->may_fail;
       if (on_answer && is_list) on_answer(answer);
       runner.provide(std::move(answer));
@@ -227,6 +229,18 @@ ipam::HistoryAnswer World::ask(const ipam::RevisionQuery& query) {
   known.oldest = oldest_known;
   return known;
 }
+// The model is a plain scan, which ignores the sources.
+ipam::HistoryAnswer World::ask(const ipam::HostsQuery& query) {
+  ipam::PieceAt<ipam::Allocation> found{
+      history_.allocations.at({.at = query.at, .from = query.from, .to = query.to}),
+      query.is_descending ? query.from : query.to};
+  if (query.is_descending) std::ranges::reverse(found.objects);
+  if (found.objects.size() <= query.objects_max) return found;
+  found.objects.resize(query.objects_max);
+  found.next = found.objects.back().id + (query.is_descending ? 0 : 1);
+  return found;
+}
+ipam::HistoryAnswer World::ask(const ipam::HostCountsQuery&) { return ipam::HostCountsAt(); }
 ipam::HistoryAnswer World::ask(const ipam::AtQuery<ipam::Vrf>& query) {
   return piece(history_.vrfs, query);
 }

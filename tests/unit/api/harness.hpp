@@ -134,6 +134,8 @@ class World {
   std::vector<api::ChangeMembers> member_changes;
   // Called after each step of a list: others may write then.
   std::function<void()> between_steps;
+  // If this is set, it answers the queries of the history in place of the model.
+  std::function<ipam::HistoryAnswer(const ipam::HistoryQuery&)> stored_history;
   // This is called with each answer that a list gets from the history.
   std::function<void(const ipam::HistoryAnswer&)> on_answer;
   // This is called once, before the next command that can change something is applied.
@@ -171,6 +173,8 @@ class World {
   ipam::HistoryAnswer ask(const ipam::VerifyQuery&);
   ipam::HistoryAnswer ask(const ipam::AllocationQuery& query);
   ipam::HistoryAnswer ask(const ipam::AddressQuery& query);
+  ipam::HistoryAnswer ask(const ipam::HostsQuery& query);
+  ipam::HistoryAnswer ask(const ipam::HostCountsQuery&);
   ipam::HistoryAnswer ask(const ipam::RevisionQuery& query);
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Vrf>& query);
   ipam::HistoryAnswer ask(const ipam::AtQuery<ipam::Network>& query);

@@ -62,7 +62,7 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
   check_refusal(directory.path(),
-                "has format version 99, but this ipam binary supports only versions 8 to 18",
+                "has format version 99, but this ipam binary supports only versions 8 to 19",
                 "newer");
   sql(directory.path(), "PRAGMA user_version=18");
   Loop loop;

@@ -1,0 +1,53 @@
+// Two tables of format 19, which find the allocations that the indexes in memory no longer have.
+// Allocating and renewing write to neither. Only PastHosts uses this class.
+//
+// `former_terms` has a row for each hostname, owner or indexed metadata value that an allocation
+// has lost, because it was edited or has ended. `until` is the revision at which that last
+// happened. `term` is a hash, so a row can also belong to another value. An index of SQLite was
+// rejected, because SQL cannot fold names and MAC addresses as the filters do, and because every
+// renewal would add an entry for its old version.
+//
+// `ended_ranges` has the lowest and the highest address of the allocations that have ended in each
+// network. They keep the id of that network when it is split, resized or deleted.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ipam/model/history.hpp"
+#include "sqlite/sqlite.hpp"
+
+namespace state {
+
+// Returns the value of the column `term`. A change to this hash needs a migration.
+std::int64_t former_term(std::string_view key, std::string_view value);
+
+class FormerHosts {
+ public:
+  explicit FormerHosts(sqlite::Connection& connection);  // The connection outlives this object.
+
+  // Fills the empty tables from the history.
+  void build();
+  // Records a new version. REQUIRES: the version of an earlier revision is in `old_allocations`.
+  void note(const ipam::Allocation& allocation, std::uint64_t revision);
+  // Call this before Versions::forget(), with the same arguments. Pass the result to
+  // forget_ranges() afterwards. It is empty if there is nothing to forget.
+  std::set<std::uint64_t> forget_terms(std::uint64_t oldest, std::size_t rows_max);
+  void forget_ranges(const std::set<std::uint64_t>& networks);
+
+  // Appends the networks in which an allocation may have ended that overlaps the prefix.
+  void find_networks(const ipam::Prefix& prefix, std::vector<ipam::NetworkId>& networks);
+
+ private:
+  void build_terms();
+  void build_ranges();
+  void widen_range(std::uint64_t network, std::string first, std::string last);
+
+  sqlite::Connection& connection_;
+  sqlite::Statement select_replaced_, put_term_, select_range_, put_range_;
+};
+
+}  // namespace state

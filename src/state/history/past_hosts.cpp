@@ -1,0 +1,182 @@
+#include "state/history/past_hosts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace state {
+namespace {
+
+// One piece examines this many ids from an index, or this many consecutive rows. Each takes a few
+// milliseconds if SQLite rejects the rows.
+constexpr std::size_t indexed_ids_max = 1000;
+constexpr std::uint64_t scanned_ids_max = 10'000;
+// A source with so few ids is not compared with the others.
+constexpr std::size_t few_ids_max = 100;
+// A piece ends with the allocation whose strings reach this size.
+constexpr std::size_t hosts_piece_bytes_max = 256 << 10;
+
+constexpr int allocation_revision_column = 11;
+
+}  // namespace
+
+// The ids [from, to) that a piece covers, and the candidates among them.
+struct PastHosts::Window {
+  std::uint64_t from = 0;
+  std::uint64_t to = 0;
+  bool is_descending = false;
+  std::set<std::uint64_t> ids = {};
+
+  // Leaves this id and the following ones to the next piece.
+  void end_before(std::uint64_t id) {
+    if (is_descending)
+      from = id + 1;
+    else
+      to = id;
+  }
+
+  // Returns false if the id lies outside the window, which shrinks when it has too many.
+  bool add(std::uint64_t id) {
+    if (id < from || id >= to) return false;
+    ids.insert(id);
+    if (ids.size() > indexed_ids_max)
+      end_before(ids.extract(is_descending ? ids.begin() : std::prev(ids.end())).value());
+    return true;
+  }
+
+  // Completes a SELECT with the range of ids, as the parameters 1 and 2, and with their order.
+  std::string ordered(std::string_view select) const {
+    return fmt::format("{} AND id>=?1 AND id<?2 ORDER BY id{}", select,
+                       is_descending ? " DESC" : "");
+  }
+};
+
+PastHosts::PastHosts(sqlite::Connection& connection, Versions<ipam::Allocation>& versions)
+    : connection_(connection), versions_(versions), heads_(connection) {}
+
+void PastHosts::open_indexes() {
+  if (former_) return;
+  former_.emplace(connection_);
+  counts_.emplace(connection_, heads_);
+}
+
+void PastHosts::build_indexes(ipam::Revision oldest) {
+  former_->build();
+  counts_->build(oldest.value());
+}
+
+void PastHosts::note(const ipam::Allocation& allocation, std::uint64_t revision, bool is_stored) {
+  if (!former_) return;
+  counts_->note(allocation, revision, is_stored);
+  if (is_stored || allocation.status != ipam::AllocationStatus::allocated)
+    former_->note(allocation, revision);
+}
+
+void PastHosts::end_entry(std::uint64_t revision) {
+  if (counts_) counts_->end_entry(revision);
+}
+
+bool PastHosts::forget(std::uint64_t oldest, std::size_t rows_max) {
+  if (!former_) return versions_.forget(oldest, rows_max);
+  const std::set<std::uint64_t> networks = former_->forget_terms(oldest, rows_max);
+  if (networks.empty()) return false;
+  counts_->forget(oldest);
+  const bool has_more = versions_.forget(oldest, rows_max);
+  former_->forget_ranges(networks);
+  return has_more;
+}
+
+ipam::HostCountsAt PastHosts::query(const ipam::HostCountsQuery& query) {
+  return counts_ ? counts_->at(query.at.value()) : ipam::HostCountsAt();
+}
+
+ipam::PieceAt<ipam::Allocation> PastHosts::query(const ipam::HostsQuery& query) {
+  const std::uint64_t at = query.at.value();
+  ipam::PieceAt<ipam::Allocation> piece{{}, query.is_descending ? query.from : query.to};
+  const Window all{heads_.first_from(query.from.value()),
+                   heads_.last_before(std::min(query.to.value(), heads_.end_of_ids(at))) + 1,
+                   query.is_descending};
+  if (all.from >= all.to) return piece;
+  std::optional<Window> narrowed = narrowest(query, all);
+  const bool is_narrowed = narrowed.has_value();
+  Window window = std::move(narrowed).value_or(all);
+  if (!is_narrowed && all.to - all.from > scanned_ids_max)
+    window.end_before(all.is_descending ? all.to - scanned_ids_max : all.from + scanned_ids_max);
+
+  sqlite::Statement rows =
+      connection_.prepare(all.ordered("SELECT * FROM allocations WHERE (status=1 OR revision>?3)"));
+  std::size_t bytes = 0;
+  // Returns false if the piece is full.
+  const auto read = [&](std::uint64_t from, std::uint64_t to) {
+    for (rows.start(from, to, query.has_ended ? 0 : at); rows.step();) {
+      if (piece.objects.size() >= query.objects_max || bytes >= hosts_piece_bytes_max) {
+        window.end_before(rows.number(0));
+        return false;
+      }
+      auto then = rows.number(allocation_revision_column) <= at
+                      ? std::optional(read_allocation(rows))
+                      : versions_.find(rows.number(0), query.at);
+      if (!then) continue;
+      bytes += ipam::text_bytes(*then);
+      piece.objects.push_back(*std::move(then));
+    }
+    return true;
+  };
+  if (!is_narrowed) read(window.from, window.to);
+  std::vector<std::uint64_t> ids(window.ids.begin(), window.ids.end());
+  if (all.is_descending) std::ranges::reverse(ids);
+  for (const std::uint64_t id : ids)
+    if (!read(id, id + 1)) break;
+  if (window.from != all.from) piece.next = ipam::AllocationId(window.from);
+  if (window.to != all.to) piece.next = ipam::AllocationId(window.to);
+  return piece;
+}
+
+// The best source covers the most ids with the fewest candidates.
+std::optional<PastHosts::Window> PastHosts::narrowest(const ipam::HostsQuery& query,
+                                                      const Window& all) {
+  const auto cost = [&all](const Window& one) {
+    return std::pair((one.from - all.from) + (all.to - one.to), one.ids.size());
+  };
+  std::optional<Window> best;
+  for (const ipam::HostSource& source : query.sources) {
+    Window window = all;
+    if (!find_ids(query, source, window)) continue;
+    if (!best || cost(window) < cost(*best)) best = std::move(window);
+    if (best->ids.size() <= few_ids_max) break;
+  }
+  return best;
+}
+
+bool PastHosts::find_ids(const ipam::HostsQuery& query, const ipam::HostSource& source,
+                         Window& window) {
+  const bool needs_ranges = query.has_ended && !source.ended_in.empty();
+  if (!former_ && (needs_ranges || !source.terms.empty())) return false;
+  std::vector<ipam::NetworkId> networks = source.networks;
+  if (needs_ranges)
+    for (const ipam::Prefix& prefix : source.ended_in) former_->find_networks(prefix, networks);
+  std::ranges::sort(networks);
+  networks.erase(std::unique(networks.begin(), networks.end()), networks.end());
+  if (networks.size() > ipam::HostSource::networks_max) return false;
+
+  for (const ipam::AllocationId id : source.ids) window.add(id.value());
+  for (const ipam::HostTerm& term : source.terms) {
+    sqlite::Statement rows = connection_.prepare(
+        window.ordered("SELECT * FROM former_terms WHERE term=?3 AND until>?4"));
+    rows.start(window.from, window.to, former_term(term.key, term.value),
+               query.has_ended ? 0 : query.at.value());
+    while (rows.step() && window.add(rows.number(1))) check_row("former_terms", rows, 3);
+  }
+  if (networks.empty()) return true;
+  for (const std::string_view table : {"allocations", "moved_allocations"}) {
+    sqlite::Statement rows = connection_.prepare(window.ordered(
+        fmt::format("SELECT id FROM {0} INDEXED BY {0}_by_network WHERE network_id=?3", table)));
+    for (const ipam::NetworkId network : networks)
+      for (rows.start(window.from, window.to, network.value()); rows.step();)
+        if (!window.add(rows.number(0))) break;
+  }
+  return true;
+}
+
+}  // namespace state

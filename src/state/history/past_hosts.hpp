@@ -1,0 +1,50 @@
+// Lists and counts the allocations of a revision, and maintains the tables that make this cheap.
+// Before format 19, only networks narrow a list, and no counts are known. Database owns the object.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+
+#include "state/history/former_hosts.hpp"
+#include "state/history/host_counts.hpp"
+#include "state/history/versions.hpp"
+
+namespace state {
+
+class PastHosts {
+ public:
+  // Both arguments outlive this object.
+  PastHosts(sqlite::Connection& connection, Versions<ipam::Allocation>& versions);
+
+  // REQUIRES: the file has format 19.
+  void open_indexes();
+  // Fills the tables of that format. The history is complete from `oldest` on.
+  void build_indexes(ipam::Revision oldest);
+
+  // Call this after Versions::supersede(), and before the row is written. If `is_stored` is false,
+  // the allocation has no row yet.
+  void note(const ipam::Allocation& allocation, std::uint64_t revision, bool is_stored);
+  // Call this after the changes of each entry.
+  void end_entry(std::uint64_t revision);
+  // Performs Versions::forget() for allocations.
+  bool forget(std::uint64_t oldest, std::size_t rows_max);
+
+  ipam::PieceAt<ipam::Allocation> query(const ipam::HostsQuery& query);
+  ipam::HostCountsAt query(const ipam::HostCountsQuery& query);
+
+ private:
+  struct Window;
+
+  // Returns false if no index can serve the source.
+  bool find_ids(const ipam::HostsQuery& query, const ipam::HostSource& source, Window& window);
+  std::optional<Window> narrowest(const ipam::HostsQuery& query, const Window& all);
+
+  sqlite::Connection& connection_;
+  Versions<ipam::Allocation>& versions_;
+  HostHeads heads_;
+  std::optional<FormerHosts> former_;
+  std::optional<HostCounts> counts_;
+};
+
+}  // namespace state
