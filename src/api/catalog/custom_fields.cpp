@@ -12,9 +12,11 @@
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
 #include "api/core/warnings.hpp"
+#include "api/filter/field_terms.hpp"
 #include "api/filter/filter_syntax.hpp"
 #include "api/query/point_in_time.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 
 namespace api {
@@ -43,9 +45,33 @@ struct MisfitCount {
       return next == 0;
     };
     if (kind == network) state.visit_networks(ipam::NetworkId(from), take);
-    if (kind == allocation) state.visit_allocations(ipam::AllocationId(from), take);
+    if (kind == allocation) count_hosts(state, from);
     if (kind == reservation) state.visit_reservations(ipam::ReservationId(from), take);
     if (kind == vlan) state.catalog().visit(ipam::VlanId(from), take);
+  }
+
+  void count_hosts(const ipam::StateMachine& state, std::uint64_t from) {
+    const ipam::HostTest test = test_of_misfit_hosts(field);
+    const bool may_inherit = ipam::is_built_in_key(field.key);
+    const ipam::Allocation without_value;
+    ipam::TextReader reader = state.text_index().reader();
+    while (from < ipam::number_max && reader.work++ < list_visits_max) {
+      ipam::TextBlock& block = state.text_index().block_at(from, reader);
+      const ipam::Rows rows = block.find(test, reader);
+      const std::size_t first_row = block.row_from(std::exchange(from, block.end()));
+      if (first_row == 0 && !may_inherit && !caller.is_limited()) {
+        count += rows.count();
+        continue;
+      }
+      block.visit(rows, first_row, [&](std::size_t row) {
+        ++reader.work;
+        const ipam::Network* const network = caller.network(state, block.host(row).network_id());
+        if (network != nullptr && (!may_inherit || lacks_value(field, without_value, network)))
+          ++count;
+        return true;
+      });
+    }
+    if (from < ipam::number_max) next = from;
   }
 
   bool is_counted(const ipam::StateMachine&, const ipam::Network& network) const {
@@ -56,7 +82,7 @@ struct MisfitCount {
            (!caller.is_limited() ||
             state.catalog().network_count(ipam::Term::link(vlan.place()), caller.vrfs) > 0);
   }
-  bool is_counted(const ipam::StateMachine& state, const auto& range) const {
+  bool is_counted(const ipam::StateMachine& state, const ipam::Reservation& range) const {
     const ipam::Network* const network = caller.network(state, range.network_id);
     return network != nullptr && !ipam::fits_field(field, range, network);
   }

@@ -27,6 +27,7 @@ struct TextClue {
   // Every string that passes the test must satisfy these two.
   ipam::Needle needle = {};
   std::optional<ipam::NumberSearch> numbers = {};
+  std::optional<ipam::HostTest> hosts = {};  // Every matching allocation passes this test.
 };
 
 // The default clue is true of everything.

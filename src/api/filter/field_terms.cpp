@@ -1,6 +1,7 @@
 #include "api/filter/field_terms.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <memory>
@@ -64,10 +65,31 @@ Clue clue_of_misfits(const ipam::CustomField& field) {
   const auto is_suspect = [field](std::string_view value) {
     return value.empty() || !ipam::is_normal_value(field, value);
   };
-  return Clue::of_text({is_suspect, ipam::TextPlace::metadata, field.key, field.is_required});
+  TextClue clue{is_suspect, ipam::TextPlace::metadata, field.key, field.is_required};
+  clue.hosts = test_of_misfit_hosts(field);
+  return Clue::of_text(std::move(clue));
 }
 
 }  // namespace
+
+ipam::HostTest test_of_misfit_hosts(const ipam::CustomField& field) {
+  constexpr std::size_t unpacking_work = 8;
+  const auto passes = [field, is_built_in = ipam::is_built_in_key(field.key)](
+                          ipam::PackedAllocation host, ipam::TextReader& reader) {
+    if (const auto texts = reader.read(host, ipam::TextSource::own); texts && !is_built_in) {
+      for (const ipam::StoredText& text : *texts)
+        if (text.place == ipam::TextPlace::metadata && text.key == field.key && !text.value.empty())
+          return !ipam::is_normal_value(field, text.value);
+      if (!field.is_required) return false;
+    }
+    reader.work += unpacking_work;
+    return !ipam::fits_field(field, host.unpacked(), nullptr);
+  };
+  // The field's revision is no id, because the next write takes the revision of a dry run.
+  const std::string rules = fmt::format("{}\n{} {}\n{}", field.key, static_cast<int>(field.type),
+                                        field.is_required, fmt::join(field.choices, "\n"));
+  return {std::hash<std::string>()(rules), passes};
+}
 
 std::vector<const ipam::CustomField*> fields_of_key(const FilterScope& scope,
                                                     std::string_view key) {

@@ -11,6 +11,10 @@
 #include "api/filter/filter_scope.hpp"
 #include "api/filter/filter_syntax.hpp"
 
+namespace ipam {
+struct HostTest;
+}
+
 namespace api {
 
 // Returns the fields that describe this metadata key in the listed types of objects. Only a mixed
@@ -43,5 +47,7 @@ base::Result<Condition, std::string> compare_by_type(
 bool is_misfit_term(const FilterScope& scope, const FilterTerm& term);
 // REQUIRES: is_misfit_term().
 Condition condition_of_misfits(const FilterScope& scope, const FilterTerm& term);
+// Returns a test for the allocations that do not fit the field unless they inherit a value.
+ipam::HostTest test_of_misfit_hosts(const ipam::CustomField& field);
 
 }  // namespace api

@@ -57,7 +57,8 @@ class Sieve::BlockTest {
       if (any_passes(node, block_.networks())) node.rows = ipam::Rows::all();
     } else if (kind == Clue::Kind::text) {
       const TextClue& text = node.clue.text;
-      if (text.numbers) node.rows = block_.find(*text.numbers, reader_);
+      if (text.hosts) node.rows = block_.find(*text.hosts, reader_);
+      else if (text.numbers) node.rows = block_.find(*text.numbers, reader_);
       else if (text.source == ipam::TextSource::own || state_.observation_count() > 0)
         node.rows = block_.find(text.needle, text.source, reader_);
     }

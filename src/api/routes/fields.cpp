@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <unordered_map>
 #include <utility>
 
 #include "api/capacity/capacity.hpp"
@@ -13,7 +14,8 @@
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_keys.hpp"
 #include "base/ascii.hpp"
-#include "base/stable_sort.hpp"
+#include "ipam/index/superseded.hpp"
+#include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 
@@ -27,6 +29,8 @@ constexpr std::uint64_t field_values_max = 1000;  // per key in the response
 constexpr std::uint64_t field_objects_max = 100'000;
 constexpr std::size_t field_counters_max = 20'000;  // distinct keys and values
 constexpr std::size_t field_step_entries = 4000;    // objects, tags and values in one step
+// Skipping this many hosts of other VRFs costs as much as finding and unpacking one.
+constexpr std::size_t skipped_hosts_per_lookup = 64;
 
 constexpr std::pair<std::string_view, ipam::Table> field_types[] = {
     {"network", ipam::Table::networks},
@@ -44,9 +48,13 @@ struct WantedFields {
   std::uint64_t limit = field_values_default;
 };
 
+struct FieldTextHash : std::hash<std::string_view> {
+  using is_transparent = void;
+};
+
 struct FieldUse {
   std::uint64_t count = 0;  // the sum for all values
-  std::map<std::string, std::uint64_t> values;
+  std::unordered_map<std::string, std::uint64_t, FieldTextHash, std::equal_to<>> values;
   bool lacks_values = false;
 };
 
@@ -60,8 +68,11 @@ class FieldCounter {
   Task<http::Response> read(Steps& steps) {
     const PinnedPlan plan(steps);
     const std::optional<ipam::LabelKind> label_kind = label_kind_to_read(plan.current());
+    const bool reads_blocks = sees_many_hosts(plan.current());
+    const std::uint64_t newest_id = plan.current().counters().next_allocation - 1;
     for (;; entries_ = 0) {
       if (label_kind) count_labels(plan.current().catalog(), *label_kind);
+      else if (reads_blocks) count_blocks(plan, newest_id);
       else if (wanted_.table == ipam::Table::networks) count_objects<ipam::Network>(plan);
       else if (wanted_.table == ipam::Table::allocations) count_objects<ipam::Allocation>(plan);
       else if (wanted_.table == ipam::Table::vlans) count_objects<ipam::Vlan>(plan);
@@ -116,11 +127,68 @@ class FieldCounter {
   void count_objects(const ipam::PinnedView& plan) {
     candidates_.gather(plan.current(), plan.current());
     candidates_.visit<Object>(plan.current(), plan, position_, [&](const Object& object) {
-      const bool is_seen = this->may_see(plan, object);
-      if (!goes_on_at(object.id.value(), is_seen)) return false;
-      if (is_seen) count(object.tags, ipam::metadata_of(object));
-      return true;
+      return this->count_object(plan, object);
     });
+  }
+
+  bool sees_many_hosts(const ipam::StateMachine& state) const {
+    if (wanted_.table != ipam::Table::allocations) return false;
+    std::size_t seen = 0;
+    for (const ipam::VrfId vrf : wanted_.caller.vrfs) seen += state.allocation_count_in(vrf);
+    return !wanted_.caller.is_limited() ||
+           seen * skipped_hosts_per_lookup >= state.allocation_count();
+  }
+
+  // Counts allocations without unpacking them. Only those that have changed since the view was
+  // opened are read through the view.
+  void count_blocks(const ipam::PinnedView& plan, std::uint64_t newest_id) {
+    const ipam::StateMachine& state = plan.current();
+    const auto& versions = state.superseded()->versions<ipam::Allocation>().by_id;
+    ipam::TextReader reader = state.text_index().reader();
+    bool goes_on = true;
+    while (goes_on && position_ <= newest_id) {
+      const auto changed = versions.lower_bound({ipam::AllocationId(position_), 0});
+      std::uint64_t end = changed != versions.end() ? changed->second.id.value() : newest_id + 1;
+      if (end == position_) {
+        plan.visit_allocations(ipam::AllocationId(end++), [&](const ipam::Allocation& host) {
+          if (host.id.value() == position_) goes_on = count_object(plan, host);
+          return false;
+        });
+      } else {
+        const ipam::TextBlock& block = state.text_index().block_at(position_, reader);
+        end = std::min({end, block.end(), newest_id + 1});
+        block.visit(ipam::Rows::all(), block.row_from(position_), [&](std::size_t row) {
+          if (block.id(row) >= end) return false;
+          goes_on = count_packed(plan, block.id(row), block.host(row));
+          return goes_on;
+        });
+      }
+      if (goes_on) position_ = end;
+    }
+  }
+
+  // These two return false if the step or the request has reached its limit.
+  bool count_object(const ipam::PinnedView& plan, const auto& object) {
+    const bool is_seen = this->may_see(plan, object);
+    if (!goes_on_at(object.id.value(), is_seen)) return false;
+    if (!is_seen) return true;
+    for (const std::string& tag : object.tags) count_tag(tag);
+    for (const auto& [key, value] : ipam::metadata_of(object)) count_entry(key, value);
+    return true;
+  }
+  bool count_packed(const ipam::PinnedView& plan, std::uint64_t id, ipam::PackedAllocation host) {
+    if (wanted_.caller.is_limited()) {
+      const auto [known, is_new] = seen_networks_.try_emplace(host.network_id().value());
+      if (is_new) known->second = wanted_.caller.network(plan, host.network_id()) != nullptr;
+      if (!known->second) return goes_on_at(id, false);
+    }
+    if (!host.read_texts(texts_)) return count_object(plan, host.unpacked());
+    if (!goes_on_at(id, true)) return false;
+    for (const ipam::StoredText& text : texts_.all()) {
+      if (text.place == ipam::TextPlace::tag) count_tag(text.value);
+      if (text.place == ipam::TextPlace::metadata) count_entry(text.key, text.value);
+    }
+    return true;
   }
 
   bool may_see(const ipam::PinnedView&, const ipam::Network& network) const {
@@ -134,22 +202,24 @@ class FieldCounter {
   }
 
   bool has_prefix(std::string_view value) const {
-    return base::equal_ignoring_case(value.substr(0, wanted_.prefix.size()), wanted_.prefix);
+    return wanted_.prefix.empty() ||
+           base::equal_ignoring_case(value.substr(0, wanted_.prefix.size()), wanted_.prefix);
   }
 
-  void count(const std::vector<std::string>& tags, const ipam::Metadata& metadata) {
-    entries_ += tags.size() + metadata.size();
-    for (const std::string& tag : tags)
-      if (wanted_.has_tags && has_prefix(tag)) add(tags_, tag, 1);
-    for (const auto& [key, value] : metadata) {
-      if (!wanted_.has_metadata || (wanted_.key && key != *wanted_.key) || !has_prefix(value))
-        continue;
-      if (keys_.contains(key) || keys_.size() < field_values_max) add(keys_[key], value, 1);
-      else is_complete_ = false;
-    }
+  void count_tag(std::string_view tag) {
+    ++entries_;
+    if (wanted_.has_tags && has_prefix(tag)) add(tags_, tag, 1);
   }
 
-  void add(FieldUse& use, const std::string& value, std::uint64_t uses) {
+  void count_entry(std::string_view key, std::string_view value) {
+    ++entries_;
+    if (!wanted_.has_metadata || (wanted_.key && key != *wanted_.key) || !has_prefix(value)) return;
+    if (const auto known = keys_.find(key); known != keys_.end()) add(known->second, value, 1);
+    else if (keys_.size() < field_values_max) add(keys_[std::string(key)], value, 1);
+    else is_complete_ = false;
+  }
+
+  void add(FieldUse& use, std::string_view value, std::uint64_t uses) {
     use.count += uses;
     if (const auto known = use.values.find(value); known != use.values.end()) {
       known->second += uses;
@@ -164,10 +234,14 @@ class FieldCounter {
   void write_use(JsonWriter& json, const FieldUse& use) const {
     std::vector<std::pair<std::string_view, std::uint64_t>> values(use.values.begin(),
                                                                    use.values.end());
-    base::stable_sort(values, [](auto& a, auto& b) { return a.second > b.second; });
+    const auto shown =
+        static_cast<std::ptrdiff_t>(std::min<std::size_t>(values.size(), wanted_.limit));
+    std::ranges::partial_sort(values, values.begin() + shown, [](const auto& a, const auto& b) {
+      return a.second != b.second ? a.second > b.second : a.first < b.first;
+    });
     json.count("count", use.count);
     json.boolean("truncated", use.lacks_values || values.size() > wanted_.limit);
-    values.resize(std::min<std::size_t>(values.size(), wanted_.limit));
+    values.erase(values.begin() + shown, values.end());
     json.key("values");
     json.begin_array();
     for (const auto& [value, uses] : values) {
@@ -247,7 +321,9 @@ class FieldCounter {
   bool is_paused_ = false;
   bool is_complete_ = true;
   FieldUse tags_;
-  std::map<std::string, FieldUse> keys_;
+  std::map<std::string, FieldUse, std::less<>> keys_;
+  std::unordered_map<std::uint64_t, bool> seen_networks_;
+  ipam::StoredTexts texts_;
 };
 
 Body list_fields(const Call& call) {

@@ -22,6 +22,12 @@ struct Rows {
 
   bool has(std::size_t row) const { return (words[row / per_word] & bit_of(row)) != 0; }
   void add(std::size_t row) { words[row / per_word] |= bit_of(row); }
+  void remove(std::size_t row) { words[row / per_word] &= ~bit_of(row); }
+  std::size_t count() const {
+    std::size_t members = 0;
+    for (const std::uint64_t word : words) members += static_cast<std::size_t>(std::popcount(word));
+    return members;
+  }
   void operator&=(const Rows& other) {
     for (std::size_t i = 0; i < words.size(); ++i) words[i] &= other.words[i];
   }

@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t signed_rows_min = 128;  // Signatures would take too much memory for fewer.
 constexpr std::size_t number_summaries_max = 4;  // Each takes four bytes for each row.
+constexpr std::size_t remembered_tests_max = 64;  // Each takes two bits for each row.
 constexpr std::size_t sampled_row_distance = 7;
 constexpr std::size_t prefetched_rows = 8;
 constexpr std::size_t text_bytes_per_work = 256;
@@ -191,10 +192,27 @@ Rows TextBlock::find(const NumberSearch& search, TextReader& reader) {
   return rows;
 }
 
+Rows TextBlock::find(const HostTest& test, TextReader& reader) {
+  auto results = std::ranges::find(results_, test.id, &Results::test_id);
+  if (results == results_.end()) {
+    if (results_.size() == remembered_tests_max) results_.erase(results_.begin());
+    results = results_.insert(results_.end(), Results{test.id});
+  }
+  visit(std::exchange(results->outdated, {}), 0, [&](std::size_t row) {
+    if (test.passes(hosts_[row], reader)) results->passed.add(row);
+    return true;
+  });
+  return results->passed;
+}
+
 bool TextBlock::replace(AllocationId id, PackedAllocation host) {
   const std::size_t row = row_from(id.value());
   if (row == size() || this->id(row) != id.value()) return false;
   hosts_[row] = host;
+  for (Results& results : results_) {
+    results.passed.remove(row);
+    results.outdated.add(row);
+  }
   if (!host) return ++removals_ <= size() / 2;
   const auto place = std::lower_bound(networks_.begin(), networks_.end(), host.network_id());
   if (place == networks_.end() || *place != host.network_id())

@@ -55,6 +55,12 @@ struct NumberSearch {
   double last = 0;
 };
 
+// A test whose results the blocks remember. It may depend only on the allocation itself.
+struct HostTest {
+  std::uint64_t id = 0;  // Tests with the same id must have the same results.
+  std::function<bool(PackedAllocation, TextReader&)> passes;
+};
+
 class TextBlock {
  public:
   static constexpr std::uint64_t id_distance_max = UINT16_MAX;
@@ -79,6 +85,8 @@ class TextBlock {
   // These return the rows that may match.
   Rows find(const Needle& needle, TextSource source, TextReader& reader);
   Rows find(const NumberSearch& search, TextReader& reader);
+  // Returns exactly the rows of the active hosts that pass.
+  Rows find(const HostTest& test, TextReader& reader);
 
   // Notes a write. `host` is empty after a removal. Returns false if the block must be rebuilt.
   bool replace(AllocationId id, PackedAllocation host);
@@ -99,6 +107,11 @@ class TextBlock {
     std::string scale;
     std::vector<float> values;  // A row without a number has NaN.
   };
+  struct Results {
+    std::uint64_t test_id = 0;
+    Rows outdated = Rows::all();
+    Rows passed = {};
+  };
 
   std::size_t bytes_per_row(TextSource source, TextReader& reader) const;
 
@@ -113,6 +126,7 @@ class TextBlock {
   Texts own_;
   Texts observed_;
   std::vector<Numbers> numbers_;  // The oldest comes first.
+  std::vector<Results> results_;  // The oldest comes first.
 };
 
 }  // namespace ipam
