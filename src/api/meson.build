@@ -149,6 +149,7 @@ api_sources = files(
   'capacity/capacity.cpp',
   'core/capacity_json.cpp',
   'query/host_sources.cpp',
+  'discovery/finding_sieve.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

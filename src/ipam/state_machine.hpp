@@ -17,6 +17,7 @@
 namespace ipam {
 
 class Catalog;  // catalog.hpp
+class FindingIndex;  // finding_index.hpp
 class GrantTable;  // grant_table.hpp
 class Permissions;  // permissions.hpp
 struct PartUse;  // occupancy.hpp
@@ -186,8 +187,9 @@ class StateMachine {
   // The old versions of objects that a PinnedView reads.
   const std::shared_ptr<Superseded>& superseded() const;
   const std::shared_ptr<RecentChanges>& recent_changes() const;
-  // Reads build this index, and no decision may depend on it.
+  // Reads build these two indexes, and no decision may depend on them.
   TextIndex& text_index() const;
+  FindingIndex& finding_index() const;
   UsageIndex& usage() const;  // No decision may depend on this index either.
   // Returns the work that all commands so far have counted against change_steps_max.
   std::uint64_t steps() const;

@@ -291,6 +291,7 @@ void StateMachine::visit_networks_within(VrfId vrf, const Prefix& prefix,
 UsageIndex& StateMachine::usage() const { return implementation_->plan.usage(); }
 
 TextIndex& StateMachine::text_index() const { return implementation_->plan.text_index(); }
+FindingIndex& StateMachine::finding_index() const { return implementation_->plan.finding_index(); }
 
 void StateMachine::visit_allocations(AllocationId from,
                                      const std::function<bool(const Allocation&)>& visit) const {

@@ -1,11 +1,13 @@
 // GET /addresses lists the allocations of many networks, and GET /observations lists their
 // discovery findings.
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include "api/core/render.hpp"
 #include "api/core/route_table.hpp"
 #include "api/discovery/finding_filter.hpp"
+#include "api/discovery/finding_sieve.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/finding.hpp"
 #include "api/filter/sparse_hosts.hpp"
@@ -18,6 +20,8 @@ namespace {
 // The maximum number of candidates to take from an index. With more candidates, the list walks
 // through all networks, because so many matches fill a page quickly.
 constexpr std::size_t indexed_addresses_max = 20'000;
+// The same for the text index, in which a common word has many more candidates.
+constexpr std::size_t sifted_addresses_max = 2000;
 
 void write_network_place(JsonWriter& json, const ipam::PinnedView& plan,
                          const ipam::Network& network) {
@@ -25,28 +29,32 @@ void write_network_place(JsonWriter& json, const ipam::PinnedView& plan,
   json.text("vrf", plan.vrf(network.vrf)->name);
 }
 
-class AllocatedAddresses final : public AddressWalk {
+// A walk that visits only the addresses of `matches_` and those that `sieve_` finds. Without
+// either, it visits all addresses.
+class NarrowedWalk : public AddressWalk {
  public:
   using AddressWalk::AddressWalk;
 
- private:
-  std::optional<std::uint64_t> known_count(const ipam::StateMachine& state) const override {
-    if (!has_all_addresses()) return std::nullopt;
-    return count_by_vrf(state, ipam::Table::allocations, filter(), caller());
+ protected:
+  // Like walk(), for a range that the indexes do not narrow any further.
+  virtual std::optional<ipam::Address> walk_all(const ipam::PinnedView& plan,
+                                                const ipam::Network& network,
+                                                const ipam::AddressRange& range) = 0;
+
+  // The conditions on VRFs and addresses are removed, because the walk applies them itself.
+  Candidates indexed_hosts() const {
+    return {ipam::Table::allocations,
+            filter().without(object_fields::vrf_id).without(object_fields::addresses)};
   }
 
-  // Collects the VRFs and addresses of the matching allocations, if an index can find them. The
-  // walk can then skip all other addresses.
-  Task<> prepare(Steps& steps, const ipam::PinnedView& plan) override {
-    scans_.emplace(plan.current());
-    hosts_ = SparseHosts(filter(), caller().vrfs);
-    // The conditions on VRFs and addresses are removed, because the walk applies them itself.
-    const Filter rest = filter().without(object_fields::vrf_id).without(object_fields::addresses);
-    Candidates candidates(ipam::Table::allocations, rest);
-    if (!candidates.is_selective()) co_return;
+  // Sets `matches_` to the allocations that pass `rest`, unless there are too many candidates.
+  Task<> collect_matches(Steps& steps, const ipam::PinnedView& plan, Candidates& candidates,
+                         const Filter& rest) {
+    const std::size_t count_max =
+        candidates.is_selective() ? indexed_addresses_max : sifted_addresses_max;
     std::set<AddressPlace> matches;
     std::uint64_t next_id = 1;
-    for (std::size_t visits = 0; visits <= indexed_addresses_max;) {
+    for (std::size_t visits = 0; visits <= count_max;) {
       candidates.gather(plan.current(), plan.current());
       const std::size_t visits_max = visits + list_visits_max;
       bool is_paused = candidates.is_indexing_hostnames();
@@ -56,14 +64,13 @@ class AllocatedAddresses final : public AddressWalk {
         if (is_paused) return false;
         ++visits;
         const ipam::Network* const network = caller().network(plan, allocation.network_id);
-        if (network != nullptr && filter().admits(allocation, network))
+        if (network != nullptr && rest.admits(allocation, network))
           matches.insert({network->vrf, allocation.first});
         return true;
       };
       if (!is_paused) candidates.visit<ipam::Allocation>(plan.current(), plan, next_id, collect);
       if (!is_paused) {
         matches_ = std::move(matches);
-        hosts_ = SparseHosts();
         count_visits(list_visits_max - (visits_max - visits));
         co_return;
       }
@@ -71,16 +78,61 @@ class AllocatedAddresses final : public AddressWalk {
     }
   }
 
-  std::optional<AddressPlace> skip(const ipam::PinnedView&, const AddressPlace& from) override {
-    if (!matches_) return from;
-    const auto next = matches_->lower_bound(from);
-    return next != matches_->end() ? std::optional(*next) : std::nullopt;
+  std::optional<NetworkScans> scans_;
+  std::optional<std::set<AddressPlace>> matches_;
+  std::optional<FindingSieve> sieve_;
+
+ private:
+  std::optional<AddressPlace> skip(const ipam::PinnedView&, const AddressPlace& from) final {
+    if (!matches_ && !sieve_) return from;
+    std::optional<AddressPlace> start;
+    if (sieve_) {
+      std::size_t work = 0;
+      const auto range = sieve_->next(from.vrf, from.address, work);
+      count_visits(work);
+      start = range ? AddressPlace{from.vrf, range->first} : AddressPlace{from.vrf + 1};
+      if (range) last_candidate_ = range->last;
+    }
+    if (!matches_) return start;
+    const auto match = matches_->lower_bound(from);
+    if (match == matches_->end() || (start && *start <= *match)) return start;
+    last_candidate_ = match->address;
+    return *match;
   }
 
   std::optional<ipam::Address> walk(const ipam::PinnedView& plan, const ipam::Network& network,
-                                    const ipam::AddressRange& range) override {
-    const bool needs_scan = !filter().required<std::string>(object_fields::discovery).empty();
-    if (needs_scan && !scans_->newest_day(network)) return std::nullopt;
+                                    const ipam::AddressRange& range) final {
+    const ipam::Address last = std::min(range.last, last_candidate_.value_or(range.last));
+    const std::optional<ipam::Address> rest = walk_all(plan, network, {range.first, last});
+    if (rest || last == range.last) return rest;
+    return ipam::Address{last.family, last.value + 1};
+  }
+
+  std::optional<ipam::Address> last_candidate_;  // This ends the range that skip() has found.
+};
+
+class AllocatedAddresses final : public NarrowedWalk {
+ public:
+  using NarrowedWalk::NarrowedWalk;
+
+ private:
+  std::optional<std::uint64_t> known_count(const ipam::StateMachine& state) const override {
+    if (!has_all_addresses()) return std::nullopt;
+    return count_by_vrf(state, ipam::Table::allocations, filter(), caller());
+  }
+
+  Task<> prepare(Steps& steps, const ipam::PinnedView& plan) override {
+    scans_.emplace(plan.current());
+    Candidates candidates = indexed_hosts();
+    if (candidates.is_selective()) co_await collect_matches(steps, plan, candidates, filter());
+    if (matches_) co_return;
+    hosts_ = SparseHosts(filter(), caller().vrfs);
+    if (FindingSieve::narrows(filter()))
+      sieve_.emplace(*scans_, filter(), FindingSieve::Items::allocations, ~FindingStatuses());
+  }
+
+  std::optional<ipam::Address> walk_all(const ipam::PinnedView& plan, const ipam::Network& network,
+                                        const ipam::AddressRange& range) override {
     if (hosts_.collect(plan)) {
       count_visits(list_visits_max);
       return range.first;
@@ -88,12 +140,12 @@ class AllocatedAddresses final : public AddressWalk {
     std::optional<ipam::Address> rest;
     hosts_.visit(plan, network.id, range.first.value, [&](const ipam::Allocation& one) {
       if (range.last < one.first) return false;
-      const bool is_due = may_visit() && (!matches_ || one.first == range.first);
+      const bool is_due = may_visit();
       const bool is_match = is_due && filter().admits(one, &network);
       if (is_match) hosts_.note_match(wants_texts());
       if (!is_due || (is_match && !add({network.vrf, one.first}, text_of(plan, network, one))))
         rest = one.first;
-      return !rest;
+      return !rest && one.last < range.last;
     });
     return rest;
   }
@@ -115,38 +167,36 @@ class AllocatedAddresses final : public AddressWalk {
     return text;
   }
 
-  std::optional<NetworkScans> scans_;
-  // The VRFs and addresses of the matches, or nullopt if no index is used.
-  std::optional<std::set<AddressPlace>> matches_;
   SparseHosts hosts_;
 };
 
-class ObservedAddresses final : public AddressWalk {
+class ObservedAddresses final : public NarrowedWalk {
  public:
   ObservedAddresses(AddressWalkRequest request, FindingStatuses statuses)
-      : AddressWalk(std::move(request)), statuses_(statuses) {}
+      : NarrowedWalk(std::move(request)), statuses_(statuses) {}
 
  private:
   bool has(FindingStatus status) const { return statuses_.test(static_cast<std::size_t>(status)); }
 
-  // Skips to the next observed address, because every status except `unseen` requires an
-  // observation.
-  std::optional<AddressPlace> skip(const ipam::PinnedView& plan,
-                                   const AddressPlace& from) override {
-    if (has(FindingStatus::unseen)) return from;
-    AddressPlace next{from.vrf, {ipam::Family::ipv6, 0}};
-    if (from.address.family == ipam::Family::ipv6) next = {ipam::VrfId(from.vrf.value() + 1), {}};
-    plan.current().visit_observations(from.vrf, from.address, [&](const ipam::Observation& seen) {
-      next = {from.vrf, seen.address};
-      return false;
-    });
-    return next;
+  Task<> prepare(Steps& steps, const ipam::PinnedView& plan) override {
+    Candidates candidates = indexed_hosts();
+    // Few allocated hosts have one of the other statuses, so the sieve finds those faster.
+    const bool wants_many =
+        has(FindingStatus::ok) || has(FindingStatus::stale) || has(FindingStatus::unseen);
+    // A filter sees a block as one of its addresses, so walk_all() alone can decide.
+    const Filter none;
+    const bool is_worth_sifting = candidates.has_sieve() && has_all_addresses();
+    if (wants_many && (candidates.is_selective() || is_worth_sifting))
+      co_await collect_matches(steps, plan, candidates, none);
+    using enum FindingSieve::Items;
+    sieve_.emplace(scans_.emplace(plan.current()), filter(),
+                   matches_ ? findings_without_hosts : findings, statuses_);
   }
 
-  std::optional<ipam::Address> walk(const ipam::PinnedView& plan, const ipam::Network& network,
-                                    const ipam::AddressRange& range) override {
+  std::optional<ipam::Address> walk_all(const ipam::PinnedView& plan, const ipam::Network& network,
+                                        const ipam::AddressRange& range) override {
     const ipam::StateMachine& state = plan.current();
-    const auto newest = (scans_ ? *scans_ : scans_.emplace(state)).newest_day(network);
+    const auto newest = scans_->newest_day(network);
     if (!newest) return std::nullopt;
     // One address more than the limit is fetched, to know where the next step continues.
     const std::vector<ipam::Address> addresses = addresses_with_findings(
@@ -171,7 +221,6 @@ class ObservedAddresses final : public AddressWalk {
   }
 
   FindingStatuses statuses_;
-  std::optional<NetworkScans> scans_;
 };
 
 Body list_allocated_addresses(const Call& call) {

@@ -6,6 +6,30 @@
 #include "api/filter/finding.hpp"
 
 namespace api {
+namespace {
+
+// A write between two steps can give a stretch addresses that were already counted.
+ipam::Stretch rest_of_stretch(const ipam::StateMachine& state, ipam::Stretch stretch,
+                              const ipam::Address& from) {
+  stretch.is_whole_network = false;
+  std::erase_if(stretch.runs, [&](const ipam::FindingRun& run) { return run.last < from.value; });
+  if (stretch.runs.empty()) return stretch;
+  ipam::FindingRun& divided = stretch.runs.front();
+  state.visit_observations(stretch.network->vrf, {from.family, divided.first},
+                           [&](const ipam::Observation& seen) {
+                             if (seen.address < from) --divided.observations;
+                             return seen.address < from;
+                           });
+  return stretch;
+}
+
+bool has_differences(const ipam::Stretch& whole) {
+  using enum ipam::FindingStatus;
+  return whole.statuses[number_of(unknown)] || whole.statuses[number_of(conflict)] ||
+         whole.statuses[number_of(mismatch)] || whole.has_stale(whole.newest_scan);
+}
+
+}  // namespace
 
 bool NetworkFindings::operator<(const NetworkFindings& other) const {
   const auto urgency = [](const FindingCounts& of) {
@@ -18,12 +42,17 @@ bool Census::advance(const ipam::StateMachine& state, std::size_t visits_max) {
   for (std::size_t visits = 0; visits < visits_max; ++visits) {
     if (next_ == ipam::Address() && !select_vrf(state)) return true;
     bool is_paused = false;
-    state.visit_observations(vrf_, next_, [&](const ipam::Observation& seen) {
-      is_paused = visits++ == visits_max;
-      if (is_paused) next_ = seen.address;
-      else count(state, seen);
+    const ipam::U128 end = ipam::Prefix{{next_.family, 0}, 0}.last().value;
+    const auto take = [&](const ipam::Stretch& stretch) {
+      if (stretch.first < next_.value)
+        count(rest_of_stretch(state, stretch, next_));
+      else
+        count(stretch);
+      is_paused = visits >= visits_max && stretch.last < end;
+      if (is_paused) next_.value = stretch.last + 1;
       return !is_paused;
-    });
+    };
+    state.finding_index().visit(vrf_, next_, ipam::FindingIndex::Reach::observed, visits, take);
     if (is_paused) return false;
     while (!open_.empty()) close_network();
     if (next_.family == ipam::Family::ipv4) {
@@ -53,22 +82,26 @@ bool Census::select_vrf(const ipam::StateMachine& state) {
   return is_found;
 }
 
-void Census::count(const ipam::StateMachine& state, const ipam::Observation& seen) {
-  const ipam::Network* const network = state.network_of(seen.address, vrf_);
-  if (network == nullptr) return;
-  while (!open_.empty() && !open_.back().prefix.contains(seen.address)) close_network();
+void Census::count(const ipam::Stretch& stretch) {
+  if (stretch.observations == 0 || (stretch.is_whole_network && !has_differences(stretch))) {
+    counts_.total += stretch.observations;
+    return;
+  }
+  const ipam::Network* const network = stretch.network;
+  const ipam::Address last{next_.family, stretch.last};
+  while (!open_.empty() && !open_.back().prefix.contains(last)) close_network();
   if (open_.empty() || open_.back().findings.id != network->id)
     open_.push_back({{network->id}, network->prefix});
   OpenNetwork& current = open_.back();
   FindingCounts& here = current.findings.counts;
-  current.newest = std::max(current.newest, seen.last_scanned());
-  ++here.total;
-  const FindingStatus status =
-      status_of(find_at(state, *network, seen.address, seen), seen.last_seen);
-  if (status == FindingStatus::unknown) ++here.unknown;
-  if (status == FindingStatus::conflict) ++here.conflict;
-  if (status == FindingStatus::mismatch) ++here.mismatch;
-  if (status == FindingStatus::ok) ++current.agreeing[seen.last_seen];
+  current.newest = std::max(current.newest, stretch.newest_scan);
+  for (const ipam::FindingRun& run : stretch.runs) {
+    here.total += run.observations;
+    if (run.status == FindingStatus::unknown) here.unknown += run.observations;
+    if (run.status == FindingStatus::conflict) here.conflict += run.observations;
+    if (run.status == FindingStatus::mismatch) here.mismatch += run.observations;
+    if (run.status == FindingStatus::ok) current.agreeing[run.last_seen] += run.observations;
+  }
 }
 
 void Census::close_network() {

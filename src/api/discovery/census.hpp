@@ -7,7 +7,7 @@
 #include <set>
 #include <vector>
 
-#include "ipam/model/addresses/observation.hpp"
+#include "ipam/index/observations/finding_index.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace api {
@@ -37,7 +37,8 @@ class Census {
   // VRFs.
   explicit Census(std::vector<ipam::VrfId> vrfs = {}) : vrfs_(std::move(vrfs)) {}
 
-  // Examines at most `visits_max` more observations and VRFs. Returns true when it has finished.
+  // Stops after the stretch in which the work reaches `visits_max` (see ipam::FindingIndex).
+  // Returns true when it has finished.
   bool advance(const ipam::StateMachine& state, std::size_t visits_max);
 
   // These are complete once advance() has returned true.
@@ -56,7 +57,7 @@ class Census {
   };
 
   bool select_vrf(const ipam::StateMachine& state);
-  void count(const ipam::StateMachine& state, const ipam::Observation& seen);
+  void count(const ipam::Stretch& stretch);
   void close_network();
 
   std::vector<ipam::VrfId> vrfs_;

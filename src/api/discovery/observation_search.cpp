@@ -1,9 +1,11 @@
 #include "api/discovery/observation_search.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "api/discovery/finding_filter.hpp"
+#include "api/discovery/finding_sieve.hpp"
 
 namespace api {
 namespace {
@@ -46,19 +48,35 @@ bool ObservationSearch::advance(const ipam::PinnedView& plan) {
 }
 
 bool ObservationSearch::search_vrf(const ipam::PinnedView& plan, const ipam::Vrf& vrf) {
-  bool is_paused = false;
-  const auto visit = [&](const ipam::Observation& seen) {
-    is_paused = ++step_visits_ > observation_step_visits;
-    if (is_paused)
-      next_ = seen.address;
-    else
-      consider(plan, vrf, seen);
-    return !is_paused && !has_more_;
-  };
-  plan.current().visit_observations(vrf.id, next_, visit);
-  if (!is_paused && !has_more_ && next_.family == ipam::Family::ipv4)
-    plan.current().visit_observations(vrf.id, {ipam::Family::ipv6, 0}, visit);
-  return !is_paused;
+  const ipam::StateMachine& state = plan.current();
+  while (step_visits_ <= observation_step_visits) {
+    bool has_next = false;
+    state.visit_observations(vrf.id, next_, [&](const ipam::Observation&) {
+      has_next = true;
+      return false;
+    });
+    if (has_next && !search_block(plan, vrf)) continue;
+    if (has_more_ || next_.family == ipam::Family::ipv6) return true;
+    next_ = {ipam::Family::ipv6, 0};
+  }
+  return false;
+}
+
+bool ObservationSearch::search_block(const ipam::PinnedView& plan, const ipam::Vrf& vrf) {
+  const ipam::StateMachine& state = plan.current();
+  std::size_t work = 0;
+  const ipam::ObservedTexts& texts = state.finding_index().texts_at(vrf.id, next_, work);
+  const ipam::Rows rows = observed_rows(clue_, texts, nullptr);
+  const auto begin = std::ranges::lower_bound(texts.addresses, next_.value);
+  for (std::size_t row = rows.next(static_cast<std::size_t>(begin - texts.addresses.begin()));
+       row < texts.addresses.size() && !has_more_; row = rows.next(row + 1)) {
+    next_.value = texts.addresses[row];
+    if (step_visits_++ > observation_step_visits) return false;
+    consider(plan, vrf, state.observation(next_, vrf.id).value());
+  }
+  step_visits_ += work * observation_lookup_visits;
+  next_.value = texts.last + 1;
+  return has_more_ || texts.last == ipam::Prefix{{next_.family, 0}, 0}.last().value;
 }
 
 void ObservationSearch::consider(const ipam::PinnedView& plan, const ipam::Vrf& vrf,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "api/core/caller.hpp"
+#include "api/filter/clue.hpp"
 #include "api/filter/finding.hpp"
 #include "api/query/search_terms.hpp"
 
@@ -36,6 +37,8 @@ class ObservationSearch {
   // These return false if they must continue in the next step.
   bool search_vrf(const ipam::PinnedView& plan, const ipam::Vrf& vrf);
   bool find_newest_days(const ipam::StateMachine& state);
+  // Searches one block of the index. Returns true if the address family needs no further search.
+  bool search_block(const ipam::PinnedView& plan, const ipam::Vrf& vrf);
 
   void consider(const ipam::PinnedView& plan, const ipam::Vrf& vrf, const ipam::Observation& seen);
 
@@ -43,6 +46,7 @@ class ObservationSearch {
   const Filter& filter_;
   const Caller& caller_;
   std::size_t limit_;
+  Clue clue_ = terms_.clue_of_observations();
   // The next step continues at this VRF and address.
   ipam::VrfId vrf_ = ipam::vrf_default;
   ipam::Address next_;

@@ -59,13 +59,9 @@ Finding find_at(const ipam::StateMachine& state, const ipam::Network& network,
 FindingStatus status_of(const Finding& finding, ipam::Day newest) {
   if (!finding.observation) return FindingStatus::unseen;
   const ipam::Observation& seen = *finding.observation;
-  if (ipam::is_conflict(seen)) return FindingStatus::conflict;
-  const bool is_trace = seen.released_on != 0;
-  if (!finding.allocation_id)
-    return finding.is_reserved || is_trace ? FindingStatus::reserved : FindingStatus::unknown;
-  if (seen.mac != 0 && finding.planned_mac != 0 && seen.mac != finding.planned_mac)
-    return is_trace ? FindingStatus::unseen : FindingStatus::mismatch;
-  return ipam::is_recent(seen.last_seen, newest) ? FindingStatus::ok : FindingStatus::stale;
+  const ipam::PlannedUse planned{finding.allocation_id.has_value(), finding.planned_mac,
+                                 finding.is_reserved};
+  return ipam::dated_status(ipam::undated_status(seen, planned), seen.last_seen, newest);
 }
 
 void write_mac(JsonWriter& json, std::string_view name, ipam::MacNumber mac) {

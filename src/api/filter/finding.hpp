@@ -2,7 +2,6 @@
 #pragma once
 
 #include <array>
-#include <bitset>
 #include <map>
 #include <optional>
 #include <string>
@@ -11,24 +10,15 @@
 
 #include "api/core/json_writer.hpp"
 #include "api/core/query.hpp"
-#include "ipam/model/addresses/observation.hpp"
+#include "ipam/index/observations/finding_status.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace api {
 
-// The result of comparing an address with the address plan. An address gets the first status that
-// applies, except that `conflict` takes precedence over `reserved`. Statuses are computed on every
-// read and are never stored.
-enum class FindingStatus : std::uint8_t {
-  unseen,
-  reserved,
-  conflict,
-  unknown,
-  mismatch,
-  stale,
-  ok,
-};
-inline constexpr std::array<std::string_view, 7> finding_status_names = {
+using ipam::FindingStatus;
+using ipam::FindingStatuses;
+
+inline constexpr std::array<std::string_view, ipam::finding_status_count> finding_status_names = {
     "unseen", "reserved", "conflict", "unknown", "mismatch", "stale", "ok"};
 inline std::string_view to_string(FindingStatus status) {
   return finding_status_names.at(static_cast<std::size_t>(status));
@@ -37,7 +27,6 @@ inline bool is_unanswered(FindingStatus status) {
   return status == FindingStatus::unseen || status == FindingStatus::stale;
 }
 
-using FindingStatuses = std::bitset<finding_status_names.size()>;
 // Reads the parameter `status`, which selects all statuses by default. On failure, returns the HTTP
 // error response.
 base::Result<FindingStatuses, http::Response> read_finding_statuses(const Query& query);

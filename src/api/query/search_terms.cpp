@@ -75,6 +75,17 @@ Clue SearchTerms::clue() const {
   return Clue::any_of(std::move(readings));
 }
 
+Clue SearchTerms::clue_of_observations() const {
+  std::vector<Clue> readings(1, whole_.clue_of_observations());
+  for (const Meaning& meaning : meanings_) {
+    std::vector<Clue> words;
+    words.reserve(meaning.words.size());
+    for (const TextMatch& word : meaning.words) words.push_back(word.clue_of_observations());
+    if (!words.empty()) readings.push_back(Clue::all_of(std::move(words)));
+  }
+  return Clue::any_of(std::move(readings));
+}
+
 bool SearchTerms::describes(const ipam::Label& site) const {
   const auto has_words = [this](const auto& object) {
     const auto is_in = [&object](const TextMatch& word) { return word.in(object); };

@@ -38,6 +38,8 @@ class SearchTerms {
 
   // Returns a clue to the allocations that match. REQUIRES: the terms are resolved.
   Clue clue() const;
+  // Returns a clue to the observations in which matches_words() finds the words.
+  Clue clue_of_observations() const;
 
   template <class Object>
   bool matches(const ipam::PinnedView& plan, const Object& object) const {

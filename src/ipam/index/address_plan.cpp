@@ -5,6 +5,7 @@
 
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
+#include "ipam/index/observations/finding_index.hpp"
 #include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/digest.hpp"
 
@@ -216,6 +217,8 @@ void AddressPlan::move_gateway(NetworkState& state, const std::optional<Address>
     return address && state.usable.first <= *address && *address <= state.usable.last;
   };
   if (before == after) return;
+  for (const auto& gateway : {before, after})
+    if (gateway) forget_findings(state.network.vrf, *gateway, *gateway);
   if (is_usable(after) && !state.withheld)
     state.withheld = std::make_unique<Withheld>(state.usable);
   if (!state.withheld) return;
@@ -252,8 +255,12 @@ void AddressPlan::put_vrf(Vrf vrf) {
 void AddressPlan::remove_vrf(VrfId id) {
   const auto it = vrfs_.find(id);
   ASSERT(it != vrfs_.end() && it->second.tree.size() == 0 && id != vrf_default);
-  for (const Family family : {Family::ipv4, Family::ipv6})
+  for (const Family family : {Family::ipv4, Family::ipv6}) {
     remove_observations(id, {family, 0}, ~U128{0});
+    if (!finding_index_) continue;
+    finding_index_->forget(id, {family, 0}, ~U128{0});
+    finding_index_->forget_texts(id, {family, 0}, ~U128{0});
+  }
   if (journal_.is_open())
     journal_.note([old = it->second.vrf](AddressPlan& plan) { plan.put_vrf(old); });
   superseded_->keep(it->second.vrf);
@@ -288,6 +295,7 @@ const Network& AddressPlan::add_network(Network network) {
   const bool is_inserted = tree.insert(prefix, &state);
   ASSERT(is_inserted);
   move_gateway(state, std::nullopt);
+  forget_findings(state.network.vrf, prefix.base, prefix.last());
   catalog_.add_terms(state.network);
   add_lookups(state);
   if (state.network.extras && state.network.extras->threshold_percent > 0)
@@ -337,6 +345,7 @@ void AddressPlan::remove_network(NetworkId id) {
   if (parent != nullptr) UsageIndex::note_subnet(*parent, it->second, -1);
   catalog_.remove_terms(it->second.network);
   remove_lookups(it->second);
+  forget_findings(it->second.network.vrf, prefix.base, prefix.last());
   tree.erase(prefix);
   networks_.erase(it);
   tree.for_each_child_of(prefix, [&](NetworkState& child) { child.placed_at = revision_; });
@@ -385,6 +394,7 @@ void AddressPlan::add_allocation(const Allocation& allocation) {
   const bool is_new = state.allocations.insert(added);
   ASSERT(is_new);
   if (text_index_) text_index_->note_write(id, added);
+  forget_findings(state.network.vrf, allocation.first, allocation.last);
   state.allocated += allocation.last.value - allocation.first.value + 1;
   ++vrfs_.at(state.network.vrf).allocation_count;
   if (state.hostnames && !allocation.hostname.empty())
@@ -419,6 +429,8 @@ void AddressPlan::replace_allocation(const Allocation& allocation) {
   state.allocations.replace(after);  // while the one before can still be read
   allocations_.replace(after);
   if (text_index_) text_index_->note_write(id, after);
+  if (finding_index_ && planned_mac_of(before) != planned_mac_of(allocation))
+    forget_findings(state.network.vrf, allocation.first, allocation.last);
   if (journal_.is_open())
     journal_.note([before = std::move(before)](AddressPlan& plan) {
       plan.replace_allocation(before);
@@ -439,6 +451,7 @@ Allocation AddressPlan::remove_allocation(AllocationId id) {
   ASSERT(was_there);  // what stays behind would be read after it is gone
   allocations_.remove(id);
   if (text_index_) text_index_->note_write(id, {});
+  forget_findings(state.network.vrf, removed.first, removed.last);
   state.allocated -= removed.last.value - removed.first.value + 1;
   --vrfs_.at(state.network.vrf).allocation_count;
   give_back(state, removed.first.value, removed.last.value);
@@ -473,6 +486,7 @@ const Reservation& AddressPlan::add_reservation(Reservation reservation) {
   catalog_.add_terms(added);
   note_changed(ObjectKind::reservation, state, added.first);
   UsageIndex::note_reservation(state, added);
+  forget_findings(state.network.vrf, added.first, added.last);
   if (!state.withheld) state.withheld = std::make_unique<Withheld>(state.usable);
   ASSERT(state.first_reservation_in(added.first.value, added.last.value) == nullptr);
   state.withheld->reservations.emplace(added.first.value, &added);
@@ -508,6 +522,7 @@ void AddressPlan::remove_reservation(ReservationId id) {
   catalog_.remove_terms(removed);
   note_changed(ObjectKind::reservation, state, removed.first);
   UsageIndex::note_reservation(state, removed);
+  forget_findings(state.network.vrf, removed.first, removed.last);
   Withheld& withheld = *state.withheld;
   withheld.reservations.erase(removed.first.value);
   reservations_.erase(it);

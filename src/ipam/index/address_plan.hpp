@@ -37,6 +37,7 @@
 
 namespace ipam {
 
+class FindingIndex;
 struct SightingContext;
 class TextIndex;
 
@@ -275,6 +276,7 @@ class AddressPlan {
   const std::shared_ptr<Superseded>& superseded() const { return superseded_; }
   const std::shared_ptr<RecentChanges>& recent_changes() const { return recent_changes_; }
   TextIndex& text_index();  // The first call creates it.
+  FindingIndex& finding_index();  // The first call creates it.
   UsageIndex& usage() { return usage_; }
 
   // Of the changes that follow, for NetworkState::placed_at.
@@ -314,6 +316,8 @@ class AddressPlan {
   // Must be called after addresses of this range became free or withheld, or their observations
   // changed.
   void refresh_unobserved(const NetworkState& state, U128 first, U128 last) const;
+  // Calls FindingIndex::forget() if that index exists.
+  void forget_findings(VrfId vrf, const Address& first, const Address& last);
   // These two enclose every change to the prefix, the VRF, the tags or the metadata of a network.
   void remove_lookups(const NetworkState& state);
   void add_lookups(const NetworkState& state);
@@ -345,6 +349,7 @@ class AddressPlan {
   std::shared_ptr<RecentChanges> recent_changes_ = std::make_shared<RecentChanges>();
   std::map<std::uint64_t, OrderedNetworks> ordered_;  // The key is the hash of a term.
   std::shared_ptr<TextIndex> text_index_;
+  std::shared_ptr<FindingIndex> finding_index_;
   UsageIndex usage_{*this};
   std::uint64_t steps_ = 0;
   Revision revision_{UINT64_MAX};  // while the plan is loaded: later than any

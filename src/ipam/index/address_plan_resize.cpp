@@ -74,6 +74,8 @@ const Network& AddressPlan::resize_network(NetworkId id, const Prefix& prefix) {
   NetworkState* const parent = tree.parent_of(before);
   before_change(&state);
   before_change(parent);
+  for (const Prefix& one : {before, prefix})
+    forget_findings(state.network.vrf, one.base, one.last());
   tree.erase(before);
   ASSERT(tree.parent_of(prefix) == parent);
   // Who is a child of one of the two changes hands where it is in only one of the prefixes.
@@ -122,6 +124,7 @@ void AddressPlan::move_network(NetworkId id, VrfId vrf) {
   steps_ += movers.size();
   for (const NetworkState* const mover : movers) before_change(mover);
   if (text_index_) text_index_->forget_observations();
+  for (const VrfId one : {before, vrf}) forget_findings(one, prefix.base, prefix.last());
   before_change(from.parent_of(prefix));
   before_change(to.parent_of(prefix));
   for (NetworkState* const mover : movers) from.erase(mover->network.prefix);

@@ -9,7 +9,7 @@
 
 namespace server {
 
-// The maximum number of observations that one step counts, which takes a few milliseconds.
+// A step ends once it has read this many observations, which takes a few milliseconds.
 inline constexpr std::size_t observations_per_step_max = 5'000;
 
 class FindingGauges {

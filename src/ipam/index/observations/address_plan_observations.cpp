@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "ipam/index/address_plan.hpp"
+#include "ipam/index/observations/finding_index.hpp"
 #include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
@@ -76,6 +77,12 @@ struct UnobservedUpkeep {
   }
 };
 
+bool has_texts_of(PackedObservation stored, const Observation& seen) {
+  if (!stored) return false;
+  const Observation old = stored.unpacked(seen.vrf);
+  return old.hostname == seen.hostname && old.mac == seen.mac && old.other_mac == seen.other_mac;
+}
+
 }  // namespace
 
 const AddressSet& AddressPlan::allocatable(const NetworkState& state) const {
@@ -107,6 +114,9 @@ void AddressPlan::put_observation(const Observation& observation) {
         plan.remove_observations(vrf, address, address.value);
       });
   }
+  forget_findings(vrf, address, address);
+  if (finding_index_ && !has_texts_of(observations_.find(vrf, address), observation))
+    finding_index_->forget_texts(vrf, address, address.value);
   observations_.put(observation);
   if (text_index_ && state != nullptr)
     if (const PackedAllocation host = state->first_allocation_in(address.value, address.value))
@@ -123,6 +133,8 @@ std::size_t AddressPlan::remove_observations(VrfId vrf, const Address& first, U1
     if (journal_.is_open())
       journal_.note([was = old.unpacked(vrf)](AddressPlan& plan) { plan.put_observation(was); });
     observations_.remove(vrf, address);
+    forget_findings(vrf, address, address);
+    if (finding_index_) finding_index_->forget_texts(vrf, address, address.value);
     if (state != nullptr) refresh_unobserved(*state, address.value, address.value);
     ++count;
   }

@@ -6,6 +6,12 @@
 namespace ipam {
 
 std::optional<std::string> parse_mac(std::string_view text) {
+  const std::optional<MacNumber> number = parse_mac_number(text);
+  if (!number) return std::nullopt;
+  return mac_text(*number);
+}
+
+std::optional<MacNumber> parse_mac_number(std::string_view text) {
   constexpr std::size_t octets = 6;
   // The digits are read both as one number and as one octet for each group.
   MacNumber of_digits = 0, of_groups = 0;
@@ -30,8 +36,8 @@ std::optional<std::string> parse_mac(std::string_view text) {
       has_long_group = true;
     }
   }
-  if (digits == 2 * octets) return mac_text(of_digits);
-  if (groups == octets && !has_long_group) return mac_text(of_groups);
+  if (digits == 2 * octets) return of_digits;
+  if (groups == octets && !has_long_group) return of_groups;
   return std::nullopt;
 }
 
@@ -54,8 +60,8 @@ MacNumber to_number(std::string_view mac) {
 }
 
 MacNumber planned_mac_of(const Allocation& allocation) {
-  const std::optional<std::string> mac = mac_of(allocation);
-  return mac ? to_number(*mac) : 0;
+  const std::string* const text = find_value(metadata_of(allocation), mac_key);
+  return text != nullptr ? parse_mac_number(*text).value_or(0) : 0;
 }
 
 std::string mac_text(MacNumber mac) {

@@ -25,6 +25,8 @@ std::optional<std::string> mac_of(const Allocation& allocation);
 
 using MacNumber = std::uint64_t;  // a 48-bit MAC address, or 0 for none
 inline constexpr MacNumber mac_number_max = 0xffff'ffff'ffff;
+// Accepts the same notations as parse_mac().
+std::optional<MacNumber> parse_mac_number(std::string_view text);
 // REQUIRES: `mac` is a result of parse_mac().
 MacNumber to_number(std::string_view mac);
 // Returns the MAC address of the allocation, or 0.
