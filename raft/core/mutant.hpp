@@ -49,6 +49,7 @@
 #define RAFT_SEARCH_MUTANT_LIST(X)                                                   \
   X(first_entry_is_empty) /* The initial members' incarnations are recorded later. */ \
   X(majority_bootstraps)  /* CoreOptions::founders_all_vote is ignored. */           \
+  X(rejected_append_commits) /* An announced commit counts without its entry. */     \
   X(votes_despite_leader) /* thesis 4.2.3 */
 
 #ifdef RAFT_MUTANTS

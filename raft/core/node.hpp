@@ -115,6 +115,9 @@ class RaftCore {
   // Appends; the entries have consecutive indexes from the one returned. A refusal means that none
   // was appended.
   base::Result<LogPosition, Refusal> propose(std::vector<base::SharedBytes> commands);
+  // On a leader: a request on `peer` waits for the entry at `index`. Its commit is then announced
+  // to that member even before the member has acknowledged the entry.
+  void on_commit_awaited(NodeId peer, Index index);
   base::Result<Index, Refusal> add_member(NodeId id, const std::string& address);
   base::Result<Index, Refusal> remove_member(NodeId id);
   // The member listens there now. The index is that of the configuration that says so. Not taken

@@ -55,6 +55,7 @@ class Progress {
   std::uint64_t read_round = 0;  // the latest one that it confirmed
   std::size_t round_place = 0;   // The number of members that confirmed that round earlier.
   Index commit_sent;
+  Index commit_awaited;  // A request on that member waits for the commit of this entry.
   std::uint64_t ticks_since_heard = 0;
   bool heard = false;
   bool disconnected = false;  // its connection broke, and it was not heard since

@@ -66,6 +66,7 @@ void RaftCore::answer_reads(Leader& leader) {
 }
 
 void RaftCore::answer_read(const ReadQueue::Read& read, bool ok) {
+  if (ok) on_commit_awaited(read.requester, read.index);
   if (read.requester == id())
     read_states_.push_back({read.context, ok, read.index});
   else

@@ -65,10 +65,19 @@ void RaftCore::send_appends(Leader& leader) {
     // A new record may have nothing to send, but where the logs agree must still be found out.
     if (!progress.paused() && progress.state() == Progress::State::probe)
       send_append(leader, peer, progress);
-    // News of the commit index goes out at once: a follower's clients wait for it.
-    if (!progress.paused() && progress.commit_sent < std::min(commit_, progress.match()))
-      send_append(leader, peer, progress);
+    // An awaited commit follows its entry at once. That is safe, because a follower that lacks the
+    // entry rejects the message. (Rejected: doing so for every commit. By the time of the
+    // acknowledgement, the next entry has often carried it without a message of its own.)
+    if (progress.commit_sent >= commit_ || progress.paused()) continue;
+    if (progress.commit_sent >= std::max(progress.match(), progress.commit_awaited)) continue;
+    COVER_IF(commit_announced_early, progress.commit_sent >= progress.match());
+    send_append(leader, peer, progress);
   }
+}
+
+void RaftCore::on_commit_awaited(NodeId peer, Index index) {
+  if (auto* progress = progress_of(peer))
+    progress->commit_awaited = std::max(progress->commit_awaited, index);
 }
 
 bool RaftCore::catches_up(const Progress& progress) const {
@@ -257,6 +266,7 @@ void RaftCore::handle(NodeId from, const AppendEntries& request) {
   }
   if (request.previous.index < commit_ || log_.matches(request.previous))
     return accept_entries(request);
+  if (MUTANT(rejected_append_commits)) commit_to(std::max(commit_, request.commit));
   const Index limit = std::min(request.previous.index, log_.last_index());
   const Index hint = log_.last_index_with_term_at_most(request.previous.term, limit);
   send(from, AppendEntriesResponse{request.progress_id, true, request.previous.index,

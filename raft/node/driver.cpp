@@ -503,7 +503,7 @@ void Driver::append_forwarded(const ClockReading& now) {
   const bool is_held = takes_them && commit_watch_.holds_proposals(core_);
   if (is_held && !commit_watch_.is_stalled()) return;
   if (takes_them && !is_held && !host_behind_ && append(forwarded_to_us_.proposals(), now).ok())
-    return forwarded_to_us_.appended();
+    return forwarded_to_us_.appended(core_);
   if (takes_them || !forwarded_to_us_.passes_on())
     return forwarded_to_us_.refuse(output_.messages);
   if (!core_.is_leader() && core_.leader())

@@ -30,6 +30,12 @@ std::vector<Proposal> ForwardedProposals::proposals() const {
   return out;
 }
 
+void ForwardedProposals::appended(RaftCore& core) {
+  Index index = core.log().last_index() - waiting_.size();
+  for (const Waiting& waiting : waiting_) core.on_commit_awaited(waiting.from, ++index);
+  waiting_.clear();
+}
+
 void ForwardedProposals::refuse(std::vector<Message>& out) {
   std::map<NodeId, ForwardRefused> refused;
   for (const Waiting& waiting : waiting_) refused[waiting.from].ids.push_back(waiting.proposal.id);

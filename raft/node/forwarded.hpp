@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "raft/core/message.hpp"
+#include "raft/core/node.hpp"
 
 namespace raft {
 
@@ -31,8 +31,8 @@ class ForwardedProposals {
   bool empty() const { return waiting_.empty(); }
   std::vector<Proposal> proposals() const;
 
-  // What becomes of those that wait. Appended by this node:
-  void appended() { waiting_.clear(); }
+  // What becomes of those that wait. Appended by this node, as the last entries of `core`:
+  void appended(RaftCore& core);
   // Certainly not appended: their nodes are told.
   void refuse(std::vector<Message>& out);
   // This node hands leadership over.

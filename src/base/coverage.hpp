@@ -28,6 +28,8 @@
   X(starts_with_backward_step, node)                                                              \
   X(forward_step_replayed, node)           /* only raft.db had it at the start */                 \
   X(backward_step_replayed, node)                                                                 \
+  /* Replication */                                                                               \
+  X(commit_announced_early, both)          /* before the member has acknowledged the entry */     \
   /* Slow storage */                                                                              \
   X(stalled_state_moves_leader, node)                                                             \
   X(stalled_leader_stays, node)            /* no other voter is better off */                     \

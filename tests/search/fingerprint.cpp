@@ -36,7 +36,7 @@
 #define PROGRESS_FIELDS(KEEP, SKIP)                                                           \
   KEEP(id_), KEEP(match_), KEEP(next_), KEEP(state_), KEEP(probe_sent_), KEEP(read_round),    \
   KEEP(commit_sent), KEEP(heard), KEEP(ticks_since_heard), KEEP(disconnected), KEEP(process), \
-  KEEP(probe_repeats_), KEEP(round_place),                                                    \
+  KEEP(probe_repeats_), KEEP(round_place), KEEP(commit_awaited),                              \
   /* Only a tick reads this. */                                                               \
   SKIP(recently_active),                                                                      \
   /* A search sends too little to fill the window. */                                         \

@@ -55,6 +55,10 @@ void Machine::perform(Action action, std::uint64_t argument) {
     case Action::heartbeat: return raft::Inspector::expire_heartbeat_timer(core);
     case Action::disconnect: return core.on_peer_disconnected(core.leader());
     case Action::write: return void(core.propose({base::share(std::to_string(argument))}));
+    case Action::forward:
+      if (const auto position = core.propose({base::share("from " + std::to_string(argument))}))
+        core.on_commit_awaited(raft::NodeId(argument), position->index);
+      return;
     case Action::read: return void(core.read_index(argument));
     case Action::transfer: return void(core.transfer_leader(raft::NodeId(argument)));
     case Action::remove: return void(core.remove_member(raft::NodeId(argument)));

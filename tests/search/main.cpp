@@ -19,7 +19,7 @@ constexpr std::string_view usage = R"(usage: explore WORD...       run one searc
        explore --file FILE   run the search in each line of FILE
 
   ACTION=N       allow up to N of these steps: timeout, disconnect, heartbeat, write, read,
-                 restart, wipe, transfer, remove or lose
+                 forward, restart, wipe, transfer, remove or lose
   delay=N        stall or resume a link or a disk up to N times (default: try every order)
   bootstrap      start with empty disks instead of a leader
   slow_disks     make each disk write a step

@@ -54,6 +54,7 @@ std::vector<Step> Model::steps(const ClusterState& state) const {
                                 Action::write, Action::read, Action::restart, Action::wipe})
       offer(action, node, node);
     for (std::uint8_t peer = 0; peer < node_count; ++peer) {
+      if (peer != node) offer(Action::forward, node, peer);
       offer(Action::transfer, node, peer);
       offer(Action::remove, node, peer);
       if (state.is_stalled[node][peer])

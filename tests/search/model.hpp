@@ -18,6 +18,7 @@ struct ClusterState {
   Past past;
   ByLink<bool> is_stalled{};
   Budgets left;
+  std::array<std::uint8_t, 3> padding{};  // Every byte of a state is hashed.
 };
 
 class Model {

@@ -15,6 +15,7 @@ enum class Action : std::uint8_t {
   disconnect,  // The node notices that the connection from its leader has closed.
   heartbeat,
   write,
+  forward,  // The node appends a write for whose commit the peer waits.
   read,
   restart,   // The node loses its memory, its pending writes and the messages on their way to it.
   wipe,      // It also loses its disk, and starts as an initial member again.
@@ -26,9 +27,9 @@ enum class Action : std::uint8_t {
   deliver,  // The oldest message from the peer arrives.
   persist,  // The oldest pending write becomes durable.
 };
-inline constexpr std::array<std::string_view, 13> action_names = {
-    "timeout",  "disconnect", "heartbeat", "write", "read",    "restart", "wipe",
-    "transfer", "remove",     "lose",      "delay", "deliver", "persist"};
+inline constexpr std::array<std::string_view, 14> action_names = {
+    "timeout", "disconnect", "heartbeat", "write", "forward", "read",    "restart",
+    "wipe",    "transfer",   "remove",    "lose",  "delay",   "deliver", "persist"};
 inline constexpr auto budget_count = static_cast<std::size_t>(Action::deliver);
 
 // Nodes are counted from 0 here, and their ids are counted from 1.

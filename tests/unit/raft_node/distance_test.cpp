@@ -137,6 +137,26 @@ TEST_CASE("bytes from another follower do not hide the failure of the leader") {
   CHECK(cluster.nodes.at(2).driver->core().leader() > NodeId(1));
 }
 
+TEST_CASE("a write at a distant follower does not wait for that follower's acknowledgement") {
+  TestCluster cluster({1, 2, 3});
+  cluster.elect(1);
+  int appends = 0;
+  cluster.loses = [&appends](const Message& message) {
+    if (message.to == NodeId(3) && std::holds_alternative<AppendEntries>(message.body)) ++appends;
+    return message.from == NodeId(3) && std::holds_alternative<AppendEntriesResponse>(message.body);
+  };
+  cluster.propose(2, "near");
+  cluster.propose(3, "distant");
+  cluster.run();
+  CHECK(cluster.nodes.at(3).state.size() == 2);
+
+  // The writes of other nodes still cost one message each.
+  appends = 0;
+  cluster.write(1, 5);
+  cluster.write(2, 5);
+  CHECK(appends == 10);
+}
+
 TEST_CASE("an idle leader transfers leadership to the nearest voter") {
   for (const std::uint64_t distant : {2, 3})
     for (int ticks = 20; ticks < 30; ++ticks) {
