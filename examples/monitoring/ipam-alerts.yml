@@ -156,6 +156,13 @@ groups:
           summary: "{{ $labels.instance }} has found two processes that claim to be the same node"
           description: "One of them runs on a copy of the other's disk. Request /api/v1/health to see both addresses, and stop the copy."
 
+      - alert: IpamDroppedNodeRunning
+        expr: ipam_condition{condition="dropped_node_running"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is contacted by a node that a recovery has dropped"
+          description: "Request /api/v1/health to see its address. Empty that node before the old nodes form a second cluster."
+
       - alert: IpamClockOff
         expr: max by (job, member) (abs(ipam_clock_offset_seconds)) > 1
         for: 1m

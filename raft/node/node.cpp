@@ -280,14 +280,19 @@ void Node::watch_clocks() {
 }
 
 void Node::watch_recoveries() {
-  if (core().leader()) return;
+  if (core().leader()) {
+    dropped_by_ = NodeId();
+    return;
+  }
   const std::vector<PeerStatus> all = peers();
+  for (const PeerStatus& peer : all)
+    if (peer.reports_recovery) dropped_by_ = peer.id;
   const auto is_untried = [](const PeerStatus& peer) {
     return !peer.is_reached && !peer.reaches_us && peer.failure.empty();
   };
   RecoveryReport report = RecoveryReport::none;
   if (std::ranges::any_of(all, is_untried)) report = RecoveryReport::awaited;
-  if (std::ranges::any_of(all, &PeerStatus::reports_recovery)) report = RecoveryReport::received;
+  if (dropped_by_) report = RecoveryReport::received;
   loop_.on_recovery_report(report);
 }
 

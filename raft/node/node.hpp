@@ -121,6 +121,13 @@ class Node : public Proposer, private HostLoop::Shell {
   std::string twins() const { return transport_ ? transport_->twins() : std::string(); }
   // See Transport::claimed_by.
   std::string claimed_by() const { return transport_ ? transport_->claimed_by() : std::string(); }
+  // The member that has reported a forced recovery since this node last had a leader, or 0. The
+  // report outlasts that member's process, because a reboot must not revive the old cluster.
+  NodeId dropped_by() const { return dropped_by_; }
+  // See Transport::dropped_callers.
+  std::vector<std::string> dropped_callers() const {
+    return transport_ ? transport_->dropped_callers() : std::vector<std::string>();
+  }
   // Connections to the raft port that were not let in; nullptr in standalone mode.
   const RefusalCounts* refusals() const { return transport_ ? &transport_->refusals() : nullptr; }
 
@@ -168,6 +175,7 @@ class Node : public Proposer, private HostLoop::Shell {
   LogPosition peers_as_of_{Index{~std::uint64_t{0}}, Term()};
   Term logged_term_;
   NodeId logged_leader_;
+  NodeId dropped_by_;
   NodeId last_leader_;  // also while there is none
   // What this leader has appended and when, until it is committed; a turn's entries share one.
   std::deque<std::pair<Index, std::chrono::steady_clock::time_point>> appended_;

@@ -62,7 +62,7 @@ class Introduction {
   bool has_recovery() const {
     return is_refusal_trusted_ && reports_recovery(dialer(), acceptor());
   }
-  // REQUIRES: done() or has_claim().
+  // REQUIRES: done(), has_claim() or has_recovery().
   const Handshake& other() const { return other_; }
   // What is missing where nothing comes any more: "no handshake came".
   std::string_view missing() const;

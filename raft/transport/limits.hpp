@@ -49,6 +49,8 @@ struct TransportLimits {
   // For each reason, so many refusals are logged in such a time; metrics count all.
   Duration refusal_window{60000};
   unsigned refusal_lines_max = 3;
+  // A node that a recovery has dropped dials every second, and counts as gone after this time.
+  Duration dropped_silence{5000};
 };
 
 }  // namespace raft

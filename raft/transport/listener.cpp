@@ -237,6 +237,7 @@ asio::awaitable<std::optional<PeerRefusal>> Listener::introduce(Inbound& inbound
   if (introduction.has_claim())
     claimed_by_ = fmt::format("node {} at {}", introduction.other().node_id.value(),
                               inbound.address.to_string());
+  if (introduction.has_recovery()) note_dropped(introduction.other().node_id, inbound);
   if (inbound.crowded_out)
     co_return PeerRefusal{RefusalReason::crowded, "too many connections have not completed the "
                                                   "handshake, so the oldest one was closed"};
@@ -275,9 +276,25 @@ std::string Listener::twins() const {
   return now() - twins_refused_ < 2 * limits_.twin_silence ? twins_ : std::string();
 }
 
+void Listener::note_dropped(NodeId node, const Inbound& refused) {
+  dropped_[node] = {refused.address, now()};
+  const auto last_heard = [](const auto& caller) { return caller.second.heard; };
+  if (dropped_.size() > members_max)
+    dropped_.erase(std::ranges::min_element(dropped_, {}, last_heard));
+}
+
+std::vector<std::string> Listener::dropped_callers() const {
+  std::vector<std::string> names;
+  for (const auto& [id, caller] : dropped_)
+    if (now() - caller.heard < limits_.dropped_silence)
+      names.push_back(fmt::format("node {} at {}", id.value(), caller.address.to_string()));
+  return names;
+}
+
 void Listener::establish(const std::shared_ptr<Inbound>& inbound) {
   inbound->established = true;
   inbound->heard = now();
+  dropped_.erase(inbound->other.node_id);
   strangers_.remove(inbound);
   std::shared_ptr<Inbound>& current = established_[inbound->other.node_id];
   if (current) {  // the peer knows that the older one is broken before we do

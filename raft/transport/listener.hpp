@@ -70,6 +70,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
   std::string twins() const;
   // See Transport::claimed_by.
   const std::string& claimed_by() const { return claimed_by_; }
+  std::vector<std::string> dropped_callers() const;  // See Transport.
 
  private:
   using Acceptor = std::shared_ptr<asio::ip::tcp::acceptor>;
@@ -86,6 +87,10 @@ class Listener : public std::enable_shared_from_this<Listener> {
     bool replaced = false;
     bool crowded_out = false;  // as a stranger
   };
+  struct DroppedCaller {
+    asio::ip::address address;
+    std::chrono::milliseconds heard{};
+  };
 
   asio::error_code listen_at(const asio::ip::tcp::endpoint& endpoint);
   static asio::awaitable<void> accept(std::shared_ptr<Listener> self, Acceptor acceptor);
@@ -95,6 +100,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
   void make_room_for(const Inbound& newcomer);
   std::string twin_of(const Handshake& other) const;
   void note_twins(NodeId node, const std::string& first, const Inbound& refused);
+  void note_dropped(NodeId node, const Inbound& refused);
   asio::awaitable<std::optional<PeerRefusal>> introduce(Inbound& inbound, FrameDecoder& decoder);
   // Gives the reason why the connection has to end.
   asio::awaitable<std::string> receive(Inbound& inbound, FrameDecoder& decoder);
@@ -120,6 +126,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
   std::map<NodeId, std::shared_ptr<Inbound>> established_;
   RefusalLog refusals_;
   std::string claimed_by_;
+  std::map<NodeId, DroppedCaller> dropped_;  // It has at most members_max entries.
   std::string twins_;  // the last that were refused, and when
   std::chrono::milliseconds twins_refused_{};
   bool closed_ = false;

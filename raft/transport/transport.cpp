@@ -230,6 +230,10 @@ std::string Transport::twins() const {
 
 const std::string& Transport::claimed_by() const { return implementation_->listener->claimed_by(); }
 
+std::vector<std::string> Transport::dropped_callers() const {
+  return implementation_->listener->dropped_callers();
+}
+
 const RefusalCounts& Transport::refusals() const {
   return implementation_->listener->refusals();
 }

@@ -91,6 +91,9 @@ class Transport {
   // Names the latest node that has called this one as a voter of a cluster with other data, as in
   // "node 2 at 10.0.0.2". It is empty if none has since the start.
   const std::string& claimed_by() const;
+  // Names, in the same way, the nodes that a forced recovery has dropped from this cluster and that
+  // have tried to connect within TransportLimits::dropped_silence.
+  std::vector<std::string> dropped_callers() const;
 
   // Connections that were not let in, since the start.
   const RefusalCounts& refusals() const;

@@ -46,6 +46,9 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
      "leader"},
     {Condition::peer_unreachable, "peer_unreachable", Effect::lasting_warning},
     {Condition::duplicate_node, "duplicate_node", Effect::warning},
+    {Condition::dropped_node_running, "dropped_node_running", Effect::warning,
+     "Stop and empty that node, because the old nodes could form a second cluster and allocate the "
+     "same addresses (see docs/run/recovery.md)"},
     {Condition::setting_ignored, "setting_ignored", Effect::warning},
     {Condition::settings_differ, "settings_differ", Effect::warning,
      "Restart the nodes one at a time with the same values (see docs/reference/configuration.md)"},

@@ -33,6 +33,7 @@ enum class Condition : std::uint8_t {
   leader_silent,
   peer_unreachable,
   duplicate_node,
+  dropped_node_running,
   setting_ignored,
   settings_differ,
   clock_differs,

@@ -170,6 +170,9 @@ void add_cluster_warnings(const Symptoms& now, ProblemList& list) {
                          static_cast<double>(std::abs(now.clock_offset_ms)) / 1000,
                          now.clock_offset_ms < 0 ? "ahead of" : "behind"));
   list.add(Condition::duplicate_node, now.duplicates);
+  for (const std::string& node : now.dropped_callers)
+    list.add(Condition::dropped_node_running,
+             node + " is still running, although a recovery has dropped it", node);
   for (const std::string& ignored : now.ignored_settings)
     list.add(Condition::setting_ignored, ignored, ignored);
 }

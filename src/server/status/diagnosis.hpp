@@ -45,6 +45,7 @@ struct Symptoms {
   std::string divergence;
   // Describes a node id that two running nodes both use, or is empty.
   std::string duplicates;
+  std::vector<std::string> dropped_callers;  // See raft::Transport.
 
   Surroundings surroundings;
   bool knows_members = true;

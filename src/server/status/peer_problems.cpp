@@ -46,9 +46,9 @@ std::string cause_of_no_leader(const Surroundings& now) {
   for (const PeerView& peer : now.peers)
     if (peer.reports_recovery)
       return fmt::format(
-          "node {0} reports that `ipam cluster recover` has dropped this node. Empty this node and "
-          "add it again. If the recovery was a mistake, stop node {0} instead (see "
-          "docs/run/recovery.md)",
+          "node {0} reported that `ipam cluster recover` has dropped this node. Empty this node "
+          "and add it again. If the recovery was a mistake, stop node {0} and restart this node "
+          "instead (see docs/run/recovery.md)",
           peer.node_id);
   const std::string missing = missing_voters(now);
   const std::string besides = missing.empty() ? "" : " In addition, " + missing + '.';

@@ -23,7 +23,7 @@ struct PeerView {
   // The peer's encoded settings that must match on all nodes. This is empty if the peer is not
   // connected or does not send them.
   std::string shared_settings = {};
-  bool reports_recovery = false;  // See raft::PeerStatus.
+  bool reports_recovery = false;  // See raft::Node::dropped_by.
 };
 
 struct Surroundings {

@@ -184,7 +184,7 @@ Surroundings StatusReporter::surroundings() const {
   for (const raft::PeerStatus& peer : node_.peers())
     now.peers.push_back({peer.id.value(), peer.address, members.is_voter(peer.id), peer.is_reached,
                          peer.reaches_us, peer.failure, has_new_directory(peer.id, peer.process),
-                         peer.note, peer.reports_recovery});
+                         peer.note, peer.id == node_.dropped_by()});
   return now;
 }
 
@@ -209,6 +209,7 @@ Symptoms StatusReporter::symptoms() const {
   now.is_stopping = node_.stopping();
   now.divergence = two_histories();
   now.duplicates = node_.twins();
+  now.dropped_callers = node_.dropped_callers();
   now.surroundings = surroundings();
   now.knows_members = !core.configuration().members.empty();
   now.awaits_vote = spec_.cluster_mode && awaits_vote(core);

@@ -5,7 +5,7 @@ import os
 import shutil
 import sqlite3
 
-from cluster.conditions import expect_condition
+from cluster.conditions import expect_condition, expect_no_condition
 from cluster.histories import health, stop_all
 from harness import Cluster, check, check_equal, test, wait_until
 from operations.damage import CIDR, allocate, hostnames, remove_databases
@@ -128,7 +128,7 @@ def repair_is_demanded_of_a_first_node_that_has_served_a_second_cluster(env):
 def repair_is_demanded_of_nodes_that_a_recovery_has_dropped(env):
     cluster = Cluster(env).form().start()
     first, *dropped = cluster.nodes
-    fill(first)
+    names = fill(first)
     stop_all(cluster.nodes)
     env.ipam('cluster', 'recover', '--config', first.config, '--yes')
     first.start().wait_healthy()
@@ -136,7 +136,16 @@ def repair_is_demanded_of_nodes_that_a_recovery_has_dropped(env):
         node.start()
     for node in dropped:
         expect_condition(node, 'no_leader', 503, 'has dropped this node')
+    first.process.stop()
+    for node in dropped:
+        wait_until(f'node {node.id} misses the recovered node',
+                   lambda node=node: 'epoch' not in node.status()['members'][0]['connection_error'])
     dropped[0].post('/allocations', {'cidr': CIDR}, expect=503)
+    for node in dropped:
+        expect_condition(node, 'no_leader', 503, 'has dropped this node')
+    first.start().wait_healthy()
+    for node in dropped:
+        expect_condition(first, 'dropped_node_running', 200, f'node {node.id} at ')
     allocate(first, 1, 'after')
     os.mkdir(env.path('backups'))
 
@@ -145,8 +154,14 @@ def repair_is_demanded_of_nodes_that_a_recovery_has_dropped(env):
                         f'http://{node.host}:{node.http_port}')
         return sorted(name[-4] for name in os.listdir(env.path('backups'))), 'epoch' in done.stderr
     check_equal(back_up(first), (['1'], False), 'the backup of the recovered node')
+    stop_all(dropped)
+    expect_no_condition(first)
+
+    # The operator reverses the recovery.
     first.process.stop()
-    dropped[0].wait_healthy()
+    remove_databases(first)
+    cluster.start()
+    check_equal(hostnames(first), names, 'the hosts of the old cluster')
     for number in '23':
         check_equal(back_up(dropped[0]), (['1', number], True), 'a backup of the old cluster')
 

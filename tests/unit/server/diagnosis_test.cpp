@@ -60,6 +60,7 @@ TEST_CASE("every condition of the table has a cause that produces it") {
       [](Symptoms& s) { s.knows_members = false, s.leader_id = 0, s.is_disk_low = true; },
       [](Symptoms& s) { s.leader_id = 0, s.ignored_settings = {"x"}; },
       [](Symptoms& s) { s.leader_id = 0, s.duplicates = "x"; },
+      [](Symptoms& s) { s.dropped_callers = {"x"}; },
       [](Symptoms& s) {
         s.leader_id = 0;
         s.surroundings.peers[0].is_reached = false;
