@@ -36,8 +36,7 @@ base::Result<DataDirectory::Contents, std::string> DataDirectory::open(const Ide
 
   std::optional<Snapshot> snapshot;
   if (files_.exists(snapshot_path())) {
-    const auto file = files_.open(snapshot_path(), sqlite::FileMode::read);
-    snapshot = decode_snapshot(file->read_at(0, file->size()));
+    snapshot = decode_snapshot(read_snapshot());
     if (!snapshot) return damaged("the snapshot is damaged");
     files_.sync_directory(path_);  // The previous process may have died just after the rename.
   }
@@ -58,6 +57,11 @@ void DataDirectory::write_snapshot(base::BytesView bytes) {
   file->write_at(0, bytes);
   file->sync();
   sqlite::rename_durably(files_, temporary, snapshot_path());
+}
+
+base::Bytes DataDirectory::read_snapshot() {
+  const auto file = files_.open(snapshot_path(), sqlite::FileMode::read);
+  return file->read_at(0, file->size());
 }
 
 base::Failure<std::string> DataDirectory::damaged(std::string_view what) const {

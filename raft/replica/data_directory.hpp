@@ -30,6 +30,7 @@ class DataDirectory {
   base::Result<Contents, std::string> open(const Identity& identity);
   // Replaces the snapshot atomically and durably.
   void write_snapshot(base::BytesView bytes);
+  base::Bytes read_snapshot();
 
  private:
   std::filesystem::path snapshot_path() const { return path_ / "snapshot"; }

@@ -178,6 +178,14 @@ void MemoryHost::change_members(const MemberChange& change, Reply<Outcome<>> rep
   });
 }
 
+ReplicaStatus MemoryHost::status() const {
+  ReplicaStatus now;
+  if (phase_ != Phase::stopped) now.leader = node_->core().leader().value();
+  for (const auto& [id, member] : configuration().members)
+    now.members[id.value()] = {member.address, member.voter};
+  return now;
+}
+
 // ---- the state ----
 
 // An exception may leave the state half changed, so it must be neither saved nor read afterwards.
@@ -255,10 +263,31 @@ void MemoryHost::write_snapshot(base::SharedBytes bytes, Done done) {
   });
 }
 
+// The log always continues the stored snapshot, so that one suffices. (Rejected: a new snapshot.
+// A slow save() would block the io thread and depose this leader, and then each successor.)
 void MemoryHost::make_snapshot(Made done) {
-  outgoing_ = take_snapshot();
-  if (!outgoing_) return later([done] { done(std::nullopt, 0); });
-  later([done, meta = applied_.meta, size = outgoing_->size()] { done(meta, size); });
+  asio::post(writer_, [this, done, keep_running = asio::make_work_guard(io_)] {
+    std::string failure = "it is damaged";
+    try {
+      const base::SharedBytes bytes = base::share(directory_.read_snapshot());
+      if (const auto stored = decode_snapshot(*bytes))
+        return later([this, done, bytes, meta = stored->header.meta] {
+          outgoing_ = bytes;
+          done(meta, bytes->size());
+        });
+    } catch (const std::exception& error) {
+      failure = error.what();
+    }
+    later([this, done, failure] { replace_unreadable_snapshot(failure, done); });
+  });
+}
+
+void MemoryHost::replace_unreadable_snapshot(const std::string& failure, const Made& done) {
+  logger_.warning("raft", "replacing the stored snapshot, which cannot be read: {}", failure);
+  outgoing_ = phase_ == Phase::running ? take_snapshot() : nullptr;
+  if (!outgoing_) return done(std::nullopt, 0);
+  write_snapshot(outgoing_, [](bool) {});
+  done(applied_.meta, outgoing_->size());
 }
 
 void MemoryHost::read_snapshot(std::uint64_t offset, std::size_t size, Bytes done) {

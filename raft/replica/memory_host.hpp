@@ -1,5 +1,5 @@
 // The Host behind a Replica, which owns it. It runs a Node, matches applied entries with waiting
-// requests, and takes snapshots. Everything except the writing of a snapshot runs on the io thread.
+// requests, and takes snapshots. Everything except access to their file runs on the io thread.
 #pragma once
 
 #include <asio/io_context.hpp>
@@ -37,6 +37,7 @@ class MemoryHost final : public Host {
   void add_member(NodeId id, std::string address, Reply<Outcome<>> reply);
   void remove_member(NodeId id, Reply<Outcome<>> reply);
   const Configuration& configuration() const { return applied_.meta.configuration; }
+  ReplicaStatus status() const;
   void stop();
   void when_stopped(Reply<Status> reply);
 
@@ -66,6 +67,7 @@ class MemoryHost final : public Host {
   bool call_state(const char* name, Call call);
   base::SharedBytes take_snapshot();
   void write_snapshot(base::SharedBytes bytes, Done done);
+  void replace_unreadable_snapshot(const std::string& failure, const Made& done);
   void later(std::function<void()> work);
   void finish_stop();
 
@@ -92,7 +94,7 @@ class MemoryHost final : public Host {
   Status health_ = base::Ok();  // After a failure, the state is never used again.
   std::vector<Reply<Status>> stop_waiters_;
 
-  // A single thread keeps the writes in order. It is the last member, so it is joined first.
+  // A single thread keeps reads and writes in order. As the last member, it is joined first.
   asio::thread_pool writer_{1};
 };
 

@@ -86,6 +86,8 @@ std::map<std::uint64_t, std::string> Replica::voters() const {
   return addresses;
 }
 
+ReplicaStatus Replica::status() const { return host_->status(); }
+
 void Replica::stop() { host_->stop(); }
 
 asio::awaitable<Status> Replica::stopped() {

@@ -57,6 +57,15 @@ struct ReplicaError {
 template <class T = base::Ok>
 using Outcome = base::Result<T, ReplicaError>;
 
+struct ReplicaStatus {
+  struct Member {
+    std::string address;
+    bool is_voter = false;  // Otherwise, it is catching up or being removed.
+  };
+  std::uint64_t leader = 0;                 // It is 0 if this node knows of no leader.
+  std::map<std::uint64_t, Member> members;  // The key is the id.
+};
+
 class MemoryHost;
 
 // One node of a cluster. Each request works on any node and has a timeout.
@@ -79,6 +88,8 @@ class Replica {
   asio::awaitable<Outcome<>> remove_member(std::uint64_t id);
   // Returns the ids and addresses of the voters as of the local state.
   std::map<std::uint64_t, std::string> voters() const;
+  // Returns this node's view, which may be stale. The members are those of the local state.
+  ReplicaStatus status() const;
 
   // Begins to transfer leadership, end all requests and close the connections.
   void stop();

@@ -17,13 +17,17 @@ namespace {
 // Appends each command to a string, and returns the new length.
 struct Journal : raft::StateMachine {
   std::string text;
+  mutable int saves = 0;
 
   std::string apply(std::string_view command) override {
     text += command;
     if (command == "throw") throw std::runtime_error("broken");
     return std::to_string(text.size());
   }
-  std::string save() const override { return text; }
+  std::string save() const override {
+    ++saves;
+    return text;
+  }
   void load(std::string_view saved) override { text = saved; }
 };
 
@@ -132,6 +136,45 @@ TEST_CASE_FIXTURE(Replicas, "a single member grows only after it can no longer b
   CHECK((second.journal.text == text + "x"));
   CHECK(wait(second->remove_member(2)).ok());
   CHECK(wait(second->stopped()).ok());
+}
+
+TEST_CASE_FIXTURE(Replicas, "a new member gets the stored snapshot unless that is unreadable") {
+  const std::string text = fill();
+  first.options.initial_members.clear();
+  first.options.snapshot_interval_entries = 1000;
+  first.journal.saves = 0;
+  REQUIRE(open(first) == "");
+  REQUIRE(wait(first->propose("later")).ok());
+  const std::filesystem::path path = first.options.directory / "snapshot";
+  int saves = 1;
+  SUBCASE("it is intact") { saves = 0; }
+  SUBCASE("it is damaged") { std::filesystem::resize_file(path, 100); }
+  SUBCASE("it is missing") { std::filesystem::remove(path); }
+  REQUIRE(open(second) == "");
+  REQUIRE(wait(first->add_member(2, second.options.address)).ok());
+  while (second->voters().size() < 2) io->run_one();
+  CHECK((second.journal.text == text + "later"));
+  CHECK(first.journal.saves == saves);
+  stop_all();
+  CHECK(open(first) == "");
+}
+
+TEST_CASE_FIXTURE(Replicas, "the status shows the leader, the voters and the learners") {
+  fill();
+  first.options.initial_members.clear();
+  REQUIRE(open(first) == "");
+  REQUIRE(wait(first->add_member(2, second.options.address)).ok());
+  const raft::ReplicaStatus status = first->status();
+  CHECK(status.members.at(1).is_voter);
+  CHECK_FALSE(status.members.at(2).is_voter);
+  CHECK(status.members.at(2).address == second.options.address);
+  REQUIRE(open(second) == "");
+  CHECK(second->status().leader == 0);
+  while (!second->status().members[2].is_voter) io->run_one();
+  CHECK(second->status().leader == 1);
+  second->stop();
+  REQUIRE(wait(second->stopped()).ok());
+  CHECK(second->status().leader == 0);
 }
 
 TEST_CASE_FIXTURE(Replicas, "a failure says whether the command may be committed") {
