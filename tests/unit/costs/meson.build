@@ -1,3 +1,4 @@
 test('costs', executable('test_costs', 'decision_costs_test.cpp', 'netbox_pages_test.cpp',
   'read_costs_test.cpp',
+  'screen_costs_test.cpp',
   dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120)

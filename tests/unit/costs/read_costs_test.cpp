@@ -49,7 +49,7 @@ TEST_CASE("the statistics of a network with its subnets are right after any writ
                     random, {R"({"vrf":"blue"})", R"({"vrf":"default"})", R"({"pool":true})"})),
           del("networks/" + id + "?allocations=to_parent"),
           post("allocations", fmt::format(R"({{"network_id":"{}","count":3}})", id)),
-          post("allocations?dry_run=true", fmt::format(R"({{"network_id":"{}"}})", id)),
+          post("allocations", fmt::format(R"({{"network_id":"{}","dry_run":true}})", id)),
           post(fmt::format("allocations/alloc-{}/release", 1 + random.below(10)))};
       world.perform(one_of(random, writes));
       world.state.for_each_network([&](const ipam::Network& whole) {
