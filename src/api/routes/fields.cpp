@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <map>
-#include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "api/capacity/capacity.hpp"
 #include "api/core/render.hpp"
@@ -13,6 +13,7 @@
 #include "api/filter/candidates.hpp"
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_keys.hpp"
+#include "api/routes/value_counts.hpp"
 #include "base/ascii.hpp"
 #include "ipam/index/superseded.hpp"
 #include "ipam/index/texts/text_index.hpp"
@@ -31,6 +32,7 @@ constexpr std::size_t field_counters_max = 20'000;  // distinct keys and values
 constexpr std::size_t field_step_entries = 4000;    // objects, tags and values in one step
 // Skipping this many hosts of other VRFs costs as much as finding and unpacking one.
 constexpr std::size_t skipped_hosts_per_lookup = 64;
+constexpr std::size_t remembered_networks_max = 8192;
 
 constexpr std::pair<std::string_view, ipam::Table> field_types[] = {
     {"network", ipam::Table::networks},
@@ -48,13 +50,9 @@ struct WantedFields {
   std::uint64_t limit = field_values_default;
 };
 
-struct FieldTextHash : std::hash<std::string_view> {
-  using is_transparent = void;
-};
-
 struct FieldUse {
   std::uint64_t count = 0;  // the sum for all values
-  std::unordered_map<std::string, std::uint64_t, FieldTextHash, std::equal_to<>> values;
+  ValueCounts values;
   bool lacks_values = false;
 };
 
@@ -69,6 +67,7 @@ class FieldCounter {
     const PinnedPlan plan(steps);
     const std::optional<ipam::LabelKind> label_kind = label_kind_to_read(plan.current());
     const bool reads_blocks = sees_many_hosts(plan.current());
+    if (reads_blocks && wanted_.caller.is_limited()) seen_networks_.resize(remembered_networks_max);
     const std::uint64_t newest_id = plan.current().counters().next_allocation - 1;
     for (;; entries_ = 0) {
       if (label_kind) count_labels(plan.current().catalog(), *label_kind);
@@ -178,9 +177,11 @@ class FieldCounter {
   }
   bool count_packed(const ipam::PinnedView& plan, std::uint64_t id, ipam::PackedAllocation host) {
     if (wanted_.caller.is_limited()) {
-      const auto [known, is_new] = seen_networks_.try_emplace(host.network_id().value());
-      if (is_new) known->second = wanted_.caller.network(plan, host.network_id()) != nullptr;
-      if (!known->second) return goes_on_at(id, false);
+      const ipam::NetworkId network = host.network_id();
+      auto& known = seen_networks_[network.value() % remembered_networks_max];
+      if (known.first != network)
+        known = {network, wanted_.caller.network(plan, network) != nullptr};
+      if (!known.second) return goes_on_at(id, false);
     }
     if (!host.read_texts(texts_)) return count_object(plan, host.unpacked());
     if (!goes_on_at(id, true)) return false;
@@ -214,26 +215,33 @@ class FieldCounter {
   void count_entry(std::string_view key, std::string_view value) {
     ++entries_;
     if (!wanted_.has_metadata || (wanted_.key && key != *wanted_.key) || !has_prefix(value)) return;
-    if (const auto known = keys_.find(key); known != keys_.end()) add(known->second, value, 1);
-    else if (keys_.size() < field_values_max) add(keys_[std::string(key)], value, 1);
-    else is_complete_ = false;
+    // Most objects have the same keys, so the key after the previous one is tried first.
+    if (next_key_ == keys_.end() || next_key_->first != key) next_key_ = keys_.find(key);
+    if (next_key_ == keys_.end()) {
+      if (keys_.size() == field_values_max) {
+        is_complete_ = false;
+        return;
+      }
+      next_key_ = keys_.try_emplace(std::string(key)).first;
+    }
+    add(next_key_->second, value, 1);
+    if (++next_key_ == keys_.end()) next_key_ = keys_.begin();
   }
 
   void add(FieldUse& use, std::string_view value, std::uint64_t uses) {
     use.count += uses;
-    if (const auto known = use.values.find(value); known != use.values.end()) {
-      known->second += uses;
-    } else if (counters_ < field_counters_max) {
+    if (use.values.increase(value, uses)) return;
+    if (counters_ < field_counters_max) {
       ++counters_;
-      use.values.emplace(value, uses);
+      use.values.insert(value, uses);
     } else {
       use.lacks_values = true;
     }
   }
 
   void write_use(JsonWriter& json, const FieldUse& use) const {
-    std::vector<std::pair<std::string_view, std::uint64_t>> values(use.values.begin(),
-                                                                   use.values.end());
+    const auto& entries = use.values.entries();
+    std::vector<std::pair<std::string_view, std::uint64_t>> values(entries.begin(), entries.end());
     const auto shown =
         static_cast<std::ptrdiff_t>(std::min<std::size_t>(values.size(), wanted_.limit));
     std::ranges::partial_sort(values, values.begin() + shown, [](const auto& a, const auto& b) {
@@ -322,7 +330,8 @@ class FieldCounter {
   bool is_complete_ = true;
   FieldUse tags_;
   std::map<std::string, FieldUse, std::less<>> keys_;
-  std::unordered_map<std::uint64_t, bool> seen_networks_;
+  decltype(keys_)::iterator next_key_ = keys_.end();
+  std::vector<std::pair<ipam::NetworkId, bool>> seen_networks_;  // The id selects the element.
   ipam::StoredTexts texts_;
 };
 
