@@ -88,7 +88,7 @@ TEST_CASE("the search finds observations in several steps") {
   std::size_t steps = 0;
   world.between_steps = [&] { ++steps; };
   CHECK(world.found("q=printer") == "10.0.200.1 2001:db8::9 10.0.0.3");
-  CHECK(steps == 2);
+  CHECK(steps == 16);  // The first search indexes about one block in each step.
   steps = 0;
   CHECK(world.found("q=printer&vrf=lab") == "10.0.0.3");
   CHECK(steps == 0);

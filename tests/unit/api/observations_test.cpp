@@ -128,7 +128,7 @@ TEST_CASE("a large report takes several commands and is read in steps and pages"
   CHECK(world.revision().value() == before.value() + 2);
   CHECK(std::exchange(steps, 0) >= 20);
   CHECK(text_at(world.perform(get("observations/summary")), "unknown") == "10099");
-  CHECK(steps >= 10);
+  CHECK(steps == 10'100 / 1024);  // It pauses after each full stretch of the index.
   std::vector<std::size_t> sizes;
   for (std::string target = "networks/10.0.0.0/16/observations?limit=5000"; !target.empty();) {
     const http::Response page = world.perform(get(target));
