@@ -47,21 +47,6 @@ base::Result<base::FileDescriptor, std::string> connect_address(
   return socket;
 }
 
-// Tries the addresses of the name in turn; the error is the last one's.
-base::Result<base::FileDescriptor, std::string> connect_to(
-    const Endpoint& endpoint, const SocketWait& wait, bool limits_lookup) {
-  const auto addresses = limits_lookup ? look_up_within(endpoint, wait.limits) : look_up(endpoint);
-  if (!addresses) return base::fail(addresses.error());
-  std::string reason = "no address";
-  for (const addrinfo* address = addresses->get(); address != nullptr;
-       address = address->ai_next) {
-    auto socket = connect_address(*address, wait);
-    if (socket) return socket;
-    reason = socket.error();
-  }
-  return base::fail(reason);
-}
-
 std::optional<std::string> send_all(const base::FileDescriptor& socket, std::string_view bytes,
                                     const SocketWait& wait) {
   while (!bytes.empty()) {
@@ -101,24 +86,36 @@ std::string names_text(const std::vector<std::string>& names) {
 }  // namespace
 
 base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
-                                                 net::TlsContext::Pointer tls, Timeout timeout,
-                                                 WaitLimits limits, TlsSettingNames names,
-                                                 const Dialing& dialing) {
+                                                 const net::TlsContext::Pointer& tls,
+                                                 Timeout timeout, WaitLimits limits,
+                                                 TlsSettingNames names, const Dialing& dialing) {
   const std::optional<Proxy>& proxy = dialing.proxy;
   const std::string hop =
       proxy ? fmt::format("through the proxy {}: ", to_string(proxy->endpoint)) : "";
-  auto socket = connect_to(proxy ? proxy->endpoint : endpoint, SocketWait{timeout, limits},
-                           dialing.limits_lookup);
-  if (!socket) return base::fail(hop + socket.error());
-  Channel channel(std::move(*socket), endpoint, limits);
-  if (proxy) {
-    if (auto reason = channel.tunnel(*proxy, timeout)) return base::fail(hop + *reason);
+  const Endpoint& peer = proxy ? proxy->endpoint : endpoint;
+  const auto addresses = dialing.limits_lookup ? look_up_within(peer, limits) : look_up(peer);
+  if (!addresses) return base::fail(hop + addresses.error());
+  std::string connect_error = "no address";
+  std::optional<std::string> handshake_error;  // It explains more than an unreachable address.
+  for (const addrinfo* address = addresses->get(); address != nullptr; address = address->ai_next) {
+    auto socket = connect_address(*address, {timeout, limits});
+    if (!socket) {
+      connect_error = socket.error();
+      continue;
+    }
+    Channel channel(std::move(*socket), endpoint, limits);
+    if (proxy) {
+      if (auto reason = channel.tunnel(*proxy, timeout)) return base::fail(hop + *reason);
+    }
+    if (!tls) return channel;
+    channel.names_ = names;
+    channel.tls_ = std::make_unique<net::TlsEngine>(tls, endpoint.host);
+    // The kernel of a frozen server still accepts connections, so only the handshake fails.
+    auto reason = channel.handshake(timeout);
+    if (!reason) return channel;
+    if (!handshake_error || handshake_error == wait_timed_out) handshake_error = std::move(reason);
   }
-  if (!tls) return channel;
-  channel.names_ = names;
-  channel.tls_ = std::make_unique<net::TlsEngine>(std::move(tls), endpoint.host);
-  if (auto reason = channel.handshake(timeout)) return base::fail(*reason);
-  return channel;
+  return base::fail(handshake_error.value_or(hop + connect_error));
 }
 
 std::optional<std::string> Channel::tunnel(const Proxy& proxy, Timeout timeout) {

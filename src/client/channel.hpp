@@ -34,10 +34,10 @@ class Channel {
 
   // Connects, and performs the handshake where there is a context, each within `timeout`. The
   // error says what the user can do about it where that is known. `limits` apply to every wait of
-  // the channel.
+  // the channel. If either step fails, the next address of the host is tried.
   static base::Result<Channel, std::string> open(const Endpoint& endpoint,
-                                                 net::TlsContext::Pointer tls, Timeout timeout,
-                                                 WaitLimits limits = {},
+                                                 const net::TlsContext::Pointer& tls,
+                                                 Timeout timeout, WaitLimits limits = {},
                                                  TlsSettingNames names = {},
                                                  const Dialing& dialing = {});
 
