@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 
@@ -24,9 +25,10 @@ constexpr const char* no_attributes = "1.1";  // RFC 4511 §4.5.1.8
 // By default, Active Directory returns at most 1,000 entries for one search.
 constexpr std::size_t values_per_search = 500;
 
+constexpr std::string_view wrong_password = "the password is wrong";
 // Active Directory puts these codes into the diagnostic message of a refused bind.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 9> bind_causes{{
-    {"data 52e,", "the password is wrong"},
+    {"data 52e,", wrong_password},
     {"data 52f,", "the account is restricted, for example by the group Protected Users"},
     {"data 530,", "the account may not sign in at this time"},
     {"data 531,", "the account may sign in only at certain computers"},
@@ -37,9 +39,17 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 9> bind_caus
     {"data 775,", "the account is locked"},
 }};
 
-std::string why_bind_was_refused(const Connection& connection, const Reply& reply) {
+std::optional<std::string_view> stated_cause(const Reply& reply) {
+  if (reply.policy_error == PolicyError::expired) return "the password has expired";
+  if (reply.policy_error == PolicyError::locked) return "the account is locked or disabled";
+  if (reply.policy_error == PolicyError::must_change) return "the password must be changed";
   for (const auto& [code, cause] : bind_causes)
-    if (reply.diagnostic.find(code) != std::string::npos) return std::string(cause);
+    if (reply.diagnostic.find(code) != std::string::npos) return cause;
+  return std::nullopt;
+}
+
+std::string why_bind_was_refused(const Connection& connection, const Reply& reply) {
+  if (const auto cause = stated_cause(reply)) return std::string(*cause);
   if (reply.code != ResultCode::invalid_credentials)
     return fmt::format("the directory does not allow this bind ({})", connection.describe(reply));
   return fmt::format("the password is wrong, or the account is locked or disabled ({})",
@@ -110,6 +120,30 @@ std::string domain_of(const std::string& sid) {
   return sid.size() > 4 ? sid.substr(0, sid.size() - 4) : "";
 }
 
+// A SID has a revision, a count, a big-endian authority and little-endian numbers of four bytes.
+std::string sid_text(std::string_view sid) {
+  const auto byte = [sid](std::size_t index) -> std::uint64_t {
+    return index < sid.size() ? static_cast<std::uint8_t>(sid[index]) : 0;
+  };
+  std::uint64_t authority = 0;
+  for (std::size_t at = 2; at < 8; ++at) authority = authority << 8U | byte(at);
+  std::string text = fmt::format("S-{}-{}", byte(0), authority);
+  for (std::size_t at = 8; at < sid.size() && at < 8 + 4 * byte(1); at += 4)
+    text += fmt::format("-{}",
+                        byte(at) | byte(at + 1) << 8U | byte(at + 2) << 16U | byte(at + 3) << 24U);
+  return text;
+}
+
+// Returns "alice" for alice@example.com if the domain is DC=example,DC=com, and otherwise "".
+std::string name_in_domain(std::string_view principal, std::string_view domain_dn) {
+  const std::size_t at = principal.rfind('@');
+  if (at == std::string_view::npos) return {};
+  std::string dn = "dc=";
+  for (const char letter : principal.substr(at + 1))
+    dn += letter == '.' ? ",dc=" : std::string(1, letter);
+  return base::equal_ignoring_case(dn, domain_dn) ? std::string(principal.substr(0, at)) : "";
+}
+
 // Chooses the same name whichever one was typed, so that the audit log has one name for a person.
 std::string main_name(const std::string& dn, const std::vector<std::string>& names) {
   const std::string lower_dn = base::lower_case(dn);
@@ -121,7 +155,6 @@ std::string main_name(const std::string& dn, const std::vector<std::string>& nam
 }  // namespace
 
 Outcome<base::Ok> AccountLookup::find(std::string_view typed_name) {
-  TRY_VOID(bind_as_service());
   TRY_VOID(identify_server());
   std::string_view name = base::trim(typed_name);
   if (person_.is_in_active_directory && name.find('\\') != std::string_view::npos)
@@ -134,17 +167,26 @@ Outcome<base::Ok> AccountLookup::find(std::string_view typed_name) {
   return base::Ok{};
 }
 
-Outcome<Entry> AccountLookup::only_entry_named(const Names& names) {
-  Names keys{"uid"};
-  Names wanted{"uid", "entryUUID", "pwdReset"};
-  Filter filter = any_equal(keys, names);
+Outcome<std::vector<Entry>> AccountLookup::users_with(const Names& attributes,
+                                                      const Names& values) {
+  Search request{settings_.search_base, Search::Scope::subtree, any_equal(attributes, values),
+                 {"uid", "entryUUID", "pwdReset"}, 2};
   if (person_.is_in_active_directory) {
-    keys = {"sAMAccountName", "userPrincipalName"};
-    wanted = {"sAMAccountName", "objectGUID", "userAccountControl"};
-    filter = and_equal(any_equal(keys, names), "sAMAccountType", user_account_type);
+    request.attributes = {"sAMAccountName", "objectGUID", "userAccountControl"};
+    request.filter = and_equal(request.filter, "sAMAccountType", user_account_type);
   }
-  const Search request{settings_.search_base, Search::Scope::subtree, filter, wanted, 2};
-  TRY(const auto entries, search("search for the user", request));
+  return search("search for the user", request);
+}
+
+Outcome<Entry> AccountLookup::only_entry_named(const Names& names) {
+  const bool is_domain = person_.is_in_active_directory;
+  const Names keys = is_domain ? Names{"sAMAccountName", "userPrincipalName"} : Names{"uid"};
+  TRY(auto entries, users_with(keys, names));
+  // Every account also has the implicit principal name NAME@DOMAIN, but an explicit one wins.
+  const std::string short_name = is_domain ? name_in_domain(names.front(), group_base_) : "";
+  if (entries.empty() && !short_name.empty()) {
+    TRY(entries, users_with({"sAMAccountName"}, {short_name}));
+  }
   if (entries.empty())
     return refused(fmt::format("no user below {} has this name as {}. Check the name, --ldap-base, "
                                "and that the service account may read the entry{}",
@@ -164,7 +206,7 @@ Outcome<base::Ok> AccountLookup::verify(std::string_view password) {
   // The server itself has supplied the name, so this is not the person's fault.
   if (reply.code == ResultCode::invalid_dn_syntax)
     return step_failed(step, with_remedy(connection_, reply));
-  const bool is_accepted = reply.code == ResultCode::success;
+  const bool is_accepted = reply.code == ResultCode::success && !reply.policy_error;
   if (is_accepted && !has_temporary_password_) return bind_as_service();
   return refused(
       fmt::format("{} was refused, because {}", person_.dn,
@@ -186,13 +228,15 @@ Outcome<base::Ok> AccountLookup::bind_as_service() {
   const std::string cause = reply.code == ResultCode::invalid_dn_syntax
                                 ? "its name is not a distinguished name"
                                 : why_bind_was_refused(connection_, reply);
-  return base::fail(Failure{
+  Failure failure{
       Failure::Kind::service_password,
-      fmt::format("cannot {}: {}. Check --ldap-bind-dn and --ldap-password-file{}", step, cause,
-                  reply.code == ResultCode::invalid_credentials
-                      ? ". An unknown name counts as a wrong password, so give the account's full "
-                        "DN or NAME@DOMAIN"
-                      : "")});
+      fmt::format("cannot {}: {}. Check --ldap-bind-dn and --ldap-password-file", step, cause)};
+  failure.can_lock_account = reply.code == ResultCode::invalid_credentials &&
+                             stated_cause(reply).value_or(wrong_password) == wrong_password;
+  if (failure.can_lock_account)
+    failure.detail += ". An unknown name counts as a wrong password, so give the account's full DN "
+                      "or NAME@DOMAIN";
+  return base::fail(failure);
 }
 
 // Only a server other than Active Directory can hide its root entry.
@@ -254,10 +298,11 @@ Outcome<AccountLookup::Names> AccountLookup::active_directory_groups() {
   }
   if (names.contains("")) return attribute_missing(step, "sAMAccountName");
   // The SIDs of other domains, including those from a migration, have no group here.
-  if (const auto hidden = std::ranges::count(sids, domain, domain_of); hidden > 0)
-    return step_failed(step, fmt::format("the service account cannot see {} of them. Let it read "
-                                         "all groups of the domain",
-                                         hidden));
+  std::erase_if(sids, [&domain](const std::string& sid) { return domain_of(sid) != domain; });
+  if (!sids.empty())
+    return step_failed(step, fmt::format("the service account cannot see {} of them, including {}. "
+                                         "Let it read all groups of the domain",
+                                         sids.size(), sid_text(sids.front())));
   return Names(names.begin(), names.end());
 }
 

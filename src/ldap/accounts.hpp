@@ -27,7 +27,8 @@ class AccountLookup {
         settings_(settings),
         service_password_(std::move(service_password)) {}
 
-  // Binds as the service account, and finds the only entry with this name.
+  Outcome<base::Ok> bind_as_service();
+  // Finds the only entry with this name. REQUIRES: bind_as_service() has succeeded.
   Outcome<base::Ok> find(std::string_view typed_name);
   // Binds as that entry, and then as the service account again.
   // REQUIRES: find() has succeeded, and the password is not empty.
@@ -38,8 +39,8 @@ class AccountLookup {
  private:
   using Names = std::vector<std::string>;
 
-  Outcome<base::Ok> bind_as_service();
   Outcome<base::Ok> identify_server();
+  Outcome<std::vector<Entry>> users_with(const Names& attributes, const Names& values);
   Outcome<Entry> only_entry_named(const Names& names);
   Outcome<base::Ok> adopt(const Entry& entry);
   Outcome<Names> active_directory_groups();

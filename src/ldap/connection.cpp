@@ -43,7 +43,8 @@ base::Result<Reply, std::string> Connection::exchange(std::string_view request,
     if (message.id != last_id_ || (!is_part && message.kind != last_kind))
       return base::fail("the response does not belong to the request");
     if (!is_part)
-      return Reply{message.code, std::move(message.diagnostic), std::move(entries), has_references};
+      return Reply{message.code, std::move(message.diagnostic), std::move(entries), has_references,
+                   message.policy_error};
     if (message.kind == reference) has_references = true;
     if (message.kind == entry) entries.push_back(std::move(message.entry));
   }

@@ -31,6 +31,7 @@ struct Reply {
   std::string diagnostic = {};  // Only Connection::describe() may put this into a message.
   std::vector<Entry> entries = {};
   bool has_references = false;  // Other servers may have more entries (RFC 4511 §4.5.3).
+  std::optional<PolicyError> policy_error = {};  // Even a successful bind can have one.
 };
 
 // After an error, the connection must be closed.

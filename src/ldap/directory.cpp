@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <filesystem>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -25,8 +26,6 @@ namespace {
 
 // This is short, so that a host's next IP address can be tried if its first one is unreachable.
 constexpr std::chrono::seconds directory_connect_seconds{4};
-// Without this pause, one node with an old password would soon lock the service account for all.
-constexpr std::chrono::seconds refused_secret_seconds{60};
 // The deadline of the sign-in ends every wait before this time.
 constexpr std::chrono::hours until_deadline{1};
 constexpr client::TlsSettingNames directory_tls_names{
@@ -37,8 +36,12 @@ constexpr client::TlsSettingNames directory_tls_names{
 // One connection to one server, for one sign-in.
 class Visit final : public Wire {
  public:
-  Visit(const Settings& settings, const std::string& service_password)
-      : connection_(*this), account_(connection_, settings, service_password) {}
+  // REQUIRES: the references outlive this object.
+  Visit(const Settings& settings, const ServicePassword& secret, LockoutGuard& guard)
+      : secret_(secret),
+        guard_(guard),
+        connection_(*this),
+        account_(connection_, settings, secret.text) {}
 
   Outcome<base::Ok> find(const client::Endpoint& server, const net::TlsContext::Pointer& tls,
                          std::string_view name, client::WaitLimits limits) {
@@ -54,6 +57,8 @@ class Visit final : public Wire {
           "with a trusted certificate",
           channel.error()));
     channel_.emplace(*std::move(channel));
+    const auto bind = [this] { return account_.bind_as_service(); };
+    TRY_VOID(guard_.attempt(secret_, std::chrono::steady_clock::now(), limits.deadline, bind));
     return account_.find(name);
   }
 
@@ -79,6 +84,8 @@ class Visit final : public Wire {
   }
 
  private:
+  const ServicePassword& secret_;
+  LockoutGuard& guard_;
   std::optional<client::Channel> channel_;
   Connection connection_;
   AccountLookup account_;
@@ -109,19 +116,12 @@ Outcome<Person> Directory::ask(std::string_view name, std::optional<std::string_
   const auto secret = client::read_secret_file("the service account's password",
                                                settings_.password_file, "--ldap-password-file");
   if (!secret) return base::fail(Failure{Failure::Kind::service_password, secret.error()});
-  if (const std::scoped_lock lock(mutex_);
-      refused_.secret == *secret && Deadline::clock::now() < refused_.retry_at)
-    return base::fail(Failure{Failure::Kind::service_password,
-                              refused_.detail + ". The same password is tried once a minute"});
-  Outcome<Person> person = ask_servers(*secret, name, password, deadline);
-  if (!person && person.error().kind == Failure::Kind::service_password) {
-    const std::scoped_lock lock(mutex_);
-    refused_ = {*secret, person.error().detail, Deadline::clock::now() + refused_secret_seconds};
-  }
-  return person;
+  std::error_code ignored;
+  const auto saved_at = std::filesystem::last_write_time(settings_.password_file, ignored);
+  return ask_servers({*secret, saved_at}, name, password, deadline);
 }
 
-Outcome<Person> Directory::ask_servers(const std::string& secret, std::string_view name,
+Outcome<Person> Directory::ask_servers(const ServicePassword& secret, std::string_view name,
                                        std::optional<std::string_view> password,
                                        Deadline deadline) {
   net::ClientTls trust;
@@ -137,7 +137,7 @@ Outcome<Person> Directory::ask_servers(const std::string& secret, std::string_vi
     const client::Endpoint& server = settings_.servers[index];
     const auto now = Deadline::clock::now();
     const Deadline end_of_share = now + (deadline - now) / static_cast<int>(count - tried);
-    Visit visit(settings_, secret);
+    Visit visit(settings_, secret, guard_);
     const auto found = visit.find(server, *tls, name, {end_of_share, stopped_.get()});
     Outcome<Person> person = found ? visit.finish(password, {deadline, stopped_.get()})
                                    : Outcome<Person>(base::fail(found.error()));

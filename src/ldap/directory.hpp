@@ -5,12 +5,12 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/file_descriptor.hpp"
+#include "ldap/lockout_guard.hpp"
 #include "ldap/outcome.hpp"
 #include "ldap/settings.hpp"
 
@@ -31,23 +31,16 @@ class Directory {
   void stop();
 
  private:
-  struct RefusedSecret {
-    std::string secret;
-    std::string detail;
-    Deadline retry_at;
-  };
-
   Outcome<Person> ask(std::string_view name, std::optional<std::string_view> password,
                       Deadline deadline);
-  Outcome<Person> ask_servers(const std::string& secret, std::string_view name,
+  Outcome<Person> ask_servers(const ServicePassword& secret, std::string_view name,
                               std::optional<std::string_view> password, Deadline deadline);
 
   const Settings settings_;
   base::FileDescriptor stopped_;
   // A call starts at the server that last worked, so a hung server does not delay every sign-in.
   std::atomic<std::size_t> preferred_index_ = 0;
-  std::mutex mutex_;  // It guards refused_.
-  RefusedSecret refused_;
+  LockoutGuard guard_;
 };
 
 }  // namespace ldap

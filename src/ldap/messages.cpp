@@ -25,6 +25,12 @@ constexpr ber_tag_t and_filter_tag = 0xa0;
 constexpr ber_tag_t or_filter_tag = 0xa1;
 constexpr ber_tag_t equality_filter_tag = 0xa3;
 constexpr ber_tag_t presence_filter_tag = 0x87;
+constexpr ber_tag_t controls_tag = 0xa0;
+
+// The Internet-Draft draft-behera-ldap-password-policy defines this control.
+constexpr std::string_view password_policy_oid = "1.3.6.1.4.1.42.2.27.8.5.1";
+constexpr ber_tag_t policy_warning_tag = 0xa0;
+constexpr ber_tag_t policy_error_tag = 0x81;
 
 constexpr int protocol_version = 3;
 constexpr int never_follow_aliases = 0;
@@ -63,8 +69,13 @@ std::string equality(std::string_view attribute, std::string_view value) {
   return element(equality_filter_tag, octets(attribute) + octets(value));
 }
 
-std::string envelope(int id, ber_tag_t tag, std::string_view content) {
-  return element(LBER_SEQUENCE, encode("i", id) + element(tag, content));
+std::string envelope(int id, ber_tag_t tag, std::string_view content,
+                     const std::string& controls = "") {
+  return element(LBER_SEQUENCE, encode("i", id) + element(tag, content) + controls);
+}
+
+ber_tag_t next_tag(std::string_view bytes) {
+  return bytes.empty() ? LBER_DEFAULT : static_cast<std::uint8_t>(bytes.front());
 }
 
 berval borrow(std::string_view bytes) { return {bytes.size(), const_cast<char*>(bytes.data())}; }
@@ -87,6 +98,11 @@ class Decoder {
     }
     bytes.remove_prefix(static_cast<std::size_t>(content.bv_val - all.bv_val) + content.bv_len);
     return {content.bv_val, content.bv_len};
+  }
+
+  // Returns an empty view, and removes nothing, unless the next element has this tag.
+  std::string_view take_optional(std::string_view& bytes, ber_tag_t tag) {
+    return next_tag(bytes) == tag ? take(bytes, tag) : std::string_view();
   }
 
   // liblber reads a number without digits as 0, which would be the code for success.
@@ -112,6 +128,21 @@ Entry read_entry(Decoder& decoder, std::string_view bytes) {
       values.emplace_back(decoder.take(set, LBER_OCTETSTRING));
   }
   return entry;
+}
+
+std::optional<PolicyError> read_policy_error(Decoder& decoder, std::string_view controls) {
+  while (!controls.empty()) {
+    std::string_view control = decoder.take(controls, LBER_SEQUENCE);
+    if (decoder.take(control, LBER_OCTETSTRING) != password_policy_oid) continue;
+    decoder.take_optional(control, LBER_BOOLEAN);  // This is the criticality.
+    std::string_view value = decoder.take_optional(control, LBER_OCTETSTRING);
+    if (value.empty()) continue;
+    std::string_view fields = decoder.take(value, LBER_SEQUENCE);
+    decoder.take_optional(fields, policy_warning_tag);
+    if (next_tag(fields) == policy_error_tag)
+      return static_cast<PolicyError>(decoder.take_number(fields, policy_error_tag));
+  }
+  return std::nullopt;
 }
 
 std::optional<Message::Kind> kind_of_tag(ber_tag_t tag) {
@@ -144,7 +175,8 @@ Filter and_equal(const Filter& filter, std::string_view attribute, std::string_v
 std::string bind_request(int id, std::string_view dn, std::string_view password) {
   return envelope(
       id, bind_request_tag,
-      encode("i", protocol_version) + octets(dn) + element(simple_password_tag, password));
+      encode("i", protocol_version) + octets(dn) + element(simple_password_tag, password),
+      element(controls_tag, element(LBER_SEQUENCE, octets(password_policy_oid))));
 }
 
 std::string search_request(int id, const Search& search) {
@@ -186,12 +218,12 @@ std::optional<std::uint64_t> message_size(std::string_view bytes) {
   return 2 + digits + length;
 }
 
-// Controls and other elements at the end of a sequence are ignored (RFC 4511 §4).
+// Unknown controls and other elements at the end of a sequence are ignored (RFC 4511 §4).
 std::optional<Message> read_message(std::string_view bytes) {
   Decoder decoder;
   std::string_view rest = decoder.take(bytes, LBER_SEQUENCE);
   const int id = decoder.take_number(rest, LBER_INTEGER);
-  const ber_tag_t tag = rest.empty() ? LBER_DEFAULT : static_cast<std::uint8_t>(rest.front());
+  const ber_tag_t tag = next_tag(rest);
   const auto kind = kind_of_tag(tag);
   if (!kind) return std::nullopt;
   Message message{id, *kind};
@@ -203,6 +235,8 @@ std::optional<Message> read_message(std::string_view bytes) {
     decoder.take(content, LBER_OCTETSTRING);  // This is the matched DN.
     message.diagnostic = decoder.take(content, LBER_OCTETSTRING);
   }
+  if (kind == Message::Kind::bind_done)
+    message.policy_error = read_policy_error(decoder, decoder.take_optional(rest, controls_tag));
   if (decoder.has_failed()) return std::nullopt;
   return message;
 }

@@ -33,6 +33,7 @@ struct Search {
   int entries_max = 0;  // With 0, only the server's limit applies.
 };
 
+// The request asks for the password policy control, which a server is free to ignore.
 std::string bind_request(int id, std::string_view dn, std::string_view password);
 std::string search_request(int id, const Search& search);
 std::string unbind_request(int id);
@@ -67,6 +68,9 @@ enum class ResultCode : std::int32_t {
   unwilling_to_perform = 53,
 };
 
+// The other errors of the password policy control concern the change of a password.
+enum class PolicyError : std::int32_t { expired = 0, locked = 1, must_change = 2 };
+
 struct Message {
   enum class Kind : std::uint8_t { bind_done, entry, reference, search_done, extended };
   int id = 0;
@@ -74,6 +78,7 @@ struct Message {
   Entry entry = {};
   ResultCode code = ResultCode::success;
   std::string diagnostic = {};
+  std::optional<PolicyError> policy_error = {};
 };
 
 // Returns the size of the message with which `bytes` begin, 0 if that is not yet known, or nullopt

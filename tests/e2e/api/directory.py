@@ -231,9 +231,10 @@ def directory_sign_in_fails_with_incomplete_groups_or_a_wrong_service_password(e
     binds = directory.binds_of('svc-ipam')
     file = Path(env.path('ldap.password'))
     for count, (content, cause) in enumerate(
-            ((b'expired', 'service account'), (b'expired', 'once a minute'), (b'\n', 'is empty'),
+            ((b'expired', 'service account'), (b'expired', 'avoid a lockout'), (b'\n', 'is empty'),
              (SERVICE_PASSWORD.encode('utf-16'), 'UTF-16')), 1):
-        file.write_bytes(content)
+        if content != file.read_bytes():
+            file.write_bytes(content)
         check_refused(site.attempt('deep'), *FAILED, cause, '--ldap-password-file')
         check_equal(metric(site.admin, 'ipam_client_secret_failures_total'), count, 'the failures')
     check_equal(directory.binds_of('svc-ipam'), binds + 1, 'the binds with a refused password')

@@ -38,6 +38,7 @@ inline ldap::Outcome<ldap::Person> sign_in(std::string_view responses,
   ScriptedWire wire(responses, piece_bytes);
   ldap::Connection connection(wire);
   ldap::AccountLookup account(connection, settings, "battery staple");
+  TRY_VOID(account.bind_as_service());
   TRY_VOID(account.find("alice"));
   TRY_VOID(account.verify(password));
   return account.read_person();
