@@ -333,13 +333,18 @@ const get = (path, cancel) => signedIn(async () => {
   const readStale = () => send('GET', stale(path), {}, undefined, cancel);
   if (readOnly) return readStale();
   const {signal} = consistentReads;
+  const either = new AbortController(); // Older browsers lack AbortSignal.any().
+  const abort = () => either.abort();
+  for (const one of [signal, cancel]) one?.addEventListener('abort', abort);
+  if (cancel?.aborted) abort();
   try {
-    const either = cancel ? AbortSignal.any([signal, cancel]) : signal;
-    return await send('GET', path, {}, undefined, either);
+    return await send('GET', path, {}, undefined, either.signal);
   } catch (error) {
     if (error instanceof Refusal && error.status === 503) await checkQuorum();
     if (!readOnly && !signal.aborted) throw error;
     return readStale();
+  } finally {
+    signal.removeEventListener('abort', abort);
   }
 });
 
