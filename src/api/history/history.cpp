@@ -17,21 +17,6 @@ namespace {
 constexpr std::uint64_t history_page_default = 100;
 constexpr std::uint64_t history_page_max = 1000;
 
-// Returns the leading text that all addresses in the prefix share, such as "10.1." for 10.1.0.0/16.
-// The result may be empty.
-std::string common_text(const ipam::Prefix& prefix) {
-  const bool is_ipv4 = prefix.base.family == ipam::Family::ipv4;
-  const int width = ipam::bits_of(prefix.base.family), part_bits = is_ipv4 ? 8 : 16;
-  std::string text;
-  for (int end = part_bits; end <= prefix.length && end < width; end += part_bits) {
-    const auto part =
-        static_cast<unsigned>(prefix.base.value >> (width - end)) & ((1u << part_bits) - 1);
-    if (!is_ipv4 && part == 0) break;  // IPv6 notation may omit zero groups.
-    text += is_ipv4 ? fmt::format("{}.", part) : fmt::format("{:x}:", part);
-  }
-  return text;
-}
-
 std::vector<ipam::AuditCondition> indexed_conditions(const HistoryFilter& filter) {
   using enum ipam::AuditField;
   std::vector<ipam::AuditCondition> conditions;
@@ -110,7 +95,6 @@ class HistoryPage {
     query.before = before;
     query.from = oldest;
     query.revision = filter.revision;
-    if (filter.prefix) query.address_text = common_text(*filter.prefix);
     if (filter.object && !filter.is_of_network()) query.resource = to_string(*filter.object);
     if (!query.resource) {
       query.message_text = filter.message_text;

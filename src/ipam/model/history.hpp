@@ -54,8 +54,6 @@ struct AuditQuery {
   std::optional<TimeMs> since = std::nullopt;  // included
   std::optional<TimeMs> until = std::nullopt;  // not included
   std::optional<Revision> revision = std::nullopt;
-  // An entry about a single allocated address may be left out if its details lack this text.
-  std::string address_text = {};
   // `resource`, `actor` and `action` are ignored with this. The answer may have entries of
   // other places, and fewer than the limit. Only an empty answer means that there are no more.
   std::optional<AuditPlacesQuery> places = std::nullopt;

@@ -23,10 +23,15 @@ struct IdRange {
   std::int64_t first = 1, end = 1;  // `end` is not part of the range
 };
 
-// The details begin with a verb and the address, or with two addresses and a hyphen.
-constexpr std::string_view has_address_text =
-    "(resource NOT GLOB 'alloc-*' OR instr(details, ?6) OR "
-    "instr(substr(details, 1, instr(details || ' in ', ' in ')), '-'))";
+// Returns true if this row of `audit` is about an allocation of one address outside the prefix. The
+// index knows only its network, but its details begin like "Released 10.0.0.5 in".
+bool names_address_outside(const sqlite::Statement& row, const ipam::Prefix& prefix) {
+  if (!row.text(3).starts_with("alloc-")) return false;
+  const std::string_view details = row.text(4);
+  const std::string_view rest = details.substr(details.find(' ') + 1);
+  const auto address = ipam::parse_address(rest.substr(0, rest.find(" in ")));
+  return address && !prefix.contains(*address);
+}
 
 // The corrections of the clock after an id, newest first.
 constexpr std::string_view select_corrections_sql =
@@ -155,16 +160,16 @@ AuditSearch start_search(sqlite::Connection& connection, const ipam::AuditQuery&
 
 std::vector<ipam::AuditEntry> read_entries(sqlite::Connection& connection, AuditSearch& search,
                                            const ipam::AuditQuery& query) {
-  sqlite::Statement row = connection.prepare(
-      fmt::format("{} WHERE id=?1 AND (?6 = '' OR {})", select_audit_sql, has_address_text));
+  sqlite::Statement row = connection.prepare(fmt::format("{} WHERE id=?", select_audit_sql));
+  const std::optional<ipam::Prefix> prefix = query.places ? query.places->prefix : std::nullopt;
   std::vector<ipam::AuditEntry> entries;
   while (entries.size() < query.limit) {
     const std::uint64_t id = search.next();
     if (id == 0) break;
     search.charge(read_entry_cost);
-    const std::string_view text = search.is_paused() ? "" : std::string_view(query.address_text);
-    row.start(id, nullptr, nullptr, nullptr, nullptr, text);
-    if (row.step()) entries.push_back(read_audit(row));
+    row.start(id);
+    if (row.step() && (!prefix || search.is_paused() || !names_address_outside(row, *prefix)))
+      entries.push_back(read_audit(row));
   }
   return entries;
 }
@@ -177,12 +182,11 @@ std::vector<ipam::AuditEntry> query_audit(sqlite::Connection& connection,
   if (query.resource) sql += " AND resource = ?3 AND action <> 'ip_allocated'";
   if (query.actor) sql += " AND user = ?4";
   if (query.action) sql += " AND action = ?5";
-  if (!query.address_text.empty()) sql += fmt::format(" AND {}", has_address_text);
   ASSERT(!query.is_oldest_first || !query.resource);
-  sql += query.is_oldest_first ? " ORDER BY id LIMIT ?7" : " ORDER BY id DESC LIMIT ?7";
+  sql += query.is_oldest_first ? " ORDER BY id LIMIT ?6" : " ORDER BY id DESC LIMIT ?6";
   const auto [begin, end] = wanted_entries(connection, query, cut);
   sqlite::Statement rows = connection.prepare(sql);
-  rows.start(begin, end, query.resource, query.actor, query.action, query.address_text,
+  rows.start(begin, end, query.resource, query.actor, query.action,
              std::min<std::uint64_t>(query.limit, most));
   std::vector<ipam::AuditEntry> entries;
   while (rows.step()) entries.push_back(read_audit(rows));

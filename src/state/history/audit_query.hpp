@@ -28,8 +28,8 @@ std::optional<ipam::AuditEntry> entry_that_made(sqlite::Connection& connection,
 AuditSearch start_search(sqlite::Connection& connection, const ipam::AuditQuery& query,
                          ipam::AuditId cut);
 
-// Reads the entries that the search finds, up to the query's limit and without those that its
-// `address_text` excludes. If the search pauses, the last entry tells the caller where to continue.
+// Reads the entries that the search finds, up to the query's limit and without single addresses
+// outside its prefix. If the search pauses, the last entry tells the caller where to continue.
 std::vector<ipam::AuditEntry> read_entries(sqlite::Connection& connection, AuditSearch& search,
                                            const ipam::AuditQuery& query);
 

@@ -243,14 +243,17 @@ void create_many_networks(Store& store, std::string_view pattern) {
     ipam::CreateNetwork network;
     network.prefix =
         ipam::parse_prefix(fmt::format(fmt::runtime(pattern), 100 + i / 100, i % 100)).value();
-    store.node->apply(*store.store, network);
+    // The node sometimes reuses an idempotency key, and then creates nothing.
+    while (store.node->machine().network(network.prefix, ipam::vrf_default) == nullptr)
+      store.node->apply(*store.store, network);
   }
 }
 
 TEST_CASE("a prefix with a second filter reads only the entries that pass both") {
   Store store(9);
   create_many_networks(store, "10.{}.{}.0/24");
-  store.node->apply(*store.store, ipam::DeleteNetwork{ipam::NetworkId(1), false});
+  while (store.node->machine().network(ipam::NetworkId(1)) != nullptr)
+    store.node->apply(*store.store, ipam::DeleteNetwork{ipam::NetworkId(1), false});
   // A long time follows in which nothing happens in the prefix.
   for (int i = 0; i < 17'000; ++i)
     store.node->apply(*store.store, ipam::RecordEvent{"leader_elected", "node-1", "Node 1 leads"});
@@ -309,7 +312,8 @@ ipam::AuditQuery random_query(Store& store, const ScannedEntry& like, base::Rand
     if (random.chance(20)) places.network = network;
     if (random.chance(30)) return;
     const int bits = ipam::bits_of(address.family);
-    ipam::Prefix prefix{address, std::array{0, 8, bits - 16, bits - 8, bits}.at(random.below(5))};
+    const std::array lengths{0, 8, bits - 16, bits - 8, bits - 2, bits};
+    ipam::Prefix prefix{address, lengths.at(random.below(lengths.size()))};
     prefix.base.value &= prefix.mask();
     places.prefix = prefix;
     for (const ipam::Allocation& holder : store.node->machine().allocations_holding(address))
@@ -385,7 +389,7 @@ TEST_CASE("combined filters find what a scan of the audit log finds") {
   store.cut_before(store.entries({.limit = 1, .before = ipam::AuditId(200)}).at(0).timestamp);
   store.reopen();
   store.store->keep_history(2'000'000);
-  store.settle();
+  for (int i = 0; i < 100; ++i) store.step();
   REQUIRE(std::get<ipam::ObjectChanges>(store.query(ipam::ChangesQuery{})).oldest.value() > 500);
   check_combined_searches(store, random);
 }
