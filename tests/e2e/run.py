@@ -59,7 +59,7 @@ MODULES = (
     'network_services.notify_delivery', 'network_services.notify_failures',
     'network_services.notify_guide',
     'network_services.dhcp_guard', 'network_services.dhcp_kea', 'network_services.dhcp_random',
-    'network_services.dhcp_packaged',
+    'network_services.dhcp_packaged', 'network_services.sync_costs',
     'operations.addresses', 'operations.backups', 'operations.balancers',
     'operations.cluster_script', 'operations.damage', 'operations.deployment',
     'cluster.joining',

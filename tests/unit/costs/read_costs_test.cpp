@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "api/filter/candidates.hpp"
 #include "counting_world.hpp"
 #include "ipam/index/prefix_tree.hpp"
 
@@ -138,4 +139,20 @@ TEST_CASE("a range skips observed addresses without counting them, and offers th
   CHECK(text_at(world.must(take), "address") == "10.0.0.201/24");
   world.now += ipam::TimeMs{365} * 86'400'000;
   CHECK(text_at(world.must(take), "address") == "10.0.0.10/24");
+}
+
+TEST_CASE("the ids of a VRF are gathered only if it holds a minority of the hosts") {
+  CountingWorld world;
+  world.must(post("vrfs", R"({"name":"lab"})"));
+  world.must(post("networks", R"({"cidr":"10.0.0.0/24"})"));
+  world.must(post("networks", R"({"cidr":"10.0.0.0/24","vrf":"lab"})"));
+  for (const int network : {1, 2, 1})
+    world.must(post("allocations", fmt::format(R"({{"network_id":"net-{}"}})", network)));
+  const auto next_candidate = [&world](std::uint64_t vrf, std::uint64_t from) {
+    api::Candidates candidates(ipam::Table::allocations, {}, std::vector{ipam::VrfId(vrf)});
+    candidates.gather(world.state, world.state);
+    return candidates.next(world.state, from);
+  };
+  CHECK(next_candidate(2, 1) == 2);
+  CHECK(next_candidate(1, 2) == 2);
 }

@@ -18,6 +18,7 @@
 #include <stdexcept>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "net/as_tuple.hpp"
@@ -65,9 +66,24 @@ class Pieces : public http::BodySource {
   std::size_t& asked_;
 };
 
+// Its only piece comes when the timer is cancelled.
+class LatePiece : public http::BodySource {
+ public:
+  explicit LatePiece(asio::steady_timer& gate) : gate_(gate) {}
+  void next(std::function<void(Piece)> done) override {
+    if (!std::exchange(has_begun_, true)) done({"", After::more});
+    else gate_.async_wait([done](const std::error_code&) { done({"late", After::end}); });
+  }
+  void cancel() override {}
+
+ private:
+  asio::steady_timer& gate_;
+  bool has_begun_ = false;
+};
+
 // Paths: /big/N answers N bytes; /stream/N streams N pieces, /cut/N breaks off behind them;
-// /throw throws; /wait waits until release() is called; everything else answers
-// "METHOD PATH BODY".
+// /throw throws; /wait waits until release() is called, and so does the body of /late; everything
+// else answers "METHOD PATH BODY".
 class TestServer {
  public:
   explicit TestServer(http::Limits limits = {}, net::TlsContext::Pointer tls = nullptr)
@@ -123,6 +139,16 @@ class TestServer {
     asio::post(io_, [&] { count.set_value(pieces_asked_); });
     return count.get_future().get();
   }
+  // Returns true as soon as the latest request to /wait or /late counts as abandoned.
+  bool is_abandoned_within(milliseconds time) {
+    const auto deadline = std::chrono::steady_clock::now() + time;
+    while (true) {
+      std::promise<bool> found;
+      asio::post(io_, [&] { found.set_value(waiter_.has_abandoned_read()); });
+      if (found.get_future().get()) return true;
+      if (std::chrono::steady_clock::now() >= deadline) return false;
+    }
+  }
   // Waits until a handler waits at the gate.
   void await_waiting() { waiting_.get_future().wait(); }
 
@@ -133,7 +159,14 @@ class TestServer {
   }
   asio::awaitable<http::Response> handle(const http::Request& request) {
     if (request.path == "/throw") throw std::runtime_error("as asked");
+    if (request.path == "/late") {
+      waiter_ = request.client;
+      http::Response response = text_response(200, "");
+      response.stream = std::make_shared<LatePiece>(gate_);
+      co_return response;
+    }
     if (request.path == "/wait") {
+      waiter_ = request.client;
       waiting_.set_value();
       co_await gate_.async_wait(net::as_tuple);
     }
@@ -156,6 +189,7 @@ class TestServer {
   base::Logger logger_;
   asio::steady_timer gate_;
   std::size_t pieces_asked_ = 0;
+  http::Client waiter_;
   std::promise<void> waiting_;
   std::promise<void> done_;
   std::future<void> stopped_;
@@ -188,6 +222,9 @@ class Client {
     }
     return true;
   }
+
+  void close_sending_side() { socket_.shutdown(tcp::socket::shutdown_send); }
+  void close() { socket_.close(); }
 
   // The next response; status 0: none came.
   http::Response receive(http::Method method = http::Method::get) {
@@ -259,6 +296,13 @@ class Client {
   tcp::socket socket_;
   http::ResponseParser parser_;
 };
+
+// With these limits, the server sweeps its sessions every two milliseconds.
+inline http::Limits quick_sweeps() {
+  http::Limits limits;
+  limits.linger_timeout = milliseconds(16);
+  return limits;
+}
 
 inline std::string get(std::string_view path) {
   return "GET " + std::string(path) + " HTTP/1.1\r\nHost: a\r\n\r\n";

@@ -240,3 +240,48 @@ TEST_CASE("answers to pipelined requests leave together") {
   CHECK(count_of(all, "HTTP/1.1 200 OK\r\n") == 21);
   CHECK(count_of(all, "Connection: close\r\n") == 1);
 }
+
+TEST_CASE("a read is abandoned when its client disconnects, before or after the headers") {
+  for (const bool has_headers : {false, true}) {
+    test::TestServer server(test::quick_sweeps());
+    test::Client client(server.port());
+    client.send(test::get(has_headers ? "/late" : "/wait"));
+    if (has_headers) CHECK(client.read_some().ends_with("\r\n\r\n"));
+    else server.await_waiting();
+    client.close();
+    CHECK(server.is_abandoned_within(std::chrono::seconds(10)));
+  }
+}
+
+TEST_CASE("a write is never abandoned") {
+  test::TestServer server(test::quick_sweeps());
+  test::Client client(server.port());
+  client.send("POST /wait HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
+  server.await_waiting();
+  client.close();
+  CHECK_FALSE(server.is_abandoned_within(std::chrono::milliseconds(100)));
+}
+
+TEST_CASE("a client that has closed only its sending side gets all its responses") {
+  test::TestServer server(test::quick_sweeps());
+  test::Client client(server.port());
+  client.send(test::get("/first") + test::get("/wait") + test::get("/late"));
+  client.close_sending_side();
+  const auto read_until = [&client](std::string_view end) {
+    std::string text;
+    while (!text.ends_with(end)) {
+      const std::string more = client.read_some();
+      REQUIRE_FALSE(more.empty());
+      text += more;
+    }
+    return text;
+  };
+  read_until("GET /first HTTP/1.1 ");
+  CHECK_FALSE(server.is_abandoned_within({}));
+  server.release();
+  CHECK(read_until("\r\n\r\n00").starts_with("200 OK\r\n"));
+  server.release();
+  bool is_clean = false;
+  CHECK(client.read_to_end(&is_clean) == "4\r\nlate\r\n0\r\n\r\n");
+  CHECK(is_clean);
+}

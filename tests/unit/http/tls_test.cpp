@@ -224,3 +224,24 @@ TEST_CASE("a server stops with handshakes and TLS connections under way") {
   CHECK(busy.receive().status == 200);
   CHECK(server.stopped());
 }
+
+TEST_CASE("with TLS a closed connection abandons a read, and a closed sending side does not") {
+  const Pki pki;
+  for (const bool is_gone : {false, true}) {
+    TestServer server(test::quick_sweeps(), pki.server_context());
+    TlsClient client(server.port(), pki.client_context());
+    REQUIRE(client.ask(get("/a")).status == 200);
+    client.send(get("/wait"));
+    server.await_waiting();
+    if (is_gone) {
+      client.wire().close();
+      CHECK(server.is_abandoned_within(milliseconds(10000)));
+      continue;
+    }
+    client.wire().close_sending_side();
+    REQUIRE(client.wire().has_input_within(milliseconds(10000)));
+    CHECK_FALSE(server.is_abandoned_within({}));
+    server.release();
+    CHECK(client.receive().body == "GET /wait ");
+  }
+}

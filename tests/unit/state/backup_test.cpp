@@ -224,6 +224,28 @@ TEST_CASE("a backup is checked whole, and left as it is") {
   CHECK(contains(state::check_backup(files, file).error(), "there is no such file"));
 }
 
+TEST_CASE("a download with the server's checksum has the same facts, and any other is refused") {
+  World world;
+  world.apply(300);
+  const Made made = make_backup(world.loop, *world.store);
+  REQUIRE(made.ok());
+  base::Bytes bytes = read_all(world.loop, *world.store, *made);
+  const TemporaryDirectory directory;
+  const fs::path file = directory.path() / "ipam.db";
+  write_file(file, bytes);
+  const auto quick = state::check_download(files, file, made->checksum, made->rows);
+  REQUIRE(quick.ok());
+  check_equal(quick->loaded, world.node);
+  const ipam::Verification complete = state::check_backup(files, file).value().verification;
+  CHECK(quick->verification.rows == complete.rows);
+  CHECK(quick->verification.entries == complete.entries);
+  CHECK(quick->verification.head == complete.head);
+  bytes.back() ^= 1;
+  write_file(file, bytes);
+  CHECK(contains(state::check_download(files, file, made->checksum, made->rows).error(),
+                 "its checksum differs"));
+}
+
 TEST_CASE("a backup with a changed byte is refused, or says the very same") {
   World world;
   world.apply(900);

@@ -1,6 +1,7 @@
 // Tests that a running store detects damaged and missing files.
 #include "helpers.hpp"
 #include "state/checks/row_scan.hpp"
+#include "state/database/database.hpp"
 
 using namespace state_test;
 
@@ -177,4 +178,19 @@ TEST_CASE("nothing is reported as durable after a file of the store was deleted"
                     .ok());
     CHECK(contains(watched.failure, fmt::format("{}: was deleted", name)));
   }
+}
+
+TEST_CASE("a large file is opened at once, and a damaged index is found in the background") {
+  const TemporaryDirectory directory;
+  fill_history(directory.path());
+  sql(directory.path(), fmt::format("CREATE TABLE pad AS SELECT zeroblob({}); DROP TABLE pad",
+                                    state::checked_at_start_bytes_max));
+  const std::int64_t root =
+      sqlite::Connection(directory.path() / "state.db", sqlite::OpenMode::existing)
+          .integer("SELECT rootpage FROM sqlite_schema WHERE name='audit_by_resource'");
+  flip_first_audit_page(directory.path(), static_cast<std::size_t>(root - 1));
+  WatchedStore watched(directory.path());
+  watched.store->watch_files({.structure_delay = {}});
+  watched.loop.run_until([&] { return !watched.damage.empty(); });
+  CHECK(watched.failure.empty());
 }
