@@ -85,8 +85,9 @@ std::size_t reported_count(std::string_view table, const Row& row) {
 }
 
 std::string scan_sql(const Table& table, bool resumes) {
-  std::string sql = table.name == "audit" ? std::string(select_audit_sql)
-                                          : fmt::format("SELECT * FROM {}", table.name);
+  // The scan knows the previous hash of each audit entry, so read_audit() gets none.
+  std::string sql =
+      fmt::format("SELECT *{} FROM {}", table.name == "audit" ? ", NULL" : "", table.name);
   if (resumes) {
     sql += fmt::format(" WHERE ({}) > (?", table.key);
     for (std::size_t part = 1; part < table.key_columns.size(); ++part) sql += ", ?";
@@ -152,7 +153,8 @@ void RowScan::follow_chain(const Row& row, MessageLookup* messages) {
                              std::max(audit_entries_ + 1, cut_.id.value())));
   if (const StoredMessage* const message = messages != nullptr ? messages->find(entry.id) : nullptr)
     entry.message = message->text;
-  if (entry.previous_hash != audit_head_ || entry.hash != ipam::chain_hash(entry))
+  entry.previous_hash = audit_head_;
+  if (entry.hash != ipam::chain_hash(entry))
     throw Damage(
         fmt::format("the hash of {} does not match its contents", ipam::to_string(entry.id)));
   const ipam::AllocationId newest(row.number(8));
