@@ -59,7 +59,10 @@ void Worker::finish() {
   fail_unchecked_snapshot("the node is stopping");
   fail_verifications("the node is stopping");
   for (BackupSlot& slot : backups_) free_slot(slot);
-  or_poison([&] { commit(); });
+  or_poison([&] {
+    commit();
+    poll_structure_check(true);
+  });
 }
 
 // The one place that turns a failure of the database into the end of this store.

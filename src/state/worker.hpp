@@ -41,8 +41,6 @@ inline constexpr std::string_view verification_file = "verified.db";
 
 // An idle node notices within this time that its files are gone.
 inline constexpr std::chrono::seconds file_check_interval{1};
-// A check of the structure that heavy writing has cancelled is repeated at this interval.
-inline constexpr std::chrono::minutes structure_retry_interval{10};
 // One step of the background verification is short, because appends and queries wait for it.
 inline constexpr std::size_t scan_rows_per_step = 500;
 // How often the worker looks whether the verification of a copy has finished.
@@ -133,7 +131,7 @@ class Worker {
   void repeat_transaction();
   void open_database();
   void watch_if_due();
-  void watch_structure();
+  void poll_structure_check(bool is_closing);
   void continue_scan();
 
   void begin_verification();

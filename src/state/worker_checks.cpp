@@ -85,25 +85,23 @@ void Worker::watch_files(const WatchSchedule& schedule) {
 }
 
 void Worker::watch_if_due() {
+  poll_structure_check(false);
   if (!schedule_) return;
   if (now_ >= watch_due_) {
     database_->check_files();
-    watch_structure();
+    if (now_ >= structure_due_) database_->begin_structure_check();
     watch_due_ = now_ + file_check_interval;
   }
   // The scan runs between transactions, so a malformed page cannot prevent a commit.
   if (now_ >= scan_due_ && !database_->in_transaction()) continue_scan();
 }
 
-void Worker::watch_structure() {
+void Worker::poll_structure_check(bool is_closing) {
   try {
-    database_->poll_structure_check();
-    if (now_ < structure_due_) return;
-    structure_due_ = now_ + structure_retry_interval;
-    database_->begin_structure_check();
+    database_->poll_structure_check(is_closing);
   } catch (const std::runtime_error& error) {
-    // After another failure, such as a lack of file descriptors, the check is repeated.
-    if (is_damage(error)) set_damage(error.what());
+    if (!is_damage(error)) throw;
+    set_damage(error.what());
   }
 }
 

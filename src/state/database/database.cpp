@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/crc32c.hpp"
 #include "base/mutant.hpp"
@@ -328,6 +329,7 @@ std::vector<ipam::Allocation> Database::holders_of(const ipam::AddressQuery& que
 
 void Database::append(const ipam::Counters& counters, Position position,
                       const std::vector<ipam::Change>& changes) {
+  if (!changes.empty() && !std::exchange(has_changes_, true)) begin_structure_check();
   ASSERT_MSG(position.index > position_.index, "an entry is written twice or out of order");
   begin();
   migrate(position.command_version);
@@ -551,10 +553,7 @@ void Database::commit() {
 void Database::check_files() { guard_->check(); }
 
 void Database::checkpoint_if_large() {
-  if (structure_check_ && !structure_check_->can_finish()) {
-    if (connection_.wal_pages() < postponed_wal_pages_max) return;
-    structure_check_.reset();
-  }
+  if (structure_check_) return;
   if (connection_.wal_pages() >= files_.tuning().wal_pages_max) guard_->checkpoint();
 }
 

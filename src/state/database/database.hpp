@@ -35,8 +35,6 @@ namespace state {
 // After a clean stop, the start waits for the check of the structure only up to this size, which
 // takes less than a tenth of a second.
 inline constexpr std::uint64_t checked_at_start_bytes_max = 8 << 20;
-// A background check postpones checkpoints until the write-ahead log has this many pages (64 MiB).
-inline constexpr int postponed_wal_pages_max = 16'384;
 
 class Database {
  public:
@@ -55,11 +53,12 @@ class Database {
   // The same for a file whose structure was not checked when it was opened: a thread of its own
   // checks that meanwhile. A large file that was closed cleanly is left unchecked.
   base::Result<Loaded, std::string> load_and_check();
-  // Begins to check such a file in the background, unless that is already running or done. Heavy
-  // writing cancels the check, so call this again from time to time.
+  // Begins to check such a file in the background, unless that is already running or done. The
+  // first change also does that. Checkpoints wait for the check.
   void begin_structure_check();
-  // Never waits. Throws Damage or sqlite::Error if the check has ended with a finding.
-  void poll_structure_check();
+  // Throws Damage or sqlite::Error if the check has ended with a finding. It waits for the check
+  // only if the file is about to be closed with changes.
+  void poll_structure_check(bool is_closing);
   // This entry identifies the cluster, and survives audit retention.
   std::optional<ipam::AuditEntry> first_audit_entry();
 
@@ -158,6 +157,7 @@ class Database {
   ipam::Revision oldest_known_;  // what was there is known from this revision on
   bool in_transaction_ = false;
   bool is_structure_unchecked_ = false;
+  bool has_changes_ = false;  // since the file was opened
   // Declared after the connection, whose end is a checkpoint.
   std::unique_ptr<sqlite::StructureCheck> structure_check_;
 };

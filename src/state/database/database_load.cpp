@@ -221,7 +221,8 @@ base::Result<Loaded, std::string> Database::load_and_check() {
         return base::fail(explain(Damage(found)));
       return load();
     }
-    if (bytes() > checked_at_start_bytes_max) {
+    // A migration must not run on unchecked pages.
+    if (bytes() > checked_at_start_bytes_max && migrated_ == migrations_.size()) {
       is_structure_unchecked_ = true;
       const sqlite::StructureCheck reader(path_, files_.vfs(),
                                           sqlite::StructureCheck::Work::read_ahead);
@@ -239,16 +240,19 @@ base::Result<Loaded, std::string> Database::load_and_check() {
 }
 
 void Database::begin_structure_check() {
-  if (is_structure_unchecked_ && !structure_check_)
+  if (std::exchange(is_structure_unchecked_, false))
     structure_check_ = std::make_unique<sqlite::StructureCheck>(path_, files_.vfs());
 }
 
-void Database::poll_structure_check() {
-  if (!structure_check_ || !structure_check_->can_finish()) return;
+void Database::poll_structure_check(bool is_closing) {
+  if (!structure_check_ || !(structure_check_->can_finish() || (is_closing && has_changes_)))
+    return;
+  // After a finding, the write-ahead log stays, which makes the next start wait for its check.
+  connection_.checkpoint_on_close(false);
   std::string found = std::exchange(structure_check_, nullptr)->finish();
-  is_structure_unchecked_ = false;
   std::ranges::replace(found, '\n', ' ');
   if (found != "ok") throw Damage(found);
+  connection_.checkpoint_on_close(true);
 }
 
 // REQUIRES: the reservations are loaded, because the usage of a pool is counted separately.

@@ -180,17 +180,26 @@ TEST_CASE("nothing is reported as durable after a file of the store was deleted"
   }
 }
 
-TEST_CASE("a large file is opened at once, and a damaged index is found in the background") {
+TEST_CASE("a large file is opened at once, and a damaged structure is found in the background") {
   const TemporaryDirectory directory;
   fill_history(directory.path());
   sql(directory.path(), fmt::format("CREATE TABLE pad AS SELECT zeroblob({}); DROP TABLE pad",
                                     state::checked_at_start_bytes_max));
-  const std::int64_t root =
-      sqlite::Connection(directory.path() / "state.db", sqlite::OpenMode::existing)
-          .integer("SELECT rootpage FROM sqlite_schema WHERE name='audit_by_resource'");
-  flip_first_audit_page(directory.path(), static_cast<std::size_t>(root - 1));
+  // The last byte of the header's count of free pages, which neither a query nor a write verifies.
+  constexpr std::size_t free_count_offset = 39;
+  std::string bytes = read_file(directory.path() / "state.db");
+  bytes.at(free_count_offset) ^= 1;
+  write_file(directory.path() / "state.db", bytes);
   WatchedStore watched(directory.path());
-  watched.store->watch_files({.structure_delay = {}});
-  watched.loop.run_until([&] { return !watched.damage.empty(); });
+  SUBCASE("a server reports it") {
+    watched.store->watch_files({.structure_delay = {}});
+    watched.loop.run_until([&] { return !watched.damage.empty(); });
+  }
+  SUBCASE("a short run with changes leaves the file alone, and the next start refuses it") {
+    for (int i = 0; i < 20; ++i) watched.node.apply_random(*watched.store);
+    watched.store.reset();
+    CHECK((read_file(directory.path() / "state.db") == bytes));
+    CHECK(contains(refusal(directory.path()), "is damaged"));
+  }
   CHECK(watched.failure.empty());
 }
