@@ -1,4 +1,5 @@
 test('costs', executable('test_costs', 'decision_costs_test.cpp', 'netbox_pages_test.cpp',
   'read_costs_test.cpp',
   'screen_costs_test.cpp',
-  dependencies: [usual_api, unit, api_harness, netbox]), timeout: 120)
+  'past_hosts_test.cpp',
+  dependencies: [usual_api, unit, api_harness, netbox, state]), timeout: 120)

@@ -64,6 +64,19 @@ TEST_CASE("a leader that cannot save its state transfers leadership to a voter t
   }
 }
 
+TEST_CASE("a leader that migrates its state stays in office until it falls behind") {
+  TestCluster cluster({1, 2, 3});
+  cluster.elect(1);
+  cluster.nodes.at(1).state_held = true;
+  cluster.nodes.at(1).driver->on_host_migrating(true);
+  cluster.write(1, 1);
+  cluster.tick(3 * state_stall_limit);
+  CHECK(leader_in(cluster) == 1);
+  cluster.nodes.at(1).driver->on_host_behind(true);
+  cluster.tick(10);
+  CHECK(leader_in(cluster) > 1);
+}
+
 TEST_CASE("a snapshot keeps a stalled leader in office only while a member needs it") {
   TestCluster cluster{};
   begin_endless_snapshot(cluster);

@@ -140,6 +140,15 @@ TEST_CASE("a leader with a hung state.db stays in service until it refuses write
   CHECK(conditions_of(now) == "state_stalled");
 }
 
+TEST_CASE("a migration explains a silent state.db, but not forever") {
+  Symptoms now = sound_follower();
+  now.is_migrating = true;
+  now.state_stall = 60s;
+  CHECK(conditions_of(now).empty());
+  now.state_stall = 1h;
+  CHECK(conditions_of(now) == "state_stalled");
+}
+
 TEST_CASE("a CA that expires while the node runs is reported before and afterwards") {
   Symptoms now = sound_follower();
   now.certificates.raft.lifetimes[1].not_after = now.now + 15 * seconds_per_day;

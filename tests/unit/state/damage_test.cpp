@@ -64,7 +64,7 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   check_refusal(directory.path(),
                 "has format version 99, but this ipam binary supports only versions 8 to 19",
                 "newer");
-  sql(directory.path(), "PRAGMA user_version=18");
+  sql(directory.path(), "PRAGMA user_version=19");
   Loop loop;
   auto store = open(directory.path(), loop);
   check_refusal(directory.path(), "is in use by another process", "Stop that process");

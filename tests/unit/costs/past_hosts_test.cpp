@@ -1,0 +1,315 @@
+// Tests the reads of former hosts and of earlier revisions on a real state.db. Their responses must
+// equal those of a plain scan, and their work must not grow with the history.
+#include <sqlite3.h>
+
+#include <array>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "counting_world.hpp"
+#include "sqlite/posix_file_system.hpp"
+#include "state/database/database.hpp"
+#include "tests/unit/temporary_directory.hpp"
+
+using namespace api_test;
+
+namespace {
+
+struct HostsOnDisk : CountingWorld {
+  TemporaryDirectory directory;
+  sqlite::PosixFileSystem files;
+  std::unique_ptr<::state::Database> database;
+
+  // The file begins in the last format without the indexes.
+  HostsOnDisk() {
+    reopen(::state::format_with_past_hosts - 1);
+    on_stored = [this](ipam::Revision at, const std::vector<ipam::Change>& changes) {
+      ::state::Position position{at.value(), 1, {}};
+      position.command_version = version;
+      database->append(state.counters(), position, changes);
+    };
+  }
+
+  void reopen(int format = ::state::format_with_past_hosts) {
+    if (database) database->commit();
+    database.reset();
+    const auto migrations =
+        ::state::known_migrations().first(static_cast<std::size_t>(format - ::state::format_first));
+    database = ::state::Database::open(files, directory.path() / "state.db", sqlite::Check::now,
+                                       migrations)
+                   .value();
+    database->migrate(version);
+  }
+
+  std::string text_of(const std::string& target) {
+    must(get(target));
+    return header_of(last, "X-Total-Count") + header_of(last, "Link") +
+           (last.stream ? streamed(last) : last.body);
+  }
+  std::string from_disk(const std::string& target) {
+    stored_history = [this](const ipam::HistoryQuery& query) { return database->query(query); };
+    std::string text = text_of(target);
+    stored_history = nullptr;
+    return text;
+  }
+  // Answers from every row of the file, without the indexes.
+  std::string from_scan(const std::string& target) {
+    std::optional<std::vector<ipam::Allocation>> all;
+    stored_history = [&](const ipam::HistoryQuery& query) -> ipam::HistoryAnswer {
+      if (std::holds_alternative<ipam::HostCountsQuery>(query)) return ipam::HostCountsAt();
+      const auto* const hosts = std::get_if<ipam::HostsQuery>(&query);
+      if (hosts == nullptr) return database->query(query);
+      if (!all) all = scan(hosts->at);
+      return ipam::PieceAt<ipam::Allocation>{*all, hosts->is_descending ? hosts->from : hosts->to};
+    };
+    std::string text = text_of(target);
+    stored_history = nullptr;
+    return text;
+  }
+  std::vector<ipam::Allocation> scan(ipam::Revision at) const {
+    std::vector<ipam::Allocation> all;
+    for (ipam::AtQuery<ipam::Allocation> query{.at = at}; query.from != query.to;) {
+      const auto piece = std::get<ipam::PieceAt<ipam::Allocation>>(database->query(query));
+      all.insert(all.end(), piece.objects.begin(), piece.objects.end());
+      query.from = piece.next;
+    }
+    return all;
+  }
+
+  // Returns about how many instructions SQLite runs for a read.
+  std::size_t work_of(const std::string& target) {
+    std::size_t work = 0;
+    const auto count = [](void* sum) {
+      ++*static_cast<std::size_t*>(sum);
+      return 0;
+    };
+    database->flush();
+    sqlite3_progress_handler(database->connection().handle(), 1, count, &work);
+    from_disk(target);
+    sqlite3_progress_handler(database->connection().handle(), 0, nullptr, nullptr);
+    return work;
+  }
+
+  // Replaces the hosts of the pool net-1.
+  void churn(int hosts) {
+    must(post("networks/net-1/release"));
+    must(post("allocations", fmt::format(R"({{"network_id":"net-1","count":{},"contiguous":false,)"
+                                         R"("metadata":{{"tenant":"pool"}}}})",
+                                         hosts)));
+  }
+};
+
+std::string random_host_fields(base::Random& random) {
+  return fmt::format(
+      R"("hostname":"{}","owner":"team-{}","metadata":{{{}}})",
+      one_of<std::string>(random, {"", "web", "WEB.", "db", "mail"}), random.below(30),
+      one_of<std::string>(
+          random, {R"("site":"Oslo")", R"("site":"Köln")", R"("role":"vip")", R"("vlan":"007")",
+                   R"("mac":"02:00:00:00:00:0a")", R"("mac":"0200.0000.000A")",
+                   R"("mac":"02:00:00:00:00:0b")", R"("tenant":"pool")"}));
+}
+
+// Sends a random write, and returns its kind if it succeeds.
+std::optional<std::size_t> write_for_hosts(HostsOnDisk& world, base::Random& random) {
+  std::vector<std::uint64_t> networks{2};
+  std::vector<std::uint64_t> hosts;
+  world.state.for_each_network([&](const ipam::Network& one) {
+    if (one.id.value() == 1) return;
+    networks.push_back(one.id.value());
+    world.state.visit_allocations_in(one.id, ipam::U128{0}, [&](const ipam::Allocation& held) {
+      hosts.push_back(held.id.value());
+      return true;
+    });
+  });
+  const std::uint64_t number = one_of(random, networks);
+  const std::string network = fmt::format("net-{}", number);
+  const std::string host = fmt::format("alloc-{}", hosts.empty() ? 1 : one_of(random, hosts));
+  const std::string cidr =
+      random.chance(20) ? fmt::format("2001:db8:{}::/64", random.below(2))
+                        : fmt::format("10.0.{}.0/{}", 2 * random.below(3), 23 + random.below(3));
+  const std::string fields = random_host_fields(random);
+  const auto place = one_of<std::string>(
+      random, {R"("vrf":"blue")", R"("vrf":"default")", R"("metadata":{"site":"Oslo","vlan":"7"})",
+               R"("metadata":{"site":"Köln","role":"vip"})"});
+  const auto together = [](const std::vector<std::string>& operations) {
+    return transaction_of(static_cast<int>(operations.size()),
+                          [&](int i) { return operations[static_cast<std::size_t>(i)]; });
+  };
+  const std::string edit = fmt::format(R"("op":"allocation.update","id":"{}",)", host);
+  const std::string release = fmt::format(R"("op":"allocation.release","id":"{}")", host);
+  const std::array writes = {
+      post("allocations", fmt::format(R"({{"network_id":"{}",{}}})", network, fields)),
+      post("networks", fmt::format(R"({{"cidr":"{}",{}}})", cidr, place)),
+      patch("networks/" + network, "{" + place + "}"),
+      patch("networks/" + network, fmt::format(R"({{"cidr":"{}"}})", cidr)),
+      post("networks/" + network + "/split", R"({"prefix_length":26})"),
+      post("networks/merge", fmt::format(R"({{"ids":["{}","net-{}"]}})", network, number + 1)),
+      del("networks/" + network + "?allocations=to_parent"),
+      post("networks/" + network + "/release"),
+      patch("allocations/" + host, "{" + fields + "}"),
+      post("allocations/" + host + "/release"),
+      post("bulk", fmt::format(R"({{"op":"allocation.move","ids":["{}"],"network_id":"{}"}})", host,
+                               network)),
+      post(fmt::format("revisions/{}/undo", world.revision().value())),
+      together({edit + fields, edit + random_host_fields(random)}),
+      together({edit + fields, release}),
+      together({R"("op":"network.create","cidr":"10.0.9.0/24")",
+                R"("op":"allocation.create","network_id":"$0.id",)" + fields,
+                R"("op":"allocation.release","id":"$1.id")",
+                R"("op":"network.delete","id":"$0.id")"})};
+  const std::size_t kind = random.chance(30) ? 0 : random.below(writes.size());
+  world.now += 1000;
+  return world.perform(writes.at(kind)).status < 300 ? std::optional(kind) : std::nullopt;
+}
+constexpr std::size_t kinds_of_host_writes = 15;
+
+std::string random_host_filter(base::Random& random) {
+  return one_of<std::string>(random, {"hostname=web",
+                                      "hostname=DB.",
+                                      "mac=02-00-00-00-00-0A",
+                                      "owner=team-1",
+                                      "owner_prefix=team-1",
+                                      "site=Oslo",
+                                      "site=K%C3%B6ln&hostname=web",
+                                      "role=vip",
+                                      "vlan=7",
+                                      "tenant=pool",
+                                      "vrf=blue",
+                                      "vrf=default",
+                                      "vrf=default&within=10.0.0.0/22",
+                                      "within=10.0.0.0/30",
+                                      "within=10.0.8.0/21",
+                                      "within=2001:db8::/32",
+                                      "family=6",
+                                      "filter=site!%3DOslo",
+                                      "filter=hostname%3Dweb,db",
+                                      "filter=site%3DOslo"});
+}
+
+// Compares the first pages of a random list.
+void compare_host_list(HostsOnDisk& world, base::Random& random, std::uint64_t at) {
+  std::string target = "allocations?" + random_host_filter(random);
+  if (random.chance(15))
+    target = fmt::format("allocations?network_id=net-{}",
+                         1 + random.below(world.state.counters().next_network));
+  const std::uint64_t mode = random.below(4);
+  if (mode < 2) target += "&all=true";
+  if (mode > 0) target += fmt::format("&at={}", at);
+  target += fmt::format("&count=true&limit={}", 1 + random.below(12));
+  if (random.chance(50)) target += "&sort=-id";
+  for (int page = 0; page < 2; ++page) {
+    CAPTURE(target);
+    REQUIRE(world.from_disk(target) == world.from_scan(target));
+    const std::string link = header_of(world.last, "Link");
+    if (link.empty()) break;
+    target = link.substr(1, link.find('>') - 1);
+  }
+}
+
+// What memory said while a revision was the current one.
+struct RecordedHosts {
+  std::string export_target;
+  std::string file;
+  decltype(ipam::HostCountsAt::counts) counts = {};
+};
+
+RecordedHosts record_hosts(HostsOnDisk& world, base::Random& random) {
+  const std::string target = "export?format=csv&" + random_host_filter(random);
+  RecordedHosts recorded{target, world.text_of(target)};
+  world.state.for_each_network([&](const ipam::Network& one) {
+    if (const std::size_t count = world.state.allocation_count_in(one.id))
+      recorded.counts.emplace_back(one.id, count);
+  });
+  return recorded;
+}
+
+}  // namespace
+
+TEST_CASE("narrowed reads of past hosts equal a plain scan, before and after the migration") {
+  const auto run = [](std::uint64_t seed) {
+    base::Random random(seed);
+    HostsOnDisk world;
+    world.must(post("vrfs", R"({"name":"blue"})"));
+    world.must(post("networks", R"({"cidr":"172.16.0.0/20"})"));
+    std::map<std::uint64_t, RecordedHosts> records;
+    std::set<std::size_t> kinds;
+    for (int round = 1; round <= 600 || kinds.size() < kinds_of_host_writes; ++round) {
+      REQUIRE_MESSAGE(round < 3000, "a kind of write never succeeds");
+      if (const auto kind = write_for_hosts(world, random)) kinds.insert(*kind);
+      if (round % 60 == 0) world.churn(400);
+      if (round >= 250 && round % 125 == 0) world.reopen();
+      // This often stops halfway, as the server does between two steps.
+      if (round % 110 == 0) {
+        world.database->forget_history(world.now - 190'000, 1 + random.below(1000));
+        const auto known = world.database->query(ipam::RevisionQuery{world.revision()});
+        records.erase(records.begin(),
+                      records.lower_bound(std::get<ipam::KnownRevision>(known).oldest.value()));
+      }
+      if (round % 6 != 0) continue;
+      records[world.revision().value()] = record_hosts(world, random);
+      const auto& [at, then] =
+          *std::next(records.begin(), static_cast<long>(random.below(records.size())));
+      compare_host_list(world, random, at);
+      const std::string target = fmt::format("{}&at={}", then.export_target, at);
+      CAPTURE(target);
+      REQUIRE(world.from_disk(target) == then.file);
+      const auto counted = world.database->query(ipam::HostCountsQuery{ipam::Revision(at)});
+      if (round >= 250) REQUIRE(std::get<ipam::HostCountsAt>(counted).counts == then.counts);
+    }
+    world.database->forget_history(world.now + 1, 1'000'000);
+    CHECK(world.database->connection().integer("SELECT count(*) FROM former_terms") == 0);
+    CHECK(world.database->connection().integer("SELECT count(*) FROM host_counts") == 1);
+  };
+  for_each_seed(2, run, costs_program);
+}
+
+TEST_CASE("the work for a few past hosts does not grow with the history of other networks") {
+  HostsOnDisk world;
+  world.reopen();
+  world.must(post("networks", R"({"cidr":"172.16.0.0/20"})"));
+  world.must(post("networks", R"({"cidr":"10.0.0.0/24","metadata":{"site":"Oslo"}})"));
+  world.must(post("allocations", R"({"network_id":"net-2","hostname":"mail","owner":"ops",)"
+                                 R"("mac":"02:00:00:00:00:07"})"));
+  std::map<std::string, std::size_t> first_work;
+  for (const int rounds : {2, 12}) {
+    for (int round = 0; round < rounds; ++round) world.churn(1000);
+    const std::string at = fmt::format("&at={}", world.revision().value());
+    world.churn(1000);
+    for (const std::string target :
+         {"allocations?hostname=mail&all=true&sort=-id", "allocations?hostname=absent",
+          "allocations?mac=02:00:00:00:00:07&all=true", "allocations?owner=ops&all=true",
+          "allocations?within=10.0.0.0/24&all=true", "allocations?site=Oslo&count=true",
+          "allocations?sort=-id&limit=1", "export?site=Oslo"}) {
+      CAPTURE(target);
+      const std::size_t work = world.work_of(target + at);
+      CHECK(work < 2 * first_work.emplace(target, work).first->second);
+    }
+    // A count reads at most the changes since the last stored one.
+    CHECK(world.work_of("allocations?vrf=default&count=true&limit=1&sort=-id" + at) < 100'000);
+  }
+  // This list needs more than one piece of consecutive rows.
+  for (const std::string order : {"id", "-id"}) {
+    const std::string target = "allocations?all=true&count=true&limit=1&sort=" + order;
+    CHECK(world.from_disk(target).starts_with("16001<"));
+    const std::string active = fmt::format("allocations?at=30&sort={}", order);
+    CHECK(world.from_disk(active) == world.from_scan(active));
+  }
+}
+
+TEST_CASE("one subnet in id order skips the hosts of other networks") {
+  CountingWorld world;
+  world.must(post("networks", R"({"cidr":"172.16.0.0/16"})"));
+  world.must(post("networks", R"({"cidr":"10.0.0.0/24"})"));
+  for (int round = 0; round < 10; ++round) {
+    world.must(post("allocations", R"({"network_id":"net-1","count":1000,"contiguous":false})"));
+    if (round == 5) world.must(post("allocations", R"({"network_id":"net-2"})"));
+  }
+  for (const std::string order : {"id", "-id"}) {
+    CHECK(world.turns_of(get("allocations?network_id=net-2&sort=" + order)) <= 3);
+    CHECK(parsed(world.last).as_array().size() == 1);
+  }
+}
