@@ -1,6 +1,7 @@
 #include "api/query/host_sources.hpp"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "api/filter/candidates.hpp"
@@ -19,26 +20,31 @@ bool is_decided_by_network(const Condition& one) {
           (object_fields::reads_network(one.field) && one.field != object_fields::inherited));
 }
 
-Candidates candidates_for(ipam::Table table, Condition condition) {
-  Filter filter;
-  filter.add(std::move(condition));
-  return {table, filter};
-}
-
-// Returns false if there are too many candidates.
-template <class Id>
-bool list_candidates(const Candidates& candidates, const ipam::StateMachine& state,
-                     std::size_t count_max, std::vector<Id>& ids) {
-  for (std::uint64_t id = 0; (id = candidates.next(state, id + 1)) < ipam::number_max;) {
-    if (ids.size() == count_max) return false;
-    ids.emplace_back(id);
+// Adds the active allocations that may match now. Returns false if no index in memory finds them,
+// or if there are too many. REQUIRES: the filter names no networks or addresses.
+Task<bool> add_current_hosts(Steps& steps, const Filter& filter, ipam::Revision at,
+                             ipam::HostSource& source) {
+  Candidates candidates(ipam::Table::allocations, filter);
+  if (!candidates.is_selective() && !candidates.has_sieve()) co_return false;
+  PlanAt plan;
+  for (std::uint64_t id = 1;;) {
+    if (filter.needs_network()) plan = co_await plan_at(steps, at);
+    candidates.gather(steps.state(), plan ? *plan : steps.state());
+    while (!candidates.is_gathering()) {
+      id = candidates.next(steps.state(), id);
+      if (id >= steps.state().counters().next_allocation) co_return true;
+      if (candidates.ends_step(id)) break;
+      if (source.ids.size() == source_ids_max) co_return false;
+      source.ids.emplace_back(id++);
+    }
+    co_await steps.yield();
   }
-  return true;
 }
 
 // Adds the allocations that have one of the values themselves. Memory knows those that have it
 // now, and state.db those that have lost it. Returns false if one of them has no index for it.
-Task<bool> add_own_values(Steps& steps, Condition own, ipam::HostSource& source) {
+Task<bool> add_own_values(Steps& steps, Condition own, ipam::Revision at,
+                          ipam::HostSource& source) {
   if (own.field == object_fields::inherited) own.field = object_fields::metadata;
   std::string_view key = own.key;
   if (own.field == object_fields::hostname)
@@ -47,29 +53,44 @@ Task<bool> add_own_values(Steps& steps, Condition own, ipam::HostSource& source)
     key = ipam::HostTerm::owner;
   else if (own.field != object_fields::metadata || !ipam::HostTerm::is_metadata_key(key))
     co_return false;
-  Candidates candidates = candidates_for(ipam::Table::allocations, own);
-  if (own.comparison == Comparison::starts || !candidates.is_selective()) co_return false;
-  for (const FilterValue& value : own.any_of)
-    if (const auto* const text = std::get_if<std::string>(&value))
-      source.terms.push_back({std::string(key), *text});
-  while (true) {
-    candidates.index_hostnames(steps.state());
-    if (!candidates.is_indexing_hostnames()) break;
-    co_await steps.yield();
+  constexpr Comparison equalities[] = {Comparison::equal, Comparison::equal_folded,
+                                       Comparison::same_host, Comparison::same_mac,
+                                       Comparison::same_vid};
+  if (std::ranges::count(equalities, own.comparison) == 0) co_return false;
+  for (const FilterValue& value : own.any_of) {
+    const auto* const text = std::get_if<std::string>(&value);
+    if (text == nullptr || text->empty()) co_return false;
+    source.terms.push_back({std::string(key), *text});
   }
-  co_return list_candidates(candidates, steps.state(), source_ids_max, source.ids);
+  Filter filter;
+  filter.add(std::move(own));
+  co_return co_await add_current_hosts(steps, filter, at, source);
 }
 
-// Adds the networks of that revision whose allocations can match. Returns false if no index finds
-// them, or if there are too many.
+// Adds the networks of that revision whose allocations can match. Returns false if there are too
+// many.
 Task<bool> add_networks_at(Steps& steps, Condition condition, ipam::Revision at,
                            ipam::HostSource& source) {
   if (condition.field == object_fields::network_block) condition.field = object_fields::addresses;
-  Candidates candidates = candidates_for(ipam::Table::networks, condition);
-  if (!candidates.is_selective()) co_return false;
-  const PlanAt plan = co_await plan_at(steps, at);
-  candidates.gather(*plan, *plan);
-  co_return list_candidates(candidates, *plan, ipam::HostSource::networks_max, source.networks);
+  if (condition.field == object_fields::addresses) condition.comparison = Comparison::overlaps;
+  condition.kinds = ~0U;
+  Filter filter;
+  filter.add(std::move(condition));
+  Candidates candidates(ipam::Table::networks, filter);
+  PlanAt plan;
+  for (std::uint64_t next = 1;;) {
+    plan = co_await plan_at(steps, at);
+    candidates.gather(*plan, *plan);
+    std::size_t left = list_visits_max;
+    candidates.visit<ipam::Network>(*plan, *plan, next, [&](const ipam::Network& network) {
+      if (filter.admits(network)) source.networks.push_back(network.id);
+      next = network.id.value() + 1;
+      return --left > 0;
+    });
+    if (source.networks.size() > ipam::HostSource::networks_max) co_return false;
+    if (left > 0) co_return true;
+    co_await steps.yield();
+  }
 }
 
 Task<bool> fill_source(Steps& steps, const Condition& one, ipam::Revision at,
@@ -79,7 +100,7 @@ Task<bool> fill_source(Steps& steps, const Condition& one, ipam::Revision at,
     for (const FilterValue& value : one.any_of)
       source.ended_in.push_back(std::get<WantedAddresses>(value).prefix);
   } else if (!object_fields::reads_network(one.field) || one.field == object_fields::inherited) {
-    const bool is_indexed = co_await add_own_values(steps, one, source);
+    const bool is_indexed = co_await add_own_values(steps, one, at, source);
     if (!is_indexed || one.field != object_fields::inherited) co_return is_indexed;
   }
   co_return co_await add_networks_at(steps, one, at, source);
@@ -115,14 +136,24 @@ Task<std::vector<ipam::HostSource>> host_sources(Steps& steps, const Filter& fil
   std::vector<ipam::HostSource> sources;
   if (auto ids = filter.network_ids(); !ids.empty())
     sources.emplace_back().networks = std::move(ids);
+  Filter rest;
   for (const Condition& condition : filter.conditions()) {
     ipam::HostSource source;
     const bool is_usable = co_await fill_source(steps, condition, at, source);
-    if (is_usable) sources.push_back(std::move(source));
+    if (is_usable)
+      sources.push_back(std::move(source));
+    else if (!object_fields::reads_network(condition.field) &&
+             condition.field != object_fields::addresses)
+      rest.add(condition);
   }
   std::ranges::sort(sources, {}, [](const ipam::HostSource& one) {
     return std::pair(one.networks.size(), one.ids.size());
   });
+  if (!filter.network_ids().empty()) co_return sources;
+  // Whatever else the filter asks for, a match is either still the same or has changed since.
+  ipam::HostSource changed{.has_changed = true};
+  const bool is_indexed = co_await add_current_hosts(steps, rest, at, changed);
+  if (is_indexed) sources.push_back(std::move(changed));
   co_return sources;
 }
 

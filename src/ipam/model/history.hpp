@@ -154,6 +154,8 @@ struct HostSource {
   std::vector<Prefix> ended_in = {};  // These find only allocations that have ended.
   std::vector<HostTerm> terms = {};   // These do not find an active allocation by a current value.
   std::vector<AllocationId> ids = {};
+  // This adds the allocations that have changed since. A query with `has_ended` ignores the source.
+  bool has_changed = false;
 };
 // Lists the allocations of a revision that are in all of the sources, and possibly others. The
 // answer is a PieceAt<Allocation>. A descending piece has the ids from `next` up to `to`, highest

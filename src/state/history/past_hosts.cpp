@@ -12,6 +12,8 @@ namespace {
 // milliseconds if SQLite rejects the rows.
 constexpr std::size_t indexed_ids_max = 1000;
 constexpr std::uint64_t scanned_ids_max = 10'000;
+// The changes since a revision are not in id order, so each piece reads all of them.
+constexpr std::uint64_t changed_ids_max = 20'000;
 // A source with so few ids is not compared with the others.
 constexpr std::size_t few_ids_max = 100;
 // A piece ends with the allocation whose strings reach this size.
@@ -160,6 +162,15 @@ bool PastHosts::find_ids(const ipam::HostsQuery& query, const ipam::HostSource& 
   networks.erase(std::unique(networks.begin(), networks.end()), networks.end());
   if (networks.size() > ipam::HostSource::networks_max) return false;
 
+  if (source.has_changed) {
+    if (query.has_ended) return false;
+    sqlite::Statement rows = connection_.prepare(
+        "SELECT id FROM old_allocations INDEXED BY old_allocations_by_until WHERE until>? "
+        "LIMIT -1 OFFSET ?");
+    rows.start(query.at.value(), changed_ids_max);
+    if (rows.step()) return false;
+    for (rows.start(query.at.value(), std::uint64_t{0}); rows.step();) window.add(rows.number(0));
+  }
   for (const ipam::AllocationId id : source.ids) window.add(id.value());
   for (const ipam::HostTerm& term : source.terms) {
     sqlite::Statement rows = connection_.prepare(

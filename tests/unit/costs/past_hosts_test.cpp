@@ -187,7 +187,11 @@ std::string random_host_filter(base::Random& random) {
                                       "family=6",
                                       "filter=site!%3DOslo",
                                       "filter=hostname%3Dweb,db",
-                                      "filter=site%3DOslo"});
+                                      "filter=site%3Doslo",
+                                      "filter=owner%3DTEAM-2",
+                                      "q=mail",
+                                      "filter=oslo",
+                                      "filter=hostname~w*"});
 }
 
 // Compares the first pages of a random list.
@@ -283,7 +287,8 @@ TEST_CASE("the work for a few past hosts does not grow with the history of other
          {"allocations?hostname=mail&all=true&sort=-id", "allocations?hostname=absent",
           "allocations?mac=02:00:00:00:00:07&all=true", "allocations?owner=ops&all=true",
           "allocations?within=10.0.0.0/24&all=true", "allocations?site=Oslo&count=true",
-          "allocations?sort=-id&limit=1", "export?site=Oslo"}) {
+          "allocations?sort=-id&limit=1", "export?site=Oslo",
+          "allocations?filter=site%3Doslo&all=true", "allocations?q=mail"}) {
       CAPTURE(target);
       const std::size_t work = world.work_of(target + at);
       CHECK(work < 2 * first_work.emplace(target, work).first->second);
