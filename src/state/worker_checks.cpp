@@ -18,6 +18,9 @@ void Worker::set_damage(std::string what) {
 
 base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::HistoryQuery& query) {
   if (std::holds_alternative<ipam::VerifyQuery>(query)) commit();
+  // The counts come from unverified rows, whereas a walk verifies what it counts.
+  if (is_damaged_ && std::holds_alternative<ipam::HostCountsQuery>(query))
+    return ipam::HistoryAnswer(ipam::HostCountsAt());
   database_->flush();  // This is outside the try block, because a failed write must stop the store.
   try {
     ipam::HistoryAnswer answer = database_->query(query);

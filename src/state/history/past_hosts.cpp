@@ -96,9 +96,12 @@ ipam::HostCountsAt PastHosts::query(const ipam::HostCountsQuery& query) {
 ipam::PieceAt<ipam::Allocation> PastHosts::query(const ipam::HostsQuery& query) {
   const std::uint64_t at = query.at.value();
   ipam::PieceAt<ipam::Allocation> piece{{}, query.is_descending ? query.from : query.to};
+  const std::uint64_t end = heads_.end_of_ids(at);
+  // A damaged revision would end the ids too early, so the row at the boundary is verified.
+  if (const std::uint64_t later = heads_.first_from(end); later < query.to.value())
+    versions_.find(later, query.at);
   const Window all{heads_.first_from(query.from.value()),
-                   heads_.last_before(std::min(query.to.value(), heads_.end_of_ids(at))) + 1,
-                   query.is_descending};
+                   heads_.last_before(std::min(query.to.value(), end)) + 1, query.is_descending};
   if (all.from >= all.to) return piece;
   std::optional<Window> narrowed = narrowest(query, all);
   const bool is_narrowed = narrowed.has_value();
@@ -106,8 +109,10 @@ ipam::PieceAt<ipam::Allocation> PastHosts::query(const ipam::HostsQuery& query) 
   if (!is_narrowed && all.to - all.from > scanned_ids_max)
     window.end_before(all.is_descending ? all.to - scanned_ids_max : all.from + scanned_ids_max);
 
-  sqlite::Statement rows =
-      connection_.prepare(all.ordered("SELECT * FROM allocations WHERE (status=1 OR revision>?3)"));
+  // Two columns must agree that a row has ended, so that damage to one cannot hide it.
+  sqlite::Statement rows = connection_.prepare(
+      all.ordered("SELECT * FROM allocations WHERE "
+                  "(status NOT IN (2, 3) OR released_at IS NULL OR revision>?3)"));
   std::size_t bytes = 0;
   // Returns false if the piece is full.
   const auto read = [&](std::uint64_t from, std::uint64_t to) {

@@ -305,6 +305,17 @@ TEST_CASE("the work for a few past hosts does not grow with the history of other
   }
 }
 
+TEST_CASE("a damaged column does not hide a host from an earlier revision") {
+  for (const std::string damage : {"status=2 WHERE id=3", "revision=99 WHERE id=5"}) {
+    HostsOnDisk world;
+    world.must(post("networks", R"({"cidr":"172.16.0.0/20"})"));
+    world.churn(5);
+    world.reopen();
+    world.database->connection().execute("UPDATE allocations SET " + damage);
+    CHECK_THROWS_AS(world.database->query(ipam::HostsQuery{.at = world.revision()}), state::Damage);
+  }
+}
+
 TEST_CASE("one subnet in id order skips the hosts of other networks") {
   CountingWorld world;
   world.must(post("networks", R"({"cidr":"172.16.0.0/16"})"));
