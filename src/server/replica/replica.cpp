@@ -349,7 +349,7 @@ void Replica::apply(const raft::AppliedEntry& entry) {
   // A standalone server writes commands in its latest version before a configuration activates
   // that version, so either of the two triggers a migration.
   position.command_version = std::max(position.command_version, version_in_force(configuration_));
-  if (position.command_version > version_before &&
+  if (state::has_migration_between(version_before, position.command_version) &&
       state_machine_.counters().next_audit > long_migration_entries_min)
     migration_index_ = position.index;
   // The members as of the beginning of the log are written with the first entry.

@@ -156,4 +156,10 @@ static_assert(std::ranges::all_of(migration_table, [](const Migration& migration
 
 Migrations known_migrations() { return migration_table; }
 
+bool has_migration_between(ipam::CommandVersion before, ipam::CommandVersion after) {
+  return std::ranges::any_of(migration_table, [&](const Migration& migration) {
+    return before < migration.command_version && migration.command_version <= after;
+  });
+}
+
 }  // namespace state

@@ -45,5 +45,7 @@ using Migrations = std::span<const Migration>;
 
 // Returns the migrations that this binary knows. Tests extend this list with their own migrations.
 Migrations known_migrations();
+// Returns true if one of them runs when the active version changes from `before` to `after`.
+bool has_migration_between(ipam::CommandVersion before, ipam::CommandVersion after);
 
 }  // namespace state

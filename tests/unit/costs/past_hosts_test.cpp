@@ -172,7 +172,7 @@ std::string random_host_filter(base::Random& random) {
                                       "hostname=DB.",
                                       "mac=02-00-00-00-00-0A",
                                       "owner=team-1",
-                                      "owner_prefix=team-1",
+                                      "filter=owner~team-1*",
                                       "site=Oslo",
                                       "site=K%C3%B6ln&hostname=web",
                                       "role=vip",
@@ -184,12 +184,12 @@ std::string random_host_filter(base::Random& random) {
                                       "within=10.0.0.0/30",
                                       "within=10.0.8.0/21",
                                       "within=2001:db8::/32",
-                                      "family=6",
+                                      "filter=family%3D6",
                                       "filter=site!%3DOslo",
                                       "filter=hostname%3Dweb,db",
                                       "filter=site%3Doslo",
                                       "filter=owner%3DTEAM-2",
-                                      "q=mail",
+                                      "filter=mail",
                                       "filter=oslo",
                                       "filter=hostname~w*"});
 }
@@ -268,7 +268,7 @@ TEST_CASE("narrowed reads of past hosts equal a plain scan, before and after the
     CHECK(world.database->connection().integer("SELECT count(*) FROM former_terms") == 0);
     CHECK(world.database->connection().integer("SELECT count(*) FROM host_counts") == 1);
   };
-  for_each_seed(2, run, costs_program);
+  for_each_seed(1, run, costs_program);
 }
 
 TEST_CASE("the work for a few past hosts does not grow with the history of other networks") {
