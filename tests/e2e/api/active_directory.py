@@ -86,8 +86,9 @@ def directory_sign_in_at_samba_finds_people_and_all_their_groups(env):
     check_refused(site.attempt('bob'), 403, 'FORBIDDEN', 'namesake')
     check_equal(len(site.sign_in('renamed').get('/whoami/tokens').json()), 1, 'her tokens')
     check_equal(groups_of(env, 'renamed'), groups | many, 'many groups')
+    sid = re.search(r'objectSid: (\S+)', controller.tool('group', 'show', 'netops'))[1]
     controller.tool('dsacl', 'set', f'--objectdn=CN=netops,{USERS}', '--sddl=(D;;RP;;;AU)')
-    check_refused(site.attempt('renamed'), 502, 'PROVIDER_FAILED', 'cannot see 1 of them')
+    check_refused(site.attempt('renamed'), 502, 'PROVIDER_FAILED', f'1 of them, including {sid}.')
 
 
 @test(900)
@@ -108,7 +109,10 @@ def directory_sign_in_at_samba_logs_why_an_account_is_refused(env):
     complains(look_up(env, 'disabled'), 1, 'the account is disabled')
 
     site.restart()
-    site.sign_in('bob')
+    # The implicit principal name exists only in the domain itself.
+    controller.modify(change(f'CN=bob,{STAFF}', 'userPrincipalName', 'robert@example.org'))
+    site.sign_in(f'Bob@{DOMAIN.upper()}')
+    site.check_refused('bob@example.org', 'no user')
     check_refused(site.attempt('bob', ''), 400, 'INVALID_FIELD')
     for count in (1, 2, 3):
         site.check_refused('bob', 'was refused', f'wrong{count}')

@@ -14,6 +14,7 @@ from cli.standalone import complains, says, start_server
 from harness import Client, Cluster, check, check_equal, free_port, metric, test, wait_until
 from harness.openldap import (BASE, LOCKOUT_THRESHOLD, NETOPS, PASSWORD, SERVICE_PASSWORD, OpenLdap,
                               group, user)
+from harness.programs import need_root
 from harness.schema import complaint
 
 FAILED = (502, 'PROVIDER_FAILED')
@@ -137,6 +138,51 @@ def directory_sign_in_refuses_everybody_alike_and_keeps_no_password(env):
     for path in (site.server.log_path, *glob.glob(env.path('ipam-data/*.db*'))):
         for secret in (PASSWORD, SERVICE_PASSWORD, 'mistyped-secret'):
             check(secret.encode() not in Path(path).read_bytes(), f'{path} contains {secret}')
+
+
+@test()
+def directory_sign_in_refuses_a_temporary_password_without_reading_the_entry(env):
+    directory = OpenLdap(env, user('reset', 'pwdReset: TRUE'),
+                         config='access to attrs=pwdReset by * none\naccess to * by * read')
+    site = PasswordSite(env, directory.settings, '*')
+    look_up(env, 'reset', expect=0)
+    site.check_refused('reset', 'must be changed')
+    site.sign_in('bob')
+
+
+@test()
+def directory_sign_in_sends_a_wrong_service_password_once(env):
+    directory = OpenLdap(env)
+    site = PasswordSite(env, directory.settings)
+    site.sign_in('alice')
+    file = Path(env.path('ldap.password'))
+    file.write_text('the next password')
+    binds = directory.binds_of('svc-ipam')
+    with ThreadPoolExecutor(8) as threads:
+        for response in threads.map(site.attempt, ['alice'] * 8):
+            check_refused(response, *FAILED, 'service account')
+    check_equal(directory.binds_of('svc-ipam'), binds + 1, 'the binds')
+    service = directory.settings['IPAM_LDAP_BIND_DN']
+    directory.client('ldappasswd', '-s', file.read_text(), dn=service, password=SERVICE_PASSWORD)
+    check_refused(site.attempt('alice'), *FAILED, 'waits 120 min')
+    file.touch()
+    site.sign_in('alice')
+
+
+@test()
+def directory_sign_in_tries_the_next_address_of_a_name(env):
+    need_root()
+    Path(env.path('hosts')).write_text('127.0.0.1 directory.test\n127.0.0.2 directory.test\n')
+    env.run(['mount', '--bind', env.path('hosts'), '/etc/hosts'])
+    env.variables['RESOLV_MULTI'] = 'on'
+    env.run(['openssl', 'req', '-x509', '-newkey', 'ed25519', '-nodes', '-subj', '/CN=directory',
+             '-addext', 'subjectAltName=DNS:directory.test', '-keyout', 'ldap.key',
+             '-out', 'ldap-ca.pem'])
+    directory = OpenLdap(env, host='127.0.0.2')
+    configure(env, directory.settings)
+    with socket.create_server(('127.0.0.1', directory.port)) as frozen:
+        look_up(env, 'alice', '--ldap-url', f'ldaps://directory.test:{directory.port}', expect=0)
+        check(select.select([frozen], [], [], 0)[0], 'the first address was not tried')
 
 
 def site_with_two_servers(env):

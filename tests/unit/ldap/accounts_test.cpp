@@ -1,6 +1,7 @@
 // These responses are imitated, because OpenLDAP and Samba do not send most of them.
 #include <doctest/doctest.h>
 
+#include <chrono>
 #include <map>
 #include <string>
 #include <vector>
@@ -102,6 +103,41 @@ TEST_CASE("a failed bind is blamed on the person, the service account or the ser
   check_failure(responses(1, bound(1, 53)), "LDAP result 53");
   check_failure(responses(5, bound(5, 49)), "--ldap-password-file", Kind::service_password);
   check_failure(responses(1, bound(1, 49, "80090346: LdapErr")), "channel binding");
+}
+
+TEST_CASE("the password policy control can refuse a bind that has succeeded") {
+  const auto with_control = [](const std::string& rest) {
+    const std::string controls = tagged(0x30, tagged(4, "1.2.3") + tagged(4, "unknown")) +
+                                 tagged(0x30, tagged(4, "1.3.6.1.4.1.42.2.27.8.5.1") + rest);
+    return responses(
+        4, tagged(0x30, tagged(2, "\4") + tagged(0x61, result(0)) + tagged(0xa0, controls)));
+  };
+  const auto value = [](const std::string& fields) { return tagged(4, tagged(0x30, fields)); };
+  const std::string warning = tagged(0xa0, tagged(0x81, "\2"));
+  for (const std::string& rest : {""s, value(""), value(warning)})
+    CHECK(sign_in(with_control(rest)).ok());
+  check_failure(with_control(value(tagged(0x81, "\0"s))), "has expired", Kind::refused);
+  check_failure(with_control(tagged(1, "\0"s) + value(warning + tagged(0x81, "\2"))),
+                "must be changed", Kind::refused);
+  check_failure(with_control(value(tagged(0x81, ""))), "not valid LDAP");
+}
+
+TEST_CASE("only a service password that may be wrong causes a long pause") {
+  const std::map<std::string, int> binds_per_day{{"", 12}, {"data 52e,", 12}, {"data 775,", 1440}};
+  for (const auto& entry : binds_per_day) {
+    const ldap::Failure failure = sign_in(bound(1, 49, entry.first)).error();
+    int binds = 0;
+    const auto bind = [&]() -> ldap::Outcome<base::Ok> {
+      ++binds;
+      return base::fail(failure);
+    };
+    ldap::LockoutGuard guard;
+    for (int second = 0; second < 86'400; second += 30) {
+      const ldap::LockoutGuard::Time now{std::chrono::seconds(second)};
+      REQUIRE_FALSE(guard.attempt({"old"}, now, now, bind).ok());
+    }
+    CHECK(binds == entry.second);
+  }
 }
 
 TEST_CASE("only invalid credentials are reported as a wrong password") {
