@@ -112,13 +112,6 @@ std::string FilterDoubt::corrected(const FilterTerms& replacement) const {
   FilterTerms terms = filter;
   const auto place = terms.erase(terms.begin() + static_cast<std::ptrdiff_t>(index));
   terms.insert(place, replacement.begin(), replacement.end());
-  // A warning shows ? for a backslash or a character outside ASCII, which only a pattern matches.
-  for (FilterTerm& one : terms)
-    if ((one.operation == "=" || one.operation == "!=") &&
-        std::ranges::any_of(one.value, [](char c) { return (c & 0x80) != 0 || c == '\\'; })) {
-      one.key = qualified_key_of(one);
-      one.operation.back() = '~';
-    }
   // Quotes keep --where from reading the text as one exact KEY=VALUE.
   const auto first = std::ranges::find(terms, std::string("="), &FilterTerm::operation);
   if (first != terms.end() && (terms.size() > 1 || first->key.starts_with("metadata.")) &&

@@ -165,6 +165,8 @@ def a_corrected_filter_selects_what_was_meant(env):
         check('Try' in warning, warning)
         listed = env.ipam('list', '--where', warning.split("'")[-2]).stdout
         check_equal('desk' in listed, '!=' not in text, warning)
+    warning = env.ipam('list', '--where', 'site=Zürch').stderr
+    env.ipam('allocate', '--where', warning.split("'")[-2])
 
 
 @test()
