@@ -180,6 +180,7 @@ std::string reason_of_concern(ipam::RowConcern concern) {
     case ipam::RowConcern::differs: return "VALUE_DIFFERS";
     case ipam::RowConcern::replaces: return "HOLDER_REPLACED";
     case ipam::RowConcern::unprotected: return "ADDRESS_UNPROTECTED";
+    case ipam::RowConcern::invalid_value: return "VALUE_INVALID";
     case ipam::RowConcern::none: break;
   }
   return {};

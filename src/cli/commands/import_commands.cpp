@@ -699,7 +699,7 @@ std::vector<Command> import_commands() {
           "--on-conflict update"},
          {"strict", 0, "",
           "import nothing and fail if a row would be refused, would still differ afterwards, would "
-          "replace a host or would leave an address unprotected"},
+          "replace a host, would leave an address unprotected or does not fit a custom field"},
          {"dry-run", 0, "",
           "show what would be imported without changing anything. A dry run checks at most 10,000 "
           "rows, and then fails if the file has more"}},

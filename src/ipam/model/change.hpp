@@ -279,8 +279,14 @@ struct ReusedAllocation : Allocation {
 };
 
 // Why a warning stops a strict import. Values are written to disk: never reuse one.
-enum class RowConcern : std::uint8_t { none = 0, differs = 1, replaces = 2, unprotected = 3 };
-constexpr bool is_valid(RowConcern concern) { return concern <= RowConcern::unprotected; }
+enum class RowConcern : std::uint8_t {
+  none = 0,
+  differs = 1,
+  replaces = 2,
+  unprotected = 3,
+  invalid_value = 4,
+};
+constexpr bool is_valid(RowConcern concern) { return concern <= RowConcern::invalid_value; }
 
 // The result for the client. A command that creates or updates an object returns that object.
 // CarveNetworks, SplitNetwork and a scattered Allocate return a list. ReleaseNetwork, Import, Undo

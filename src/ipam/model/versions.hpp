@@ -145,6 +145,8 @@ struct Rules {
   bool departures_are_recorded = version >= 7;
   // Earlier versions delete old observations only with a complete scan of their network.
   bool observations_age = version >= 7;
+  bool strict_imports_check_fields = version >= 7;
+  bool selection_names_unmatched_subnets = version >= 7;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

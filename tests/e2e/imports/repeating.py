@@ -208,3 +208,15 @@ def repeated_transactions_reuse_subnets(env):
     check_has(plan.run(*carve, '-p', '26'), 'reused', '10.0.0.0/26')
     check_has(plan.run(*carve, '-p', '27'), 'added')
     check_has(plan.run(*carve, '-p', '26', '-k', '2', code=1), 'no subnet was created')
+
+
+@test()
+def a_strict_import_checks_custom_fields(env):
+    plan = Plan(env)
+    plan.run('field', 'add', 'stage', '--for', 'allocation', '--choices', 'prod,test')
+    rows, before = 'ip,stage\n10.0.0.1,prod\n10.0.0.2,production\n', plan.export()
+    for options in (['--dry-run'], []):
+        check_has(plan.load(rows, '--strict', *options, code=1), 'row 3', 'production')
+    check_equal(plan.export(), before, 'the address plan')
+    check_has(plan.load(rows), '2 created', 'is imported, although')
+    plan.load(rows.replace('production', 'test'), *UPDATE, '--strict')

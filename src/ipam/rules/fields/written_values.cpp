@@ -269,14 +269,21 @@ std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandB
 }
 
 void warn_of_row_values(const AddressPlan& plan, const std::optional<PlanObject>& held,
-                        const PlanObject& written, std::size_t row, ImportReport& report) {
-  if (report.warnings.size() >= row_value_warnings_max) return;
+                        const PlanObject& written, std::size_t row, bool stops_import,
+                        ImportReport& report) {
+  // Harmless warnings must not crowd out the one that stops the import.
+  if (report.warnings.size() >= row_value_warnings_max &&
+      (!stops_import || report.warnings.back().concern != RowConcern::none))
+    return;
+  const char* const lead = stops_import ? "" : "the row is imported, although ";
+  const RowConcern concern = stops_import ? RowConcern::invalid_value : RowConcern::none;
   const auto warn = [&]<class Object>([[maybe_unused]] const Object& object) {
     if constexpr (HasCustomFields<Object>)
       for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>()))
         if (const std::string broken = broken_rule(plan, *field, held, object); !broken.empty())
           report.warnings.push_back({.row = static_cast<std::uint32_t>(row),
-                                     .detail = "the row is imported, although " + broken,
+                                     .detail = lead + broken,
+                                     .concern = concern,
                                      .invalid_field = field->key});
   };
   std::visit(warn, written);

@@ -24,8 +24,10 @@ std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& tr
 // the row's object before the import, if it exists.
 std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandBody& row,
                                           const std::optional<PlanObject>& held);
-// Warns of the invalid or missing values that the row has caused in `written`.
+// Warns of the invalid or missing values that the row has caused in `written`. With
+// `stops_import`, the warnings have a concern.
 void warn_of_row_values(const AddressPlan& plan, const std::optional<PlanObject>& held,
-                        const PlanObject& written, std::size_t row, ImportReport& report);
+                        const PlanObject& written, std::size_t row, bool stops_import,
+                        ImportReport& report);
 
 }  // namespace ipam

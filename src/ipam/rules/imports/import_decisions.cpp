@@ -545,7 +545,8 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   if (auto error = one.run()) return error;
   if (report.created > created) held.reset();
   if (const auto written = object_of_row(decision, body, terms))
-    warn_of_row_values(decision.plan, held, *written, row, report);
+    warn_of_row_values(decision.plan, held, *written, row,
+                       command.is_strict && decision.rules.strict_imports_check_fields, report);
   return std::nullopt;
 }
 
