@@ -218,15 +218,21 @@ base::Result<boost::json::object, CommandError> vlan_changes(const Arguments& ar
 }
 
 CommandResult check_vlan_edit(const Arguments& arguments) {
-  TRY_VOID(check_vlan_name(arguments));
+  if (!arguments.has("where")) TRY_VOID(check_vlan_name(arguments));
+  for (const char* const option : {"group", "site"})
+    if (arguments.has("where") && arguments.has(option))
+      return base::fail(usage(fmt::format(
+          "--{0} cannot be combined with --where; select VLANs with --where {0}=NAME, or move them "
+          "with --new-{0}", option)));
   const auto changes = vlan_changes(arguments);
   if (changes && changes->empty() && changes_tags(arguments)) return base::Ok{};
   return check_changes<ipam::Vlan>(changes, "--name");
 }
 
 CommandResult vlan_edit(Context& context) {
-  const RecordPath path = vlan_path(context);
   const boost::json::object changes = *vlan_changes(context.arguments);
+  if (context.arguments.has("where")) return change_matching_vlans(context, changes);
+  const RecordPath path = vlan_path(context);
   if (path && changes_tags(context.arguments))
     return change_tags(context, "vlan.update", path->substr(path->rfind('/') + 1), changes);
   return edit_record(context, vlan_layout(), path, changes);
@@ -259,8 +265,7 @@ std::vector<OptionSpec> with_vlan_fields(std::vector<OptionSpec> options) {
   options = with_field_options<ipam::Vlan>(std::move(options), {"name", "status"});
   options.push_back({"tenant", 0, "NAME", "tenant (customer or department) that uses the VLAN"});
   options.push_back({"role", 0, "NAME", "purpose of the VLAN, such as servers"});
-  return with_dry_run_option(
-      with_field_options<ipam::Vlan>(std::move(options), {"description", "tags", "metadata"}));
+  return with_field_options<ipam::Vlan>(std::move(options), {"description", "tags", "metadata"});
 }
 
 }  // namespace
@@ -280,7 +285,7 @@ std::vector<Command> vlan_commands() {
           "VLAN number from 1 to 4094 (default: the lowest free number). A range such as 3100-3110 "
           "adds several VLANs. In their --name, you can write {vid} for each VLAN's number",
           true}},
-        with_vlan_fields(
+        with_dry_run_option(with_vlan_fields(
             {{"range", 0, "A-B,C-D",
               "let ipam choose the lowest free VLAN number in these ranges, such as 200-299"},
              {"skip-vlan-1", 0, "",
@@ -289,7 +294,7 @@ std::vector<Command> vlan_commands() {
              {"group", 0, "NAME",
               "add the VLAN to this VLAN group, which is a set of VLANs with unique numbers. "
               "Without a group, the VLAN number must be unique within the site"},
-             {"site", 0, "NAME", "site (location) of the VLAN, such as London"}}),
+             {"site", 0, "NAME", "site (location) of the VLAN, such as London"}})),
         {"ipam vlan add 120 --site London --name servers",
          "ipam vlan add --site London --range 200-299 --name guests",
          "ipam vlan add 3100-3110 --site London --name 'customer-{vid}'"}},
@@ -322,12 +327,13 @@ std::vector<Command> vlan_commands() {
       {{"vlan edit",
         "Edit a VLAN. If you change its number (VID) or its group, its networks stay in the VLAN.",
         {vlan},
-        with_tag_options(with_vlan_fields(
-            {group,
-             site,
-             {"vid", 0, "VID", "new VID of the VLAN"},
-             {"new-group", 0, "NAME", "move the VLAN to this group"},
-             {"new-site", 0, "NAME", "move the VLAN to this site"}})),
+        with_bulk_edit_options(
+            with_vlan_fields({group,
+                              site,
+                              {"vid", 0, "VID", "new VID of the VLAN"},
+                              {"new-group", 0, "NAME", "move the VLAN to this group"},
+                              {"new-site", 0, "NAME", "move the VLAN to this site"}}),
+            "instead of one VLAN, edit all VLANs"),
         {"ipam vlan edit 120 --site London --name databases"}},
        check_vlan_edit,
        vlan_edit},

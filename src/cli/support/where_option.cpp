@@ -6,6 +6,7 @@
 
 #include "api/filter/filter_names.hpp"
 #include "base/try.hpp"
+#include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
@@ -101,6 +102,10 @@ CommandResult send_bulk(Context& context, const BulkWords& words,
                         const boost::json::object& body) {
   TRY(auto answer, context.client.post("/bulk", body));
   return print_bulk_report(context, words, answer);
+}
+
+bool needs_no_confirmation(const Arguments& arguments) {
+  return arguments.has("dry-run") || arguments.has("yes");
 }
 
 // Asks the user for confirmation and then sends the bulk change. The request includes the number of
@@ -202,16 +207,12 @@ std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
 
 std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
                                                std::string_view purpose) {
-  return with_bulk_options(with_tag_options(std::move(options)), purpose);
-}
-
-std::vector<OptionSpec> with_tag_options(std::vector<OptionSpec> options) {
   for (const std::string verb : {"add", "remove"})
     options.push_back({.name = verb + "-tag",
                        .value_name = "TAG",
                        .help = verb + " this tag and keep the others; can be repeated",
                        .repeats = true});
-  return options;
+  return with_bulk_options(std::move(options), purpose);
 }
 
 bool changes_tags(const Arguments& arguments) {
@@ -231,10 +232,28 @@ CommandResult change_matching(Context& context, std::string_view op, boost::json
   return send_bulk_change(context, std::move(body));
 }
 
+CommandResult change_matching_vlans(Context& context, boost::json::object fields) {
+  constexpr std::string_view op = "vlan.update";
+  warn_of_cut_values(context);
+  Query filters;
+  TRY_VOID(add_where(context, filters));
+  boost::json::object body = bulk_body(context.arguments, op, std::move(fields));
+  boost::json::array& ids = body["ids"].emplace_array();
+  const auto take = [&ids](boost::json::object& vlan) { ids.emplace_back(text_of(vlan, "id")); };
+  const ListRequest request{"/vlans", std::move(filters)};
+  TRY_VOID(read_rows(context.client, request, take, [&ids] { ids.clear(); }));
+  const bool is_confirmed = needs_no_confirmation(context.arguments);
+  if (ids.empty())  // The server refuses an empty list of ids.
+    return print_bulk_report(context, BulkWords(op),
+                             R"({"count":0,"revision":null,"ids":[],"objects":[]})");
+  if (is_confirmed) return send_bulk_change(context, std::move(body));
+  return confirm_and_send(context, BulkWords(op), std::move(body));
+}
+
 CommandResult send_bulk_change(Context& context, boost::json::object body) {
   const Arguments& arguments = context.arguments;
   const std::string op = text_of(body, "op");
-  if (body.contains("ids") || arguments.has("dry-run") || arguments.has("yes"))
+  if (body.contains("ids") || needs_no_confirmation(arguments))
     return send_bulk(context, BulkWords(op), with_dry_run(arguments, body));
   return confirm_and_send(context, BulkWords(op), std::move(body));
 }

@@ -27,13 +27,13 @@ std::vector<OptionSpec> with_bulk_options(std::vector<OptionSpec> options,
 // Like with_bulk_options(), but for an edit command, which also gets --add-tag and --remove-tag.
 std::vector<OptionSpec> with_bulk_edit_options(std::vector<OptionSpec> options,
                                                std::string_view purpose);
-// Appends only --add-tag and --remove-tag.
-std::vector<OptionSpec> with_tag_options(std::vector<OptionSpec> options);
 bool changes_tags(const Arguments& arguments);
 
 // Applies an operation such as "network.update" to every object that matches --where. Unless --yes
 // is given, it first shows the objects and asks for confirmation.
 CommandResult change_matching(Context& context, std::string_view op, boost::json::object fields);
+// Does the same for VLANs, which POST /bulk selects only by id.
+CommandResult change_matching_vlans(Context& context, boost::json::object fields);
 // Sends `body` to POST /bulk and prints the result. If `body` has no `ids`, it first asks for
 // confirmation, as change_matching() does.
 CommandResult send_bulk_change(Context& context, boost::json::object body);

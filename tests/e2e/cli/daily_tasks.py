@@ -1,7 +1,7 @@
 """Tests everyday tasks that span several networks, with the CLI against a real server."""
 import json
 
-from cli.standalone import start_server
+from cli.standalone import complains, start_server
 from cli.terminal import in_pipe, on_terminal
 from harness import check, check_equal, test
 
@@ -218,3 +218,31 @@ def removing_a_missing_metadata_key_warns(env):
         done = env.ipam(*command.split(), '--metadata', 'servers=a,b')
         check("no metadata key 'b'" in done.stderr, f'{command}: {done.stderr}')
         check_equal(env.ipam(*command.split(), '--metadata', 'servers').stderr, '', command)
+
+
+@test()
+def vlan_edit_changes_all_vlans_that_match(env):
+    start_server(env)
+    for site in ('York', 'Leeds'):
+        env.ipam('vlan', 'add', '10-12', '--site', site)
+    edit = ('vlan', 'edit', '--role', 'voice', '--add-tag', 'new', '--where', 'site=York vid>10')
+    complains(env.ipam(*edit, expect=None), 2, 'pass --yes to update 2')
+    complains(env.ipam(*edit, '--site', 'Leeds', expect=None), 2, '--new-site')
+    check_equal(as_json(env, *edit, '--dry-run')['count'], 2, 'the preview')
+    check_equal(as_json(env, *edit, '--where', 'vid=99', '--yes')['count'], 0, 'no match')
+    check_equal(as_json(env, 'vlan', 'list', '--tag', 'new'), [], 'the VLANs before the change')
+    env.ipam(*edit, '--yes')
+    changed = as_json(env, 'vlan', 'list', '--tag', 'new', '--role', 'voice')
+    check_equal([one['id'] for one in changed], ['vlan-2', 'vlan-3'], 'the changed VLANs')
+
+
+@test()
+def allocate_names_a_subnet_that_lacks_the_site_of_its_container(env):
+    start_server(env)
+    env.ipam('network', 'add', '10.1.0.0/16', '--site', 'London', '--status', 'container')
+    env.ipam('network', 'add', '10.1.1.0/24', '--site', 'Paris')
+    env.ipam('network', 'add', '10.1.2.0/24')
+    complains(env.ipam('allocate', '--where', 'site=London', expect=None), 1,
+              '10.1.2.0/24 does not match, because it has no site of its own')
+    env.ipam('network', 'edit', '10.1.2.0/24', '--site', 'London')
+    env.ipam('allocate', '--where', 'site=London')

@@ -18,6 +18,8 @@ namespace {
 constexpr std::uint64_t indexed_candidates_max = 10'000;
 // The maximum number of distinct requests for which a transaction remembers where the search ended.
 constexpr std::size_t earlier_choices_max = 64;
+// The maximum number of subnets that are examined only to explain an error.
+constexpr std::size_t explained_subnets_max = 1000;
 
 constexpr NetworkRank first_rank{{{Family::ipv4, 0}, 0}, VrfId()};
 
@@ -129,6 +131,28 @@ class NetworkChoice {
   // network was chosen.
   std::uint64_t matches() const { return matches_; }
 
+  // Returns the end of an error that names a subnet of a matching network, if the subnet lacks one
+  // of the filter's keys. Otherwise, it returns an empty string.
+  std::string unmatched_subnet_hint() const {
+    std::string hint;
+    std::size_t visits = 0;
+    const auto goes_on = [&] { return hint.empty() && visits < explained_subnets_max; };
+    const auto visit = [&](const NetworkState& subnet) {
+      ++visits;
+      for (const auto& entry : selector_.metadata)
+        if (hint.empty() && find_value(metadata_of(subnet.network), entry.first) == nullptr)
+          hint = fmt::format("; the subnet {0} does not match, because it has no {1} of its own. "
+                             "Set its {1}, or name the subnet instead of a filter",
+                             to_string(subnet.network.prefix), entry.first);
+      return goes_on();
+    };
+    for (const Network* const parent : parents_) {
+      const auto& tree = decision_.plan.vrf(parent->vrf)->tree;
+      if (goes_on()) tree.visit_children_of(parent->prefix, parent->prefix.base, visit);
+    }
+    return hint;
+  }
+
  private:
   bool admits(VrfId vrf) const {
     return (!vrf_ || vrf == vrf_) &&
@@ -218,7 +242,10 @@ class NetworkChoice {
       return true;
     }
     ++matches_;
-    if (!has_room_(state)) return true;
+    if (!has_room_(state)) {
+      if (state.children_count > 0) parents_.push_back(&network);
+      return true;
+    }
     best_ = &state;
     return false;
   }
@@ -234,6 +261,7 @@ class NetworkChoice {
   const Network* uncovered_ = nullptr;
   const Network* last_uncovered_ = nullptr;
   std::uint64_t matches_ = 0;
+  std::vector<const Network*> parents_;  // They match and have subnets, but no room.
 };
 
 // Searches for a network, starting at the network that an earlier operation chose for the same
@@ -309,12 +337,14 @@ base::Result<const NetworkState*, Error> select_network(
   if (choice.matches() == 0 && choice.uncovered() != nullptr)
     return base::fail(no_covered_match(decision, selector, role, *choice.uncovered()));
   if (choice.matches() == 0) return base::fail(no_match(decision, selector));
-  return base::fail(Error{
-      ErrorCode::network_full,
+  std::string detail =
       choice.matches() == 1
           ? fmt::format("the only network that matches the filter has no room for {}", wanted)
           : fmt::format("none of the {} networks that match the filter has room for {}",
-                        choice.matches(), wanted)});
+                        choice.matches(), wanted);
+  if (decision.rules.selection_names_unmatched_subnets && room.prefix_length == 0)
+    detail += choice.unmatched_subnet_hint();
+  return base::fail(Error{ErrorCode::network_full, std::move(detail)});
 }
 
 std::vector<const NetworkState*> selected_networks(Decision& decision,
