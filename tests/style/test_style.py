@@ -75,7 +75,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/client/secrets\.|'
                   r'src/server/status/(?:cluster_judge|node_report)\.|'
                   r'src/oidc/(?!cached|provider|transport)|'
-                  r'src/ldap/(?!directory)|'
+                  r'src/ldap/(?!directory|lockout_guard)|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'
                   r'src/scan/(?:findings|lookups|packets|ptr_messages|sweep|targets)\.|'
                   r'src/syncer/dhcp/(?:config_text|decisions|guard|kea_base|subnet_merger)\.|'
