@@ -278,6 +278,7 @@ restart_victim() {
 
 end_failover() {
   local code=$? server
+  local -x XDG_CONFIG_HOME=/dev/null # This hides what `ipam login` has saved.
   trap '' INT TERM HUP PIPE
   restart_victim
   rm -f "$record"

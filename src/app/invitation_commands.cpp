@@ -310,7 +310,11 @@ cli::CommandSpec generate_keys_spec() {
 
 std::vector<cli::Command> invitation_commands() {
   return {{.spec = create_cluster_spec(), .perform_alone = create_cluster},
-          {invite_node_spec(), check_invite, invite_node, true},
+          {.spec = invite_node_spec(),
+           .check = check_invite,
+           .perform = invite_node,
+           .cluster_command = true,
+           .ignores_login = true},
           {.spec = generate_keys_spec(), .perform_alone = generate_keys}};
 }
 

@@ -15,6 +15,8 @@
 
 namespace cli {
 
+struct SavedLogin;
+
 struct Context {
   const Arguments& arguments;
   Client& client;
@@ -22,6 +24,9 @@ struct Context {
   Io& io;
   const Hooks& hooks;
   const Environment& environment;
+  // The login is read once, so that a later `ipam login` cannot redirect a running command.
+  const SavedLogin* login = nullptr;
+  std::string target = {};  // The server or directory and what chose it, for `ipam whoami`.
 };
 
 using CommandResult = base::Result<base::Ok, CommandError>;
@@ -45,6 +50,8 @@ struct Command {
   // It runs before a server is chosen, and if it has a result, `perform` does not run. May be null.
   std::optional<CommandResult> (*perform_without_server)(const Arguments&, const Environment&,
                                                          Io&) = nullptr;
+  // The command also reads the files of this machine's node, so a saved cluster is of no use.
+  bool ignores_login = false;
 };
 
 // Each in a file of its own: vrf_commands, network_commands, allocation_commands, lease_commands,

@@ -88,6 +88,8 @@ log. It has a REST API, a web UI and a command line, and runs standalone or as a
 .PP
 A command connects to the server given by
 .B \-\-server
+or saved by
+.BR "ipam login" ,
 or to the server that uses the data directory. If there is none, it opens the database directly.
 )";
 
@@ -98,6 +100,9 @@ default data directory of a standalone server
 .TP
 .I ipam\-cluster\-data/cluster.json
 configuration of a cluster node; the directory that contains it is the data directory
+.TP
+.I $XDG_CONFIG_HOME/ipam/login
+URLs, CA and token that ipam login has saved; the variable defaults to $HOME/.config
 .TP
 .I local.token
 token in the data directory that authenticates local users who can read that directory

@@ -42,7 +42,7 @@ constexpr OverviewRow overview_topics[] = {
     {"Reports:", "stats, totals, map, export, audit, watch"},
     {"Discovery:", "scan, adopt"},
     {"Automation:", "dns sync, dhcp sync, notify, cni gc, transaction apply"},
-    {"Operations:", "backup, restore, config set, config unset"},
+    {"Operations:", "login, logout, backup, restore, config set, config unset"},
     {"Other:", "field, move, lease renew, whoami, completion, man, version, help"}};
 
 std::string main_overview(const std::vector<CommandSpec>& commands, std::size_t width) {

@@ -13,6 +13,7 @@
 #include "cli/commands/utilization.hpp"
 #include "cli/common/help_text.hpp"
 #include "cli/filter_help.hpp"
+#include "cli/login_commands.hpp"
 #include "cli/overview.hpp"
 #include "cli/reference_commands.hpp"
 #include "cli/shared_options.hpp"
@@ -121,8 +122,8 @@ CommandTable make_table(const Hooks& hooks) {
                    {"restore", hooks.restore}};
   table.specs = hooks.foreign_specs;
   for (const Command& command : table.own) table.specs.push_back(command.spec);
-  table.specs.insert(table.specs.end(),
-                     {completion_spec(), man_spec(), version_spec(), help_spec()});
+  table.specs.insert(table.specs.end(), {login_spec(), logout_spec(), completion_spec(), man_spec(),
+                                         version_spec(), help_spec()});
   // The recommended way to set up a cluster comes before the other commands of its group.
   auto front = std::ranges::find_if(
       table.specs, [](const CommandSpec& spec) { return spec.words.starts_with("cluster "); });
@@ -212,6 +213,15 @@ CommandError with_stale_advice(CommandError error, const Command& command, const
   return error;
 }
 
+CommandError with_login_advice(CommandError error, const Target& target, bool has_own_token) {
+  if (error.code == ExitCode::not_reachable && target.login_use == LoginUse::urls_and_credentials)
+    error.message += ". To change the login, run `ipam login` or `ipam logout`";
+  else if (error.status == 401 && target.login_use != LoginUse::none)
+    error.message += has_own_token ? ". --token or IPAM_TOKEN has overridden your login"
+                                   : ". To replace the saved token, run `ipam login` again";
+  return error;
+}
+
 int finish_command(const CommandSpec& spec, const Arguments& arguments, const CommandResult& done,
                    Io& io) {
   if (!done) return fail_with(io, done.error());
@@ -245,7 +255,7 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   warn_of_missing_format(command.spec, *arguments, io.err);
   warn_of_empty_vrf(*arguments, io.err);
   arguments->forget_reads();  // An option that was only checked has had no effect yet.
-  auto token = choose_token(*arguments, environment);
+  const auto token = choose_token(*arguments, environment);
   if (!token) return fail_with(io, token.error());
   if (command.perform_alone != nullptr) {
     arguments->forget_read("token");
@@ -258,21 +268,26 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   }
   const bool needs_server = command.needs_server != nullptr && command.needs_server(*arguments);
   const DataUse use = only_reads(command.spec, *arguments) ? DataUse::read : DataUse::write;
-  auto target =
-      choose_target(*arguments, environment, hooks, command.cluster_command, needs_server, use);
+  const auto saved = command.ignores_login ? std::nullopt : read_login(environment);
+  const SavedLogin* const login = saved ? &*saved : nullptr;
+  const auto target = choose_target(*arguments, environment, hooks, login, command.cluster_command,
+                                    needs_server, use);
   if (!target) return fail_with(io, target.error());
   if (!target->note.empty()) io.err << "Note: " << printable(target->note) << '\n';
-  if (token->empty()) *token = std::move(target->token);
-  Client client(*target->connection, target->name, std::move(*token));
+  Client client(*target->connection, target->name, token->empty() ? target->token : *token);
+  if (target->login_use == LoginUse::urls_and_credentials) client.set_url_source("your login");
   client.name_options_of(*arguments);
   if (arguments->has("stale")) client.read_stale();
   if (const auto used = use_message(*arguments, client); !used) return fail_with(io, used.error());
-  Context context{*arguments, client, *format, io, hooks, environment};
+  Context context{*arguments, client, *format, io, hooks, environment, login};
+  context.target = fmt::format("{} (from {})", target->name, target->reason);
   const auto done = command.perform(context);
   // A command that fails may have made some of its writes, such as the batches of an import.
   for (const std::string& warning : client.warnings(done.ok()))
     io.err << "Warning: " << printable(warning) << '\n';
-  if (!done) return fail_with(io, with_stale_advice(done.error(), command, context));
+  if (!done)
+    return fail_with(io, with_login_advice(with_stale_advice(done.error(), command, context),
+                                           *target, !token->empty()));
   io.out.flush();
   forget_unused_tls_options(*arguments, *target);
   warn_of_unread_options(command.spec, *arguments, io.err);
@@ -359,6 +374,8 @@ int run(const std::vector<std::string>& args, const Environment& environment, co
     io.err << overview(table.specs, words, io.width);
     return static_cast<int>(ExitCode::usage);
   }
+  if (words == "login") return run_login(line.rest, environment, hooks, io);
+  if (words == "logout") return run_logout(line.rest, environment, io);
   if (words == "completion") return run_completion(table.specs, line.rest, io);
   if (words == "man") return run_man(table.specs, names, line.rest, io);
   const auto name = names.find(words);

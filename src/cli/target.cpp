@@ -6,7 +6,9 @@
 #include <optional>
 #include <vector>
 
+#include "base/try.hpp"
 #include "client/failover_connection.hpp"
+#include "net/loopback.hpp"
 
 namespace cli {
 
@@ -21,30 +23,6 @@ Target target_of(const Hooks& hooks, Nodes nodes, std::string name) {
   return {std::make_unique<client::FailoverConnection>(
               std::move(nodes), client::FailoverOptions{.clock = hooks.retry_clock}),
           std::move(name)};
-}
-
-TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::string_view source,
-                        const std::string& text) {
-  const bool is_list = text.find(',') != std::string::npos;
-  std::vector<client::ServerUrl> urls;
-  for (const std::string& item : is_list ? split_list(text) : std::vector<std::string>{text}) {
-    auto url = client::parse_server_url(item);
-    if (!url) return base::fail(usage(fmt::format("{} '{}' {}", source, item, url.error())));
-    urls.push_back(std::move(*url));
-  }
-  if (urls.empty()) return base::fail(usage(fmt::format("{} '{}' has no URL", source, text)));
-  net::TlsContext::Pointer context;
-  if (std::ranges::any_of(urls, &client::ServerUrl::tls)) {
-    auto made = net::TlsContext::client(tls);
-    if (!made) return base::fail(failed(made.error()));
-    context = std::move(*made);
-  }
-  Nodes nodes;
-  nodes.reserve(urls.size());
-  for (const client::ServerUrl& url : urls)
-    nodes.push_back({to_string(url), hooks.connect(url, url.tls ? context : nullptr)});
-  std::string name = nodes.size() == 1 ? nodes[0].name : text;
-  return target_of(hooks, std::move(nodes), std::move(name));
 }
 
 // A server of this machine: it knows whoever can read its local token, and we know its certificate,
@@ -131,7 +109,146 @@ std::string note_of_hidden_service(const Hooks& hooks, const std::string& data_d
       data_dir, servers.front().url);
 }
 
-// Whom to trust and what to show, from options and variables.
+TargetResult chosen_by(std::string_view reason, TargetResult target) {
+  if (target) target->reason = reason;
+  return target;
+}
+
+// Uses the saved token and CA only if every URL is a saved one. `login` may be null.
+TargetResult connect_with_login(const Hooks& hooks, net::ClientTls tls, const SavedLogin* login,
+                                std::string_view source, const std::string& text) {
+  TRY(const auto urls, parse_server_urls(source, text));
+  if (login == nullptr || !login->has_urls(urls))
+    return chosen_by(source, connect_to(hooks, tls, source, text));
+  if (tls.ca_file.empty() && !login->authorities.empty()) tls.ca_file = login->file;
+  if (tls.certificate_file.empty()) {
+    tls.certificate_file = login->client_certificate_file;
+    tls.key_file = login->client_key_file;
+  }
+  auto target = chosen_by(source, connect_to(hooks, tls, source, text));
+  if (target) {
+    target->token = login->token;
+    target->login_use = LoginUse::credentials;
+  }
+  return target;
+}
+
+// `data_dir` is the default directory, which the login hides.
+TargetResult saved_cluster(const Hooks& hooks, const net::ClientTls& tls, const SavedLogin& login,
+                           const std::string& data_dir) {
+  const std::string source = "the login in " + login.file;
+  if (!login.problem.empty())
+    return base::fail(failed(fmt::format("cannot use {}: {}. Run `ipam login` again, or `ipam "
+                                         "logout`", source, login.problem)));
+  auto target = connect_with_login(hooks, tls, &login, source, login.url_list());
+  if (!target) return target;
+  target->login_use = LoginUse::urls_and_credentials;
+  if (!hooks.has_database(data_dir)) return target;
+  if (const auto running = hooks.server_of(data_dir); !running || !is_saved_server(login, *running))
+    target->note = fmt::format("using your login at {0}, and not the database in ./{1}. To use "
+                               "that database, pass --db {1}", target->name, data_dir);
+  return target;
+}
+
+// Returns true if the user has asked for the cluster node of this machine.
+base::Result<bool, CommandError> wants_local_node(const Arguments& arguments,
+                                                  const Environment& environment,
+                                                  bool cluster_command) {
+  if (arguments.has("cluster")) return true;
+  const auto text = environment.get("IPAM_CLUSTER_MODE");
+  if (!text) return false;
+  const auto mode = parse_boolean("IPAM_CLUSTER_MODE", *text);
+  if (mode) return *mode;
+  if (cluster_command) return true;
+  return base::fail(usage(mode.error()));
+}
+
+}  // namespace
+
+TargetResult choose_target(const Arguments& arguments, const Environment& environment,
+                           const Hooks& hooks, const SavedLogin* login, bool cluster_command,
+                           bool needs_server, DataUse use) {
+  TRY(const bool is_local_node, wants_local_node(arguments, environment, cluster_command));
+  if (is_local_node) login = nullptr;
+  const bool cluster = is_local_node || cluster_command;
+  TRY(const net::ClientTls tls, choose_tls(arguments, environment));
+  const auto directory = [&](std::string_view reason, const std::string& data_dir) {
+    return chosen_by(reason, cluster ? cluster_node_of_directory(hooks, tls, data_dir)
+                                     : standalone(hooks, tls, data_dir, needs_server, use));
+  };
+  if (const auto url = arguments.get("server"))
+    return connect_with_login(hooks, tls, login, "--server", *url);
+  if (const auto file = arguments.get("config"))
+    return chosen_by("--config", cluster_node_of_config(hooks, tls, *file));
+  if (const auto data_dir = arguments.get("db")) {
+    if (data_dir->empty()) return base::fail(usage("--db must not be empty"));
+    return directory("--db", *data_dir);
+  }
+  if (const auto url = environment.get("IPAM_SERVER"))
+    return connect_with_login(hooks, tls, login, "IPAM_SERVER", *url);
+  if (const auto file = environment.get("IPAM_CONFIG_FILE"); file && cluster)
+    return chosen_by("IPAM_CONFIG_FILE", cluster_node_of_config(hooks, tls, *file));
+  if (const auto data_dir = environment.get("IPAM_DB_PATH"))
+    return directory("IPAM_DB_PATH", *data_dir);
+  const std::string data_dir = cluster ? cluster_data_dir_default : data_dir_default;
+  if (login != nullptr) return saved_cluster(hooks, tls, *login, data_dir);
+  if (hooks.has_database(data_dir)) {
+    auto target = directory("the default directory", data_dir);
+    if (target) target->note = note_of_hidden_service(hooks, data_dir);
+    return target;
+  }
+  if (auto service = service_of_machine(hooks, tls, cluster))
+    return chosen_by("this machine's service", std::move(*service));
+  // A database that was created here during a restart would hide the service from then on.
+  // A cluster command also gets here while a standalone service runs.
+  if (const auto unit = hooks.enabled_unit(); unit && hooks.machine_servers().empty()) {
+    return base::fail(CommandError{
+        ExitCode::not_reachable,
+        fmt::format("the service {0} is enabled on this machine, but it is not running. Start it "
+                    "with `systemctl start {0}`, or use --server URL or --db DIR",
+                    *unit)});
+  }
+  return directory("the default directory", data_dir);
+}
+
+base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
+    std::string_view source, const std::string& text) {
+  const bool is_list = text.find(',') != std::string::npos;
+  std::vector<client::ServerUrl> urls;
+  for (const std::string& item : is_list ? split_list(text) : std::vector<std::string>{text}) {
+    auto url = client::parse_server_url(item);
+    if (!url) return base::fail(usage(fmt::format("{} '{}' {}", source, item, url.error())));
+    urls.push_back(std::move(*url));
+  }
+  if (urls.empty()) return base::fail(usage(fmt::format("{} '{}' has no URL", source, text)));
+  return urls;
+}
+
+TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::string_view source,
+                        const std::string& text) {
+  TRY(const auto urls, parse_server_urls(source, text));
+  net::TlsContext::Pointer context;
+  if (std::ranges::any_of(urls, &client::ServerUrl::tls)) {
+    auto made = net::TlsContext::client(tls);
+    if (!made) return base::fail(failed(made.error()));
+    context = std::move(*made);
+  }
+  Nodes nodes;
+  nodes.reserve(urls.size());
+  for (const client::ServerUrl& url : urls)
+    nodes.push_back({to_string(url), hooks.connect(url, url.tls ? context : nullptr)});
+  std::string name = nodes.size() == 1 ? nodes[0].name : text;
+  return target_of(hooks, std::move(nodes), std::move(name));
+}
+
+bool is_saved_server(const SavedLogin& login, const RunningServer& server) {
+  const auto url = client::parse_server_url(server.url);
+  const auto is_its_local_port = [&url](const client::ServerUrl& saved) {
+    return saved.endpoint.port == url->endpoint.port && net::is_loopback(saved.endpoint.host);
+  };
+  return url && (login.has_url(*url) || std::ranges::any_of(login.urls, is_its_local_port));
+}
+
 base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments,
                                                       const Environment& environment) {
   const auto file = [&](const char* option, const char* variable) {
@@ -148,67 +265,12 @@ base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments
   return tls;
 }
 
-}  // namespace
-
-TargetResult choose_target(const Arguments& arguments, const Environment& environment,
-                           const Hooks& hooks, bool cluster_command, bool needs_server,
-                           DataUse use) {
-  bool cluster = arguments.has("cluster") || cluster_command;
-  if (!cluster) {
-    if (const auto text = environment.get("IPAM_CLUSTER_MODE")) {
-      const auto mode = parse_boolean("IPAM_CLUSTER_MODE", *text);
-      if (!mode) return base::fail(usage(mode.error()));
-      cluster = *mode;
-    }
-  }
-  const auto choice = choose_tls(arguments, environment);
-  if (!choice) return base::fail(choice.error());
-  const net::ClientTls& tls = *choice;
-  const auto directory = [&hooks, &tls, cluster, needs_server, use](const std::string& data_dir) {
-    return cluster ? cluster_node_of_directory(hooks, tls, data_dir)
-                   : standalone(hooks, tls, data_dir, needs_server, use);
-  };
-  if (const auto url = arguments.get("server")) return connect_to(hooks, tls, "--server", *url);
-  if (const auto file = arguments.get("config")) return cluster_node_of_config(hooks, tls, *file);
-  if (const auto data_dir = arguments.get("db")) {
-    if (data_dir->empty()) return base::fail(usage("--db must not be empty"));
-    return directory(*data_dir);
-  }
-  if (const auto url = environment.get("IPAM_SERVER"))
-    return connect_to(hooks, tls, "IPAM_SERVER", *url);
-  if (cluster) {
-    if (const auto file = environment.get("IPAM_CONFIG_FILE"))
-      return cluster_node_of_config(hooks, tls, *file);
-  }
-  if (const auto data_dir = environment.get("IPAM_DB_PATH")) return directory(*data_dir);
-  const std::string data_dir = cluster ? cluster_data_dir_default : data_dir_default;
-  if (hooks.has_database(data_dir)) {
-    auto target = directory(data_dir);
-    if (target) target->note = note_of_hidden_service(hooks, data_dir);
-    return target;
-  }
-  if (auto service = service_of_machine(hooks, tls, cluster)) return std::move(*service);
-  // A database that was created here during a restart would hide the service from then on.
-  // A cluster command also gets here while a standalone service runs.
-  if (const auto unit = hooks.enabled_unit(); unit && hooks.machine_servers().empty()) {
-    return base::fail(CommandError{
-        ExitCode::not_reachable,
-        fmt::format("the service {0} is enabled on this machine, but it is not running. Start it "
-                    "with `systemctl start {0}`, or use --server URL or --db DIR",
-                    *unit)});
-  }
-  return directory(data_dir);
-}
-
 base::Result<std::string, CommandError> choose_token(const Arguments& arguments,
                                                      const Environment& environment) {
   const bool given = arguments.has("token");
   const std::string token =
       given ? *arguments.get("token") : environment.get("IPAM_TOKEN").value_or("");
-  // RFC 6750 §2.1 allows fewer; what matters is that nothing can end the header field.
-  const bool visible =
-      std::all_of(token.begin(), token.end(), [](char c) { return c > ' ' && c <= '~'; });
-  if (!visible) {
+  if (!has_only_token_characters(token)) {
     return base::fail(usage(fmt::format("{} contains a character that is not valid in a token",
                                         given ? "--token" : "IPAM_TOKEN")));
   }

@@ -4,30 +4,52 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "cli/client/client.hpp"
 #include "cli/run.hpp"
+#include "cli/saved_login.hpp"
 
 namespace cli {
+
+// What a target has taken from the saved login.
+enum class LoginUse : unsigned char { none, credentials, urls_and_credentials };
 
 struct Target {
   std::unique_ptr<client::Connection> connection;
   std::string name;  // for messages: the URL, or the data directory
-  std::string token = {};  // for who gives none: of the server that holds a directory of ours
+  std::string token = {};  // The saved or the local token, which is sent if the user gives none.
   std::string note = {};   // This is shown to the user if the choice may be unexpected.
+  std::string reason = {};  // What chose this target, such as "--server".
+  LoginUse login_use = LoginUse::none;
 };
 
 // The command line goes before the environment, and within each a server before a file before a
-// directory: --server, --config, --db, IPAM_SERVER, IPAM_CONFIG_FILE, IPAM_DB_PATH, default. The
-// default is the data directory below this one, and where that has no database, the service of the
-// machine.
-// `cluster_command`: the command makes sense on a cluster only, as if --cluster were given.
+// directory: --server, --config, --db, IPAM_SERVER, IPAM_CONFIG_FILE, IPAM_DB_PATH, `login`,
+// default. The default is the data directory below this one, and where that has no database, the
+// service of the machine. `login` may be null, and --cluster ignores it.
+// `cluster_command`: the command makes sense on a cluster only, so it never opens a database.
 // `needs_server`: the database is never opened directly.
 // --server and IPAM_SERVER may have several URLs, between which the connection fails over.
 base::Result<Target, CommandError> choose_target(const Arguments& arguments,
                                                  const Environment& environment,
-                                                 const Hooks& hooks, bool cluster_command,
-                                                 bool needs_server, DataUse use = DataUse::write);
+                                                 const Hooks& hooks, const SavedLogin* login,
+                                                 bool cluster_command, bool needs_server,
+                                                 DataUse use);
+
+// In both functions, `text` has URLs separated by commas, and errors call it `source`.
+base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
+    std::string_view source, const std::string& text);
+base::Result<Target, CommandError> connect_to(const Hooks& hooks, const net::ClientTls& tls,
+                                              std::string_view source, const std::string& text);
+
+// Returns true if a saved URL evidently leads to this local server. Only notes depend on this.
+bool is_saved_server(const SavedLogin& login, const RunningServer& server);
+
+// Returns the CA and the client certificate that options and variables name.
+base::Result<net::ClientTls, CommandError> choose_tls(const Arguments& arguments,
+                                                      const Environment& environment);
 
 // --token or IPAM_TOKEN; empty where there is none.
 base::Result<std::string, CommandError> choose_token(const Arguments& arguments,

@@ -9,7 +9,8 @@ namespace {
 
 constexpr std::string_view commands_with_only_text[] = {
     "cluster invite", "cluster keygen", "completion", "config set", "config unset",
-    "demo",           "help",           "notify",     "version"};
+    "demo",           "help",           "notify",     "version",    "login",
+    "logout"};
 
 constexpr std::string_view commands_without_csv[] = {
     "audit verify",    "backup",           "backup verify", "cluster init", "cluster join",

@@ -2,14 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <cstddef>
-
 #include "base/file.hpp"
 #include "base/unicode.hpp"
 
 namespace client {
-
-constexpr std::size_t secret_file_bytes_max = 4096;
 
 base::Result<std::string, std::string> read_secret_file(std::string_view what,
                                                         const std::string& file,

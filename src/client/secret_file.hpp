@@ -1,12 +1,15 @@
 // Reads the secret with which ipam authenticates to an identity provider or a directory.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
 #include "base/result.hpp"
 
 namespace client {
+
+inline constexpr std::size_t secret_file_bytes_max = 4096;
 
 // Returns the content of the file without its final line break. The result is never empty. An error
 // names the secret as `what`, and the `option` that gave the file.

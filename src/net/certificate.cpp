@@ -25,14 +25,6 @@ using Bio = std::unique_ptr<BIO, BioDeleter>;
 // A file of some hundred certificates; a larger one is not what the user meant.
 constexpr std::size_t pem_bytes_max = 4u << 20;
 
-base::Result<std::string, std::string> read_pem_file(const std::string& file) {
-  auto text = base::read_file(file, pem_bytes_max);
-  if (text) return *std::move(text);
-  if (text.error() == std::errc::file_too_large)
-    return base::fail(fmt::format("{} is too large to be a PEM file", file));
-  return base::fail(fmt::format("cannot read {}: {}", file, text.error().message()));
-}
-
 // Instead of OpenSSL's own, which asks at the terminal.
 int refuse_password(char*, int, int, void* asked) {
   *static_cast<bool*>(asked) = true;
@@ -72,6 +64,14 @@ Lifetime lifetime_of_ca(const X509& ca, const CertificateFile& file) {
 }
 
 }  // namespace
+
+base::Result<std::string, std::string> read_pem_file(const std::string& file) {
+  auto text = base::read_file(file, pem_bytes_max);
+  if (text) return *std::move(text);
+  if (text.error() == std::errc::file_too_large)
+    return base::fail(fmt::format("{} is too large to be a PEM file", file));
+  return base::fail(fmt::format("cannot read {}: {}", file, text.error().message()));
+}
 
 base::Result<std::vector<Certificate>, std::string> read_certificates(const std::string& file) {
   const auto text = read_pem_file(file);

@@ -23,6 +23,7 @@ struct KeyDeleter {
 };
 using Key = std::unique_ptr<EVP_PKEY, KeyDeleter>;
 
+base::Result<std::string, std::string> read_pem_file(const std::string& file);
 // All of the file, at least one. The error names the file.
 base::Result<std::vector<Certificate>, std::string> read_certificates(const std::string& file);
 base::Result<Key, std::string> read_key(const std::string& file);

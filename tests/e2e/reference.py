@@ -108,13 +108,20 @@ Many commands also have [aliases](../use/command-line.md#find-a-command).
 **Server selection.** A command chooses its server or data directory from the first of these
 settings that is present: `--server`, `--config`, `--db`, `IPAM_SERVER`, `IPAM_CONFIG_FILE` and
 `IPAM_DB_PATH`. The `--config` option applies only to cluster commands, and `IPAM_CONFIG_FILE`
-applies only in cluster mode. If none of the settings is present, the command uses the default data
-directory.
+applies only in cluster mode. If none of the settings is present, the command uses the login that
+`ipam login` has saved, or else the default data directory.
 
 If a running server uses the selected data directory, the command connects to that server.
 Otherwise, the command opens the database directly. If the default data directory has no database
 and systemd runs an ipam server on this machine, the command connects to that server. If that
 service is enabled but not running, the command fails with exit code 3.
+
+**The login.** If the saved cluster is unreachable, the command fails with exit code 3, and never
+uses a local database instead. `--server` and `IPAM_SERVER` get the saved token and CA only if all
+of their URLs are saved ones. `--token`, `--ca-cert` and their variables override the saved values.
+`--cluster`, `--config`, servers, the packaged services, the CNI plugin, `cni gc`, `restore`,
+`config`, and the `cluster` commands that work on a node's files ignore the login. To hide it from a
+script, set `XDG_CONFIG_HOME=/dev/null`.
 
 **New databases.** The first command that changes data creates the database and prints the location
 of the database on standard error. A read-only command does not create a database, and it never

@@ -26,7 +26,7 @@ MODULES = (
     'api.disconnects', 'api.reasons', 'api.directory', 'api.active_directory',
     'api.custom_fields',
     'cli.argument_kinds', 'cli.daily_tasks', 'cli.demo', 'cli.surprises',
-    'cli.failover', 'cli.unavailable_nodes', 'cli.help_texts',
+    'cli.failover', 'cli.unavailable_nodes', 'cli.help_texts', 'cli.login',
     'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
     'cli.complete_output', 'cli.dry_runs', 'cli.standalone', 'cli.terminal',
     'cluster.boot_clock', 'cluster.clocks', 'cluster.cluster', 'cluster.coming_back',

@@ -1,7 +1,7 @@
 // Tests using the web UI with the mouse, with no more clicks than the manual promises.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, heading, row, until} from './browser.mjs';
-import {boxOf, dialog, pick, press, visit} from './steps.mjs';
+import {boxOf, checkEqual, dialog, pick, press, visit} from './steps.mjs';
 
 await api('networks', {cidr: '10.2.0.0/16', description: 'Berlin', metadata: {site: 'BER-1'}});
 for (let i = 0; i < 5; ++i)
@@ -135,6 +135,8 @@ await flow('nodes, tokens, copies', async (page) => {
   await heading(page, 'Secret for token ci');
   check((await page.getByRole('textbox', {name: 'Secret'}).inputValue()).startsWith('ipam_'),
       'there is no secret');
+  checkEqual(await page.getByRole('dialog').locator('code').first().textContent(),
+      `ipam login ${new URL('.', page.url()).href.slice(0, -1)}`);
   await page.getByRole('button', {name: 'Done'}).click();
   await page.getByRole('row', {name: /^ci /}).getByRole('button', {name: 'Revoke'}).click();
   await page.getByRole('dialog').getByRole('button', {name: 'Revoke'}).click();

@@ -198,6 +198,7 @@ int run(const cli::Arguments& arguments, const std::string& command) {
 }  // namespace
 
 int main(int count, char** words) {
+  ::setenv("XDG_CONFIG_HOME", "/dev/null", 1);  // This hides what `ipam login` has saved.
   const auto arguments = cli::parse_arguments(spec(), {words + 1, words + count});
   if (!arguments) wrong(arguments.error().message);
   if (arguments->has("help")) {

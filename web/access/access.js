@@ -1,5 +1,5 @@
 // Grants and tokens: their cards on the System screen, and the forms that add and remove them.
-import {commandLine, read, screenOf, write} from '../core/api.js';
+import {commandLine, read, screenOf, serverWord, write} from '../core/api.js';
 import {copy, localTime, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {actionButton, card, menuButton, pairs, siteLink, tenantLink} from '../core/widgets.js';
@@ -143,9 +143,13 @@ export const showSecret = (/** @type {{name: string, secret: string}} */ {name, 
   ask(`Secret for token ${name}`, 'Done',
       [{name: 'secret', label: 'Secret', value: secret, isMono: true, type: 'lines'}],
       async () => true,
-      {hasCancel: false, text: make('div', {class: 'line'},
-          'Copy the secret now. It will not be shown again.',
-          actionButton({text: 'Copy', icon: 'copy', act: () => copy(secret)}, 'do push'))});
+      {hasCancel: false, text: make('div', {class: 'stack'},
+          make('div', {class: 'line'}, 'Copy the secret now. It will not be shown again.',
+              actionButton({text: 'Copy', icon: 'copy', act: () => copy(secret)}, 'do push')),
+          make('p', {}, 'To use it in the CLI, run ',
+              make('code', {}, `ipam login ${serverWord()}`), ' and paste it.',
+              location.protocol === 'https:' && make('span', {}, ' For a private CA, add ',
+                  make('code', {}, '--ca-cert FILE'), '.')))});
 
 /**
  * @param {string} path the API path of the list that contains the token

@@ -39,9 +39,12 @@ const retryRefusedMs = 10_000;
 export const shellWord = (/** @type {string} */ word) =>
   (/^[\w.:/%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
+/** The URL of this page's server, quoted for the shell. */
+export const serverWord = () => shellWord(new URL('../..', root).href.slice(0, -1));
+
 /** Returns a command of the CLI that reaches the server of this page. */
 export const commandLine = (/** @type {string} */ command) =>
-  `ipam ${command} --server ${shellWord(new URL('../..', root).href.slice(0, -1))}`;
+  `ipam ${command} --server ${serverWord()}`;
 
 /** The time for point-in-time reads. It is empty while the current data is shown. */
 let moment = '';

@@ -244,7 +244,8 @@ CommandError Client::error_of(const http::Request& request,
                                        : failed(printable(describe(error, reword)));
   if (error.kind == Kind::not_reachable) {
     result.code = ExitCode::not_reachable;
-    result.message += " (is `ipam server` running at that address, and is --server correct?)";
+    result.message +=
+        fmt::format(" (is `ipam server` running at that address, and is {} correct?)", url_source_);
   }
   const bool states_doubt =
       is_one_refusal && error.failures[0].problem->reason == "OUTCOME_UNKNOWN";
@@ -285,8 +286,8 @@ std::string Client::server_name() const {
 
 CommandError Client::not_ipam() const {
   return failed(
-      fmt::format("the response from {} does not look like an ipam response; check the URL in "
-                  "--server", server_name()));
+      fmt::format("the response from {} does not look like an ipam response; check the URL in {}",
+                  server_name(), url_source_));
 }
 
 base::Result<boost::json::array, CommandError> Client::list(std::string_view body) const {

@@ -77,6 +77,8 @@ class Client {
 
   // Lets errors name the options that the user gave. `arguments` outlives the client.
   void name_options_of(const Arguments& arguments) { arguments_ = &arguments; }
+  // Lets errors name the origin of the URL, if that is not --server.
+  void set_url_source(std::string source) { url_source_ = std::move(source); }
   // Adds consistency=stale to all later requests whose route accepts it.
   void read_stale() { is_stale_ = true; }
   // Adds this message to all later writes.
@@ -124,6 +126,7 @@ class Client {
   const std::string server_;
   const std::string token_;
   const Arguments* arguments_ = nullptr;
+  std::string url_source_ = "--server";
   std::string message_;
   bool is_stale_ = false;
   bool lacks_leader_ = false;

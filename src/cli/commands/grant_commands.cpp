@@ -123,6 +123,7 @@ CommandResult show_whoami(Context& context) {
       print_field(context.io, "Groups", groups);
     if (const auto network = context.arguments.get("network"))
       print_field(context.io, "Network", *network + " as " + text_of(caller, "permission"));
+    print_field(context.io, "Target", context.target);
     if (rows.empty()) return base::Ok{};
     context.io.out << "\n";
   }
@@ -178,7 +179,8 @@ std::vector<Command> grant_commands() {
        nullptr,
        grant_delete},
       {{"whoami",
-        "Show your user name, groups and roles.",
+        "Show your user name, groups and roles. The table also shows which server or database is "
+        "in use, and why.",
         {},
         {{"network", 0, "NETWORK",
           "also show your role (such as viewer or editor) for this network, given by id or "

@@ -55,8 +55,9 @@ ServiceSettings service_settings(Context& context) {
     settings.interval_seconds = *expected_interval_seconds(arguments);
   settings.with_new_client =
       [&context](const ServiceSettings::UseClient& use) -> std::optional<CommandError> {
-    auto target = choose_target(context.arguments, context.environment, context.hooks,
-                                /*cluster_command=*/false, /*needs_server=*/true, DataUse::read);
+    auto target =
+        choose_target(context.arguments, context.environment, context.hooks, context.login,
+                      /*cluster_command=*/false, /*needs_server=*/true, DataUse::read);
     if (!target) return target.error();
     const auto token = choose_token(context.arguments, context.environment);
     Client client(*target->connection, target->name,

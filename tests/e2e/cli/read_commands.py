@@ -56,7 +56,7 @@ OTHERS = {'server', 'cluster init', 'cluster join', 'cluster recover', 'restore'
           'undo', 'adopt', 'scan', 'cni gc', 'backup verify', 'cluster add-node',
           'cluster set-address', 'cluster remove-node', 'cluster transfer-leader',
           'cluster snapshot', 'cluster invite', 'completion', 'man', 'version', 'help', 'demo',
-          'notify', 'cluster keygen', 'config set', 'config unset'}
+          'notify', 'cluster keygen', 'config set', 'config unset', 'login', 'logout'}
 WRITING_WORDS = {'add', 'edit', 'delete', 'carve', 'split', 'merge', 'rename', 'release', 'renew',
                  'import', 'forget', 'apply', 'create', 'revoke', 'sync', 'move'}
 # These commands respond without a leader even if --stale is missing.

@@ -26,6 +26,11 @@ from harness.record import record_response
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 # Optional lists of real prefixes; see data/README.md.
 REAL_DATA = os.environ.get('IPAM_TEST_DATA', os.path.join(ROOT, 'tests/e2e/data'))
+# Each Environment replaces XDG_CONFIG_HOME, but the tests that compile need these settings.
+CCACHE_SETTINGS = os.path.join(os.environ.get('XDG_CONFIG_HOME') or os.path.expanduser('~/.config'),
+                               'ccache/ccache.conf')
+if os.path.exists(CCACHE_SETTINGS):
+    os.environ.setdefault('CCACHE_CONFIGPATH', CCACHE_SETTINGS)
 
 START_SECONDS_MAX = 30
 # A client reconnects after this long without a request, before the server closes the connection.
@@ -286,6 +291,9 @@ class Environment:
         os.symlink(binary, os.path.join(self.directory, 'ipam'))
         self.variables = {key: value for key, value in os.environ.items()
                           if not key.startswith('IPAM_')}
+        # No process may use or replace the developer's `ipam login`, even if it is started
+        # without these variables.
+        self.variables['XDG_CONFIG_HOME'] = os.environ['XDG_CONFIG_HOME'] = self.path('.config')
         self.seed = random.SystemRandom().randrange(1 << 32)
         self.notes = []  # shown on the line of a passed test
 

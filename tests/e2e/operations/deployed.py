@@ -60,7 +60,7 @@ class Deployment:
 
     def prefix(self, node):
         return [*self.machines[node].inside(), 'env', f'N={node}',
-                f'MACHINE_ROOT={self.root(node)}',
+                f'MACHINE_ROOT={self.root(node)}', f'XDG_CONFIG_HOME={self.root(node)}/config',
                 f'PATH={self.root(node)}/usr/bin:{self.env.variables["PATH"]}',
                 'unshare', '--mount', 'sh', '-ec', ENTER_MACHINE, '-']
 
@@ -138,10 +138,14 @@ class Deployment:
     def connect(self):
         """Creates the first token, a network and the host web-server."""
         secret = secret_in(self.follow('deployment', '2. Create the first token', 1))
-        exports, *commands = blocks('deployment', '5. Connect a client')
-        self.exports = exports.replace('ipam_SECRET', secret)
-        check_equal(self.at_client(*commands).count('"hostname":"web-server"'), 1,
-                    'allocations on node 3')
+        login, write, tokens = blocks('deployment', '5. Connect a client')
+        self.exports = ''
+        self.at_client(f'echo {secret} | {login}', tokens)
+        check(re.search(r'(?m)^10\.0\.0\.\d+ .*web-server', self.at_client(write)),
+              'node 3 does not list the allocation')
+        # Later steps also use curl, other machines, new nodes and a changing ca.pem.
+        self.exports = (f'export IPAM_SERVER={re.search("https://[^ ]+", login)[0].strip()} '
+                        f'IPAM_CA_CERT=$PWD/ca.pem IPAM_TOKEN={secret}\n')
 
     def add(self, *nodes, member=1):
         invite, join = blocks('membership', 'Add a node')

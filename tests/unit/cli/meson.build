@@ -5,5 +5,5 @@ test('cli', executable('test_cli', 'arguments_test.cpp', 'backup_test.cpp', 'com
   'reference_test.cpp', 'run_test.cpp', 'target_test.cpp', 'tls_test.cpp', 'table_test.cpp',
   'vlan_commands_test.cpp',
   'where_option_test.cpp',
-  'import_includes_test.cpp', 'retries_test.cpp', 'long_list_test.cpp',
+  'import_includes_test.cpp', 'retries_test.cpp', 'long_list_test.cpp', 'login_test.cpp',
   dependencies: [usual, unit, cli, http, net, threads]))

@@ -1,0 +1,256 @@
+"""Tests `ipam login`. The order of targets is tested in tests/unit/cli/login_test.cpp."""
+import http.server
+import json
+import os
+import pty
+import re
+import shlex
+import subprocess
+import termios
+import threading
+from pathlib import Path
+
+from api.tls import Server, make_certificates
+from cli.shells import specifications
+from cli.standalone import (EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains, says,
+                            start_server)
+from harness import ROOT, check, check_equal, free_port, test, wait_until
+from network_services.cni_runtime import Runtime, url
+from operations.deployed import secret_in
+from operations.services import Unit
+
+FILE = '.config/ipam/login'
+# The commands that ignore the login, with their arguments, in an order in which all succeed.
+IGNORING = {
+    'cluster create': '127.0.0.1:{port} --api-addr 127.0.0.1:{other} --data-dir ipam-cluster-data',
+    'server': '--cluster',
+    'cluster invite': '2 127.0.0.1:{port} > invitation',
+    'cluster join': '--invitation invitation --data-dir joined',
+    'config set': 'history_retention=730',
+    'config unset': 'history_retention',
+    'cluster recover': '--config ipam-cluster-data/cluster.json --yes',
+    'cluster init': '--node-id 1 --cluster-id 7 --raft-addr 127.0.0.1:{port} --single-node '
+                    '--data-dir initialized',
+    'cluster keygen': 'keys',
+    'backup verify': 'saved.db',
+    'restore': 'saved.db --data-dir restored',
+    'cni gc': '--config worker-1.conf --cache-dir cache --dry-run',
+    'demo': '--port {port}',
+    'completion': 'bash', 'man': '', 'version': '', 'help': ''}
+# These replace the examples that name other machines or the system's files.
+LOCAL_ARGUMENTS = {'scan': '127.0.0.1/32', 'dhcp sync': 'dnsmasq --file hosts --reload true --once',
+                   'dns sync': 'example.com --dns-server 127.0.0.1:{port} --key-file missing'}
+
+
+def recorder(env):
+    """Starts a server that accepts every login, and records the credentials that it receives."""
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            server.credentials.append(self.headers['Authorization'])
+            body = json.dumps(server.body).encode()
+            self.send_response(server.status)
+            self.send_header('Location', server.location + self.path)
+            self.send_header('Content-Length', str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+        do_POST = do_GET
+
+        def log_message(self, *_):
+            pass
+    server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)
+    server.credentials, server.status, server.body = [], 200, {'user': 'alice'}
+    server.url, server.location = url(server.server_port), ''
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    env.closers.append(server.shutdown)
+    return server
+
+
+def log_in(env, token, *arguments, expect=0):
+    return env.run(['sh', '-c', f'echo {shlex.quote(token)} | ./ipam login "$@"', '-', *arguments],
+                   expect=expect)
+
+
+def damage_login(env):
+    """Makes every command fail at the moment when it chooses the login as its target."""
+    log_in(env, 'saved', recorder(env).url)
+    Path(env.path(FILE)).write_text('{"urls":')
+
+
+@test()
+def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
+    server = Server(env, make_certificates(env, 'keys'), '--auth', 'required')
+    token, backup = (secret_in(env.ipam('token', 'create', role, '--role', role, '--db',
+                                        server.data).stdout) for role in ('editor', 'backup'))
+    file, ca = Path(env.path(FILE)), ('--ca-cert', 'keys/ca.pem')
+    down = f'https://127.0.0.1:{free_port()}'
+    env.ipam('network', 'add', '10.9.0.0/24', '--db', 'ipam-data')
+    says(log_in(env, backup, server.url, *ca), 'as backup')
+    complains(log_in(env, f' {token}\r', f'{down},{server.url}', *ca), 0, down)
+    check_equal((file.stat().st_mode & 0o777, file.parent.stat().st_mode & 0o777), (0o600, 0o700),
+                'modes')
+    saved = file.read_text()
+    for arguments, code, text in (
+            ((token, server.url), EXIT_NOT_REACHABLE, '--ca-cert'),
+            ((token, down, *ca), EXIT_NOT_REACHABLE, 'not saved'),
+            ((token, server.url, '--ca-cert', 'missing.pem'), EXIT_FAILED, 'missing.pem'),
+            ((token, f'{server.url},{server.url}/typo', *ca), EXIT_FAILED, '/typo'),
+            ((token + '0', server.url, *ca), EXIT_FAILED, 'mistyped'),
+            (('', server.url.replace('127.0.0.1', 'localhost'), *ca), EXIT_FAILED, 'Enter it'),
+            (('two words', server.url, *ca), EXIT_USAGE, 'not valid in a token'),
+            (('x' * 5000, server.url, *ca), EXIT_USAGE, 'too long'),
+            ((token, ','), EXIT_USAGE, 'no URL')):
+        done = log_in(env, *arguments, expect=None)
+        complains(done, code, text)
+        check(token not in done.stdout + done.stderr, 'the token was printed')
+        check_equal(file.read_text(), saved, 'the login after a failure')
+    says(log_in(env, '', f'{server.url},{down}', *ca), 'as editor')
+
+    os.remove(server.ca)
+    complains(env.ipam('network', 'add', '10.1.0.0/24'), 0, 'not the database in ./ipam-data')
+    says(env.ipam('network', 'list', '--server', server.url), '10.1.0.0/24')
+    says(env.ipam('whoami'), f'Target: {server.url},{down} (from the login in {file})')
+    env.ipam('dhcp', 'sync', *LOCAL_ARGUMENTS['dhcp sync'].split(), '--expect-every', '60')
+    says(env.ipam('service', 'list'), 'dhcp')
+    complains(env.ipam('list', '--token', 'other', expect=None), EXIT_FAILED, 'overridden')
+    env.ipam('token', 'revoke', 'editor', '--db', server.data)
+    complains(env.ipam('list', expect=None), EXIT_FAILED, 'run `ipam login` again')
+    server.process.stop()
+    complains(env.ipam('allocate', '10.9.0.0/24', expect=None), EXIT_NOT_REACHABLE, 'ipam logout')
+    file.chmod(0o640)
+    complains(env.ipam('allocate', '10.9.0.0/24', expect=None), EXIT_FAILED, 'other users')
+    says(env.ipam('logout'), 'Removed')
+    check_equal(os.listdir(file.parent), [], 'files after the logout')
+    says(env.ipam('logout'), 'No login')
+    says(env.ipam('list', '10.9.0.0/24'), 'No allocations found')
+
+
+@test()
+def login_remembers_a_client_certificate_below_the_home_directory(env):
+    server = Server(env, make_certificates(env, 'keys'), '--tls-client-ca', 'keys/ca.pem')
+    env.variables.update(HOME=env.path('home'), XDG_CONFIG_HOME='relative')
+    log_in(env, '', server.url, '--ca-cert', server.ca, '--client-cert', 'keys/client.pem',
+           '--client-key', 'keys/client.key')
+    says(env.run([env.binary, 'whoami'], cwd=env.path('home')), env.path('home', FILE))
+    del env.variables['HOME']
+    complains(log_in(env, '', server.url, expect=None), EXIT_FAILED, 'XDG_CONFIG_HOME')
+
+
+@test()
+def login_hides_the_token_and_restores_the_terminal(env):
+    server = recorder(env)
+    for keys, code in ((b'typed\x03', EXIT_FAILED), (b'typed\r', 0)):
+        keyboard, terminal = pty.openpty()
+        before, screen = termios.tcgetattr(terminal), b''
+        with subprocess.Popen(['./ipam', 'login', server.url], cwd=env.directory, env=env.variables,
+                              stdin=terminal, stdout=terminal, stderr=terminal) as process:
+            while b': ' not in screen:
+                screen += os.read(keyboard, 4096)
+            os.write(keyboard, keys)
+        while not re.search(b'Error|Logged in', screen):
+            screen += os.read(keyboard, 4096)
+        check(process.returncode == code and b'typed' not in screen, screen)
+        check_equal(termios.tcgetattr(terminal), before, 'settings of the terminal')
+        os.close(keyboard)
+        os.close(terminal)
+    check_equal(server.credentials, ['Bearer typed'], 'credentials')
+
+
+@test()
+def login_token_reaches_no_other_url(env):
+    saved, other = recorder(env), recorder(env)
+    log_in(env, 'saved', saved.url)
+    address = other.url.removeprefix('http://')
+    saved.location = other.url
+    saved.body = {'node_id': 1, 'leader_id': 2, 'leader_addr': address,
+                  'members': [{'node_id': 2, 'addr': address, 'api_addr': address, 'voter': True}]}
+    for saved.status in (200, 301, 302, 307, 308):
+        for line in ('cluster status', 'cluster transfer-leader', 'export', f'login {saved.url}'):
+            saved.credentials.clear()
+            env.ipam(*line.split(), expect=None if saved.status == 200 else EXIT_FAILED)
+            check_equal(set(saved.credentials), {'Bearer saved'}, f'credentials of {line}')
+    check_equal(other.credentials, [], 'requests at a member or after a redirect')
+
+    saved.status = 200
+    for line in (f'./ipam whoami --server {other.url}', f'IPAM_SERVER={other.url} ./ipam whoami',
+                 f'NETBOX_TOKEN=own ./ipam import {other.url} --format netbox',
+                 f'./ipam login {other.url}'):
+        other.credentials.clear()
+        env.run(['sh', '-c', line], expect=None)
+        check(other.credentials and 'saved' not in str(other.credentials),
+              f'{line} sent {other.credentials}')
+
+
+@test()
+def login_applies_to_every_other_command_unless_it_names_the_local_node(env):
+    # These keep a faulty binary away from a service of this machine.
+    for directory in ('ipam-data', 'ipam-cluster-data'):
+        env.ipam('vrf', 'add', 'local', '--db', directory)
+    damage_login(env)
+    for command in specifications(env)['commands']:
+        words = command['words']
+        if words in (*IGNORING, 'login', 'logout'):
+            continue
+        example = re.sub(r' (--server|--config|>) \S+', '', command['examples'][0])
+        arguments = LOCAL_ARGUMENTS.get(words) or example.partition(f'ipam {words}')[2]
+        line = shlex.split(f'{words} {arguments}'.replace('{port}', str(free_port())))
+        complains(env.ipam(*line, expect=None), EXIT_FAILED, 'cannot use the login')
+        complains(env.ipam(*line, '--cluster', expect=None), EXIT_NOT_REACHABLE, 'no cluster node')
+        if any(option['name'] == 'config' for option in command['options']):
+            complains(env.ipam(*line, '--config', 'no.json', expect=None), EXIT_FAILED, 'no.json')
+
+
+@test()
+def login_is_ignored_by_servers_and_commands_for_local_files(env):
+    saved, client = recorder(env), start_server(env)[1]
+    client.post('/networks', {'cidr': '10.88.0.0/24'})
+    env.ipam('backup', 'saved.db')
+    runtime = Runtime(env, [client.port], ['10.88.0.0/24'])
+    runtime.save()
+    runtime.cache(env.path('cache/results'), 'pod')
+    log_in(env, 'saved', saved.url)
+    saved.credentials.clear()
+    for words, arguments in IGNORING.items():
+        line = ['sh', '-c', f'exec ./ipam {words} ' + arguments.format(port=free_port(),
+                                                                       other=free_port())]
+        if words == 'server':
+            node = env.start('node', line)
+            wait_until('the node leads', lambda: ' leads in term ' in node.log())
+        elif words == 'demo':
+            demo = env.start('demo', line)
+            wait_until('the demo runs', lambda: 'IPAM_SERVER' in demo.log())
+            demo.stop()
+        else:
+            if words == 'cluster recover':
+                node.stop()
+            env.run(line)
+        check_equal(saved.credentials, [], f'requests of {words}')
+
+    saved.status = 401
+    plugin = Runtime(env, [saved.server_port], ['10.88.0.0/24'])
+    env.run(['sh', '-c', f'! {plugin.program} < {plugin.save()}'],
+            env=plugin.variables('ADD', 'pod'))
+    check_equal(set(saved.credentials), {None}, 'credentials of the CNI plugin at a saved URL')
+
+
+@test()
+def login_is_hidden_from_the_packaged_services_and_timers(env):
+    saved = recorder(env)
+    log_in(env, 'saved', saved.url)
+
+    def credentials(*assignments):
+        saved.credentials.clear()
+        env.run(['env', f'HOME={env.directory}', f'IPAM_SERVER={saved.url}', *assignments,
+                 './ipam', 'whoami', '--output', 'json'])
+        return saved.credentials
+    check_equal(credentials(), ['Bearer saved'], 'credentials outside a unit')
+    for file in Path(ROOT, 'examples/systemd').glob('ipam*'):
+        check('\nUnit=' not in file.read_text(), f'{file.name} starts a service of another name')
+        unit = Unit(file.stem)
+        if '/usr/bin/ipam server' not in ' '.join(unit.words('ExecStart')):
+            check_equal(credentials(*unit.words('Environment')), [None], file.name)
+
+
+@test()
+def login_of_the_developer_is_out_of_reach(env):
+    for variables in (env.variables, None):
+        says(env.run(['printenv', 'XDG_CONFIG_HOME'], env=variables), env.directory)
