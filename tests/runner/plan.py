@@ -182,7 +182,7 @@ PARTS = {
                     must_fail_with='ABOVE ITS BOUND.*ABOVE ITS BOUND'),
               Check('speed of each route',
                     f'python3 tools/bench/route_costs/run.py build/{BINARY} --networks 10000',
-                    (BENCH_BUILD,), is_alone=True),
+                    (SET_UP, BENCH_BUILD), is_alone=True),
               measurement('ipam', 'first fit*measured*'),
               measurement('raft_storage', '*(printed)'),
               measurement('state', '*(printed)'),

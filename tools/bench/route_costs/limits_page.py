@@ -1,14 +1,15 @@
-"""Reads from slow-requests.md which requests may cost more on a larger address plan."""
+"""Reads from the pages in this folder which requests may cost more on a larger address plan."""
+import pathlib
 import re
 from typing import NamedTuple
 
 from typical import Typical
 
-HEADING = '# Requests that take longer on a larger address plan'
+PAGES = ('slow-requests.md', 'growing-requests.md')
 
 
 class Listed(NamedTuple):
-    """One request that slow-requests.md lists.
+    """One request that a page lists.
 
     An entry such as `GET /networks?q` applies only to requests with that query parameter.
     """
@@ -26,14 +27,13 @@ class Listed(NamedTuple):
         return route == self.route and given.issuperset(self.parameters)
 
 
-def listed_requests(page: str) -> list[Listed]:
-    """Returns the requests in the first column of the table in slow-requests.md. Each row must
-    give a reason."""
-    section = page.partition(HEADING + '\n')[2].partition('\n## ')[0]
+def listed_requests() -> list[Listed]:
+    """Returns the requests in the first column of the tables. Each row must give a reason."""
+    pages = ''.join(pathlib.Path(__file__).with_name(name).read_text('utf-8') for name in PAGES)
     listed = []
-    for requests, reason in re.findall(r'^\|(.*?)\|(.*)\|$', section, re.MULTILINE):
+    for requests, reason in re.findall(r'^\|(.*?)\|(.*)\|$', pages, re.MULTILINE):
         for text, method, path, query in re.findall(r'`(([A-Z]+) ([^?`]+)\??([^`]*))`', requests):
-            assert reason.strip(), f'slow-requests.md gives no reason for {text}'
+            assert reason.strip(), f'no reason is given for {text}'
             route = f'{method} {path if path.startswith("/api/") else "/api/v1" + path}'
             listed.append(Listed(text, route, query.split('&') if query else [],
                                  'by a limited caller' in requests))

@@ -8,16 +8,12 @@ from typing import NamedTuple
 
 import plan
 from api.browsers import Site
-from cli.standalone import start_server
-from harness import Client, Environment
+from harness import Environment
 from harness.openid import person
+from installation import DATA, EXAMPLES, SECONDS_MAX, Installation, wait_for_state_db
 from meter import Meter
 from subjects import Subjects, existing_objects
 from typical import Typical
-
-# The timeout is generous, because the machine may be busy and only processor time is measured.
-SECONDS_MAX = 600
-DATA = 'ipam-data'
 
 
 class Sample(NamedTuple):
@@ -26,10 +22,11 @@ class Sample(NamedTuple):
 
 
 def generate(env: Environment, sites: int) -> None:
-    server, started = start_server(env)
-    client = Client(started.port, seconds_max=SECONDS_MAX)
-    plan.fill(client, sites)
-    assert server.stop(SECONDS_MAX) == 0, server.log()
+    server = Installation(env)
+    planner, automation = (server.caller(server.new_token(name, 'admin'))
+                           for name in ('planner', 'automation'))
+    plan.fill(planner, automation, sites)
+    server.stop()
 
 
 def provide_plan(env: Environment, sites: int, plans: str | None) -> None:
@@ -49,49 +46,47 @@ def provide_plan(env: Environment, sites: int, plans: str | None) -> None:
 class MeasuredServer:
     """A standalone server with a mock identity provider, and the callers who have signed in."""
 
-    def __init__(self, env: Environment, sites: int, plans: str | None) -> None:
-        provide_plan(env, sites, plans)
+    def __init__(self, env: Environment, sites: int) -> None:
         self.site = Site(env).start()
         self.admin = self.site.admin
         self.admin.seconds_max = SECONDS_MAX
         self.admin.close()
-        for scope in ({'site': plan.site_name(sites // 2)}, {'site': 'workshop'},
+        # These sites are in the middle, so that a scan from either end cannot find them early.
+        homes = range(sites // 2, sites // 2 + EXAMPLES)
+        for scope in (*({'site': plan.site_name(home)} for home in homes), {'site': 'workshop'},
                       {'within': plan.BACKBONE}, {'within': '100.64.0.0/10'}):
             self.admin.post('/grants', {'group': 'team', 'role': 'editor', **scope})
         self.admin.post('/grants', {'group': 'guests', 'role': 'viewer', 'vrfs': [plan.SMALL_VRF]})
         self.credentials = {'admin': self.admin.credentials,
                             'team': self.site.sign_in(person('member', 'team')).credentials,
                             'guest': self.site.sign_in(person('guest', 'guests')).credentials}
-        self.existing = existing_objects(self.admin, sites)
+        self.existing = [existing_objects(self.admin, sites, home) for home in homes]
         self.meter = Meter(self.site.server.popen.pid, self.site.port)
         self.numbers = itertools.count(1)
 
     def write_as_colleague(self, number: int) -> int:
         """Changes a network and an allocation, so that the measured request does not benefit from
         caches that only an idle server would have."""
-        operations = [{'op': f'{kind}.update', 'id': self.existing[word], 'comments': str(number)}
+        operations = [{'op': f'{kind}.update', 'id': self.existing[0][word],
+                       'comments': str(number)}
                       for kind, word in (('network', 'ranged_pool'), ('allocation', 'spare_host'))]
         response = self.admin.post('/transactions', {'operations': operations}, 200)
         return int(response.headers['x-ipam-revision'])
-
-    def wait_for_state_db(self) -> None:
-        """Waits until state.db has stored all writes, by sending a read that is queued behind
-        them."""
-        self.admin.get('/audit?limit=1')
 
     def measure(self, typical: Typical, caller: str,
                 meter: Callable[[Callable[[], object]], float]) -> Sample:
         """Creates the objects that the request needs, and then measures the request with one of the
         meter's methods."""
         number = next(self.numbers)
-        subjects = Subjects(self.site, self.existing, number, self.write_as_colleague(number))
+        subjects = Subjects(self.site, self.existing[number % EXAMPLES], number,
+                            self.write_as_colleague(number))
         path, body = subjects.fill(typical.path), subjects.fill(typical.body).encode()
         headers = {'Content-Type': 'application/json' if body[:1] in b'[{' else 'text/csv',
                    **(self.credentials.get(caller) or subjects.visitor().credentials)}
         connection = http.client.HTTPConnection('127.0.0.1', self.site.port, timeout=SECONDS_MAX)
         connection.request('GET', '/api/v1/health/live')
         connection.getresponse().read()
-        self.wait_for_state_db()
+        wait_for_state_db(self.admin)
         status, content = 0, b''
 
         def send() -> None:
@@ -100,7 +95,7 @@ class MeasuredServer:
             response = connection.getresponse()
             status, content = response.status, content_of(response)
             if typical.method != 'GET':
-                self.wait_for_state_db()
+                wait_for_state_db(self.admin)
 
         seconds = meter(send)
         connection.close()

@@ -35,8 +35,10 @@ class Meter:
         The kernel updates the time of a running thread only at each tick, so the result is exact
         only when all threads sleep.
         """
+        pause = 0.0001
         while self.is_busy():
-            time.sleep(0.0001)
+            time.sleep(pause)
+            pause = min(1.2 * pause, 0.1)
         return time.clock_gettime(~self.pid << 3 | 2)  # See clock_getcpuclockid(3).
 
     def cost(self, work: Callable[[], object]) -> float:

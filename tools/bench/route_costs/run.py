@@ -1,30 +1,35 @@
 #!/usr/bin/env python3
-"""Checks that no request costs much more on an address plan that is ten times as large.
+"""Checks that requests stay cheap in a large installation with a long history.
 
-It sends a typical request to every route of both APIs, on two servers. It fails if a route has no
-typical request, if a request takes more than three times the processor time on the large plan
-without being listed in slow-requests.md, or if a request blocks the io thread for more than 250 ms
-of processor time. tools/bench/README.md describes the method. Use a release build.
+The part `screens` records the requests of the web UI in Chromium, and fails if one takes more than
+100 ms of processor time. The part `routes` sends a typical request to every route of both APIs. It
+fails if one takes more than three times as long as on a tenth of the data without being listed, or
+blocks the io thread for more than 250 ms. tools/bench/README.md describes the method. Use a release
+build.
 """
 import argparse
-import contextlib
 import math
 import os
 import re
+import shutil
 import sys
 from collections.abc import Iterator
 from typing import NamedTuple
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
-sys.path += [os.path.join(ROOT, 'tests', 'e2e'), os.path.join(ROOT, 'tests')]
+sys.path += [os.path.join(ROOT, folder) for folder in ('tests/e2e', 'tests', 'tests/web')]
 from api.grants import Caller  # noqa: E402
 from api_coverage import row_of  # noqa: E402
 from cluster.own_revisions import netbox_routes  # noqa: E402
 from harness import Environment  # noqa: E402
+from installation import DATA, Installation, environment  # noqa: E402
 from limits_page import Listed, listed_requests  # noqa: E402
-from measured_server import MeasuredServer, UnexpectedResponse  # noqa: E402
+from measured_server import MeasuredServer, UnexpectedResponse, provide_plan  # noqa: E402
+from recording import install_recorder  # noqa: E402
+from screens import SCREEN_SECONDS_MAX, check_screens  # noqa: E402
 from typical import Typical, parse, typical_requests  # noqa: E402
 
+NETWORKS = 30_000  # On a plan with more networks, the bound of a screen grows in proportion.
 RATIO_MAX = 3
 TURN_SECONDS_MAX = 0.25
 # Other activity on the machine can only add processor time, so the smallest of several samples is
@@ -76,7 +81,7 @@ def route_of(typical: Typical, routes: set[str]) -> str:
 def without_request(routes: set[str], listed: list[Listed]) -> list[str]:
     requests = [(route_of(typical, routes), typical) for typical in typical_requests()]
     return [*sorted(routes - {route for route, _ in requests}),
-            *(f'{entry.text}, which slow-requests.md lists' for entry in listed
+            *(f'{entry.text}, which is listed as an exception' for entry in listed
               if not any(entry.covers(*request) for request in requests))]
 
 
@@ -147,31 +152,54 @@ def check_canaries(small: MeasuredServer, large: MeasuredServer) -> Iterator[str
         yield f'CANARY: the turn of a large transaction was not noticed: {result}'
 
 
-def main() -> int:
+def check_routes(env: Environment, options: argparse.Namespace) -> Iterator[str]:
+    with environment(options.binary) as small_env:
+        provide_plan(small_env, options.networks // 1000, options.plans)
+        small = MeasuredServer(small_env, options.networks // 1000)
+        large = MeasuredServer(env, options.networks // 100)
+        yield from check_requests(small, large, listed_requests(), options.only)
+        yield from check_canaries(small, large)
+
+
+def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('binary', help='the ipam binary')
-    parser.add_argument('--networks', type=int, default=100_000, choices=(10_000, 100_000),
+    parser.add_argument('--networks', type=int, default=NETWORKS,
+                        choices=(10_000, NETWORKS, 100_000),
                         help='networks in the large plan, which has ten allocations per network')
+    parser.add_argument('--part', choices=('screens', 'routes'), help='run only this part')
     parser.add_argument('--only', default='', metavar='PATTERN',
-                        help='send only the requests that contain this regular expression')
+                        help='select the visits and typical requests by this regular expression')
     parser.add_argument('--plans', metavar='DIR',
                         help='keep the generated plans in this folder, and reuse them')
+    parser.add_argument('--data', metavar='DIR',
+                        help="measure the screens on a copy of this stopped server's data")
+    parser.add_argument('--tools', metavar='DIR',
+                        help='use the node_modules in this folder instead of installing them')
     options = parser.parse_args()
     if not os.access(options.binary, os.X_OK):
         parser.error(f'{options.binary} is not a program')
-    with open(os.path.join(ROOT, 'tools/bench/route_costs/slow-requests.md'),
-              encoding='utf-8') as file:
-        listed = listed_requests(file.read())
-    with contextlib.ExitStack() as cleanup:
-        servers = []
-        for sites in (options.networks // 1000, options.networks // 100):
-            env = Environment('route-costs', os.path.abspath(options.binary))
-            cleanup.callback(env.remove)
-            cleanup.callback(env.end_processes)
-            servers.append(MeasuredServer(env, sites, options.plans))
-        small, large = servers
-        failures = [*check_requests(small, large, listed, options.only),
-                    *check_canaries(small, large)]
+    if options.data and options.part != 'screens':
+        parser.error('--data needs --part screens')
+    return options
+
+
+def main() -> int:
+    options = parse_options()
+    seconds_max = SCREEN_SECONDS_MAX * max(1, options.networks / NETWORKS)
+    failures: list[str] = []
+    with environment(options.binary) as env:
+        if options.data:
+            shutil.copytree(options.data, env.path(DATA))
+        else:
+            provide_plan(env, options.networks // 100, options.plans)
+        if options.part != 'routes':
+            install_recorder(env, options.tools)
+            server = Installation(env)
+            failures += check_screens(server, options.only, seconds_max)
+            server.stop()
+        if options.part != 'screens':
+            failures += check_routes(env, options)
     print(f'\n{len(failures)} failures', *failures, sep='\n')
     return 1 if failures else 0
 

@@ -11,13 +11,11 @@ from harness import Client
 from harness.openid import person
 
 
-def existing_objects(admin: Client, sites: int) -> dict[str, str]:
-    """Returns the objects of the site in the middle of the plan, so that a linear scan from either
-    end cannot find them early."""
+def existing_objects(admin: Client, sites: int, home: int) -> dict[str, str]:
+    """Returns the objects of the site `home`, and those that all sites share."""
     def first(path: str) -> str:
         return str(admin.get(path).json()[0]['id'])
 
-    home = sites // 2
     site, subnet = plan.site_name(home), plan.subnet(home, 0)
     values = {name: first(f'/networks?cidr={cidr}') for name, cidr in (
         ('container', plan.container(home)), ('subnet', subnet), ('backbone', plan.BACKBONE),

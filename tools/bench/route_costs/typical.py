@@ -121,6 +121,8 @@ admin: GET /allocations?site=$site&limit=100
 admin: GET /allocations?vlan_id=$vlan
 admin: GET /allocations?metadata.rack=3-$site
 admin: GET /allocations?q=host-0-$site
+admin: GET /allocations?q=former1-0-$site&all=true
+admin: GET /allocations?q=host-0-$site&at=$previous_revision
 GET /allocations/$allocation
 GET /allocations/$allocation?at=$previous_revision
 GET /addresses?limit=100&vrf=default
