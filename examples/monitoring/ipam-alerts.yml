@@ -109,6 +109,14 @@ groups:
           summary: "{{ $labels.instance }} has a certificate or CA that cannot be used"
           description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
 
+      - alert: IpamSignInImpaired
+        expr: ipam_condition{condition=~"sign_in_failing|directory_incomplete"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot rely on its directory or identity provider"
+          description: "Request /api/v1/health from the node, and look up the condition {{ $labels.condition }} in docs/run/troubleshooting.md."
+
       # IpamCertificateEnds covers the node's own certificate.
       - alert: IpamCaEnds
         expr: ipam_condition{condition="certificate_expiring"} == 1 unless on (instance) ipam_tls_certificate_expiry_seconds - time() < 14 * 86400

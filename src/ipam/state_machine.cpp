@@ -448,6 +448,7 @@ std::uint64_t StateMachine::digest() const {
   if (counters.audit_cut.id) digest.add(counters.audit_cut);
   if (counters.set_back != 0) digest.add(static_cast<std::uint64_t>(counters.set_back));
   if (counters.requires_authentication) digest.add(std::uint64_t{1});
+  if (!counters.directory_issuer.empty()) digest.add(counters.directory_issuer);
   digest.add(counters.next_vrf);
   digest.add(implementation_->plan.vrfs().size());
   for_each_vrf([&](const Vrf& vrf) { digest.add(vrf); });

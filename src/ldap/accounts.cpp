@@ -18,8 +18,9 @@ namespace ldap {
 namespace {
 
 constexpr std::string_view active_directory_capability = "1.2.840.113556.1.4.800";
-// Groups and computers also have a sAMAccountName, but another sAMAccountType.
-constexpr std::string_view user_account_type = "805306368";
+// The order in which the bytes of a GUID are printed, with -1 for a hyphen.
+constexpr std::array guid_layout{
+    3, 2, 1, 0, -1, 5, 4, -1, 7, 6, -1, 8, 9, -1, 10, 11, 12, 13, 14, 15};
 constexpr std::uint32_t disabled_account_flag = 2;
 constexpr const char* no_attributes = "1.1";  // RFC 4511 §4.5.1.8
 // By default, Active Directory returns at most 1,000 entries for one search.
@@ -110,7 +111,7 @@ base::Failure<Failure> attribute_missing(std::string_view step, std::string_view
 std::string guid_text(std::string_view bytes) {
   if (bytes.size() != 16) return {};
   std::string text;
-  for (const int index : {3, 2, 1, 0, -1, 5, 4, -1, 7, 6, -1, 8, 9, -1, 10, 11, 12, 13, 14, 15})
+  for (const int index : guid_layout)
     text += index < 0 ? "-" : fmt::format("{:02x}", static_cast<std::uint8_t>(bytes[index]));
   return text;
 }
@@ -154,6 +155,26 @@ std::string main_name(const std::string& dn, const std::vector<std::string>& nam
 
 }  // namespace
 
+std::string guid_bytes(const std::string& subject) {
+  if (subject.size() != 36) return subject;
+  std::string bytes(16, '\0');
+  std::string_view rest = subject;
+  for (const int index : guid_layout) {
+    const unsigned byte = base::parse_integer<unsigned>(rest.substr(0, 2), 16).value_or(0);
+    if (index >= 0) bytes[index] = static_cast<char>(byte);
+    rest.remove_prefix(index < 0 ? 1 : 2);
+  }
+  return guid_text(bytes) == subject ? bytes : subject;
+}
+
+// An administrator of OpenLDAP sets this impossible time, whereas a lockout sets the current one.
+bool is_disabled(const Entry& user) {
+  const auto flags = base::parse_integer<std::uint32_t>(user.value("userAccountControl"));
+  return (flags.value_or(0) & disabled_account_flag) != 0 ||
+         user.value("pwdAccountLockedTime").starts_with("000001010000") ||
+         base::equal_ignoring_case(user.value("nsAccountLock"), "true");
+}
+
 Outcome<base::Ok> AccountLookup::find(std::string_view typed_name) {
   TRY_VOID(identify_server());
   std::string_view name = base::trim(typed_name);
@@ -168,11 +189,13 @@ Outcome<base::Ok> AccountLookup::find(std::string_view typed_name) {
 }
 
 Outcome<std::vector<Entry>> AccountLookup::users_with(const Names& attributes,
-                                                      const Names& values) {
+                                                      const Names& values, int entries_max) {
   Search request{settings_.search_base, Search::Scope::subtree, any_equal(attributes, values),
-                 {"uid", "entryUUID", "pwdReset"}, 2};
+                 {"uid", "entryUUID", "pwdReset", "pwdAccountLockedTime", "pwdEndTime",
+                  "nsAccountLock"},
+                 entries_max};
   if (person_.is_in_active_directory) {
-    request.attributes = {"sAMAccountName", "objectGUID", "userAccountControl"};
+    request.attributes = {"sAMAccountName", "objectGUID", "userAccountControl", "accountExpires"};
     request.filter = and_equal(request.filter, "sAMAccountType", user_account_type);
   }
   return search("search for the user", request);
@@ -207,7 +230,7 @@ Outcome<base::Ok> AccountLookup::verify(std::string_view password) {
   if (reply.code == ResultCode::invalid_dn_syntax)
     return step_failed(step, with_remedy(connection_, reply));
   const bool is_accepted = reply.code == ResultCode::success && !reply.policy_error;
-  if (is_accepted && !has_temporary_password_) return bind_as_service();
+  if (is_accepted && person_.obstacle.empty()) return bind_as_service();
   return refused(
       fmt::format("{} was refused, because {}", person_.dn,
                   is_accepted ? person_.obstacle : why_bind_was_refused(connection_, reply)));
@@ -271,11 +294,9 @@ Outcome<base::Ok> AccountLookup::adopt(const Entry& entry) {
   if (person_.name.empty()) return attribute_missing(step, name_key);
   if (person_.subject.empty()) return attribute_missing(step, subject_key);
   // OpenLDAP accepts a bind with such a password, so that the person can change it.
-  has_temporary_password_ = base::equal_ignoring_case(entry.value("pwdReset"), "TRUE");
-  if (has_temporary_password_) person_.obstacle = "the password must be changed";
-  const auto flags = base::parse_integer<std::uint32_t>(entry.value("userAccountControl"));
-  if ((flags.value_or(0) & disabled_account_flag) != 0)
-    person_.obstacle = "the account is disabled";
+  if (base::equal_ignoring_case(entry.value("pwdReset"), "TRUE"))
+    person_.obstacle = "the password must be changed";
+  if (is_disabled(entry)) person_.obstacle = "the account is disabled";
   return base::Ok{};
 }
 

@@ -1,5 +1,5 @@
-// The steps of a sign-in at one server. This is the only code that knows the attributes of Active
-// Directory and of other directories. All I/O goes through the Connection.
+// The steps of a sign-in at one server. Only this code and survey.cpp know the attributes of
+// Active Directory and of other directories. All I/O goes through the Connection.
 #pragma once
 
 #include <cstddef>
@@ -19,6 +19,14 @@ namespace ldap {
 // Outside Active Directory, each level of nested groups needs a search.
 inline constexpr std::size_t group_levels_max = 32;
 
+// Groups and computers also have a sAMAccountName, but another sAMAccountType.
+inline constexpr std::string_view user_account_type = "805306368";
+
+// Returns the objectGUID that a subject stands for, or the subject itself if it is no GUID.
+std::string guid_bytes(const std::string& subject);
+// A lockout after wrong passwords does not count, because anybody can cause one.
+bool is_disabled(const Entry& user);
+
 class AccountLookup {
  public:
   // REQUIRES: the references outlive this object, and the password is not empty.
@@ -37,10 +45,12 @@ class AccountLookup {
   Outcome<Person> read_person();
 
  private:
+  friend class Surveyor;  // It repeats the steps for many people.
   using Names = std::vector<std::string>;
 
   Outcome<base::Ok> identify_server();
-  Outcome<std::vector<Entry>> users_with(const Names& attributes, const Names& values);
+  Outcome<std::vector<Entry>> users_with(const Names& attributes, const Names& values,
+                                         int entries_max = 2);
   Outcome<Entry> only_entry_named(const Names& names);
   Outcome<base::Ok> adopt(const Entry& entry);
   Outcome<Names> active_directory_groups();
@@ -57,7 +67,6 @@ class AccountLookup {
   std::string group_base_;
   Person person_;
   Names account_names_;  // An entry can have several values of uid.
-  bool has_temporary_password_ = false;
 };
 
 }  // namespace ldap

@@ -21,6 +21,8 @@ base::Result<Reply, std::string> Connection::search(const Search& search) {
 
 void Connection::unbind() { wire_.send(unbind_request(++last_id_)); }
 
+void Connection::forget_responses() { received_.erase(0, std::exchange(decoded_bytes_, 0)); }
+
 std::string Connection::describe(const Reply& reply) const {
   return fmt::format("LDAP result {}{}", static_cast<int>(reply.code),
                      reply.diagnostic.empty() ? "" : " " + secrets_.quote(reply.diagnostic));
@@ -29,6 +31,7 @@ std::string Connection::describe(const Reply& reply) const {
 base::Result<Reply, std::string> Connection::exchange(std::string_view request,
                                                       Message::Kind last_kind) {
   using enum Message::Kind;
+  is_broken_ = true;
   if (auto reason = wire_.send(request)) return base::fail(*reason);
   std::vector<Entry> entries;
   bool has_references = false;
@@ -42,6 +45,7 @@ base::Result<Reply, std::string> Connection::exchange(std::string_view request,
         last_kind == search_done && (message.kind == entry || message.kind == reference);
     if (message.id != last_id_ || (!is_part && message.kind != last_kind))
       return base::fail("the response does not belong to the request");
+    is_broken_ = is_part;
     if (!is_part)
       return Reply{message.code, std::move(message.diagnostic), std::move(entries), has_references,
                    message.policy_error};

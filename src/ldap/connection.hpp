@@ -1,5 +1,5 @@
 // Sends one LDAP request at a time, and collects its responses. One thread uses a Connection for
-// one sign-in. All I/O goes through a Wire.
+// one sign-in or survey. All I/O goes through a Wire.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,7 @@
 
 namespace ldap {
 
-// This limit applies to all responses of a connection together.
+// This limit applies to all responses about one person together.
 inline constexpr std::size_t received_bytes_max = 4 << 20;
 
 class Wire {
@@ -46,6 +46,10 @@ class Connection {
   // References to other servers are not followed, because no password may be sent to those.
   base::Result<Reply, std::string> search(const Search& search);
   void unbind();
+  // Frees the responses so far, which then no longer count toward received_bytes_max.
+  void forget_responses();
+  // Returns true after a request has got no complete reply.
+  bool is_broken() const { return is_broken_; }
 
   // Returns the code and the server's explanation, unless that repeats a password.
   std::string describe(const Reply& reply) const;
@@ -59,6 +63,7 @@ class Connection {
   std::string received_;
   std::size_t decoded_bytes_ = 0;
   int last_id_ = 0;
+  bool is_broken_ = false;
 };
 
 }  // namespace ldap

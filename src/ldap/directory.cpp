@@ -26,14 +26,14 @@ namespace {
 
 // This is short, so that a host's next IP address can be tried if its first one is unreachable.
 constexpr std::chrono::seconds directory_connect_seconds{4};
-// The deadline of the sign-in ends every wait before this time.
-constexpr std::chrono::hours until_deadline{1};
+// The deadline of a sign-in ends every wait before this time, but that of a survey is far away.
+constexpr std::chrono::seconds directory_silence_seconds{15};
 constexpr client::TlsSettingNames directory_tls_names{
     .authority = "--ldap-ca-file",
     .certificate_and_key = "a TLS proxy, or stop requiring it, because ipam cannot send one",
     .plain_port_advice = "use the port for LDAPS, which is usually 636"};
 
-// One connection to one server, for one sign-in.
+// One connection to one server, for one sign-in or survey.
 class Visit final : public Wire {
  public:
   // REQUIRES: the references outlive this object.
@@ -43,8 +43,8 @@ class Visit final : public Wire {
         connection_(*this),
         account_(connection_, settings, secret.text) {}
 
-  Outcome<base::Ok> find(const client::Endpoint& server, const net::TlsContext::Pointer& tls,
-                         std::string_view name, client::WaitLimits limits) {
+  Outcome<base::Ok> open(const client::Endpoint& server, const net::TlsContext::Pointer& tls,
+                         client::WaitLimits limits) {
     using Timeout = client::Channel::Timeout;
     const auto share = limits.deadline - std::chrono::steady_clock::now();
     const Timeout timeout =
@@ -58,15 +58,13 @@ class Visit final : public Wire {
           channel.error()));
     channel_.emplace(*std::move(channel));
     const auto bind = [this] { return account_.bind_as_service(); };
-    TRY_VOID(guard_.attempt(secret_, std::chrono::steady_clock::now(), limits.deadline, bind));
-    return account_.find(name);
+    return guard_.attempt(secret_, std::chrono::steady_clock::now(), limits.deadline, bind);
   }
 
-  // REQUIRES: find() has succeeded.
-  Outcome<Person> finish(std::optional<std::string_view> password, client::WaitLimits limits) {
+  // REQUIRES: open() has succeeded.
+  AccountLookup& lookup_within(client::WaitLimits limits) {
     channel_->limit_waits(limits);
-    if (password) TRY_VOID(account_.verify(*password));
-    return account_.read_person();
+    return account_;
   }
 
   void end() {
@@ -74,12 +72,12 @@ class Visit final : public Wire {
   }
 
   std::optional<std::string> send(std::string_view bytes) override {
-    return channel_->send(bytes, until_deadline);
+    return channel_->send(bytes, directory_silence_seconds);
   }
 
   base::Result<std::string, std::string> receive() override {
     std::array<char, 16384> bytes{};
-    TRY(const std::size_t size, channel_->receive(bytes, until_deadline));
+    TRY(const std::size_t size, channel_->receive(bytes, directory_silence_seconds));
     return std::string(bytes.data(), size);
   }
 
@@ -102,28 +100,50 @@ Directory::Directory(Settings settings)
 Outcome<Person> Directory::sign_in(std::string_view name, std::string_view password,
                                    Deadline deadline) {
   if (password.empty()) return refused("the password is empty");
-  return ask(name, password, deadline);
+  return read_person(name, password, deadline);
 }
 
 Outcome<Person> Directory::look_up(std::string_view name, Deadline deadline) {
-  return ask(name, std::nullopt, deadline);
+  return read_person(name, std::nullopt, deadline);
 }
 
 void Directory::stop() { ::eventfd_write(stopped_.get(), 1); }
 
-Outcome<Person> Directory::ask(std::string_view name, std::optional<std::string_view> password,
-                               Deadline deadline) {
+Outcome<Survey> Directory::survey(const SurveyRequest& request, Deadline begun_by,
+                                  Deadline finished_by) {
+  std::optional<Surveyor> surveyor;
+  Survey found;
+  const auto begin = [&](AccountLookup& lookup) { return surveyor.emplace(lookup).begin(); };
+  const auto finish = [&](AccountLookup&) -> Outcome<base::Ok> {
+    TRY(found, surveyor->finish(request));
+    return base::Ok{};
+  };
+  TRY_VOID(ask(begin, begun_by, finish, finished_by));
+  return found;
+}
+
+Outcome<Person> Directory::read_person(std::string_view name,
+                                       std::optional<std::string_view> password,
+                                       Deadline deadline) {
+  Person person;
+  const auto begin = [name](AccountLookup& lookup) { return lookup.find(name); };
+  const auto finish = [&](AccountLookup& lookup) -> Outcome<base::Ok> {
+    if (password) TRY_VOID(lookup.verify(*password));
+    TRY(person, lookup.read_person());
+    return base::Ok{};
+  };
+  TRY_VOID(ask(begin, deadline, finish, deadline));
+  return person;
+}
+
+Outcome<base::Ok> Directory::ask(const Step& begin, Deadline begun_by, const Step& finish,
+                                 Deadline finished_by) {
   const auto secret = client::read_secret_file("the service account's password",
                                                settings_.password_file, "--ldap-password-file");
   if (!secret) return base::fail(Failure{Failure::Kind::service_password, secret.error()});
   std::error_code ignored;
   const auto saved_at = std::filesystem::last_write_time(settings_.password_file, ignored);
-  return ask_servers({*secret, saved_at}, name, password, deadline);
-}
-
-Outcome<Person> Directory::ask_servers(const ServicePassword& secret, std::string_view name,
-                                       std::optional<std::string_view> password,
-                                       Deadline deadline) {
+  const ServicePassword password{*secret, saved_at};
   net::ClientTls trust;
   trust.ca_file = settings_.ca_file;
   const auto tls = net::TlsContext::client(trust);
@@ -136,20 +156,22 @@ Outcome<Person> Directory::ask_servers(const ServicePassword& secret, std::strin
     const std::size_t index = (first + tried) % count;
     const client::Endpoint& server = settings_.servers[index];
     const auto now = Deadline::clock::now();
-    const Deadline end_of_share = now + (deadline - now) / static_cast<int>(count - tried);
-    Visit visit(settings_, secret, guard_);
-    const auto found = visit.find(server, *tls, name, {end_of_share, stopped_.get()});
-    Outcome<Person> person = found ? visit.finish(password, {deadline, stopped_.get()})
-                                   : Outcome<Person>(base::fail(found.error()));
-    const bool is_broken = !person && person.error().kind == Failure::Kind::directory_failed;
+    const Deadline end_of_share = now + (begun_by - now) / static_cast<int>(count - tried);
+    const client::WaitLimits share{end_of_share, stopped_.get()};
+    Visit visit(settings_, password, guard_);
+    Outcome<base::Ok> result = visit.open(server, *tls, share);
+    if (result) result = begin(visit.lookup_within(share));
+    const bool has_begun = result.ok();
+    if (has_begun) result = finish(visit.lookup_within({finished_by, stopped_.get()}));
+    const bool is_broken = !result && result.error().kind == Failure::Kind::directory_failed;
     if (!is_broken) visit.end();
     preferred_index_ = is_broken ? (index + 1) % count : index;
-    if (person) return person;
-    person.error().detail.insert(0, url_of(server) + ": ");
-    person.error().is_after_password = found.ok();
+    if (result) return result;
+    result.error().detail.insert(0, url_of(server) + ": ");
+    result.error().has_begun = has_begun;
     // Sending a password to a second server could count twice toward the account's lockout.
-    if (found || !is_broken) return person;
-    failures.push_back(person.error().detail);
+    if (has_begun || !is_broken) return result;
+    failures.push_back(result.error().detail);
   }
   return directory_failed(fmt::format("{}", fmt::join(failures, ". ")));
 }

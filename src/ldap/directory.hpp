@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include "ldap/lockout_guard.hpp"
 #include "ldap/outcome.hpp"
 #include "ldap/settings.hpp"
+#include "ldap/survey.hpp"
 
 namespace ldap {
 
@@ -27,14 +29,19 @@ class Directory {
   Outcome<Person> sign_in(std::string_view name, std::string_view password, Deadline deadline);
   // Performs all steps of a sign-in except the check of the person's password.
   Outcome<Person> look_up(std::string_view name, Deadline deadline);
+  // Reads the accounts and groups from one server, which must have responded by `begun_by`.
+  Outcome<Survey> survey(const SurveyRequest& request, Deadline begun_by, Deadline finished_by);
   // Makes running and later calls fail at once. It does not block.
   void stop();
 
  private:
-  Outcome<Person> ask(std::string_view name, std::optional<std::string_view> password,
-                      Deadline deadline);
-  Outcome<Person> ask_servers(const ServicePassword& secret, std::string_view name,
-                              std::optional<std::string_view> password, Deadline deadline);
+  using Step = std::function<Outcome<base::Ok>(AccountLookup&)>;
+
+  Outcome<Person> read_person(std::string_view name, std::optional<std::string_view> password,
+                              Deadline deadline);
+  // Tries `begin` at one server after another, and then runs `finish` at the one that worked.
+  Outcome<base::Ok> ask(const Step& begin, Deadline begun_by, const Step& finish,
+                        Deadline finished_by);
 
   const Settings settings_;
   base::FileDescriptor stopped_;

@@ -169,7 +169,18 @@ Filter any_equal(const std::vector<std::string>& attributes, std::span<const std
 }
 
 Filter and_equal(const Filter& filter, std::string_view attribute, std::string_view value) {
-  return {element(and_filter_tag, filter.bytes + equality(attribute, value))};
+  return both(filter, {equality(attribute, value)});
+}
+
+Filter any_present(const std::vector<std::string>& attributes) {
+  ASSERT(!attributes.empty());
+  std::string choices;
+  for (const std::string& name : attributes) choices += element(presence_filter_tag, name);
+  return {element(or_filter_tag, choices)};
+}
+
+Filter both(const Filter& first, const Filter& second) {
+  return {element(and_filter_tag, first.bytes + second.bytes)};
 }
 
 std::string bind_request(int id, std::string_view dn, std::string_view password) {

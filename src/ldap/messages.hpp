@@ -23,6 +23,9 @@ Filter any_entry();
 Filter any_equal(const std::vector<std::string>& attributes, std::span<const std::string> values);
 // Matches the entries that match `filter` and also have this value.
 Filter and_equal(const Filter& filter, std::string_view attribute, std::string_view value);
+// Matches the entries that have one of the attributes. REQUIRES: the list is not empty.
+Filter any_present(const std::vector<std::string>& attributes);
+Filter both(const Filter& first, const Filter& second);
 
 struct Search {
   enum class Scope : std::uint8_t { entry = 0, subtree = 2 };

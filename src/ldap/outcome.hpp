@@ -29,8 +29,9 @@ struct Failure {
   };
   Kind kind = Kind::directory_failed;
   std::string detail;  // It contains neither a password nor the name that was typed.
-  bool is_after_password = false;  // The person's password may have reached the directory.
-  bool can_lock_account = false;   // The directory may have counted a wrong service password.
+  // A server was usable. A person's password may have reached it, and `detail` may name them.
+  bool has_begun = false;
+  bool can_lock_account = false;  // The directory may have counted a wrong service password.
 };
 
 template <class T>

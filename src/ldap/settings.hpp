@@ -17,7 +17,8 @@ struct Settings {
   std::string ca_file;  // If this is empty, the system's certificates are trusted.
 
   bool is_on() const { return !servers.empty(); }
-  // The issuer names no server, so replacing the servers ends no session.
+  // The issuer names no server, so replacing the servers ends no session. The replicated state
+  // keeps the first issuer, so neither does changing the base.
   std::string issuer() const { return "ldap:" + base::lower_case(search_base); }
 };
 

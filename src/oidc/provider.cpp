@@ -77,6 +77,12 @@ class Provider::Flow {
     return person_of(claims, info, settings_);
   }
 
+  Outcome<base::Ok> check(Deadline deadline) {
+    TRY(const auto url, discovery_url(settings_));
+    TRY_VOID(fetch_discovery(url, deadline));
+    return base::Ok{};
+  }
+
   void stop() { transport_.stop(); }
 
  private:
@@ -86,13 +92,15 @@ class Provider::Flow {
     return read_object(response, url, resource, secrets);
   }
 
+  Outcome<Discovery> fetch_discovery(const Url& url, Deadline deadline) {
+    TRY(const auto document, fetch(url, {}, Resource::document, {}, deadline));
+    return read_discovery(document, url, settings_);
+  }
+
   Outcome<Cached<Discovery>::Value> discover(Deadline deadline) {
     if (transport_.is_stopped()) return provider_failed("this node is stopping");
     TRY(const auto url, discovery_url(settings_));
-    const auto fetch_document = [&](Deadline until) -> Outcome<Discovery> {
-      TRY(const auto document, fetch(url, {}, Resource::document, {}, until));
-      return read_discovery(document, url, settings_);
-    };
+    const auto fetch_document = [&](Deadline until) { return fetch_discovery(url, until); };
     return discovery_.get(Deadline::clock::now(), deadline, url.text, fetch_document);
   }
 
@@ -146,6 +154,8 @@ Outcome<Person> Provider::finish(const std::string& code, const std::string& ver
                                  Deadline deadline) {
   return flow_->finish(code, verifier, deadline);
 }
+
+Outcome<base::Ok> Provider::check(Deadline deadline) { return flow_->check(deadline); }
 
 void Provider::stop() { flow_->stop(); }
 

@@ -29,6 +29,8 @@ class Provider {
   // input.
   base::Result<Person, Failure> finish(const std::string& code, const std::string& verifier,
                                        Deadline deadline);
+  // Fetches the discovery document past the cache, to see whether the provider is usable.
+  base::Result<base::Ok, Failure> check(Deadline deadline);
   // Makes running and later calls fail at once. It does not block.
   void stop();
 

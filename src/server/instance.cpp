@@ -239,6 +239,7 @@ void Instance::schedule_leases() {
     replica_->advance(lease_check_interval);
     auth_->advance();
     gate_->note_uses();
+    if (ProviderKeeper* const keeper = gate_->provider_keeper()) keeper->advance();
     services_->tick();
     status_->send_report();
     hub_->tick(lease_check_interval.count());

@@ -11,7 +11,8 @@ server_sources = files(
   'status/fullest_networks.cpp', 'status/metrics_page.cpp', 'status/node_metrics.cpp',
   'status/conditions.cpp', 'status/diagnosis.cpp', 'status/peer_problems.cpp',
   'status/problem_watch.cpp', 'status/readiness.cpp', 'status/status_reporter.cpp',
-  'status/cluster_judge.cpp', 'datadir/provenance_keeper.cpp')
+  'status/cluster_judge.cpp', 'datadir/provenance_keeper.cpp', 'requests/directory_round.cpp',
+  'requests/provider_keeper.cpp')
 server_lib = static_library('server', server_sources,
   dependencies: [usual_api, base, ipam, state, http, api, page, raft_node, metrics, netbox, cli,
     boost_json, asio], cpp_args: not_fuzzed)

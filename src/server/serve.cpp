@@ -362,6 +362,7 @@ class Process {
       if (options_.tls_cert.empty())
         logger_.info("server", "SIGHUP: HTTPS is off, so there is no HTTPS certificate to reload");
       certificates_->reload("SIGHUP");
+      if (ProviderKeeper* const keeper = instance_->gate().provider_keeper()) keeper->make_due();
       await_reload();
     });
   }

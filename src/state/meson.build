@@ -41,6 +41,7 @@ state_sources = files(
   'history/host_counts.cpp',
   'history/host_heads.cpp',
   'history/past_hosts.cpp',
+  'tables/directory_rows.cpp',
 )
 state_lib = static_library('state', state_sources,
   dependencies: [busy, base, ipam, sqlite_wrapper, threads])

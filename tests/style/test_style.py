@@ -74,6 +74,7 @@ PURE = re.compile(r'^(raft/core/|raft/node/driver|src/ipam/|src/transfer/|src/ap
                   r'src/client/(?:attempts|endpoint|event_stream|json|problem|proxy|request|resend)\.|'
                   r'src/client/secrets\.|'
                   r'src/server/status/(?:cluster_judge|node_report)\.|'
+                  r'src/server/(?:requests/directory_round|status/provider_health)\.|'
                   r'src/oidc/(?!cached|provider|transport)|'
                   r'src/ldap/(?!directory|lockout_guard)|'
                   r'src/cni/(?:call|config|output|runtime_cache)\.|'

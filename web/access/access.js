@@ -49,12 +49,20 @@ export function scopeOf({within, site, tenant, vrfs}, vrfsOf) {
   return make('span', {class: 'text'}, ...(parts.length > 0 ? parts : ['All networks']));
 }
 
+/** @param {string} name @param {string | false | undefined} warning */
+const withWarning = (name, warning) => (warning ?
+  make('span', {class: 'text'}, name, make('div', {class: 'warn small'}, warning)) : name);
+
+/** @param {Api.Grant} grant */
+const groupWarning = ({unknown_group: isUnknown, directory_spelling: spelling}) =>
+  isUnknown && `Unknown group${spelling ? `: the directory has ${spelling}` : ''}`;
+
 /** @type {[string, string][]} */
 const grantColumns = [['Group', 'name'], ['Role', 'key'], ['Scope', ''], ['VRFs', 'desktop']];
 
 /** @param {Api.Grant} grant @param {VrfNames} vrfsOf */
-const grantCells = (grant, vrfsOf) =>
-  [groupOf(grant), roleTag(grant.role), scopeOf(grant, vrfsOf), vrfsOf(grant)];
+const grantCells = (grant, vrfsOf) => [withWarning(groupOf(grant), groupWarning(grant)),
+  roleTag(grant.role), scopeOf(grant, vrfsOf), vrfsOf(grant)];
 
 /** @param {import('../forms/dialogs.js').Values} values */
 function grantPreview({group, role, vrfs, within, site, tenant}) {
@@ -178,6 +186,10 @@ const askForToken = () => ask('New token', 'Create', [...halves(
   ...(days && {ttl: Number(days) * 86_400})}, {key: ''})).data, {writes: true});
 
 /** @param {Api.Token} token */
+const accountWarning = ({suspended, creator_account: creator}) => (suspended ?
+  `Suspended: account ${suspended}` : creator && `Creator has left: account ${creator}`);
+
+/** @param {Api.Token} token */
 function tokenTitle({kind, name, user}) {
   if (!kind) return name;
   return kind === 'session' ? `${user} (session)` : `${user} (personal token ${name})`;
@@ -207,7 +219,8 @@ export async function tokensCard(vrfsOf, again, isOpen) {
     table('Tokens', ['Name', ['Role', 'key'], ['VRFs', 'desktop'], ['Groups', 'desktop'],
       ['Created by', 'desktop'], ['Last used', 'desktop key'], ['Expires', 'key'], ['', 'last'],
     ], tokens.map((token) => [
-      tokenTitle(token), ...(token.kind ? [quiet(token.read_only ? 'Read-only' : 'By grants'), ''] :
+      withWarning(tokenTitle(token), accountWarning(token)),
+      ...(token.kind ? [quiet(token.read_only ? 'Read-only' : 'By grants'), ''] :
         [roleTag(token.role), vrfsOf(token)]),
       token.groups?.join(', '), token.created_by ?? quiet('Unknown'),
       token.last_used_at ? ago(token.last_used_at) :

@@ -14,6 +14,7 @@
 #include "base/ascii.hpp"
 #include "base/assert.hpp"
 #include "ipam/index/access/grant_table.hpp"
+#include "ipam/index/access/token_table.hpp"
 
 namespace api {
 namespace {
@@ -36,15 +37,16 @@ std::string first_quoted_names(const std::vector<std::string>& names, std::size_
                      more > 0 ? fmt::format(" and {} more", more) : "");
 }
 
-// Points out a grant that misses one of the groups only by its case or by a leading domain.
+// Points out a grant that misses one of the groups only by its spelling.
 std::string misspelled_grant(const VerifiedPerson& person, const ipam::GrantTable& grants) {
   std::map<std::string, std::string> spellings;
   for (const std::string& group : person.groups) spellings[base::lower_case(group)] = group;
-  for (const auto& entry : grants.all()) {
-    const std::string name = base::lower_case(entry.second.group);
+  for (const auto& [id, grant] : grants.all()) {
+    const bool has_spelling = grant.doubt && !grant.doubt->spelling.empty();
+    const std::string name = base::lower_case(has_spelling ? grant.doubt->spelling : grant.group);
     auto found = spellings.find(name);
     if (found == spellings.end()) found = spellings.find(name.substr(name.find('\\') + 1));
-    if (found != spellings.end())
+    if (found != spellings.end() && found->second != grant.group)
       return fmt::format("A grant for {} exists, but with another spelling. ",
                          quoted(found->second));
   }
@@ -90,6 +92,10 @@ std::vector<std::string> session_warnings(const VerifiedPerson& person,
   else if (!person.group_problems.empty())
     text = fmt::format("{} may lack some access. {}", quoted(person.name),
                        fmt::join(person.group_problems, " "));
+  else if (const auto hint = person.is_from_directory ? misspelled_grant(person, grants) : "";
+           !hint.empty())
+    text = fmt::format("{} may lack some access. {}An admin can add it again with this name.",
+                       quoted(person.name), hint);
   if (text.empty()) return {};
   std::ranges::replace(text, '"', '\'');  // add_warnings() does not keep double quotes.
   return {text};
@@ -151,7 +157,7 @@ Body new_session(const SessionRules& rules, const VerifiedPerson& person,
   // Send the SignIn command even if the person's name is invalid. The command also updates the
   // person's tokens, which must lose any group that the person has left.
   if (groups.size() > ipam::person_groups_max) groups.resize(ipam::person_groups_max);
-  ipam::SignIn command{.issuer = person.issuer,
+  ipam::SignIn command{.issuer = ipam::issuers_of(person.issuer, state.counters()).active,
                        .subject = person.subject,
                        .name = complaint ? "" : person.name,
                        .groups = std::move(groups),

@@ -17,7 +17,7 @@ struct SessionRules {
   std::uint64_t session_seconds = 0;
   // The maximum lifetime of a personal token. The value 0 forbids personal tokens.
   std::uint64_t personal_token_seconds = 0;
-  std::string issuer = {};  // Sessions and personal tokens from any other issuer are refused.
+  std::string issuer = {};  // See ipam::Issuers.
   // This is --public-url if people sign in with a directory password, and otherwise empty.
   std::string password_url = {};
 

@@ -147,9 +147,9 @@ Identity Authentication::identify(const ipam::StateMachine& state,
 Identity Authentication::identify_owner(const ipam::Token& token,
                                         const ipam::StateMachine& state) const {
   const ipam::TokenOwner& owner = *token.owner;
-  // No sign-in can update the groups of a person from another issuer.
-  if (owner.identity != ipam::person_identity(rules_.sessions.issuer, owner.subject))
+  if (!ipam::issuers_of(rules_.sessions.issuer, state.counters()).accept(owner))
     return Denial::other_issuer;
+  if (token.is_suspended()) return Denial::suspended;
   Caller caller{.actor = owner.name,
                 .token = token.id,
                 .is_person = true,

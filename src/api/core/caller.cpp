@@ -71,6 +71,10 @@ http::Response denied(Denial denial) {
                      "this session or personal token comes from an identity provider that is not "
                      "this server's --oidc-issuer or --ldap-base; sign in again, or use another "
                      "token");
+    case Denial::suspended:
+      return problem(Problem::unauthenticated,
+                     "your access is suspended, because your account is disabled, expired or "
+                     "missing in the directory; ask the directory's administrator");
     case Denial::revoked_token: return problem(Problem::unauthenticated, "the token was revoked");
     case Denial::changed_grants:
       return problem(Problem::forbidden,

@@ -63,6 +63,7 @@ enum class Denial : std::uint8_t {
   unknown_session,  // The cookie belongs to no session, or to one that has expired.
   expired_token,
   other_issuer,   // The person signed in at a provider that this node does not use.
+  suspended,      // The person's account is no longer active in the directory.
   revoked_token,  // while the request was being answered
   changed_grants,  // This also happens during a request, and its status is 403.
   too_many_attempts,

@@ -53,7 +53,7 @@ std::string_view why_not_undoable(std::string_view action) {
   if (action == "ip_expired") return "it is the expiry of a lease. Allocate the address again";
   if (action.starts_with("token_")) return "it changed a token. Create or revoke the token instead";
   if (action.starts_with("grant_")) return "it changed a grant. Add or delete the grant instead";
-  if (action.starts_with("signed_") || action == "person_updated")
+  if (action.starts_with("signed_") || action.starts_with("person_"))
     return "it began or ended a person's session";
   if (action.ends_with("_found") || action == "observations_forgotten")
     return "it changed only observations, which have no history";

@@ -349,6 +349,10 @@ const SchemaText schemas[] = {
 "last_used_at":{"$ref":"#/components/schemas/TimeOrNull"},
 "created_by":{"description":"Absent if a version before 1.3 created the token for a program",
 "type":"string"},
+"creator_account":{"description":"Present if the creator has left the directory",
+"type":"string","enum":["disabled","expired","missing"]},
+"suspended":{"description":"Present while the owner's directory account is not active",
+"type":"string","enum":["disabled","expired","missing"]},
 "kind":{"type":"string","enum":["session","personal"]},"user":{"type":"string"},
 "subject":{"type":"string"},"read_only":{"type":"boolean"}}})"},
     {"SignInStart", R"({"type":"object","required":["state","verifier","url"],"properties":{
@@ -373,6 +377,9 @@ const SchemaText schemas[] = {
 "role":{"type":"string","enum":["viewer","allocator","editor","admin"]},
 "vrfs":{"type":"array","items":{"type":"string"}},"within":{"type":["string","null"]},
 "site":{"type":["string","null"]},"tenant":{"type":["string","null"]},
+"unknown_group":{"description":"Present if neither the directory nor a token has the group",
+"type":"boolean"},
+"directory_spelling":{"description":"The name of a similar group","type":"string"},
 "created_at":{"$ref":"#/components/schemas/Time"}}})"},
     {"Service", R"({"type":"object","required":["id","name","kind","state","vrf_id","vrf","target",
 "token","interval_seconds","reported_at","last_success_at","counts","messages"],"properties":{

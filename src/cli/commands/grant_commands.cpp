@@ -36,6 +36,12 @@ std::string named_vrfs(const boost::json::object& object, const VrfNames& names)
   return vrfs.empty() ? "all" : fmt::format("{}", fmt::join(vrfs, ","));
 }
 
+std::string group_note(const boost::json::object& grant) {
+  if (!grant.contains("unknown_group")) return "";
+  const std::string spelling = text_of(grant, "directory_spelling");
+  return spelling.empty() ? "unknown group" : "unknown group: the directory has " + spelling;
+}
+
 std::vector<Column> grant_columns(const VrfNames& names) {
   return {
       {"ID", field("id")},
@@ -46,6 +52,7 @@ std::vector<Column> grant_columns(const VrfNames& names) {
       {"Site", field("site")},
       {"Tenant", field("tenant")},
       {"Created", field("created_at"), Shown::csv_only},
+      {.title = "Note", .text = group_note, .shown = Shown::table_only, .hidden_if_empty = true},
   };
 }
 

@@ -26,6 +26,16 @@ std::string or_never(const boost::json::object& token, std::string_view key) {
   return text.empty() ? "never" : text;
 }
 
+Column account_column() {
+  const auto note = [](const boost::json::object& token) -> std::string {
+    if (token.contains("suspended")) return "suspended: account " + text_of(token, "suspended");
+    if (!token.contains("creator_account")) return "";
+    return fmt::format("creator {} has left: account {}", text_of(token, "created_by"),
+                       text_of(token, "creator_account"));
+  };
+  return {.title = "Note", .text = note, .shown = Shown::table_only, .hidden_if_empty = true};
+}
+
 std::vector<Column> token_columns() {
   const auto time = [](std::string key) {
     return [key](const boost::json::object& token) { return or_never(token, key); };
@@ -55,6 +65,7 @@ std::vector<Column> person_token_columns() {
       {"Expires", field("expires_at")},
       {"Last used", field("last_used_at")},
       {.title = "User", .text = field("user"), .hidden_if_empty = true},
+      account_column(),
   };
 }
 
@@ -159,7 +170,9 @@ CommandResult token_list(Context& context) {
     return print_list(context, {"/tokens", {{"all", "true"}}}, {access_columns()});
   if (const auto user = context.arguments.get("user"))
     return print_list(context, {"/people/tokens", {{"user", *user}}}, {person_token_columns()});
-  return print_list(context, {"/tokens"}, {token_columns()});
+  auto columns = token_columns();
+  columns.push_back(account_column());
+  return print_list(context, {"/tokens"}, {columns});
 }
 
 CommandResult check_token_revoke(const Arguments& arguments) {
@@ -211,6 +224,7 @@ std::vector<Column> access_columns() {
       {"Expires", field("expires_at"), Shown::csv_only},
       {"Last used", field("last_used_at")},
       {"Subject", field("subject"), Shown::csv_only},
+      account_column(),
   };
 }
 

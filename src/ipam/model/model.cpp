@@ -69,6 +69,16 @@ std::optional<NetworkStatus> parse_network_status(std::string_view text) {
   return std::nullopt;
 }
 
+std::string_view to_string(AccountState state) {
+  switch (state) {
+    case AccountState::active: break;
+    case AccountState::disabled: return "disabled";
+    case AccountState::expired: return "expired";
+    case AccountState::missing: return "missing";
+  }
+  return "active";
+}
+
 std::string_view to_string(Role role) {
   switch (role) {
     case Role::viewer: return "viewer";

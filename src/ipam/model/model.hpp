@@ -79,6 +79,11 @@ constexpr bool is_valid(Role role) { return role >= Role::viewer && role <= role
 std::string_view to_string(Role role);
 std::optional<Role> parse_role(std::string_view text);
 
+// The state of a person's account in the directory. Values are stored: never reuse one.
+enum class AccountState : std::uint8_t { active = 0, disabled = 1, expired = 2, missing = 3 };
+constexpr bool is_valid(AccountState state) { return state <= AccountState::missing; }
+std::string_view to_string(AccountState state);
+
 // The person to whom a session or a personal token belongs.
 struct TokenOwner {
   std::string identity;  // It is derived from the issuer and the subject, and never changes.
@@ -86,14 +91,30 @@ struct TokenOwner {
   std::string name;  // The audit log shows this name, which is that of the last sign-in.
   bool is_session = false;
   bool is_read_only = false;
+  AccountState account = AccountState::active;
+  // The directory's data in the token is at least as new as this revision.
+  Revision checked_at = {};
 
   // People can change their names at some providers, so an admin can also give the subject.
   bool is_known_as(std::string_view user) const { return name == user || subject == user; }
 
   static void fields(auto& it, auto visit) {
     visit(it.identity, it.subject, it.name, it.is_session, it.is_read_only);
+    visit(base::since(7, it.account), base::since(7, it.checked_at));
   }
   friend bool operator==(const TokenOwner&, const TokenOwner&) = default;
+};
+
+// Who created a token for automation.
+struct TokenCreator {
+  std::string name;          // The audit log has this name.
+  std::string subject = {};  // Only a person from the directory has one.
+  AccountState account = AccountState::active;
+
+  static void fields(auto& it, auto visit) {
+    visit(it.name, base::since(7, it.subject), base::since(7, it.account));
+  }
+  friend bool operator==(const TokenCreator&, const TokenCreator&) = default;
 };
 
 // A client that may speak to the API. Its secret is random and of 256 bits, so that a plain hash
@@ -112,12 +133,12 @@ struct Token {
   // With an owner, `role` and `vrfs` mean nothing, and the token always has an expiry. The box
   // keeps a token smaller than an allocation, because every Change has room for the largest record.
   base::Boxed<TokenOwner> owner = {};
-  // The creator's name in the audit log. It is absent if the token has an owner, who created it, or
-  // is older than command version 5.
-  base::Boxed<std::string> created_by = {};
+  // This is absent if the token has an owner, who created it, or is older than command version 5.
+  base::Boxed<TokenCreator> created_by = {};
 
   bool is_expired(TimeMs now) const { return expires_at && *expires_at <= now; }
   bool is_session() const { return owner && owner->is_session; }
+  bool is_suspended() const { return owner && owner->account != AccountState::active; }
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.name, it.role, it.vrfs, it.hash, it.created_at, it.expires_at, it.last_used_at,
@@ -461,6 +482,8 @@ struct Counters {
   // A server has required authentication on this data. Nothing clears this.
   bool requires_authentication = false;
   std::uint64_t next_custom_field = 1;
+  // The issuer in the identities of people from the directory. Once set, it never changes.
+  std::string directory_issuer = {};
 
   friend bool operator==(const Counters&, const Counters&) = default;
 };

@@ -47,6 +47,8 @@ inline constexpr std::size_t expired_per_sign_in_max = 100;
 inline constexpr std::size_t person_groups_max = 1000;
 inline constexpr std::size_t subject_bytes_max = 255;  // OpenID Connect Core §2
 inline constexpr std::size_t issuer_bytes_max = 1024;
+// The changes from the directory are written in small commands, so that no other write waits long.
+inline constexpr std::size_t directory_updates_max = 100;
 // The interval at which a single write records when each token was last used.
 inline constexpr TimeMs token_use_interval_ms = 60'000;
 inline constexpr std::size_t metadata_entries_max = 32;

@@ -147,6 +147,7 @@ struct Rules {
   bool observations_age = version >= 7;
   bool strict_imports_check_fields = version >= 7;
   bool selection_names_unmatched_subnets = version >= 7;
+  bool access_follows_directory = version >= 7;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -134,6 +134,7 @@ struct Decision {
   Outcome decide(const CreatePersonalToken& command);
   Outcome decide(const RevokeOwnToken& command);
   Outcome decide(const RevokePerson& command);
+  Outcome decide(const FollowDirectory& command);
   Outcome decide(const ReleaseNetwork& command);
   Outcome decide(const CreateVlan& command);
   Outcome decide(const UpdateVlan& command);

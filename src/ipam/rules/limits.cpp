@@ -287,13 +287,29 @@ struct BodyCheck {
       return invalid("a person needs a subject and a name other than system and cli");
     if (auto error = check_text("issuer", command.issuer, issuer_bytes_max)) return error;
     if (auto error = check_text("subject", command.subject, subject_bytes_max)) return error;
-    if (auto error = check_text("the name", command.name, actor_bytes_max)) return error;
-    if (command.groups.size() > person_groups_max)
+    if (auto error = check_person(command.name, command.groups)) return error;
+    return check_ttl(command.ttl_seconds);
+  }
+  static std::optional<Error> check_person(const std::string& name,
+                                           const std::vector<std::string>& groups) {
+    if (auto error = check_text("the name", name, actor_bytes_max)) return error;
+    if (groups.size() > person_groups_max)
       return invalid(
           fmt::format("a person can be in at most {} groups with grants", person_groups_max));
-    for (const std::string& group : command.groups)
+    for (const std::string& group : groups)
       if (auto error = check_group(group)) return error;
-    return check_ttl(command.ttl_seconds);
+    return std::nullopt;
+  }
+  std::optional<Error> operator()(const FollowDirectory& command) {
+    if (command.size() > directory_updates_max)
+      return invalid(fmt::format("a command can have at most {} updates", directory_updates_max));
+    for (const AccountUpdate& one : command.accounts)
+      if (auto error = check_person(one.name, one.groups)) return error;
+    for (const CreatorUpdate& one : command.creators)
+      if (auto error = check_text("subject", one.subject, subject_bytes_max)) return error;
+    for (const GroupUpdate& one : command.groups)
+      if (auto error = check_text("group", one.doubt.spelling, group_name_bytes_max)) return error;
+    return check_text("issuer", command.issuer, issuer_bytes_max);
   }
   std::optional<Error> operator()(const CreatePersonalToken& command) {
     if (rules_of(version).personal_tokens_take_reserved_names && is_reserved_actor(command.name))

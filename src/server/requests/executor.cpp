@@ -209,6 +209,7 @@ std::optional<api::Denial> Executor::denial_of(ipam::TokenId id) const {
   const ipam::Token* const token = replica_.state_machine().token(id);
   if (token == nullptr) return api::Denial::revoked_token;
   if (replica_.expiry_clock().has_expired(*token)) return api::Denial::expired_token;
+  if (token->is_suspended()) return api::Denial::suspended;
   return std::nullopt;
 }
 

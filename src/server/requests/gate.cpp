@@ -57,6 +57,11 @@ bool creates_token_or_grant(const api::Route* route) {
   return pattern == "/tokens" || pattern == "/grants";
 }
 
+const ipam::CreateGrant* new_grant_in(const api::Action& action) {
+  const auto* const write = std::get_if<api::Write>(&action.body);
+  return write != nullptr ? std::get_if<ipam::CreateGrant>(&write->command.body) : nullptr;
+}
+
 http::Response problem_of_barrier(const raft::Node& node) {
   return node.stopping() ? api::problem_shutting_down() : api::problem_read_timeout();
 }
@@ -75,7 +80,7 @@ Gate::Gate(asio::io_context& io, const GateOptions& options, Replica& replica, r
       sign_in_log_(logger, options.directory.is_on() ? "ldap" : "oidc") {
   if (options.sign_in.sessions.is_on())
     sign_ins_.emplace(io, options.provider, options.directory, options.sign_in.sessions, replica,
-                      node, executor, metrics.sign_ins, sign_in_log_);
+                      node, executor, metrics, sign_in_log_, logger);
 }
 
 void Gate::stop() {
@@ -173,6 +178,10 @@ void Gate::perform_as(const Visit& visit, const api::Identity& identity, Executo
   // The use of a token is recorded by a log entry, which the reports of services must not cause.
   const auto* const caller = std::get_if<api::Caller>(&identity);
   if (caller != nullptr && !is_service_report(action)) note_use(*caller);
+  if (const ipam::CreateGrant* const grant = sign_ins_ ? new_grant_in(action) : nullptr)
+    done = [this, group = grant->group, done = std::move(done)](http::Response response) mutable {
+      sign_ins_->keeper().check_group(group, std::move(response), std::move(done));
+    };
   executor_.perform(std::move(action), std::move(done), request.client, request.body.size());
 }
 
@@ -221,6 +230,7 @@ void Gate::count(api::Denial denial) {
     case api::Denial::unknown_token: ++counts_.unknown_token; break;
     case api::Denial::unknown_session:
     case api::Denial::other_issuer:
+    case api::Denial::suspended:
     case api::Denial::expired_token: ++counts_.expired_token; break;
     case api::Denial::too_many_attempts: ++counts_.too_many_attempts; break;
     case api::Denial::too_many_requests: ++counts_.too_many_requests; break;

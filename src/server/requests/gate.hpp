@@ -45,6 +45,8 @@ class Gate {
   void require_authentication() { options_.sign_in.is_required = true; }
   // Called now and then: proposes that the tokens were used which came since.
   void note_uses();
+  // Returns nullptr if sign-in is off.
+  ProviderKeeper* provider_keeper() { return sign_ins_ ? &sign_ins_->keeper() : nullptr; }
   // Ends the sign-ins that wait for the identity provider.
   void stop();
 

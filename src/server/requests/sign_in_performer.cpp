@@ -13,6 +13,9 @@
 namespace server {
 namespace {
 
+// The real cause of a late failure can name a person, and /health needs no token.
+constexpr const char* logged_cause = "the log of this node has the cause";
+
 std::int64_t sign_in_clock_ms() {
   const auto elapsed = std::chrono::steady_clock::now().time_since_epoch();
   return std::chrono::duration_cast<std::chrono::milliseconds>(elapsed).count();
@@ -61,12 +64,12 @@ void count_sign_in(SignInCounts& counts, int status) {
 SignInPerformer::SignInPerformer(asio::io_context& io, const oidc::Settings& provider,
                                  const ldap::Settings& directory, api::SessionRules rules,
                                  Replica& replica, raft::Node& node, Executor& executor,
-                                 SignInCounts& counts, SignInLog& log)
+                                 NodeMetrics& metrics, SignInLog& log, base::Logger& logger)
     : rules_(std::move(rules)),
       replica_(replica),
       node_(node),
       executor_(executor),
-      counts_(counts),
+      counts_(metrics.sign_ins),
       log_(log),
       rate_(sign_in_requests_per_second, api::rate_clients_max, sign_in_burst_seconds),
       calls_(io) {
@@ -74,6 +77,8 @@ SignInPerformer::SignInPerformer(asio::io_context& io, const oidc::Settings& pro
     directory_.emplace(directory);
   else
     provider_.emplace(provider);
+  keeper_.emplace(io, directory_ ? &*directory_ : nullptr, provider_ ? &*provider_ : nullptr,
+                  rules_.issuer, replica, node, metrics, logger);
 }
 
 SignInPerformer::~SignInPerformer() { cancel_calls(); }
@@ -143,11 +148,16 @@ std::function<void()> SignInPerformer::ask_provider(AttemptId id, const api::Ask
   if (ask.step == api::AskProvider::Step::start) {
     const auto start = provider_->start(deadline);
     const api::Answer answer = start ? answer_of_start(*start) : answer_of_failure(start.error());
-    return [this, id, answer] { conclude(id, answer); };
+    return [this, id, answer, failure = start ? "" : start.error().detail] {
+      keeper_->note_call(Stage::cached_start, failure);
+      conclude(id, answer);
+    };
   }
   const auto person = provider_->finish(ask.code, ask.verifier, deadline);
   if (!person)
     return [this, id, failure = person.error()] {
+      if (failure.kind != oidc::Failure::Kind::refused || failure.is_about_client_secret)
+        keeper_->note_call(Stage::sign_in, logged_cause);
       conclude(id, answer_of_failure(failure), {failure.is_about_client_secret});
     };
   const api::VerifiedPerson verified{person->issuer, person->subject,     person->name,
@@ -171,7 +181,11 @@ std::function<void()> SignInPerformer::ask_directory(AttemptId id, const api::As
 void SignInPerformer::report_directory_failure(AttemptId id, const ldap::Failure& failure) {
   if (!attempts_.contains(id)) return;
   const bool is_refusal = failure.kind == ldap::Failure::Kind::refused;
-  if (is_refusal || failure.is_after_password)
+  if (failure.has_begun && !is_refusal)
+    keeper_->note_call(Stage::sign_in, logged_cause);
+  else
+    keeper_->note_call(Stage::connection, is_refusal ? "" : failure.detail);
+  if (is_refusal || failure.has_begun)
     wrong_passwords_.note(attempts_.at(id).source, sign_in_clock_ms());
   if (!is_refusal)
     return conclude(id,
@@ -190,6 +204,7 @@ void SignInPerformer::report_directory_failure(AttemptId id, const ldap::Failure
 void SignInPerformer::create_session(AttemptId id, api::VerifiedPerson person) {
   if (!attempts_.contains(id)) return;
   attempts_.at(id).is_verified = true;
+  keeper_->note_call(Stage::sign_in);
   node_.read([this, id, person = std::move(person)](bool is_up_to_date) {
     if (!is_up_to_date) return conclude(id, api::Answer{api::problem_read_timeout()});
     if (replica_.is_replacing_state())
@@ -219,6 +234,7 @@ void SignInPerformer::cancel_calls() {
 
 void SignInPerformer::stop() {
   is_stopped_ = true;
+  keeper_->stop();
   cancel_calls();
   while (!attempts_.empty())
     conclude(attempts_.begin()->first, api::Answer{api::problem_shutting_down()});

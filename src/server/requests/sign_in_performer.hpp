@@ -17,6 +17,7 @@
 #include "oidc/provider.hpp"
 #include "server/requests/executor.hpp"
 #include "server/requests/provider_calls.hpp"
+#include "server/requests/provider_keeper.hpp"
 #include "server/requests/sign_in_log.hpp"
 
 namespace server {
@@ -29,7 +30,8 @@ class SignInPerformer {
  public:
   SignInPerformer(asio::io_context& io, const oidc::Settings& provider,
                   const ldap::Settings& directory, api::SessionRules rules, Replica& replica,
-                  raft::Node& node, Executor& executor, SignInCounts& counts, SignInLog& log);
+                  raft::Node& node, Executor& executor, NodeMetrics& metrics, SignInLog& log,
+                  base::Logger& logger);
   ~SignInPerformer();
   SignInPerformer(const SignInPerformer&) = delete;
   SignInPerformer& operator=(const SignInPerformer&) = delete;
@@ -41,6 +43,7 @@ class SignInPerformer {
   // Responds to every request that is waiting for the identity provider, and cancels the calls to
   // the provider.
   void stop();
+  ProviderKeeper& keeper() { return *keeper_; }
 
  private:
   struct Attempt {
@@ -49,6 +52,7 @@ class SignInPerformer {
     std::string source = {};
     bool is_verified = false;
   };
+  using Stage = ProviderHealth::Stage;
   using AttemptId = std::uint64_t;
   using Deadline = oidc::Provider::Deadline;
 
@@ -80,7 +84,8 @@ class SignInPerformer {
   // Exactly one of these two is set.
   std::optional<oidc::Provider> provider_;
   std::optional<ldap::Directory> directory_;
-  // This is declared last so that it is destroyed first, because its threads use those two.
+  // These are declared last and destroyed first, because their threads use those two.
+  std::optional<ProviderKeeper> keeper_;
   ProviderCalls calls_;
 };
 

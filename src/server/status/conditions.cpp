@@ -67,6 +67,11 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::certificate_invalid, "certificate_invalid", Effect::warning, renewal_advice},
     {Condition::certificate_not_reloaded, "certificate_not_reloaded", Effect::known_warning,
      "Correct the files, because a restart would use them as they are"},
+    {Condition::sign_in_failing, "sign_in_failing", Effect::warning,
+     "Sessions and tokens keep working (see docs/run/troubleshooting.md)"},
+    {Condition::directory_incomplete, "directory_incomplete", Effect::warning,
+     "Check --ldap-base and what the service account may read. The log of this node has the "
+     "details (see docs/reference/directory-rules.md)"},
 });
 
 constexpr bool is_in_order() {

@@ -46,6 +46,8 @@ enum class Condition : std::uint8_t {
   certificate_expiring,
   certificate_invalid,
   certificate_not_reloaded,
+  sign_in_failing,
+  directory_incomplete,
 };
 
 enum class Effect : std::uint8_t {

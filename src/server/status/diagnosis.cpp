@@ -211,6 +211,8 @@ std::vector<Problem> diagnose(const Symptoms& symptoms) {
   add_storage_warnings(symptoms, list);
   add_certificate_warnings(symptoms.certificates.http, "the HTTP port", symptoms.now, list);
   add_certificate_warnings(symptoms.certificates.raft, "the Raft port", symptoms.now, list);
+  list.add(Condition::sign_in_failing, symptoms.sign_in_failure);
+  list.add(Condition::directory_incomplete, symptoms.directory_doubt);
   return list.take();
 }
 

@@ -75,6 +75,8 @@ struct Symptoms {
   std::string shared_settings;
   std::int64_t clock_offset_ms = 0;  // How far the wall clock is ahead of the cluster's time.
   Certificates certificates;
+  std::string sign_in_failure;  // Why the directory or the identity provider cannot be used.
+  std::string directory_doubt;  // Why the last round left the access of some people unchanged.
   std::time_t now = 0;  // The wall clock, in Unix time.
 };
 

@@ -14,6 +14,7 @@
 #include "netbox/route.hpp"
 #include "raft/node/node.hpp"
 #include "server/replica/replica.hpp"
+#include "server/status/provider_health.hpp"
 
 namespace server {
 
@@ -80,6 +81,8 @@ class NodeMetrics : public raft::NodeObserver {
   std::uint64_t writes_unknown = 0;
   DeniedRequests denied;
   SignInCounts sign_ins;
+  ProviderHealth provider;
+  std::string directory_doubt;  // See Symptoms.
   std::int64_t last_backup_seconds = 0;  // It is a Unix time, or 0 if no backup was sent.
   // By "ok" or the reason of the refusal.
   std::map<std::string_view, std::uint64_t> allocations;

@@ -233,6 +233,8 @@ Symptoms StatusReporter::symptoms() const {
   now.shared_settings = shared_settings_;
   now.clock_offset_ms = node_.clock_offset_ms(core.id()).value_or(0);
   now.certificates = certificates_;
+  now.sign_in_failure = metrics_.provider.failure();
+  now.directory_doubt = metrics_.directory_doubt;
   now.now = std::time(nullptr);
   return now;
 }

@@ -46,6 +46,7 @@ constexpr auto value_checks = std::to_array<std::pair<std::string_view, RowCheck
     {"grants", check_by_reading<read_grant>},
     {"token_groups", check_by_reading<read_token_groups>},
     {"token_owners", check_by_reading<read_token_owner>},
+    {"token_accounts", check_by_reading<read_account_state>},
     {"audit_messages", check_by_reading<read_message>},
     {"idempotency", check_by_reading<read_outcome>},
     {"outcomes", check_key_row},
@@ -72,7 +73,8 @@ std::size_t reported_count(std::string_view table, const Row& row) {
   if (table == "outcomes") return count_keys(row);
   if (table == "partial_observations" || table == "observation_evidence" || table == "departures" ||
       table == "pool_uses" || table == "former_terms" || table == "ended_ranges" ||
-      table == "host_counts")
+      table == "host_counts" || table == "token_accounts" || table == "unknown_groups" ||
+      table == "directory_meta")
     return 0;
   if (table == "vlans") return read_record<ipam::Vlan>(row).is_implicit ? 0 : 1;
   if (table == "labels") return read_record<ipam::Label>(row).is_implicit ? 0 : 1;

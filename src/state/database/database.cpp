@@ -187,6 +187,7 @@ void Database::prepare_statements() {
   if (format() >= format_with_audit_tables && !audit_) audit_.emplace(connection_);
   if (format() >= format_with_grants && !grants_) grants_.emplace(connection_);
   if (format() >= format_with_access) grants_->open_creators();
+  if (format() >= format_with_directory) grants_->open_directory();
   if (format() >= format_with_messages && !messages_) messages_.emplace(connection_);
   if (format() >= format_with_past_hosts) past_hosts_.open_indexes();
 }

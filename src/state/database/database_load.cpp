@@ -179,8 +179,11 @@ base::Result<Loaded, std::string> Database::load() {
       machine.load_token(std::move(token));
     });
     if (grants_)
-      for_each_numbered(connection_, "grants", counters_.next_grant,
-                        [&](const Row& row) { machine.load_grant(read_grant(row)); });
+      for_each_numbered(connection_, "grants", counters_.next_grant, [&](const Row& row) {
+        ipam::Grant grant = read_grant(row);
+        grants_->complete_grant(grant);
+        machine.load_grant(std::move(grant));
+      });
     sqlite::Statement outcomes = connection_.prepare("SELECT * FROM idempotency ORDER BY key");
     while (!NODE_MUTANT(keys_not_loaded) && outcomes.step())
       machine.load_outcome(read_outcome(outcomes));

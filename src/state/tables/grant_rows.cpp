@@ -44,16 +44,23 @@ void GrantRows::write(const ipam::Grant& grant) {
   put_row(put_grant_, "grants", grant.id.value(), grant.group,
           static_cast<std::int64_t>(grant.role), vrfs_column(grant.vrfs), within,
           grant.site.value(), grant.tenant.value(), grant.created_at, grant.revision.value());
+  if (directory_) directory_->write(grant);
+}
+
+void GrantRows::erase(ipam::GrantId id) {
+  delete_grant_.run(id.value());
+  if (directory_) directory_->erase(id);
 }
 
 void GrantRows::write(const ipam::Token& token) {
   if (!token.groups.empty())
     put_row(put_groups_, "token_groups", token.id.value(), to_json(token.groups));
   if (token.created_by)
-    put_row(creators_.value().put, "token_creators", token.id.value(), *token.created_by);
+    put_row(creators_.value().put, "token_creators", token.id.value(), token.created_by->name);
+  if (directory_) directory_->write(token);
   if (!token.owner) return;
   // Delete the stored groups if the token no longer has any. This can happen only to a person's
-  // token, when the person signs in again.
+  // token.
   if (token.groups.empty()) delete_groups_.run(token.id.value());
   const ipam::TokenOwner& owner = *token.owner;
   put_row(put_owner_, "token_owners", token.id.value(), owner.identity, owner.subject, owner.name,
@@ -65,14 +72,17 @@ void GrantRows::erase(ipam::TokenId id) {
   delete_groups_.run(id.value());
   delete_owner_.run(id.value());
   if (creators_) creators_->erase.run(id.value());
+  if (directory_) directory_->erase(id);
 }
 
 void GrantRows::write_meta(const ipam::Counters& counters) {
   if (std::exchange(next_grant_, counters.next_grant) != counters.next_grant)
     put_row(put_meta_, "grant_meta", std::uint64_t{1}, next_grant_);
+  if (directory_) directory_->write(counters);
 }
 
 void GrantRows::read_meta(ipam::Counters& counters) {
+  if (directory_) directory_->complete(counters);
   sqlite::Statement row = connection_.prepare("SELECT * FROM grant_meta");
   if (!row.step()) return;
   check_row("grant_meta", row, 2);
@@ -87,6 +97,9 @@ void GrantRows::check_token_rows() {
   check_table("token_groups");
   check_table("token_owners");
   if (creators_) check_table("token_creators");
+  if (!directory_) return;
+  check_table("token_accounts");
+  check_table("unknown_groups");
 }
 
 void GrantRows::complete_token(ipam::Token& token) {
@@ -101,9 +114,14 @@ void GrantRows::complete_token(ipam::Token& token) {
   creator.start(token.id.value());
   if (creator.step()) {
     check_row("token_creators", creator, 2);
-    token.created_by = std::string(creator.text(1));
+    token.created_by = ipam::TokenCreator{std::string(creator.text(1))};
   }
   creator.reset();
+  if (directory_) directory_->complete(token);
+}
+
+void GrantRows::complete_grant(ipam::Grant& grant) {
+  if (directory_) directory_->complete(grant);
 }
 
 ipam::Grant read_grant(const Row& row) {

@@ -12,6 +12,7 @@
 
 #include "ipam/model/access/grant.hpp"
 #include "sqlite/sqlite.hpp"
+#include "state/tables/directory_rows.hpp"
 #include "state/tables/row.hpp"
 
 namespace state {
@@ -20,19 +21,20 @@ class GrantRows {
  public:
   explicit GrantRows(sqlite::Connection& connection);  // The connection must outlive this object.
   void open_creators();  // REQUIRES: the file has format_with_access or a later format.
+  void open_directory() { directory_.emplace(connection_); }  // It needs format_with_directory.
 
   void write(const ipam::Grant& grant);
-  void erase(ipam::GrantId id) { delete_grant_.run(id.value()); }
+  void erase(ipam::GrantId id);
   // These two store and delete the groups, the owner and the creator of a token.
   void write(const ipam::Token& token);
   void erase(ipam::TokenId id);
-  // Writes the next grant id to `grant_meta` if that id has changed.
+  // Writes the next grant id and the directory's issuer if they have changed.
   void write_meta(const ipam::Counters& counters);
 
-  // These two functions read stored values into their argument. They throw Damage if a row is
-  // invalid.
+  // These read stored values into their argument. They throw Damage if a row is invalid.
   void read_meta(ipam::Counters& counters);
   void complete_token(ipam::Token& token);
+  void complete_grant(ipam::Grant& grant);
   // Throws Damage if any row that belongs to a token has a wrong checksum. complete_token() cannot
   // find a row whose token id is damaged, so that token would lose its limits.
   void check_token_rows();
@@ -45,6 +47,7 @@ class GrantRows {
     sqlite::Statement put, erase, get;
   };
   std::optional<Creators> creators_;
+  std::optional<DirectoryRows> directory_;
   std::uint64_t next_grant_ = 1;  // the value stored in `grant_meta`
 };
 

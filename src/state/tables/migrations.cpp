@@ -9,7 +9,7 @@ namespace {
 // The list of migrations. Add a new migration at the end, and increase the array size. Never change
 // the SQL of a released migration, not even its white space, because verification compares a file's
 // schema with this text.
-constexpr std::array<Migration, 11> migration_table = {{
+constexpr std::array<Migration, 12> migration_table = {{
     // Format 9 adds the tables of catalog_tables.hpp.
     {3, R"(
   CREATE TABLE vlans(id INTEGER PRIMARY KEY, vlan_group TEXT NOT NULL, vid INTEGER NOT NULL,
@@ -141,6 +141,17 @@ constexpr std::array<Migration, 11> migration_table = {{
                             highest BLOB NOT NULL, crc INTEGER NOT NULL);
   CREATE TABLE host_counts(revision INTEGER PRIMARY KEY, counts BLOB NOT NULL,
                            crc INTEGER NOT NULL);)"},
+    // Format 20 adds the tables of directory_rows.hpp.
+    {7, R"(
+  CREATE TABLE token_accounts(token_id INTEGER PRIMARY KEY, state INTEGER NOT NULL,
+                              checked_at INTEGER NOT NULL, creator_subject TEXT NOT NULL,
+                              crc INTEGER NOT NULL);
+  CREATE TABLE unknown_groups(grant_id INTEGER PRIMARY KEY, spelling TEXT NOT NULL,
+                              crc INTEGER NOT NULL);
+  CREATE TABLE directory_meta(id INTEGER PRIMARY KEY CHECK(id = 1), issuer TEXT NOT NULL,
+                              crc INTEGER NOT NULL);
+  INSERT INTO row_counts SELECT column1, 0, row_checksum('row_counts', column1, 0)
+    FROM (VALUES ('token_accounts'), ('unknown_groups'), ('directory_meta'));)"},
 }};
 
 // The highest command version whose released binaries can open only format_first.

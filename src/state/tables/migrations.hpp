@@ -25,6 +25,7 @@ inline constexpr std::int32_t format_with_access = 16;        // `auth_meta` and
 inline constexpr std::int32_t format_with_row_counts = 17;    // row_counts.hpp
 inline constexpr std::int32_t format_with_evidence = 18;      // discovery_rows.hpp
 inline constexpr std::int32_t format_with_past_hosts = 19;    // past_hosts.hpp
+inline constexpr std::int32_t format_with_directory = 20;     // directory_rows.hpp
 
 // Returns the first format that has the table for a kind of record. The argument's type selects
 // the table, and its value is unused.

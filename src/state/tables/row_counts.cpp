@@ -20,13 +20,18 @@ constexpr auto counted_tables = std::to_array<std::string_view>(
      "custom_fields", "field_meta",
      "labels", "observations", "tokens", "token_groups", "token_owners", "token_creators", "grants",
      "idempotency", "outcomes", "clock_offsets", "clock_meta", "auth_meta",
-     "partial_observations", "observation_evidence", "departures", "pool_uses"});
+     "partial_observations", "observation_evidence", "departures", "pool_uses", "token_accounts",
+     "unknown_groups", "directory_meta"});
 constexpr std::size_t tables_before_evidence = 22;
 static_assert(counted_tables[tables_before_evidence] == "observation_evidence");
+constexpr std::size_t tables_before_directory = 25;
+static_assert(counted_tables[tables_before_directory] == "token_accounts");
 
 std::span<const std::string_view> counted_tables_in(sqlite::Connection& connection) {
-  const bool has_all = connection.integer("PRAGMA user_version") >= format_with_evidence;
-  return {counted_tables.data(), has_all ? counted_tables.size() : tables_before_evidence};
+  const std::int64_t format = connection.integer("PRAGMA user_version");
+  if (format >= format_with_directory) return counted_tables;
+  return {counted_tables.data(),
+          format >= format_with_evidence ? tables_before_directory : tables_before_evidence};
 }
 
 constexpr std::string_view select_count_sql = "SELECT * FROM row_counts WHERE name=?";

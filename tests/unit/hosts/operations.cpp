@@ -324,6 +324,7 @@ void add_commands(List& list) {
   list.command("CreatePersonalToken", ipam::CreatePersonalToken{"script", false, {}, 60});
   list.command("RevokeOwnToken", ipam::RevokeOwnToken{"script"});
   list.command("RevokePerson", ipam::RevokePerson{"pat"});
+  list.command("FollowDirectory", ipam::FollowDirectory{"ldap:dc=example"});
   list.operations.push_back({"StepClock", {}, [](Draw& draw) {
                                return ipam::StepClock{draw.intent.clock_step_ms = 3'600'000};
                              }});

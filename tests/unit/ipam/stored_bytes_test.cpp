@@ -383,6 +383,16 @@ TEST_CASE("custom fields begin with version 6") {
   }
 }
 
+TEST_CASE("updates from the directory begin with version 7") {
+  using namespace std::string_literals;
+  const Command command{"", FollowDirectory{"i", Revision(5),
+                                            {{"p", AccountState::expired, "n", {"g"}}},
+                                            {{TokenId(4), "s", AccountState::missing}},
+                                            {{GrantId(6), {true, "G"}}}}};
+  CHECK_FALSE(encode(command, 6));
+  CHECK(encode(command, 7) == "\7\0\x31\0\0\1i\5\1\1p\2\1n\1\1g\1\4\1s\3\1\6\1\1G"s);
+}
+
 TEST_CASE("the destination of a reservation begins with version 5") {
   const Command command{"", UpdateReservation{.id = {}, .destination = NetworkId(7)}};
   CHECK_FALSE(encode(command, 4));

@@ -222,7 +222,7 @@ TEST_CASE("the digest sees every field of a token") {
   add([](Token& t) { t.expires_at = 0; });
   add([](Token& t) { t.last_used_at = 0; });
   add([](Token& t) { t.revision = Revision(2); });
-  add([](Token& t) { t.created_by = std::string("alice"); });
+  add([](Token& t) { t.created_by = TokenCreator{"alice"}; });
 }
 
 TEST_CASE("whatever comes with a token of one VRF, the others stay as they are") {

@@ -66,6 +66,7 @@ TEST_CASE("every condition of the table has a cause that produces it") {
         s.surroundings.peers[0].is_reached = false;
         s.certificates.raft.defect = s.certificates.raft.reload_failure = "x";
       },
+      [](Symptoms& s) { s.sign_in_failure = s.directory_doubt = "x"; },
       [](Symptoms& s) { s.is_commit_stalled = true; },
       [](Symptoms& s) { s.clock_offset_ms = -1001; },
       [](Symptoms& s) {

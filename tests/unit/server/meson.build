@@ -6,4 +6,5 @@ test('server', executable('test_server', 'backup_performer_test.cpp', 'cluster_c
   'diagnosis_test.cpp', 'problem_watch_test.cpp', 'restoration_test.cpp', 'settings_test.cpp',
   'oidc_settings_test.cpp', 'provider_calls_test.cpp', 'invitation_test.cpp',
   'store_waits_test.cpp', 'unmade_database_test.cpp', 'cluster_judge_test.cpp',
+  'directory_round_test.cpp',
   dependencies: [usual_api, unit, api_harness, app]), timeout: 120)

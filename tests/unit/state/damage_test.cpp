@@ -62,7 +62,7 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   fill(directory.path());
   sql(directory.path(), "PRAGMA user_version=99");
   check_refusal(directory.path(),
-                "has format version 99, but this ipam binary supports only versions 8 to 19",
+                "has format version 99, but this ipam binary supports only versions 8 to 20",
                 "newer");
   sql(directory.path(), "PRAGMA user_version=19");
   Loop loop;
@@ -221,6 +221,9 @@ TEST_CASE("a damaged column cannot hide a row from the start") {
   for (const auto& [table, values] : {std::pair{"token_groups", "'[]'"},
                                       {"token_owners", "'', '', '', 0, 1"},
                                       {"token_creators", "''"},
+                                      {"token_accounts", "1, 0, ''"},
+                                      {"unknown_groups", "''"},
+                                      {"directory_meta", "''"},
                                       {"grant_meta", "7"},
                                       {"clock_meta", "7"}})
     refused(table, fmt::format("DELETE FROM {0}; INSERT INTO {0} VALUES(999, {1}, 0)", table,

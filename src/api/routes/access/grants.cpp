@@ -41,6 +41,9 @@ void write_grant(JsonWriter& json, const ipam::Grant& grant, std::string_view si
   write_scope_part(json, "site", site);
   write_scope_part(json, "tenant", tenant);
   json.moment("created_at", grant.created_at);
+  if (grant.doubt) json.boolean("unknown_group", true);
+  if (grant.doubt && !grant.doubt->spelling.empty())
+    json.text("directory_spelling", grant.doubt->spelling);
   json.end_object();
 }
 

@@ -47,7 +47,10 @@ void write_token(JsonWriter& json, const ipam::Token& token, std::string_view se
   moment("expires_at", token.expires_at);
   moment("last_used_at", token.last_used_at);
   if (token.owner || token.created_by)
-    json.text("created_by", token.owner ? token.owner->name : *token.created_by);
+    json.text("created_by", token.owner ? token.owner->name : token.created_by->name);
+  if (token.created_by && token.created_by->account != ipam::AccountState::active)
+    json.text("creator_account", ipam::to_string(token.created_by->account));
+  if (token.is_suspended()) json.text("suspended", ipam::to_string(token.owner->account));
   if (token.owner) {
     json.text("kind", token.is_session() ? "session" : "personal");
     json.text("user", token.owner->name);

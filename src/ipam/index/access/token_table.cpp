@@ -94,6 +94,16 @@ std::string person_identity(const std::string& issuer, const std::string& subjec
   return fmt::format("{:02x}", fmt::join(hash.begin(), hash.begin() + bytes_kept, ""));
 }
 
+bool Issuers::accept(const TokenOwner& owner) const {
+  return owner.identity == person_identity(active, owner.subject) ||
+         owner.identity == person_identity(configured, owner.subject);
+}
+
+Issuers issuers_of(const std::string& configured, const Counters& counters) {
+  const bool is_recorded = is_directory_issuer(configured) && !counters.directory_issuer.empty();
+  return {configured, is_recorded ? counters.directory_issuer : configured};
+}
+
 std::string describe_person_token(const Token& token) {
   const TokenOwner& owner = *token.owner;
   if (owner.is_session) return "a session of " + owner.name;

@@ -51,6 +51,20 @@ class TokenTable {
 // format must never change.
 std::string person_identity(const std::string& issuer, const std::string& subject);
 
+// The issuer of an OpenID Connect provider is an HTTP URL instead.
+inline bool is_directory_issuer(std::string_view issuer) { return issuer.starts_with("ldap:"); }
+
+// The issuer that a node's settings give, and the one that its sign-ins use. They differ if the
+// directory's search base has changed, which does not change who the people are.
+struct Issuers {
+  std::string configured = {};
+  std::string active = {};
+
+  // No sign-in can update the groups of a person from any other issuer.
+  bool accept(const TokenOwner& owner) const;
+};
+Issuers issuers_of(const std::string& configured, const Counters& counters);
+
 // Returns a phrase for the audit log, such as "the personal token laptop of alice".
 // REQUIRES: the token has an owner.
 std::string describe_person_token(const Token& token);

@@ -15,6 +15,15 @@ namespace ipam {
 // The name of the group that contains every person who has signed in. API tokens are not members.
 inline constexpr std::string_view everybody_group = "*";
 
+// What the directory says about the group of a grant. It has no effect on permissions.
+struct GroupDoubt {
+  bool is_unknown = false;    // Neither the directory nor a token for automation has the group.
+  std::string spelling = {};  // The name of a similar group in the directory, if there is one.
+
+  static void fields(auto& it, auto visit) { visit(it.is_unknown, it.spelling); }
+  friend bool operator==(const GroupDoubt&, const GroupDoubt&) = default;
+};
+
 struct Grant {
   GrantId id = {};
   std::string group = {};
@@ -26,6 +35,7 @@ struct Grant {
   LabelId tenant = {};
   TimeMs created_at = 0;
   Revision revision = {};
+  base::Boxed<GroupDoubt> doubt = {};
 
   bool has_label() const { return site || tenant; }
   bool has_scope() const { return within || has_label(); }
@@ -33,7 +43,7 @@ struct Grant {
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.group, it.role, it.vrfs, it.within, it.site, it.tenant, it.created_at,
-          it.revision);
+          it.revision, base::since(7, it.doubt));
   }
   friend bool operator==(const Grant&, const Grant&) = default;
 };

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "ipam/model/access/grant.hpp"
 #include "ipam/model/commands/tokens.hpp"
 
 namespace ipam {
@@ -70,6 +71,53 @@ struct RevokePerson {
 
   static void fields(auto& it, auto visit) { visit(it.name); }
   friend bool operator==(const RevokePerson&, const RevokePerson&) = default;
+};
+
+struct AccountUpdate {
+  std::string identity = {};
+  AccountState account = AccountState::active;
+  std::string name = {};                 // If this is empty, the person keeps their name.
+  std::vector<std::string> groups = {};  // These are sorted, and each has a grant.
+
+  static void fields(auto& it, auto visit) { visit(it.identity, it.account, it.name, it.groups); }
+  friend bool operator==(const AccountUpdate&, const AccountUpdate&) = default;
+};
+
+struct CreatorUpdate {
+  TokenId token = {};
+  std::string subject = {};
+  AccountState account = AccountState::active;
+
+  static void fields(auto& it, auto visit) { visit(it.token, it.subject, it.account); }
+  friend bool operator==(const CreatorUpdate&, const CreatorUpdate&) = default;
+};
+
+struct GroupUpdate {
+  GrantId grant = {};
+  GroupDoubt doubt = {};
+
+  static void fields(auto& it, auto visit) { visit(it.grant, it.doubt); }
+  friend bool operator==(const GroupUpdate&, const GroupUpdate&) = default;
+};
+
+// Stores differences that the leader has found in the directory. It skips the tokens and grants
+// that no longer exist, and the people about whom the state has newer data.
+struct FollowDirectory {
+  static constexpr CommandTraits traits{.since = 7, .permission = Permission::server,
+                                        .in_transaction = false, .cost = CommandCost::one_record};
+  std::string issuer = {};  // It becomes Counters::directory_issuer if that is still empty.
+  Revision as_of = {};      // The directory was read after this revision.
+  // Together, these have at most directory_updates_max elements.
+  std::vector<AccountUpdate> accounts = {};
+  std::vector<CreatorUpdate> creators = {};
+  std::vector<GroupUpdate> groups = {};
+
+  std::size_t size() const { return accounts.size() + creators.size() + groups.size(); }
+
+  static void fields(auto& it, auto visit) {
+    visit(it.issuer, it.as_of, it.accounts, it.creators, it.groups);
+  }
+  friend bool operator==(const FollowDirectory&, const FollowDirectory&) = default;
 };
 
 }  // namespace ipam

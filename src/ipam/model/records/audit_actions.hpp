@@ -15,20 +15,18 @@ inline constexpr std::string_view conflict_action = "conflict_found";
 
 // The list is in alphabetical order. Never remove an action, because old logs still contain it.
 inline constexpr auto audit_actions = std::to_array<std::string_view>({
-    "allocation_updated",  "allocations_moved",   "audit_cut",           "clock_advanced",
-    "clock_set_back",      "conflict_found",      "custom_field_created",
-    "custom_field_deleted", "custom_field_updated", "gap_begin",           "gap_end",
-    "grace_period",        "grant_created",       "grant_deleted",       "ip_allocated",
-    "ip_expired",          "ip_released",         "ip_renewed",          "label_created",
-    "label_deleted",       "label_updated",       "leader_elected",      "network_created",
-    "network_deleted",     "network_merged",      "network_moved",       "network_resized",
-    "network_split",       "network_updated",     "node_added",          "node_demoted",
-    "node_moved",          "node_promoted",       "node_removed",        "observations_forgotten",
-    "person_updated",      "reservation_created", "reservation_deleted", "reservation_updated",
-    "restored",            "signed_in",           "signed_out",          "threshold_cleared",
-    "threshold_reached",   "token_created",       "token_revoked",       "unknown_hosts_found",
-    "vlan_created",        "vlan_deleted",        "vlan_updated",        "vrf_created",
-    "vrf_deleted",         "vrf_updated",         "write_undone",
+    "allocation_updated", "allocations_moved", "audit_cut", "clock_advanced", "clock_set_back",
+    "conflict_found", "custom_field_created", "custom_field_deleted", "custom_field_updated",
+    "gap_begin", "gap_end", "grace_period", "grant_created", "grant_deleted", "grant_updated",
+    "ip_allocated", "ip_expired", "ip_released", "ip_renewed", "label_created", "label_deleted",
+    "label_updated", "leader_elected", "network_created", "network_deleted", "network_merged",
+    "network_moved", "network_resized", "network_split", "network_updated", "node_added",
+    "node_demoted", "node_moved", "node_promoted", "node_removed", "observations_forgotten",
+    "person_resumed", "person_suspended", "person_updated", "reservation_created",
+    "reservation_deleted", "reservation_updated", "restored", "signed_in", "signed_out",
+    "threshold_cleared", "threshold_reached", "token_created", "token_revoked", "token_updated",
+    "unknown_hosts_found", "vlan_created", "vlan_deleted", "vlan_updated", "vrf_created",
+    "vrf_deleted", "vrf_updated", "write_undone",
 });
 static_assert(std::ranges::is_sorted(audit_actions));
 

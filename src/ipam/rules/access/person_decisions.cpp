@@ -1,4 +1,5 @@
-// Decides the commands for the sessions and personal tokens of people.
+// Decides the commands for the sessions and personal tokens of people, and for what the directory
+// says about them.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -67,29 +68,71 @@ Token issue_person_token(Decision& decision, Token token, std::uint64_t ttl_seco
   return token;
 }
 
-// Sets the groups in all of the person's tokens. It also sets the name, unless `name` is empty.
-void update_person(Decision& decision, const std::string& identity, const std::string& name,
-                   const std::vector<std::string>& groups) {
-  const std::vector<const Token*> tokens = decision.plan.tokens().of_person(identity);
+void audit_person(Decision& decision, const Token& before, const Token& after) {
+  const std::string tokens =
+      fmt::format("The tokens of {} (subject {})", before.owner->name, before.owner->subject);
+  const std::string id = to_string(before.id);
+  if (after.is_suspended()) {
+    if (before.owner->account != after.owner->account)
+      decision.audit("person_suspended", id,
+                     fmt::format("{} are suspended, because the account is {} in the directory",
+                                 tokens, to_string(after.owner->account)));
+    return;
+  }
+  if (before.is_suspended())
+    decision.audit("person_resumed", id, tokens + " work again, because the account is active");
+  if (before.groups == after.groups && before.owner->name == after.owner->name) return;
+  decision.audit("person_updated", id,
+                 fmt::format("{} now have the name {} and {} of the groups with grants, instead "
+                             "of {}",
+                             tokens, after.owner->name, after.groups.size(), before.groups.size()));
+}
+
+// Applies the update to all of the person's tokens.
+void update_person(Decision& decision, const AccountUpdate& update, Revision checked_at) {
+  const std::vector<const Token*> tokens = decision.plan.tokens().of_person(update.identity);
   if (tokens.empty()) return;
-  // One token is enough for the comparison, because every sign-in gives all of the person's tokens
-  // the same name and groups.
+  // One token is enough for the audit log, because all of them have the same name and groups.
   const Token before = *tokens.front();
-  const std::string new_name = name.empty() ? before.owner->name : name;
-  if (before.groups == groups && before.owner->name == new_name) return;
   for (const Token* const there : tokens) {
     TokenOwner owner = *there->owner;
-    owner.name = new_name;
+    if (!update.name.empty()) owner.name = update.name;
+    owner.account = update.account;
+    owner.checked_at = checked_at;
     Token updated = *there;
-    updated.groups = groups;
+    updated.groups = update.groups;
     updated.owner = std::move(owner);
-    store_person_token(decision, std::move(updated));
+    if (updated != *there) store_person_token(decision, std::move(updated));
   }
-  decision.audit("person_updated", to_string(before.id),
-                 fmt::format("The tokens of {} (subject {}) now have the name {} and {} of the "
-                             "groups with grants, instead of {}",
-                             before.owner->name, before.owner->subject, new_name, groups.size(),
-                             before.groups.size()));
+  audit_person(decision, before, *decision.plan.tokens().find(before.id));
+}
+
+void update_creator(Decision& decision, const CreatorUpdate& update) {
+  const Token* const there = decision.plan.tokens().find(update.token);
+  if (there == nullptr || !there->created_by) return;
+  Token token = *there;
+  token.created_by = TokenCreator{there->created_by->name, update.subject, update.account};
+  if (token == *there) return;
+  store_person_token(decision, token);
+  decision.audit("token_updated", to_string(token.id),
+                 fmt::format("The account of {} (subject {}), who created the token {}, is {} in "
+                             "the directory",
+                             token.created_by->name, update.subject, token.name,
+                             to_string(update.account)));
+}
+
+void update_group(Decision& decision, const GroupUpdate& update) {
+  const Grant* const there = decision.plan.grants().find(update.grant);
+  if (there == nullptr) return;
+  Grant grant = *there;
+  grant.doubt = update.doubt.is_unknown ? update.doubt : GroupDoubt();
+  if (grant == *there) return;
+  decision.changes.emplace_back(GrantPut{grant});
+  decision.audit("grant_updated", to_string(grant.id),
+                 fmt::format("The group {} {}", grant.group,
+                             grant.doubt ? "is not in the directory" : "now exists"));
+  decision.plan.remove_grant(grant.id);
+  decision.plan.add_grant(std::move(grant));
 }
 
 // Returns the session or personal token that authenticated the command, or nullptr if there is
@@ -120,9 +163,17 @@ Outcome Decision::decide(const SignIn& command) {
   std::ranges::sort(session.groups);
   session.groups.erase(std::unique(session.groups.begin(), session.groups.end()),
                        session.groups.end());
-  session.owner = TokenOwner{identity, command.subject, command.name, true, false};
+  const bool is_followed = rules.access_follows_directory && is_directory_issuer(command.issuer);
+  if (is_followed && counters.directory_issuer.empty()) counters.directory_issuer = command.issuer;
+  session.owner = TokenOwner{.identity = identity,
+                             .subject = command.subject,
+                             .name = command.name,
+                             .is_session = true,
+                             .checked_at = is_followed ? revision : Revision()};
 
-  update_person(*this, identity, has_usable_name ? command.name : "", session.groups);
+  const std::string name = has_usable_name ? command.name : "";
+  update_person(*this, {identity, AccountState::active, name, session.groups},
+                session.owner->checked_at);
   if (!has_usable_name || !Permissions(plan, &session, {}).can_read()) return std::monostate();
 
   std::vector<TokenId> sessions;
@@ -204,6 +255,23 @@ Outcome Decision::decide(const RevokePerson& command) {
                              "token. Both are compared exactly, as the audit log shows them",
                              command.name)};
   for (const TokenId id : found) decide(RevokeToken{id});
+  return std::monostate();
+}
+
+Outcome Decision::decide(const FollowDirectory& command) {
+  if (counters.directory_issuer.empty()) counters.directory_issuer = command.issuer;
+  // A sign-in of command version 6 can still arrive, and shows only in its session's revision.
+  const auto is_newer = [&command](const Token* token) {
+    return token->owner->checked_at > command.as_of ||
+           (token->is_session() && token->revision > command.as_of);
+  };
+  for (AccountUpdate update : command.accounts) {
+    if (std::ranges::any_of(plan.tokens().of_person(update.identity), is_newer)) continue;
+    if (is_name_of_token(*this, update.name)) update.name.clear();
+    update_person(*this, update, command.as_of);
+  }
+  for (const CreatorUpdate& update : command.creators) update_creator(*this, update);
+  for (const GroupUpdate& update : command.groups) update_group(*this, update);
   return std::monostate();
 }
 

@@ -139,6 +139,8 @@ std::optional<Error> check_token(const AddressPlan& plan, const Command& command
   if (!command.token) return std::nullopt;
   const Token* const token = plan.tokens().find(command.token);
   const ExpiryClock clock{now, command.boot_guard};
+  if (token != nullptr && token->is_suspended())
+    return Error{ErrorCode::unauthenticated, "your access is suspended: nothing was changed"};
   if (token != nullptr && !clock.has_expired(*token)) return std::nullopt;
   return Error{ErrorCode::unauthenticated, token == nullptr
                                                ? "the token was revoked: nothing was changed"

@@ -37,6 +37,17 @@ const Token* first_expired(const TokenTable& tokens, const ExpiryClock& clock) {
   return nullptr;
 }
 
+TokenCreator creator_of_new_token(const Decision& decision) {
+  const Token* const sender =
+      decision.permissions != nullptr ? decision.permissions->token() : nullptr;
+  if (!decision.rules.access_follows_directory || sender == nullptr || !sender->owner)
+    return {decision.actor};
+  const TokenOwner& owner = *sender->owner;
+  const bool is_in_directory =
+      owner.identity == person_identity(decision.counters.directory_issuer, owner.subject);
+  return {decision.actor, is_in_directory ? owner.subject : ""};
+}
+
 }  // namespace
 
 Outcome Decision::decide(const CreateToken& command) {
@@ -75,7 +86,7 @@ Outcome Decision::decide(const CreateToken& command) {
   token.groups.erase(std::unique(token.groups.begin(), token.groups.end()), token.groups.end());
   token.hash = command.hash;
   token.created_at = counters.now;
-  if (rules.tokens_name_their_creator) token.created_by = actor;
+  if (rules.tokens_name_their_creator) token.created_by = creator_of_new_token(*this);
   token.revision = revision;
   changes.push_back(TokenPut{token});
   audit("token_created", to_string(token.id), "Created token " + described(token));
