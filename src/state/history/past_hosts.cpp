@@ -47,6 +47,24 @@ struct PastHosts::Window {
     return true;
   }
 
+  // Adds the ids of `rows`, except those of `skipped`, which is a subset in the same order.
+  void add_rows(sqlite::Statement& rows, sqlite::Statement* skipped) {
+    const auto next_skipped = [&] { return skipped && skipped->step() ? skipped->number(0) : 0; };
+    std::size_t count = 0;
+    for (std::uint64_t unwanted = next_skipped(); rows.step();) {
+      const std::uint64_t id = rows.number(0);
+      if (id < from || id >= to) return;
+      if (id != unwanted) {
+        add(id);
+      } else if (++count < scanned_ids_max) {
+        unwanted = next_skipped();
+      } else {
+        end_before(id);
+        std::erase_if(ids, [this](std::uint64_t one) { return one < from || one >= to; });
+      }
+    }
+  }
+
   // Completes a SELECT with the range of ids, as the parameters 1 and 2, and with their order.
   std::string ordered(std::string_view select) const {
     return fmt::format("{} AND id>=?1 AND id<?2 ORDER BY id{}", select,
@@ -185,12 +203,25 @@ bool PastHosts::find_ids(const ipam::HostsQuery& query, const ipam::HostSource& 
     while (rows.step() && window.add(rows.number(1))) check_row("former_terms", rows, 3);
   }
   if (networks.empty()) return true;
-  for (const std::string_view table : {"allocations", "moved_allocations"}) {
-    sqlite::Statement rows = connection_.prepare(window.ordered(
-        fmt::format("SELECT id FROM {0} INDEXED BY {0}_by_network WHERE network_id=?3", table)));
-    for (const ipam::NetworkId network : networks)
-      for (rows.start(window.from, window.to, network.value()); rows.step();)
-        if (!window.add(rows.number(0))) break;
+  const auto select = [&](std::string_view from_where) {
+    return connection_.prepare(window.ordered(fmt::format("SELECT id FROM {}", from_where)));
+  };
+  sqlite::Statement own =
+      select("allocations INDEXED BY allocations_by_network WHERE network_id=?3");
+  sqlite::Statement moved =
+      select("moved_allocations INDEXED BY moved_allocations_by_network WHERE network_id=?3");
+  // Most rows of a busy pool had ended by then, and they are scattered over the table.
+  std::optional<sqlite::Statement> ended;
+  if (former_ && !query.has_ended)
+    ended = select(
+        "allocations INDEXED BY ended_allocations_by_network "
+        "WHERE status <> 1 AND network_id=?3 AND revision<=?4");
+  for (const ipam::NetworkId network : networks) {
+    if (ended) ended->start(window.from, window.to, network.value(), query.at.value());
+    own.start(window.from, window.to, network.value());
+    window.add_rows(own, ended ? &*ended : nullptr);
+    moved.start(window.from, window.to, network.value());
+    window.add_rows(moved, nullptr);
   }
   return true;
 }

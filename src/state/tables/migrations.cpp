@@ -137,6 +137,8 @@ constexpr std::array<Migration, 12> migration_table = {{
     {7, R"(
   CREATE TABLE former_terms(term INTEGER NOT NULL, id INTEGER NOT NULL, until INTEGER NOT NULL,
                             crc INTEGER NOT NULL, PRIMARY KEY(term, id)) WITHOUT ROWID;
+  CREATE INDEX ended_allocations_by_network ON allocations(network_id, id, revision)
+    WHERE status <> 1;
   CREATE TABLE ended_ranges(network_id INTEGER PRIMARY KEY, lowest BLOB NOT NULL,
                             highest BLOB NOT NULL, crc INTEGER NOT NULL);
   CREATE TABLE host_counts(revision INTEGER PRIMARY KEY, counts BLOB NOT NULL,

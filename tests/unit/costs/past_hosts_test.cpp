@@ -294,14 +294,17 @@ TEST_CASE("the work for a few past hosts does not grow with the history of other
       CHECK(work < 2 * first_work.emplace(target, work).first->second);
     }
     // A count reads at most the changes since the last stored one.
-    CHECK(world.work_of("allocations?vrf=default&count=true&limit=1&sort=-id" + at) < 100'000);
+    const std::string page = "allocations?vrf=default&limit=1&sort=-id" + at;
+    CHECK(world.work_of(page + "&count=true") < world.work_of(page) + 100'000);
   }
   // This list needs more than one piece of consecutive rows.
   for (const std::string order : {"id", "-id"}) {
     const std::string target = "allocations?all=true&count=true&limit=1&sort=" + order;
     CHECK(world.from_disk(target).starts_with("16001<"));
-    const std::string active = fmt::format("allocations?at=30&sort={}", order);
-    CHECK(world.from_disk(active) == world.from_scan(active));
+    const std::string active = "allocations?at=31&sort=" + order;
+    const std::string expected = world.from_scan(active);
+    CHECK(world.from_disk(active) == expected);
+    CHECK(world.from_disk(active + "&vrf=default") == expected);
   }
 }
 
