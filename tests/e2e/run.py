@@ -24,6 +24,7 @@ MODULES = (
     'api.openapi', 'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch',
     'api.history', 'api.messages', 'api.web', 'api.providers', 'api.secured_data', 'api.sessions',
     'api.disconnects', 'api.reasons', 'api.directory', 'api.active_directory',
+    'api.directory_rounds',
     'api.custom_fields',
     'cli.argument_kinds', 'cli.daily_tasks', 'cli.demo', 'cli.surprises',
     'cli.failover', 'cli.unavailable_nodes', 'cli.help_texts', 'cli.login',

@@ -72,4 +72,20 @@ await browse('another address links to the public URL, and asks for no password'
   await checkAccessible(page, 'dialog');
 }, way.api);
 
+await flow('the System screen marks what the directory no longer has', async (page) => {
+  const mark = (path, fields) => page.route(path, async (route) => {
+    const response = await route.fetch();
+    const json = (await response.json()).map((one) => ({...one, ...fields(one)}));
+    await route.fulfill({response, json});
+  });
+  await mark('**/v1/grants', () => ({unknown_group: true, directory_spelling: 'NetOps'}));
+  await mark(/v1\/tokens\?/, ({kind}) => (kind ? {suspended: 'disabled'} :
+    {creator_account: 'missing'}));
+  await page.reload();
+  for (const text of ['Unknown group: the directory has NetOps', 'Suspended: account disabled',
+    'Creator has left: account missing']) await page.getByText(text).first().waitFor();
+  await checkAccessible(page, 'main');
+  await page.unrouteAll({behavior: 'ignoreErrors'});
+}, {hash: '#/system', isAlone: true});
+
 await end();

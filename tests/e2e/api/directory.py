@@ -24,7 +24,12 @@ LAB_ENTRY = f'dn: {LAB}\nobjectClass: organizationalUnit\nou: lab\n'
 
 
 def configure(env, settings):
-    env.variables.update(settings, IPAM_AUTH='required', IPAM_PUBLIC_URL=f'{ORIGIN}/')
+    env.variables.update(settings, IPAM_AUTH='required', IPAM_PUBLIC_URL=f'{ORIGIN}/',
+                         IPAM_LOG_LEVEL='debug')
+
+
+def rounds_of(server):
+    return server.log().count('a round over the directory')
 
 
 def look_up(env, name, *options, expect=None):
@@ -52,6 +57,12 @@ class PasswordSite:
             self.server.kill()
         self.server, client = start_server(self.env, '--proxy-addresses', proxy, *options)
         self.port, self.admin = client.port, bearer(client.port, self.token)
+        wait_until('the first round has ended', lambda: rounds_of(self.server), 120)
+
+    def run_round(self):
+        rounds = rounds_of(self.server)
+        self.server.popen.send_signal(signal.SIGHUP)
+        wait_until('the round has ended', lambda: rounds_of(self.server) > rounds, 300)
 
     def attempt(self, name, password=None, source='192.0.2.1', origin=ORIGIN):
         client = Caller(self.port, {'Origin': origin, 'X-Forwarded-For': source})
@@ -107,8 +118,6 @@ def directory_sign_in_gives_the_grants_of_nested_groups(env):
     check_refused(token.allocate(NETWORK), 403, 'FORBIDDEN')
     site.restart('--ldap-url', f'ldaps://127.0.0.1:{free_port()}', '--ldap-base', BASE.upper())
     at(site.port, token).get('/networks')
-    site.restart('--ldap-base', LAB)
-    at(site.port, token).get('/networks', 401)
 
 
 @test()
@@ -118,10 +127,11 @@ def directory_sign_in_refuses_everybody_alike_and_keeps_no_password(env):
         *(user(f'twin{number}', 'uid: thrice') for number in range(3)),
         user('disabled', 'pwdAccountLockedTime: 000001010000Z'), config='allow bind_anon_dn')
     site = PasswordSite(env, directory.settings)
+    binds = directory.binds_of('svc-ipam')
     for name, password in (('alice', ''), ('alice', '\0'), ('alice', 'x' * 1025), ('', PASSWORD)):
         check_refused(site.attempt(name, password), 400, 'INVALID_FIELD')
     check_refused(site.attempt('alice', origin='http://ipam.example.com'), 403, 'FORBIDDEN', ORIGIN)
-    check_equal(directory.binds_of('svc-ipam'), 0, 'the binds for invalid requests')
+    check_equal(directory.binds_of('svc-ipam'), binds, 'the binds for invalid requests')
     # The directory would have accepted the empty password.
     directory.client('ldapwhoami', dn=f'uid=alice,{BASE}', password='')
 
@@ -205,19 +215,20 @@ def directory_sign_in_sends_a_password_once(env):
             while True:
                 source = select.select([near, far], [], [], 30)[0][0]
                 data = source.recv(1 << 16)
-                check(data, 'a connection ended before the password')
-                if PASSWORD.encode() in data:
-                    return
+                if not data or PASSWORD.encode() in data:
+                    return data
                 (far if source is near else near).sendall(data)
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(env.path('ldap-ca.pem'), env.path('ldap.key'))
     with tls.wrap_socket(socket.create_server(('127.0.0.1', 0)), server_side=True) as listener, \
             ThreadPoolExecutor() as threads:
         listener.settimeout(60)
+        first_round = threads.submit(relay_until_the_password, listener)
         site.restart('--ldap-url', f'ldaps://127.0.0.1:{listener.getsockname()[1]},{second.url}')
+        first_round.exception()
         relay = threads.submit(relay_until_the_password, listener)
         check_refused(site.attempt('alice'), *FAILED, 'cannot check the password')
-        relay.result()
+        check(relay.result(), 'a connection ended before the password')
     check_equal(second.binds_of('alice'), 0, 'the binds after a lost response')
     site.sign_in('alice')
 
@@ -333,12 +344,13 @@ def directory_sign_in_check_names_the_step_that_failed(env):
 
 @test()
 def directory_sign_in_settings_are_compared_between_nodes(env):
-    configure(env, {**OpenLdap(env).settings, 'IPAM_LDAP_URL': 'ldaps://a.test,ldaps://b.test'})
+    a, b, c = (f'ldaps://localhost:{free_port()}' for _ in range(3))
+    configure(env, {**OpenLdap(env).settings, 'IPAM_LDAP_URL': f'{a},{b}'})
     cluster = Cluster(env, 2).form()
     first, second = cluster.nodes
     for settings, differs in (
-            ({'IPAM_LDAP_BASE': LAB}, True), ({'IPAM_LDAP_URL': 'ldaps://c.test'}, True),
-            ({'IPAM_LDAP_URL': 'ldaps://B.test:636,ldaps://a.test', 'IPAM_LDAP_BASE': BASE.upper(),
+            ({'IPAM_LDAP_BASE': LAB}, True), ({'IPAM_LDAP_URL': c}, True),
+            ({'IPAM_LDAP_URL': f'{b.upper()},{a}', 'IPAM_LDAP_BASE': BASE.upper(),
               'IPAM_LDAP_BIND_DN': env.variables['IPAM_LDAP_BIND_DN'].upper()}, False)):
         # The warning about the lifetime shows that the comparison has happened.
         second.variables = {**env.variables, **settings, 'IPAM_SESSION_LIFETIME': '1h'}

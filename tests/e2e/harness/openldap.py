@@ -77,6 +77,11 @@ class OpenLdap:
         return self.env.run([need(program), '-x', '-H', self.plain_url, '-D', dn, '-w', password,
                              *words]).stdout
 
+    def modify(self, ldif):
+        """Applies changes in LDIF. An entry without a changetype is added."""
+        Path(self.env.path('changes.ldif')).write_text(ldif, encoding='utf-8')
+        self.client('ldapmodify', '-a', '-f', 'changes.ldif')
+
     def binds_of(self, name):
         """Returns the number of attempts to bind as this user."""
         return len(re.findall(f'BIND dn="uid={name},[^"]*" method=', self.process.log()))
