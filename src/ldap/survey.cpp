@@ -96,26 +96,27 @@ Outcome<Survey> Surveyor::finish(const SurveyRequest& request) {
   std::set<std::string> unseen = request.groups;
   for (const auto& [subject, account] : survey_.accounts)
     for (const std::string& group : account.groups) unseen.erase(group);
+  if (!unseen.empty()) {
+    TRY(const std::string some_group, first_group(any_entry()));
+    survey_.shows_groups = !some_group.empty();
+  }
   for (const std::string& name : unseen) {
     lookup_.connection_.forget_responses();
     TRY(const std::string spelling, group_like(name));
     if (spelling != name) survey_.unknown_groups[name] = spelling;
   }
-  if (!survey_.unknown_groups.empty()) {
-    TRY(const std::string some_group, first_group(any_entry()));
-    survey_.shows_groups = !some_group.empty();
-  }
   return std::move(survey_);
 }
 
-// The unreadable groups of one person must not hide that somebody else has left.
+// The unreadable name or groups of one person must not hide that somebody else has left.
 Outcome<base::Ok> Surveyor::read_account(const Entry& user, const SurveyRequest& request) {
   lookup_.connection_.forget_responses();
-  TRY_VOID(lookup_.adopt(user));
+  const auto adopted = lookup_.adopt(user);
+  if (lookup_.person_.subject.empty()) return base::fail(adopted.error());
   Account& account = survey_.accounts[lookup_.person_.subject];
   account = {lookup_.person_.name, {}, is_disabled(user), expiry_seconds_of(user)};
   if (account.is_disabled) return base::Ok{};
-  if (const auto read = read_groups(account); !read) {
+  if (const auto read = adopted ? read_groups(account) : adopted; !read) {
     if (lookup_.connection_.is_broken()) return base::fail(read.error());
     account.failure = read.error().detail;
   } else if (is_domain() && user.value("userAccountControl").empty()) {
@@ -153,7 +154,11 @@ Outcome<std::string> Surveyor::group_like(const std::string& name) {
 
 Outcome<std::string> Surveyor::group_at(const std::string& dn) {
   if (!comparable_dn(dn).ends_with(comparable_dn(lookup_.group_base_))) return std::string();
-  const auto reply = lookup_.connection_.search({dn, Search::Scope::entry, any_group(), {"cn"}});
+  // A POSIX group may be empty. Unless no group shows members, they are probably not hidden.
+  const Filter filter = survey_.shows_groups
+                            ? any_present({"member", "uniqueMember", "memberUid", "gidNumber"})
+                            : any_group();
+  const auto reply = lookup_.connection_.search({dn, Search::Scope::entry, filter, {"cn"}});
   if (!reply) return directory_failed("cannot look up a group: " + reply.error());
   using enum ResultCode;
   const ResultCode code = reply->code;

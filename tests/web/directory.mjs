@@ -86,6 +86,6 @@ await flow('the System screen marks what the directory no longer has', async (pa
     'Creator has left: account missing']) await page.getByText(text).first().waitFor();
   await checkAccessible(page, 'main');
   await page.unrouteAll({behavior: 'ignoreErrors'});
-}, {hash: '#/system', isAlone: true});
+}, {hash: '#/vrf/default/system', isAlone: true});
 
 await end();

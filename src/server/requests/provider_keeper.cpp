@@ -58,7 +58,7 @@ void ProviderKeeper::advance() {
   const bool runs_rounds = directory_ != nullptr && is_leading() &&
                            ipam::rules_of(replica_.command_version()).access_follows_directory;
   const auto waited = Clock::now() - began_at_;
-  const bool retries = has_failed_ || !metrics_.provider.failure().empty();
+  const bool retries = has_failed_ || (!runs_rounds && !metrics_.provider.failure().empty());
   const bool is_due = is_requested_ || (runs_rounds && round_term_ != node_.core().term()) ||
                       (is_leading() && waited >= round_interval_minutes) ||
                       (retries && waited >= round_retry_seconds);

@@ -70,8 +70,8 @@ constexpr auto condition_rows = std::to_array<ConditionRow>({
     {Condition::sign_in_failing, "sign_in_failing", Effect::warning,
      "Sessions and tokens keep working (see docs/run/troubleshooting.md)"},
     {Condition::directory_incomplete, "directory_incomplete", Effect::warning,
-     "Check --ldap-base and what the service account may read. The log of this node has the "
-     "details (see docs/reference/directory-rules.md)"},
+     "Check --ldap-base and what the service account may read. If the people in this node's log "
+     "have really left, run `ipam token revoke --user` (see docs/reference/directory-rules.md)"},
 });
 
 constexpr bool is_in_order() {

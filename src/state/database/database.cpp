@@ -534,12 +534,12 @@ void Database::commit() {
   if (keys_) keys_->flush();
   if (audit_) audit_->flush();
   if (catalog_) catalog_->write_meta(counters_);
+  if (grants_) grants_->write_meta(counters_);
   if (row_counts_) row_counts_->flush();
   if (NODE_MUTANT(position_in_own_transaction)) {
     commit_.run();
     begin_.run();
   }
-  if (grants_) grants_->write_meta(counters_);
   update_meta_.run(position_.index, position_.term, sqlite::Blob{position_.configuration},
                    counters_.next_network, counters_.next_allocation, counters_.next_audit,
                    counters_.next_vrf, counters_.next_reservation, counters_.next_token,

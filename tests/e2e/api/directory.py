@@ -55,9 +55,10 @@ class PasswordSite:
     def restart(self, *options, proxy='127.0.0.1'):
         if self.server:
             self.server.kill()
+        rounds = rounds_of(self.server) if self.server else 0  # The log outlives a restart.
         self.server, client = start_server(self.env, '--proxy-addresses', proxy, *options)
         self.port, self.admin = client.port, bearer(client.port, self.token)
-        wait_until('the first round has ended', lambda: rounds_of(self.server), 120)
+        wait_until('the first round has ended', lambda: rounds_of(self.server) > rounds, 120)
 
     def run_round(self):
         rounds = rounds_of(self.server)

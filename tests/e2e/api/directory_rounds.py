@@ -186,15 +186,19 @@ def directory_round_spares_everybody_after_a_wrong_base_or_an_error(env):
 
 
 @test()
-def directory_round_goes_on_after_the_unreadable_groups_of_one_person(env):
-    directory = OpenLdap(env, config='sizelimit 3')
+def directory_round_goes_on_after_unreadable_entries(env):
+    carol = f'uid=carol,{BASE}'
+    directory = OpenLdap(env, user('carol'), config=(
+        'sizelimit 3\naccess to filter=(sn=hidden) attrs=uid by * none\naccess to * by * read'))
     site = PasswordSite(env, directory.settings, '*')
+    site.sign_in('carol')
+    directory.modify(change(carol, 'sn', 'hidden'))
     alice, bob = site.sign_in('alice'), site.sign_in('bob')
     directory.modify(DISABLE + '\n'.join(group(name, 'uid=bob') for name in 'abcd'))
     site.run_round()
     check_equal(writes(site, alice, bob), [401, 201], 'the writes')
     check_warning(site, 'directory_incomplete', 'cannot be read')
-    directory.modify(deletion(f'cn=a,{BASE}'))
+    directory.modify(deletion(f'cn=a,{BASE}', carol))
     site.run_round()
     check_equal(warning_of(site), '', 'the warning')
 
@@ -203,10 +207,11 @@ def directory_round_goes_on_after_the_unreadable_groups_of_one_person(env):
 def directory_round_marks_a_grant_for_a_group_that_nobody_has(env):
     comma = f'cn=a\\2Cb,{BASE}'
     directory = OpenLdap(
-        env, f'dn: {comma}\nobjectClass: groupOfNames\ncn: a,b\nmember: uid=bob,{BASE}\n')
+        env, f'dn: {comma}\nobjectClass: groupOfNames\ncn: a,b\nmember: uid=bob,{BASE}\n',
+        f'dn: cn=empty,{BASE}\nobjectClass: posixGroup\ncn: empty\ngidNumber: 5\n')
     site = PasswordSite(env, directory.settings, comma)
     create_token(env, 'ci', '--role', 'viewer', '--group', 'robots')
-    for name in ('robots', '*', f'cn=routers,{BASE}'):
+    for name in ('robots', '*', f'cn=routers,{BASE}', f'cn=empty,{BASE}'):
         check_equal(env.ipam('grant', 'add', name, '--role', 'viewer').stderr, '', name)
     spellings = {NETOPS.upper(): NETOPS, 'netops': NETOPS, f'cn=a\\,b,{BASE}': comma,
                  f'cn=later,{BASE}': None}

@@ -64,7 +64,7 @@ TEST_CASE("a state.db that is empty, foreign, of another version or in use is re
   check_refusal(directory.path(),
                 "has format version 99, but this ipam binary supports only versions 8 to 20",
                 "newer");
-  sql(directory.path(), "PRAGMA user_version=19");
+  sql(directory.path(), "PRAGMA user_version=20");
   Loop loop;
   auto store = open(directory.path(), loop);
   check_refusal(directory.path(), "is in use by another process", "Stop that process");

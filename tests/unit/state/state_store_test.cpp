@@ -52,6 +52,11 @@ TEST_CASE("the tokens of a person are loaded with their owner and their latest g
   CHECK(tokens[1].owner->name == "alicia");
   CHECK(tokens[1].groups.empty());
 
+  const ipam::AccountUpdate left{tokens[0].owner->identity, ipam::AccountState::missing};
+  const ipam::GroupUpdate unknown{ipam::GrantId(1), {true, "Ops"}};
+  node.apply(*store, ipam::FollowDirectory{"ldap:dc=x", ipam::Revision(99), {left}, {}, {unknown}});
+  CHECK(reloaded_tokens().at(1).is_suspended());
+
   node.apply(*store, ipam::RevokePerson{"alicia"});
   CHECK(reloaded_tokens().empty());
 }
