@@ -1,6 +1,6 @@
 #include "ldap/lockout_guard.hpp"
 
-#include <fmt/format.h>
+#include <utility>
 
 namespace ldap {
 
@@ -9,14 +9,7 @@ Outcome<base::Ok> LockoutGuard::attempt(const ServicePassword& password, Time no
   std::unique_lock lock(mutex_);
   if (!bind_ended_.wait_until(lock, deadline, [this] { return !is_binding_; }))
     return directory_failed("cannot bind as the service account: an earlier bind has no response");
-  if (password == refused_ && now < retry_at_) {
-    Failure failure = refusal_;
-    failure.detail += fmt::format(
-        ". To avoid a lockout, this node waits {} min before it sends the same password, unless "
-        "you save its file again",
-        std::chrono::ceil<std::chrono::minutes>(retry_at_ - now).count());
-    return base::fail(failure);
-  }
+  if (password == refused_ && now < retry_at_) return base::fail(refusal_);
   const auto end_bind = [this, &lock] {
     lock.lock();
     is_binding_ = false;
@@ -32,12 +25,19 @@ Outcome<base::Ok> LockoutGuard::attempt(const ServicePassword& password, Time no
     throw;
   }
   end_bind();
-  if (!outcome && outcome.error().kind == Failure::Kind::service_password) {
-    refused_ = password;
-    refusal_ = outcome.error();
-    retry_at_ = refusal_.can_lock_account ? now + wrong_secret_hours : now + refused_secret_seconds;
+  if (outcome) accepted_ = password;
+  if (outcome || outcome.error().kind != Failure::Kind::service_password) return outcome;
+  refused_ = password;
+  refusal_ = outcome.error();
+  if (refusal_.can_lock_account) {
+    const bool has_worked = std::exchange(accepted_, {}) == password;
+    retry_at_ = has_worked ? now + wrong_secret_hours : Time::max();
+    refusal_.detail += ". To avoid a lockout, this node has stopped sending the password. Save its "
+                       "file again to retry";
+  } else {
+    retry_at_ = now + refused_secret_seconds;
   }
-  return outcome;
+  return base::fail(refusal_);
 }
 
 }  // namespace ldap

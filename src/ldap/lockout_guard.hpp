@@ -14,6 +14,8 @@
 
 namespace ldap {
 
+// A password that has worked gets one retry, because a lockout can look like a wrong password.
+// It gets no more, because OpenLDAP by default never forgets a failure.
 // Active Directory usually resets its count 30 minutes after the last failure from any node. Five
 // failures that it adds up therefore span less than two hours, and no node can cause two of them.
 inline constexpr std::chrono::hours wrong_secret_hours{2};
@@ -32,7 +34,7 @@ class LockoutGuard {
  public:
   using Time = std::chrono::steady_clock::time_point;
 
-  // Calls `bind`, unless this password was refused recently. Calls wait for each other until their
+  // Calls `bind`, unless this password has been refused. Calls wait for each other until their
   // deadline, because simultaneous sign-ins would otherwise each send a wrong password.
   Outcome<base::Ok> attempt(const ServicePassword& password, Time now, Time deadline,
                             const std::function<Outcome<base::Ok>()>& bind);
@@ -41,6 +43,7 @@ class LockoutGuard {
   std::mutex mutex_;  // It guards all members, and is not held during a bind.
   std::condition_variable bind_ended_;
   bool is_binding_ = false;
+  ServicePassword accepted_;  // It is cleared when it has used its retry.
   ServicePassword refused_;
   Failure refusal_;
   Time retry_at_;

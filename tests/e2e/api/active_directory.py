@@ -120,6 +120,12 @@ def directory_sign_in_at_samba_logs_why_an_account_is_refused(env):
         check(f'badPwdCount: {count}\n' in entry, entry)
     site.check_refused('bob', 'because the account is locked')
 
+    Path(env.path('ldap.password')).write_text('mistyped')
+    for _ in range(4):
+        check_refused(site.attempt('alice'), 502, 'PROVIDER_FAILED', 'avoid a lockout')
+    Path(env.path('ldap.password')).write_text(PASSWORD)
+    site.sign_in('alice')
+
 
 @test(900)
 def directory_sign_in_at_samba_accepts_its_automatic_certificate(env):

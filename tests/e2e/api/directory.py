@@ -175,7 +175,7 @@ def directory_sign_in_sends_a_wrong_service_password_once(env):
     check_equal(directory.binds_of('svc-ipam'), binds + 1, 'the binds')
     service = directory.settings['IPAM_LDAP_BIND_DN']
     directory.client('ldappasswd', '-s', file.read_text(), dn=service, password=SERVICE_PASSWORD)
-    check_refused(site.attempt('alice'), *FAILED, 'waits 120 min')
+    check_refused(site.attempt('alice'), *FAILED, 'Save its file again')
     file.touch()
     site.sign_in('alice')
 

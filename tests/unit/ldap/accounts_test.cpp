@@ -122,22 +122,27 @@ TEST_CASE("the password policy control can refuse a bind that has succeeded") {
   check_failure(with_control(value(tagged(0x81, ""))), "not valid LDAP");
 }
 
-TEST_CASE("only a service password that may be wrong causes a long pause") {
-  const std::map<std::string, int> binds_per_day{{"", 12}, {"data 52e,", 12}, {"data 775,", 1440}};
-  for (const auto& entry : binds_per_day) {
-    const ldap::Failure failure = sign_in(bound(1, 49, entry.first)).error();
-    int binds = 0;
-    const auto bind = [&]() -> ldap::Outcome<base::Ok> {
-      ++binds;
-      return base::fail(failure);
-    };
+TEST_CASE("a wrong service password is retried once, and only if it has worked before") {
+  const auto minutes_of_binds = [](const std::string& diagnostic, int first_refused_minute) {
+    const ldap::Failure failure = sign_in(bound(1, 49, diagnostic)).error();
     ldap::LockoutGuard guard;
-    for (int second = 0; second < 86'400; second += 30) {
-      const ldap::LockoutGuard::Time now{std::chrono::seconds(second)};
-      REQUIRE_FALSE(guard.attempt({"old"}, now, now, bind).ok());
+    std::vector<int> minutes;
+    for (int minute = 0; minute < 1440; ++minute) {
+      const auto bind = [&]() -> ldap::Outcome<base::Ok> {
+        minutes.push_back(minute);
+        if (minute < first_refused_minute) return base::Ok{};
+        return base::fail(failure);
+      };
+      const ldap::LockoutGuard::Time now{std::chrono::minutes(minute)};
+      REQUIRE(guard.attempt({"old"}, now, now, bind).ok() == (minute < first_refused_minute));
     }
-    CHECK(binds == entry.second);
+    return minutes;
+  };
+  for (const char* const diagnostic : {"", "data 52e,"}) {
+    CHECK(minutes_of_binds(diagnostic, 0) == std::vector<int>{0});
+    CHECK(minutes_of_binds(diagnostic, 1) == std::vector<int>{0, 1, 121});
   }
+  CHECK(minutes_of_binds("data 775,", 0).size() == 1440);
 }
 
 TEST_CASE("only invalid credentials are reported as a wrong password") {
