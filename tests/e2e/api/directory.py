@@ -163,7 +163,7 @@ def directory_sign_in_refuses_a_temporary_password_without_reading_the_entry(env
 
 @test()
 def directory_sign_in_sends_a_wrong_service_password_once(env):
-    directory = OpenLdap(env)
+    directory = OpenLdap(env, config='access to * by self write by * read')
     site = PasswordSite(env, directory.settings)
     site.sign_in('alice')
     file = Path(env.path('ldap.password'))
