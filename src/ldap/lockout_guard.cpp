@@ -32,8 +32,9 @@ Outcome<base::Ok> LockoutGuard::attempt(const ServicePassword& password, Time no
   if (refusal_.can_lock_account) {
     const bool has_worked = std::exchange(accepted_, {}) == password;
     retry_at_ = has_worked ? now + wrong_secret_hours : Time::max();
-    refusal_.detail += ". To avoid a lockout, this node has stopped sending the password. Save its "
-                       "file again to retry";
+    refusal_.detail +=
+        ". To avoid a lockout, this node has stopped sending the password. Save its "
+        "file again to retry";
   } else {
     retry_at_ = now + refused_secret_seconds;
   }
