@@ -34,7 +34,7 @@ IGNORING = {
     'cluster keygen': 'keys',
     'backup verify': 'saved.db',
     'restore': 'saved.db --data-dir restored',
-    'cni gc': '--config worker-1.conf --cache-dir cache --dry-run',
+    'cni gc': 'worker-1.conf --cache-dir cache --dry-run',
     'demo': '--port {port}',
     'completion': 'bash', 'man': '', 'version': '', 'help': ''}
 # These replace the examples that name other machines or the system's files.
@@ -172,7 +172,7 @@ def login_token_reaches_no_other_url(env):
 
     saved.status = 200
     for line in (f'./ipam whoami --server {other.url}', f'IPAM_SERVER={other.url} ./ipam whoami',
-                 f'NETBOX_TOKEN=own ./ipam import {other.url} --format netbox',
+                 f'echo own > own; ./ipam import --from-netbox {other.url} --source-secret-file own',
                  f'./ipam login {other.url}'):
         other.credentials.clear()
         env.run(['sh', '-c', line], expect=None)
