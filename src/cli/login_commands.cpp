@@ -1,6 +1,7 @@
 #include "cli/login_commands.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -140,6 +141,7 @@ CommandResult log_out(const Environment& environment, Io& io) {
   std::error_code ec;
   std::filesystem::remove(login->file, ec);
   if (ec) return base::fail(failed(fmt::format("cannot remove {}: {}", login->file, ec.message())));
+  ::rmdir(std::filesystem::path(login->file).parent_path().c_str());  // It may hold other files.
   io.out << fmt::format("Removed the login in {}\n", printable(login->file));
   if (!login->token.empty()) io.out << "Its token remains valid until it expires or is revoked\n";
   return base::Ok{};

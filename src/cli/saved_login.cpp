@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -80,11 +81,13 @@ std::optional<SavedLogin> read_login(const Environment& environment) {
   };
   struct stat status {};
   // A process that has changed its user often inherits a HOME that it may not enter.
-  if (::lstat(file->c_str(), &status) != 0 &&
-      (errno == ENOENT || errno == ENOTDIR || errno == EACCES))
+  if (::lstat(std::filesystem::path(*file).parent_path().c_str(), &status) != 0 && errno == EACCES)
+    return std::nullopt;
+  if (::lstat(file->c_str(), &status) != 0 && (errno == ENOENT || errno == ENOTDIR))
     return std::nullopt;
   if (::stat(file->c_str(), &status) != 0) return unusable(std::generic_category().message(errno));
   if (!S_ISREG(status.st_mode)) return unusable("it is not a regular file");
+  if (status.st_uid != ::geteuid()) return unusable("it belongs to another user");
   if ((status.st_mode & (S_IRWXG | S_IRWXO)) != 0)
     return unusable("other users have access to it, but its mode must be 600");
   const auto text = net::read_pem_file(*file);

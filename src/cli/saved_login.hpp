@@ -11,6 +11,7 @@
 #include "base/result.hpp"
 #include "cli/common/command_error.hpp"
 #include "client/endpoint.hpp"
+#include "net/tls_context.hpp"
 
 namespace cli {
 
@@ -24,6 +25,9 @@ struct SavedLogin {
   // Explains why the file is unusable, in which case `urls` is empty. Only a command that has no
   // other target reports this.
   std::string problem = {};
+  // A command's first connection sets this before any thread starts. Later connections reuse it,
+  // because the file with the CA may have been replaced or removed by then.
+  mutable net::TlsContext::Pointer tls_context = {};
 
   // Compares the scheme, the host name, the port and the path.
   bool has_url(const client::ServerUrl& url) const;

@@ -25,6 +25,24 @@ Target target_of(const Hooks& hooks, Nodes nodes, std::string name) {
           std::move(name)};
 }
 
+// Creates `context` from `tls` if it is null and a URL needs it.
+TargetResult connect_in_context(const Hooks& hooks, const net::ClientTls& tls,
+                                net::TlsContext::Pointer& context, std::string_view source,
+                                const std::string& text) {
+  TRY(const auto urls, parse_server_urls(source, text));
+  if (!context && std::ranges::any_of(urls, &client::ServerUrl::tls)) {
+    auto made = net::TlsContext::client(tls);
+    if (!made) return base::fail(failed(made.error()));
+    context = std::move(*made);
+  }
+  Nodes nodes;
+  nodes.reserve(urls.size());
+  for (const client::ServerUrl& url : urls)
+    nodes.push_back({to_string(url), hooks.connect(url, url.tls ? context : nullptr)});
+  std::string name = nodes.size() == 1 ? nodes[0].name : text;
+  return target_of(hooks, std::move(nodes), std::move(name));
+}
+
 // A server of this machine: it knows whoever can read its local token, and we know its certificate,
 // which need not name the loopback address.
 TargetResult client_of(const Hooks& hooks, net::ClientTls tls, const RunningServer& server) {
@@ -125,7 +143,7 @@ TargetResult connect_with_login(const Hooks& hooks, net::ClientTls tls, const Sa
     tls.certificate_file = login->client_certificate_file;
     tls.key_file = login->client_key_file;
   }
-  auto target = chosen_by(source, connect_to(hooks, tls, source, text));
+  auto target = chosen_by(source, connect_in_context(hooks, tls, login->tls_context, source, text));
   if (target) {
     target->token = login->token;
     target->login_use = LoginUse::credentials;
@@ -226,19 +244,8 @@ base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(
 
 TargetResult connect_to(const Hooks& hooks, const net::ClientTls& tls, std::string_view source,
                         const std::string& text) {
-  TRY(const auto urls, parse_server_urls(source, text));
   net::TlsContext::Pointer context;
-  if (std::ranges::any_of(urls, &client::ServerUrl::tls)) {
-    auto made = net::TlsContext::client(tls);
-    if (!made) return base::fail(failed(made.error()));
-    context = std::move(*made);
-  }
-  Nodes nodes;
-  nodes.reserve(urls.size());
-  for (const client::ServerUrl& url : urls)
-    nodes.push_back({to_string(url), hooks.connect(url, url.tls ? context : nullptr)});
-  std::string name = nodes.size() == 1 ? nodes[0].name : text;
-  return target_of(hooks, std::move(nodes), std::move(name));
+  return connect_in_context(hooks, tls, context, source, text);
 }
 
 bool is_saved_server(const SavedLogin& login, const RunningServer& server) {

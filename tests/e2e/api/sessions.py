@@ -290,8 +290,8 @@ def session_commands_of_the_manual_work(env):
     alice.get('/tokens')
     secret = alice.post('/whoami/tokens', {'name': 'laptop'}).json()['secret']
     script = '\n'.join(commands_in('docs/run/sign-in.md', 'Personal tokens'))
-    script = script.replace(ORIGIN, f'http://127.0.0.1:{site.port}').replace('ipam_SECRET', secret)
-    says(env.run(['bash', '-ec', script]), 'alice')
+    script = script.replace(ORIGIN, f'http://127.0.0.1:{site.port}')
+    says(env.run(['bash', '-ec', f'echo {secret} | {script}']), 'alice')
     listing, revocation = commands_in('docs/run/sign-in.md', 'When someone leaves')
     says(env.run(['bash', '-c', listing]), 'laptop')
     env.run(['bash', '-c', revocation])

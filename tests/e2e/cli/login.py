@@ -5,6 +5,7 @@ import os
 import pty
 import re
 import shlex
+import shutil
 import subprocess
 import termios
 import threading
@@ -15,6 +16,7 @@ from cli.shells import specifications
 from cli.standalone import (EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains, says,
                             start_server)
 from harness import ROOT, check, check_equal, free_port, test, wait_until
+from harness.programs import need_root
 from network_services.cni_runtime import Runtime, url
 from operations.deployed import secret_in
 from operations.services import Unit
@@ -38,7 +40,7 @@ IGNORING = {
     'demo': '--port {port}',
     'completion': 'bash', 'man': '', 'version': '', 'help': ''}
 # These replace the examples that name other machines or the system's files.
-LOCAL_ARGUMENTS = {'scan': '127.0.0.1/32', 'dhcp sync': 'dnsmasq --file hosts --reload true --once',
+LOCAL_ARGUMENTS = {'scan': '127.0.0.1/32', 'dhcp sync': 'dnsmasq --file hosts --reload true',
                    'dns sync': 'example.com --dns-server 127.0.0.1:{port} --key-file missing'}
 
 
@@ -76,6 +78,20 @@ def damage_login(env):
     Path(env.path(FILE)).write_text('{"urls":')
 
 
+def check_that_a_running_command_keeps_its_login(env, server):
+    def is_listed():
+        return 'running-sync' in env.ipam('service', 'list', '--db', server.data).stdout
+    sync = env.start('sync', ['./ipam', 'dhcp', 'sync', *LOCAL_ARGUMENTS['dhcp sync'].split(),
+                              '--name', 'running-sync', '--expect-every', '1'])
+    wait_until('the command reports its status', is_listed)
+    os.rename(env.path(FILE), env.path('moved'))
+    for _ in range(2):  # One report may already be in flight.
+        env.ipam('service', 'forget', 'running-sync', '--db', server.data)
+        wait_until('the command reports without the file', is_listed)
+    sync.stop()
+    os.rename(env.path('moved'), env.path(FILE))
+
+
 @test()
 def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
     server = Server(env, make_certificates(env, 'keys'), '--auth', 'required')
@@ -106,11 +122,11 @@ def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
     says(log_in(env, '', f'{server.url},{down}', *ca), 'as editor')
 
     os.remove(server.ca)
-    complains(env.ipam('network', 'add', '10.1.0.0/24'), 0, 'not the database in ./ipam-data')
+    complains(env.ipam('network', 'add', '10.1.0.0/24', '--tags', 'dhcp'), 0,
+              'not the database in ./ipam-data')
     says(env.ipam('network', 'list', '--server', server.url), '10.1.0.0/24')
     says(env.ipam('whoami'), f'Target: {server.url},{down} (from the login in {file})')
-    env.ipam('dhcp', 'sync', *LOCAL_ARGUMENTS['dhcp sync'].split(), '--expect-every', '60')
-    says(env.ipam('service', 'list'), 'dhcp')
+    check_that_a_running_command_keeps_its_login(env, server)
     complains(env.ipam('list', '--token', 'other', expect=None), EXIT_FAILED, 'overridden')
     env.ipam('token', 'revoke', 'editor', '--db', server.data)
     complains(env.ipam('list', expect=None), EXIT_FAILED, 'run `ipam login` again')
@@ -119,7 +135,7 @@ def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
     file.chmod(0o640)
     complains(env.ipam('allocate', '10.9.0.0/24', expect=None), EXIT_FAILED, 'other users')
     says(env.ipam('logout'), 'Removed')
-    check_equal(os.listdir(file.parent), [], 'files after the logout')
+    check(not file.parent.exists(), 'the logout has left files')
     says(env.ipam('logout'), 'No login')
     says(env.ipam('list', '10.9.0.0/24'), 'No allocations found')
 
@@ -133,6 +149,19 @@ def login_remembers_a_client_certificate_below_the_home_directory(env):
     says(env.run([env.binary, 'whoami'], cwd=env.path('home')), env.path('home', FILE))
     del env.variables['HOME']
     complains(log_in(env, '', server.url, expect=None), EXIT_FAILED, 'XDG_CONFIG_HOME')
+
+
+@test()
+def login_of_another_user_is_an_error(env):
+    need_root()
+    log_in(env, 'saved', recorder(env).url)
+    env.ipam('vrf', 'add', 'local', '--db', 'ipam-data')
+    whoami = ['setpriv', '--bounding-set=-all', '--inh-caps=-all', './ipam', 'whoami']
+    for path, text in ((FILE, 'another user'), ('.config/ipam', 'Permission denied')):
+        shutil.chown(env.path(path), 'nobody')
+        complains(env.run(whoami, expect=None), EXIT_FAILED, text)
+    shutil.chown(env.path('.config'), 'nobody')  # Nothing shows that there is a login.
+    says(env.run(whoami), 'from the default directory')
 
 
 @test()
@@ -172,7 +201,8 @@ def login_token_reaches_no_other_url(env):
 
     saved.status = 200
     for line in (f'./ipam whoami --server {other.url}', f'IPAM_SERVER={other.url} ./ipam whoami',
-                 f'echo own > own; ./ipam import --from-netbox {other.url} --source-secret-file own',
+                 f'echo own > key; ./ipam import --from-netbox {other.url} '
+                 '--source-secret-file key',
                  f'./ipam login {other.url}'):
         other.credentials.clear()
         env.run(['sh', '-c', line], expect=None)

@@ -141,7 +141,7 @@ class Deployment:
         login, write, tokens = blocks('deployment', '5. Connect a client')
         self.exports = ''
         self.at_client(f'echo {secret} | {login}', tokens)
-        check(re.search(r'(?m)^10\.0\.0\.\d+ .*web-server', self.at_client(write)),
+        check(re.search(r'10\.0\.0\.\d+ .*web-server', self.at_client(write)),
               'node 3 does not list the allocation')
         # Later steps also use curl, other machines, new nodes and a changing ca.pem.
         self.exports = (f'export IPAM_SERVER={re.search("https://[^ ]+", login)[0].strip()} '

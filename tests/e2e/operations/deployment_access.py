@@ -65,7 +65,8 @@ def deployed_cluster_signs_people_in_behind_a_load_balancer(env):
 
     start_load_balancer(cluster)
     token = cluster.request(3, 'POST', '/whoami/tokens', {'name': 'laptop'}, session).json()
-    whoami = blocks('sign-in', 'Personal tokens')[0].replace('ipam_SECRET', token['secret'])
+    login, = blocks('sign-in', 'Personal tokens')
+    whoami = f'unset IPAM_SERVER IPAM_TOKEN; echo {token["secret"]} | {login}ipam whoami'
     check('alice' in cluster.at_client(whoami), 'the personal token does not act as alice')
     check('laptop' in cluster.at_client(*blocks('sign-in', 'When someone leaves')),
           'the personal token is not listed')

@@ -217,7 +217,8 @@ TEST_CASE("a command that needs a server never opens the database") {
   const cli::Environment environment{
       [](const std::string&) { return std::optional<std::string>(); }};
   const auto arguments = cli::parse_arguments(cli::CommandSpec{"sync", ""}, {});
-  const auto target = cli::choose_target(*arguments, environment, hooks, false, true);
+  const auto target =
+      cli::choose_target(*arguments, environment, hooks, nullptr, false, true, cli::DataUse::write);
   REQUIRE_FALSE(target.ok());
   CHECK(target.error().code == cli::ExitCode::not_reachable);
   CHECK(target.error().message.find("start one with `ipam server`") != std::string::npos);
