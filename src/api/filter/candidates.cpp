@@ -20,6 +20,16 @@ constexpr std::size_t gathered_blocks_max = 200'000;
 // The sieve examines complete blocks. If another index narrows the walk, the sieve is used only
 // once that index has yielded this many ids within the size of a block.
 constexpr std::size_t dense_ids_min = 64;
+// A wider average spacing of ids usually comes from one gap, such as that of a restore.
+constexpr std::uint64_t id_spacing_max = 16;
+
+// Estimates the id that an allocation would have if none had ever ended. A block has only active
+// allocations, so it covers more ids as the installation ages.
+std::uint64_t compacted_id(const ipam::StateMachine& state, std::uint64_t id) {
+  const std::uint64_t active = std::max<std::uint64_t>(state.allocation_count(), 1);
+  const std::uint64_t spacing = state.counters().next_allocation / active;
+  return id / std::clamp<std::uint64_t>(spacing, 1, id_spacing_max);
+}
 
 template <class Stored>
 std::uint64_t next_superseded(const ipam::StateMachine& state, std::uint64_t from) {
@@ -331,7 +341,9 @@ std::uint64_t Candidates::next_gathered(const Group& group, std::uint64_t from) 
 }
 
 bool Candidates::is_sieve_due(std::uint64_t id) const {
-  if (!is_selective() || dense_count_ >= dense_ids_min) return true;
+  const bool is_narrowed =
+      !hostnames_.empty() || std::ranges::count(groups_, Group::Stage::complete, &Group::stage) > 0;
+  if (!is_narrowed || dense_count_ >= dense_ids_min) return true;
   if (id < dense_id_ || id - dense_id_ > ipam::block_rows_max) {
     dense_id_ = id;
     dense_count_ = 0;
@@ -348,7 +360,7 @@ void Candidates::end_step_at(std::uint64_t end) {
 
 std::uint64_t Candidates::skip_down(const ipam::StateMachine& state, std::uint64_t end) {
   if (!sieve_) return end;
-  if (!is_sieve_due(end)) sieve_->end_step_at(0);
+  if (!is_sieve_due(compacted_id(state, end))) sieve_->end_step_at(0);
   const std::uint64_t lowered = sieve_->skip_down(state, end);
   const auto& versions = state.superseded()->versions<ipam::Allocation>().by_id;
   const auto above = versions.lower_bound({ipam::AllocationId(end), 0});
@@ -362,7 +374,7 @@ std::uint64_t Candidates::next(const ipam::StateMachine& state, std::uint64_t fr
     if (group.stage == Group::Stage::complete && id < ipam::number_max)
       id = std::min(state.catalog().terms(table_).next(group.own_terms, id),
                     next_gathered(group, id));
-  if (sieve_ && is_sieve_due(id)) id = sieve_->next(state, id);
+  if (sieve_ && is_sieve_due(compacted_id(state, id))) id = sieve_->next(state, id);
   if (id == from) return id;
   if (table_ == ipam::Table::networks)
     return std::min(id, next_superseded<ipam::NetworkVersion>(state, from));
