@@ -200,10 +200,18 @@ class AllocationWalk {
     found_.erase(found_.lower_bound(*end_), found_.end());
   }
 
+  // The first windows of a descending list are short, so they share one step of gathering.
+  void gather(const ipam::StateMachine& state) {
+    if (descending_ && !source_.candidates.has_sieve() && begin_ + list_visits_max > gathered_at_)
+      return;
+    gathered_at_ = begin_;
+    source_.candidates.gather(state, source_.plan ? *source_.plan : state);
+  }
+
   void scan_memory() {
     const ipam::StateMachine& state = steps_.state();
     if (source_.by_address) source_.candidates.index_hostnames(state);
-    else source_.candidates.gather(state, source_.plan ? *source_.plan : state);
+    else gather(state);
     if (descending_) source_.candidates.end_step_at(id_of(*end_).value());
     const std::size_t enough = found_.size() + body_.room();
     if (scan_by_owner()) return;
@@ -316,6 +324,7 @@ class AllocationWalk {
   Key begin_ = 0;  // The window is [begin_, end_).
   std::optional<Key> end_;
   DescendingWindow window_;
+  Key gathered_at_ = ~Key{0};  // This is the start of the last window that gathered candidates.
   // The matches of the window. In address order, it also has the changed allocations beyond it.
   std::map<Key, std::string> found_;
   std::size_t bytes_ = 0;             // This is the size of what was found in this window.
