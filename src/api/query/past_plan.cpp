@@ -11,10 +11,28 @@ namespace api {
 struct PastPlans::Plan {
   explicit Plan(ipam::Revision revision)
       : vrfs{.at = revision, .visits_max = list_visits_max},
-        networks{.at = revision, .visits_max = list_visits_max} {}
+        networks{.at = revision, .visits_max = list_visits_max, .only_superseded = true} {}
+
+  // Copies some of the networks that have not changed since. Returns true if more remain.
+  bool copy_unchanged(const ipam::StateMachine& current) {
+    if (!next_copied) return false;
+    std::size_t visits = 0;
+    current.visit_networks(std::exchange(next_copied, {}), [&](const ipam::Network& network) {
+      if (visits++ == list_visits_max) next_copied = network.id;
+      else if (network.revision <= networks.at && state.vrf(network.vrf)) load(network);
+      return !next_copied;
+    });
+    return static_cast<bool>(next_copied);
+  }
+
+  // A network that changes after it was copied also arrives from state.db.
+  void load(const ipam::Network& network) {
+    if (!state.network(network.id)) state.load_network(network);
+  }
 
   std::string client;  // The plan counts against the quota of its first reader.
   ipam::StateMachine state;
+  ipam::NetworkId next_copied{1};  // This is 0 once all unchanged networks are copied.
   // These are the queries for the ids that have not been loaded yet.
   ipam::AtQuery<ipam::Vrf> vrfs;
   ipam::AtQuery<ipam::Network> networks;
@@ -77,12 +95,14 @@ Task<Refusable<PlanAt>> try_plan_at(Steps& steps, ipam::Revision at) {
     for (const ipam::Vrf& vrf : piece.objects) past->state.load_vrf(vrf);
     past->vrfs.from = piece.next;
   }
+  // Memory is read first, so that state.db returns every network that changes in the meantime.
+  while (past->copy_unchanged(steps.state())) co_await steps.yield();
   while (past->networks.from != past->networks.to) {
     const ipam::NetworkId from = past->networks.from;
     const auto piece = co_await steps.ask<ipam::PieceAt<ipam::Network>>(past->networks);
     if (piece.oldest > at) co_return base::fail(history_compacted(at, piece.oldest));
     if (past->networks.from != from) continue;
-    for (const ipam::Network& network : piece.objects) past->state.load_network(network);
+    for (const ipam::Network& network : piece.objects) past->load(network);
     past->networks.from = piece.next;
   }
   steps.view().past_plans.keep(past);

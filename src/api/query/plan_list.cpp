@@ -100,10 +100,9 @@ Task<http::Response> read_network_page(Steps& steps, const Caller& caller, Filte
                                        const std::vector<std::string>& vrfs, bool has_stats,
                                        const PageRequest& page, std::optional<Moment> moment) {
   const ipam::Revision at = co_await revision_of_page(steps, page, moment);
-  std::optional<std::uint64_t> count;
-  if (page.is_counted && at == steps.view().applied)
-    count = count_by_vrf(steps.state(), ipam::Table::networks, filter, caller);
   PlanAt plan = co_await plan_at(steps, at);
+  std::optional<std::uint64_t> count;
+  if (page.is_counted) count = count_by_vrf(*plan, ipam::Table::networks, filter, caller);
   co_await filter.resolve_at(steps, *plan, at);
   plan = co_await plan_at(steps, at);  // Writes may have been applied during resolve_at().
 
