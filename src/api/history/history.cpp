@@ -16,6 +16,10 @@ namespace {
 
 constexpr std::uint64_t history_page_default = 100;
 constexpr std::uint64_t history_page_max = 1000;
+// An entry costs ten times as much to count if the filter needs the versions of its object. A page
+// of writes ends after this many such entries, but not before it fills a short list.
+constexpr std::uint64_t history_compared_max = 2000;
+constexpr std::size_t history_writes_min = 10;
 
 std::vector<ipam::AuditCondition> indexed_conditions(const HistoryFilter& filter) {
   using enum ipam::AuditField;
@@ -125,11 +129,13 @@ class HistoryPage {
   bool add(HistoryEntry entry) {
     if (!is_by_write_ || items_.empty() ||
         items_.back().entry.audit.revision != entry.audit.revision) {
-      has_more_ = items_.size() == wanted_.limit || counted_ >= history_examined_max;
+      has_more_ = items_.size() == wanted_.limit || counted_ >= history_examined_max ||
+                  (compared_ >= history_compared_max && items_.size() >= history_writes_min);
       if (has_more_) return false;
       items_.emplace_back();
     }
     ++counted_;
+    if (entry.has_versions) ++compared_;
     if (is_by_write_) ++items_.back().counts[entry.audit.action];
     items_.back().entry = std::move(entry);
     return true;
@@ -140,6 +146,7 @@ class HistoryPage {
   const std::optional<ipam::TimeMs> until_;
   bool has_more_ = false;
   std::uint64_t counted_ = 0;
+  std::uint64_t compared_ = 0;
   std::vector<HistoryItem> items_;
 };
 
