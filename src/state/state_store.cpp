@@ -113,6 +113,10 @@ void StateStore::watch_files(const WatchSchedule& schedule) {
   implementation_->push([schedule](Worker& worker) { worker.watch_files(schedule); });
 }
 
+void StateStore::cancel_verifications() {
+  implementation_->push([](Worker& worker) { worker.cancel_verifications(); });
+}
+
 void StateStore::query(ipam::HistoryQuery query,
                        std::function<void(base::Result<ipam::HistoryAnswer, std::string>)> done) {
   using Answer = base::Result<ipam::HistoryAnswer, std::string>;

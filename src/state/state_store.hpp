@@ -107,6 +107,8 @@ class StateStore {
   // or page fails, and the store keeps running.
   void query(ipam::HistoryQuery query,
              std::function<void(base::Result<ipam::HistoryAnswer, std::string>)> done);
+  // Fails every VerifyQuery that has not finished, and stops its work.
+  void cancel_verifications();
 
   // How long history is kept, by the replicated clock: rows that were replaced, networks and VRFs
   // that were deleted, allocations that ended. 0, as before the first call: for ever. What is older

@@ -101,6 +101,7 @@ class Worker {
   base::Result<ipam::HistoryAnswer, std::string> query(const ipam::HistoryQuery& query);
   using Answered = std::function<void(base::Result<ipam::HistoryAnswer, std::string>)>;
   void start_verification(Answered done);
+  void cancel_verifications();
   using SnapshotDone = std::function<void(base::Result<StateStore::SnapshotFile, std::string>)>;
   void start_snapshot(SnapshotDone done);
   base::Result<base::Bytes, std::string> read_snapshot(std::uint64_t offset, std::size_t size);

@@ -24,6 +24,12 @@ void Worker::start_verification(Answered done) {
   if (!verifying_) begin_verification();
 }
 
+void Worker::cancel_verifications() {
+  for (std::size_t at = copies_.size(); at-- > 0;)
+    if (copies_[at].number == verification_copy) fail_copy(at, {});
+  fail_verifications("it was cancelled");
+}
+
 void Worker::begin_verification() {
   verifying_ = Verifying();
   verifying_->waiting = std::exchange(next_verifiers_, {});

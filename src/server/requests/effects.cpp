@@ -18,6 +18,7 @@ namespace {
 // A past address plan is kept for the next page of a list. It can be as large as the current one.
 constexpr std::chrono::seconds past_plans_kept{60};
 constexpr std::chrono::milliseconds busy_retry_delay{100};
+constexpr std::chrono::milliseconds verifiers_poll_interval{100};
 
 http::Response problem_of_store(const std::string& error) {
   return error == store_timeout_text ? api::problem_store_timeout()
@@ -40,10 +41,7 @@ class Executor::Effects {
     if ((executor_.is_stopping_ && !request_->is_query) || request_->is_cancelled)
       return fail(api::problem_shutting_down());
     if (replica().is_replacing_state()) return fail(api::problem_installing_snapshot());
-    // Nobody receives this response, and the metrics must not count it as a failure of the server.
-    if (reply().client().has_abandoned_read() && !runner().is_write())
-      return fail(api::problem_for_status(408, "the client has closed the connection"));
-    resume();
+    if (!end_if_abandoned()) resume();
   }
 
   // Skips the checks of step(), because a command that was applied must be reported.
@@ -65,6 +63,13 @@ class Executor::Effects {
     bool is_query;  // See api::Run::Kind.
     bool is_cancelled = false;
   };
+
+  bool end_if_abandoned() const {
+    if (!reply().client().has_abandoned_read() || runner().is_write()) return false;
+    // Nobody receives this response, and the metrics must not count it as a failure of the server.
+    fail(api::problem_for_status(408, "the client has closed the connection"));
+    return true;
+  }
 
   api::Effect next_effect() const {
     try {
@@ -90,8 +95,14 @@ class Executor::Effects {
     if (ask.may_fail) return ask_for_write(std::move(ask.query));
     const auto charge = std::make_shared<http::Charge>(
         reply().client().charge(http::Lane::lists, cost_of(ask.query)));
+    if (std::holds_alternative<ipam::VerifyQuery>(ask.query)) {
+      executor_.verifiers_.emplace(&runner(), reply().client());
+      executor_.watch_verifiers();
+    }
     auto answered = [*this, charge](base::Result<ipam::HistoryAnswer, std::string> answer) {
       const http::Charge ended = std::move(*charge);  // It must end on the io thread.
+      executor_.verifiers_.erase(&runner());
+      if (end_if_abandoned()) return;
       if (!answer.ok()) return fail(problem_of_store(answer.error()));
       runner().provide(*std::move(answer));
       return request_->is_query ? step() : step_in_turn();
@@ -217,6 +228,18 @@ void Executor::drop_past_plans_later() {
   past_plans_timer_.expires_after(past_plans_kept);
   past_plans_timer_.async_wait([this](const std::error_code& ec) {
     if (!ec) past_plans_.drop();
+  });
+}
+
+// Requests share a verification, so it is cancelled only when all of their clients have gone.
+void Executor::watch_verifiers() {
+  if (is_stopping_ || verifiers_.empty()) return;
+  verifiers_timer_.expires_after(verifiers_poll_interval);
+  verifiers_timer_.async_wait([this](const std::error_code& ec) {
+    if (ec || verifiers_.empty()) return;
+    const auto has_gone = [](const auto& one) { return one.second.has_abandoned_read(); };
+    if (std::ranges::all_of(verifiers_, has_gone)) replica_.store().cancel_verifications();
+    else watch_verifiers();
   });
 }
 

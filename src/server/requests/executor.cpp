@@ -199,6 +199,8 @@ void Executor::perform_now(api::Body&& body, Reply&& reply) {
 
 void Executor::stop() {
   is_stopping_ = true;
+  verifiers_timer_.cancel();
+  verifiers_.clear();
   past_plans_timer_.cancel();
   past_plans_.drop();
   backups_.stop();

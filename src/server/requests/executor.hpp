@@ -7,10 +7,12 @@
 #include <asio/steady_timer.hpp>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
 #include "api/core/action.hpp"
+#include "api/core/steps/runner.hpp"
 #include "api/query/past_plan.hpp"
 #include "api/watch/watch_hub.hpp"
 #include "base/unique_function.hpp"
@@ -36,6 +38,7 @@ class Executor {
         metrics_(metrics),
         status_(status),
         past_plans_timer_(io),
+        verifiers_timer_(io),
         backups_(replica.store(), replica.store_waits(), std::move(on_backup_ended)) {}
 
   using Done = base::UniqueFunction<void(http::Response&&)>;
@@ -124,10 +127,11 @@ class Executor {
   void propose(ipam::Command& command, Then then);
   // Adds this node's settings to the command. Returns a response if the node must not write.
   std::optional<http::Response> admit(ipam::Command& command) const;
-  // These three are defined in effects.cpp. The first step of a write runs within the call.
+  // These four are defined in effects.cpp. The first step of a write runs within the call.
   void run(api::Run&& action, Reply&& reply);
   void run_write(api::Start start, Reply&& reply);
   void drop_past_plans_later();
+  void watch_verifiers();
   // For a reply that waits for a lengthy job of state.db.
   std::function<void(http::Response)> limited(Reply&& reply);
   void keep_until_stored(http::Charge cost);
@@ -143,6 +147,8 @@ class Executor {
   StatusReporter& status_;
   api::PastPlans past_plans_;
   asio::steady_timer past_plans_timer_;
+  std::map<const api::Runner*, http::Client> verifiers_;  // These clients wait for a VerifyQuery.
+  asio::steady_timer verifiers_timer_;
   bool is_stopping_ = false;
   bool skips_barriers_ = false;
   BackupPerformer backups_;

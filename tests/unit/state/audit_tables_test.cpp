@@ -526,6 +526,14 @@ TEST_CASE("a large file is verified while writes and queries go on") {
   const std::uint64_t written = store.node->machine().counters().next_audit - 1;
   std::optional<Answer> answer;
   store.store->query(ipam::VerifyQuery{}, [&](Answer given) { answer.emplace(std::move(given)); });
+  store.store->cancel_verifications();
+  while (!answer) store.step();
+  REQUIRE(!answer->ok());
+  CHECK(contains(answer->error(), "cancelled"));
+  CHECK(!fs::exists(store.directory.path() / state::verification_file));
+
+  answer.reset();
+  store.store->query(ipam::VerifyQuery{}, [&](Answer given) { answer.emplace(std::move(given)); });
   CHECK(store.entries({.limit = 1}).size() == 1);
   CHECK(!answer);
   while (!answer) {
