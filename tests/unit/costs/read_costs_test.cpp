@@ -3,10 +3,22 @@
 #include <vector>
 
 #include "api/filter/candidates.hpp"
+#include "api/filter/filter_parameters.hpp"
 #include "counting_world.hpp"
 #include "ipam/index/prefix_tree.hpp"
 
 using namespace api_test;
+
+namespace {
+
+void count_loaded_networks(CountingWorld& world, std::size_t& loaded) {
+  world.on_answer = [&loaded](const ipam::HistoryAnswer& answer) {
+    if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Network>>(&answer))
+      loaded += piece->objects.size();
+  };
+}
+
+}  // namespace
 
 TEST_CASE("the sums of a prefix are computed again only for the prefixes that have changed") {
   std::vector<ipam::U128> values(100, 1);
@@ -108,10 +120,7 @@ TEST_CASE("a retry and a read of one earlier network do not load all networks") 
   world.must(patch("networks/net-103", R"({"cidr":"172.16.2.0/23"})"));
   world.must(post("networks", R"({"cidr":"172.16.0.0/15"})"));
   std::size_t loaded = 0;
-  world.on_answer = [&loaded](const ipam::HistoryAnswer& answer) {
-    if (const auto* piece = std::get_if<ipam::PieceAt<ipam::Network>>(&answer))
-      loaded += piece->objects.size();
-  };
+  count_loaded_networks(world, loaded);
   CHECK(world.must(get("networks/net-104?at=" + at)).body == network);
   CHECK(world.must(create).body == created);
   CHECK(world.must(take).body == taken);
@@ -155,4 +164,75 @@ TEST_CASE("the ids of a VRF are gathered only if it holds a minority of the host
   };
   CHECK(next_candidate(2, 1) == 2);
   CHECK(next_candidate(1, 2) == 2);
+}
+
+TEST_CASE("a search in a large part of the hosts uses the text index although ids are sparse") {
+  CountingWorld world;
+  world.add_networks(1, R"("metadata":{"site":"hq"})", 16);
+  world.must(transaction_of(9000, [](int i) {
+    return fmt::format(R"("op":"allocation.create","network_id":"net-1","owner":"o{}")", i % 20);
+  }));
+  world.must(transaction_of(4500, [](int i) {
+    return fmt::format(R"("op":"allocation.release","id":"alloc-{}")", 2 * i + 1);
+  }));
+  const auto visits_of = [&world](const char* key, const char* value) {
+    const api::Query::Pairs pairs = {{"q", "absent"}, {key, value}};
+    auto filter = api::read_filter(pairs, &world.state.catalog(), ipam::Table::allocations);
+    REQUIRE(filter);
+    filter->resolve(world.state);
+    api::Candidates candidates(ipam::Table::allocations, *filter);
+    std::size_t visits = 0;
+    for (std::uint64_t next = 1; next != 0;) {
+      candidates.gather(world.state, world.state);
+      const auto take = [&](const ipam::Allocation& host) {
+        ++visits;
+        if (candidates.ends_step(host.id.value())) next = host.id.value();
+        return next == 0;
+      };
+      candidates.visit<ipam::Allocation>(world.state, world.state, std::exchange(next, 0), take);
+    }
+    return visits;
+  };
+  CHECK(visits_of("vrf", "default") < 100);
+  CHECK(visits_of("within", "10.0.0.0/8") < 100);
+  CHECK(visits_of("site", "hq") < 100);
+  CHECK(visits_of("owner", "o1") < 100);
+}
+
+TEST_CASE("an earlier list reads only the changed networks from the history") {
+  CountingWorld world;
+  world.add_networks(1200);
+  const std::string list = "networks?count=true&limit=2000";
+  const std::string before = world.must(get(list)).body;
+  const std::string at = std::to_string(world.revision().value());
+  world.must(del("networks/net-7"));
+  std::size_t loaded = 0;
+  count_loaded_networks(world, loaded);
+  // Each pause deletes one network from the first step of copying, and one from the second.
+  int pauses = 0;
+  bool is_writing = false;
+  world.between_steps = [&] {
+    if (std::exchange(is_writing, true)) return;
+    ++pauses;
+    for (const int id : {10 + pauses, 1100 + pauses})
+      world.perform(del(fmt::format("networks/net-{}", id)));
+    is_writing = false;
+  };
+  CHECK(world.must(get(list + "&at=" + at)).body == before);
+  CHECK(header_of(world.last, "X-Total-Count") == "1200");
+  CHECK(loaded > 1);
+  CHECK(loaded < 20);
+}
+
+TEST_CASE("a page of large writes ends early only if its filter needs their objects") {
+  CountingWorld world;
+  world.add_networks(1, {}, 16);
+  for (int write = 0; write < 11; ++write)
+    world.must(transaction_of(250, [](int) {
+      return R"("op":"allocation.create","network_id":"net-1")";
+    }));
+  const std::string list = "history?group=write&action=ip_allocated";
+  CHECK(parsed(world.must(get(list))).as_array().size() == 11);
+  CHECK(parsed(world.must(get(list + "&vrf=default"))).as_array().size() == 10);
+  CHECK(!header_of(world.last, "Link").empty());
 }
