@@ -151,6 +151,9 @@ struct Row {
   // Fields that the reader made up or took from a lease: ipam::RowTerms.
   std::vector<std::string> derived = {};
   std::optional<ipam::NetboxId> netbox_id = {};
+  // The columns of fields that disagree with the cell `metadata`, whose entries are in `object`. An
+  // empty value clears its field. The row's revision shows which of the two was edited.
+  ipam::Metadata column_values = {};
 
   friend bool operator==(const Row&, const Row&) = default;
 };
