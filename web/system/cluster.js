@@ -51,7 +51,8 @@ function verdict(cluster, view, oldSince) {
       make('div', {},
           make('h2', {}, oldSince ? `Node ${cluster.node_id} is not responding` : view.summary),
           make('p', {}, oldSince ? `This is an old view from ${oldSince}. The other nodes may ` +
-            'still work, so open the web UI of another node.' : explanation(cluster, view))),
+            'still work, so open the web UI of another node. Use its HTTP port instead of the ' +
+            'Raft port below.' : explanation(cluster, view))),
       quorumMeter(view, oldSince !== ''));
 }
 

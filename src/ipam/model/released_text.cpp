@@ -42,10 +42,13 @@ constexpr std::array rewordings{
               "would not have it among its usable addresses"},
     Rewording{ErrorCode::address_in_quarantine,
               "would not hand all of it out then",
-              "would not have all of it among its usable addresses"},
+              "would not have all of it among its usable addresses. Split the network after that "
+              "time. If the addresses were in a DHCP pool, you can instead add a pool for them in "
+              "each part"},
     Rewording{ErrorCode::address_reserved,
               "would have a part of it alone",
-              "would contain only part of it"},
+              "would contain only part of it. First shrink the reservation to the last address of "
+              "that subnet, and add another one for the rest"},
     Rewording{ErrorCode::address_reserved,
               "would not have all of it",
               "would not contain the whole reservation"},
