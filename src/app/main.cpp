@@ -112,7 +112,8 @@ int main(int argc, char** argv) {
   cli::Io io{std::cout, std::cerr, is_terminal ? terminal_width() : 0};
   io.is_terminal = is_terminal;
   io.has_colors = is_terminal && cli::wants_colors(environment);
-  io.has_user = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0;
+  io.is_err_terminal = ::isatty(STDERR_FILENO) != 0;
+  io.has_user = ::isatty(STDIN_FILENO) != 0 && io.is_err_terminal;
   if (argc > 0 && cni::is_plugin_call(argv[0], arguments, environment))
     return cni::run_plugin(environment, io);
   cli::Hooks hooks;

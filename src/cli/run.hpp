@@ -41,6 +41,7 @@ struct Io {
   bool has_colors = false;  // drawings may have some
   bool has_user = false;    // who can be asked: a terminal for both `in` and `err`
   bool is_terminal = false;  // `out` is a terminal
+  bool is_err_terminal = false;
 };
 
 // What the CLI wants to know of a cluster.json.

@@ -26,6 +26,7 @@ page_files = files(
   '../../web/forms/dialogs.js',
   '../../web/forms/fields.js',
   '../../web/forms/unsaved.js',
+  '../../web/import/advice.js',
   '../../web/import/import.js',
   '../../web/import/preview.js',
   '../../web/index.html',

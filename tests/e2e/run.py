@@ -39,7 +39,7 @@ MODULES = (
     'company.run',
     'compat.created', 'compat.people', 'compat.promises', 'compat.rolling_update', 'compat.rules',
     'harness.runner',
-    'imports.from_netbox',
+    'imports.from_netbox', 'imports.first_import',
     'imports.ansible_export', 'imports.round_trips', 'imports.tables',
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
     'imports.recorded_exports', 'imports.repeating',

@@ -113,3 +113,47 @@ await flow('task: paste into a VRF', async (page) => {
   await submit(page, 'Import');
   checkEqual((await api('networks?cidr=10.66.0.0/24')).map(({vrf}) => vrf), ['Alpha']);
 }, {hash: '#/vrf/Alpha'});
+
+const alarms = (page) => dialog(page).locator('[role=alert], [aria-label=Warnings], tr.error')
+    .filter({hasText: /\S/}).allTextContents();
+
+await api('vrfs', {name: 'Named'});
+await flow('task: import a sheet of VLANs, names and subnets', async (page) => {
+  await upload(page, 'plan.csv',
+      'VLAN,Name,Subnet\n10,Warehouse scanners,10.71.0.0/24\n20,Office,10.71.1.0/24\n');
+  await page.getByText('2 networks will be created').waitFor();
+  checkEqual([await alarms(page), await dialog(page).locator('.notice:visible').count()], [[], 0]);
+  await submit(page, 'Import');
+  await page.getByRole('link', {name: 'Networks', exact: true}).first().click();
+  await page.getByRole('row', {name: 'Warehouse scanners'}).getByText('10.71.0.0/24').click();
+  await pane(page).locator('header').getByText('Warehouse scanners').waitFor();
+}, {hash: '#/vrf/Named'});
+
+await api('vrfs', {name: 'Devices'});
+await flow('task: import a sheet of devices without subnets, and copy its rows', async (page) => {
+  await upload(page, 'devices.csv', ['Device,IP',
+    ...Array.from({length: 90}, (_, i) => `Camera ${i},10.72.${i % 3}.${10 + i}`)].join('\n'));
+  await page.getByText('89 more such errors, in rows 3–91').waitFor();
+  checkEqual((await alarms(page)).length, 1);
+  await checkAccessible(page, 'dialog');
+  await press(page, 'Add the missing subnets');
+  await page.getByText('3 networks and 90 allocations will be created').waitFor();
+  await press(page, 'Change');
+  await page.getByLabel('Length of the IPv4 subnets').selectOption('/23');
+  await press(page, 'Add the missing subnets');
+  await press(page, 'Use "Device" as the name');
+  await page.getByText('name: Camera 0').waitFor();
+  checkEqual(await alarms(page), []);
+  await submit(page, 'Import');
+  checkEqual((await api('networks?vrf=Devices')).map(({cidr}) => cidr),
+      ['10.72.0.0/23', '10.72.2.0/23']);
+  await page.evaluate(() => (location.hash = '#/vrf/Devices/net/10.72.2.0/23'));
+  for (const name of [/Camera 5\b/, /Camera 2\b/])
+    await page.getByRole('row', {name}).getByRole('checkbox').click();
+  await page.keyboard.press('Control+c');
+  await page.getByText('Copied 2 rows').waitFor();
+  await page.context().grantPermissions(['clipboard-read']);
+  const copied = await page.evaluate(() => navigator.clipboard.readText());
+  checkEqual(copied.split('\n').map((line) => line.split('\t').slice(0, 2)),
+      [['10.72.2.12', 'Camera 2'], ['10.72.2.15', 'Camera 5']]);
+}, {hash: '#/vrf/Devices'});

@@ -2,7 +2,7 @@
 import {formatAddress, lastOf, parseAddress, parsePrefix, usableRange} from '../core/addresses.js';
 import {Refusal, isPast, missingRole, read, screenOf, write} from '../core/api.js';
 import {requiredBuiltIns} from '../core/custom-fields.js';
-import {hostName, localTime, make} from '../core/elements.js';
+import {hostName, localTime, make, networkName} from '../core/elements.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
 const {Objection, ask, form} = await screenOf('forms/dialogs');
@@ -27,8 +27,8 @@ const rangeText = (/** @type {string} */ first, /** @type {string | null} */ las
  * Returns the line that names a network below a dialog's title.
  * @param {{cidr: string, description?: string}} one
  */
-export const networkLine = ({cidr, description}) =>
-  make('span', {}, make('span', {class: 'mono'}, cidr), description && ` · ${description}`);
+export const networkLine = (one) => make('span', {}, make('span', {class: 'mono'}, one.cidr),
+    networkName(one) && ` · ${networkName(one)}`);
 
 /**
  * Returns `{hostname: text}` if the text has only characters that are valid in DNS. Otherwise

@@ -2,7 +2,7 @@
 // current details of each host, so a move never loses a change that someone else has just made.
 import {formatPrefix, parseAddress} from '../core/addresses.js';
 import {read, screenOf, write} from '../core/api.js';
-import {counted, hostName, make} from '../core/elements.js';
+import {counted, hostName, make, networkName} from '../core/elements.js';
 
 const [{ask, warningLines}, {blockOf, fullAddress, invalid, readOptional}, {explain},
   {previewTable}] = await Promise.all([
@@ -47,7 +47,7 @@ function networksNear({cidr, vrf}) {
   const query = {vrf, family: cidr.includes(':') ? 6 : 4, status: 'active', limit: suggestionsMax};
   const load = () => /** @type {Promise<Api.Network[]>} */ (readOptional('networks', query));
   return async () => (await (networks ??= load())).filter((one) => one.cidr !== cidr)
-      .map((one) => [one.cidr, one.description]);
+      .map((one) => [one.cidr, networkName(one)]);
 }
 
 /**

@@ -162,7 +162,7 @@ export function say(...text) {
 /**
  * Copies text to the clipboard. It also works over plain HTTP, where the Clipboard API is missing.
  */
-export function copy(/** @type {string} */ text) {
+export function copy(/** @type {string} */ text, title = text) {
   const field = make('textarea', {class: 'hidden'}, text);
   (document.querySelector('dialog') ?? document.body).append(field);
   const before = document.activeElement;
@@ -170,7 +170,7 @@ export function copy(/** @type {string} */ text) {
   document.execCommand('copy');
   field.remove();
   if (before instanceof HTMLElement) before.focus();
-  say(`Copied ${text}`);
+  say(`Copied ${title}`);
 }
 
 /**
@@ -197,6 +197,10 @@ document.addEventListener('pointerup', ({clientX, clientY}) => {
 /** Returns the hostname, or else the display name. */
 export const hostName = (/** @type {Partial<Pick<Api.Allocation, 'hostname' | 'name'>>} */
   {hostname, name}) => hostname || name || '';
+
+/** Returns a network's description, or else the name that an import has stored. */
+export const networkName = (/** @type {Partial<Pick<Api.Network, 'description' | 'metadata'>>} */
+  {description, metadata} = {}) => description || metadata?.name || '';
 
 /**
  * Formats a local time as "2024-01-15 10:30:00". It avoids Intl, whose first call is slow.

@@ -1,8 +1,11 @@
 // The preview of an import: its options, the recognized columns, and the outcome of every row. Each
 // change of an option or a column repeats the dry run.
-import {Refusal, withQuery, write} from '../core/api.js';
+import {parseAddress} from '../core/addresses.js';
+import {Refusal, screenOf, withQuery, write} from '../core/api.js';
 import {attributeName, builtInKeys, definitions} from '../core/custom-fields.js';
 import {counted, fill, icon, make} from '../core/elements.js';
+
+const {offersOf} = await screenOf('import/advice');
 
 const formats = ['auto', 'csv', 'xlsx', 'ods', 'json', 'prefixes', 'markdown', 'netbox', 'phpipam',
   'hosts', 'zone', 'dnsmasq', 'dhcpd', 'kea', 'windows-dhcp', 'aws', 'azure', 'gcp', 'pfsense',
@@ -19,6 +22,7 @@ const columnFields = ['cidr', 'mask', 'gateway', 'ip', 'end_ip', 'range', 'start
 const macInLine = /^[^#\n]*\s(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}\.){2}[0-9a-f]{4})\s/im;
 const rowsPerStep = 200; // the number of rows that are added each time the user scrolls to the end
 const lineLengthMax = 200;
+const separateErrorsMax = 3; // More errors of one kind share a row.
 
 /**
  * @typedef {object} Row the outcome of one row of the file
@@ -29,6 +33,7 @@ const lineLengthMax = 200;
  * @property {string} [detail]
  * @property {Record<string, unknown[]>} [fields] the old and the new values of an existing record
  * @property {Record<string, unknown>} [values] the values of a new record
+ * @property {Row[]} [others] the later rows with the same error
  */
 
 /** The outcomes of a row, each with its name in the table and its sentence in the summary. */
@@ -86,8 +91,36 @@ const difference = (/** @type {string} */ label, /** @type {unknown} */ before,
     ...(textOf(before) ? [make('del', {}, textOf(before)), ' → '] : []),
     textOf(after) || '(empty)');
 
+/** Combines the errors of a sheet that differ only in their addresses. @param {Row[]} rows */
+function withErrorsGrouped(rows) {
+  /** @type {Map<string, Row[]>} */
+  const groups = new Map();
+  return rows.map((row) => {
+    if (row.outcome !== 'error' || !row.position) return [row];
+    const key = `${row.source} ${row.detail?.replace(/([\da-f.:]*[\da-f:])(\/\d+)?/g,
+        (word, address) => (parseAddress(address) ? '' : word))}`;
+    const group = groups.get(key) ?? [];
+    group.push(row);
+    groups.set(key, group);
+    return group;
+  }).flatMap((group, at) => {
+    if (group.length <= separateErrorsMax) return [rows[at]];
+    return group[0] === rows[at] ? [{...rows[at], others: group.slice(1)}] : [];
+  });
+}
+
+/** Returns a text such as "3–7, 9". @param {Row[]} rows */
+function rangesOf(rows) {
+  const all = new Set(rows.map(({position}) => position));
+  return [...all].map((at) => (!all.has(at - 1) ? `, ${at}` : all.has(at + 1) ? '' : `–${at}`))
+      .join('').slice(2);
+}
+
 /** @param {Row} row */
-function detailsOf({outcome, object = '', fields = {}, values = {}, detail}) {
+function detailsOf({outcome, object = '', fields = {}, values = {}, detail, others}) {
+  if (others)
+    return [detail, make('b', {},
+        `and ${counted(others.length, 'more such error')}, in rows ${rangesOf(others)}`)];
   if (detail) return [detail];
   const holder = textOf((fields.hostname ?? fields.name)?.[0]);
   const isTaken = outcome === 'conflict' && holder && object.startsWith('allocation');
@@ -115,7 +148,7 @@ export class Preview {
     this.isReady = false;
     this.file = file;
     this.vrf = vrf;
-    this.options = {format: 'auto', encoding: 'auto', conflict: 'skip', clears: false};
+    this.options = {format: 'auto', encoding: 'auto', conflict: 'skip', clears: false, subnets: ''};
     /** The user's corrections, by column heading. @type {Map<string, string>} */
     this.corrections = new Map();
     /** @type {{header: string, field: string}[]} */
@@ -136,7 +169,7 @@ export class Preview {
     const format = option('Format', formats, 'format');
     this.formatMenu = /** @type {HTMLSelectElement} */ (format.lastChild);
     this.columns = make('div', {class: 'columns', role: 'group', 'aria-label': 'Columns'});
-    this.result = make('div', {class: 'result'});
+    this.result = make('div', {class: 'result', tabindex: -1});
     this.element = make('div', {class: 'import'}, make('div', {class: 'toolbar'},
         option('If a record exists', ['stop', 'skip', 'update'], 'conflict'), clears,
         format, option('Encoding', encodings, 'encoding')),
@@ -146,8 +179,8 @@ export class Preview {
 
   /** @param {import('../core/api.js').Query} more */
   path(more = {}) {
-    const {format, encoding, conflict, clears} = this.options;
-    return withQuery('import', {format, vrf: this.vrf,
+    const {format, encoding, conflict, clears, subnets} = this.options;
+    return withQuery('import', {format, vrf: this.vrf, create_subnets: subnets,
       encoding: encoding === 'auto' ? '' : encoding,
       on_conflict: conflict === 'stop' ? 'fail' : conflict,
       clear_empty: clears && conflict === 'update' ? 'true' : '',
@@ -207,6 +240,7 @@ export class Preview {
     const run = ++this.runs;
     this.isReady = false;
     this.changed();
+    if (this.result.matches(':focus-within')) this.result.focus();
     fill(this.result, make('p', {class: 'quiet', role: 'status'}, 'Reading the file …'));
     const report = await this.read();
     await this.compareSkipped(report.rows ?? []);
@@ -239,10 +273,10 @@ export class Preview {
    * @param {Partial<Omit<Api.ImportReport, 'rows'>> & {rows?: Row[], failure?: string}} report
    * @param {string[]} lines
    */
-  showReport({rows = [], failure, format, warnings = [], ignored = []}, lines) {
+  showReport({rows = [], failure, format, warnings = [], ignored = [], advice = []}, lines) {
     const table = make('div');
     const show = (/** @type {Row[]} */ some) =>
-      fill(table, some.length > 0 && tableOf(some, lines));
+      fill(table, some.length > 0 && tableOf(withErrorsGrouped(some), lines));
     const counts = failure ? [] : Object.entries(outcomes).map(([outcome, [, text]]) => {
       const some = rows.filter((/** @type {Row} */ row) => row.outcome === outcome);
       const button = make('button', {class: `do ${outcome}`, 'aria-pressed': 'false',
@@ -263,6 +297,7 @@ export class Preview {
       make('p', {role: 'status'}, rows.length === 0 ? 'The file contains no records. ' : '',
           `${format ? `Read as ${format}. ` : ''}Rows that name no VRF go to `,
           make('b', {}, `VRF ${this.vrf}`), '.'),
+    ...offersOf(this, advice),
     !failure && make('div', {class: 'toolbar'}, ...counts),
     notes.length > 0 && make('ul', {class: 'notice', tabindex: 0, 'aria-label': 'Warnings'},
         ...notes.map((text) => make('li', {}, text))), table);

@@ -2,7 +2,7 @@
 // Tenants, roles, VLAN groups and tags use the same page, with only the parts that apply to them.
 import {contains, shortNumber} from '../core/addresses.js';
 import {read, screenOf} from '../core/api.js';
-import {fill, make} from '../core/elements.js';
+import {fill, make, networkName} from '../core/elements.js';
 import {mapOfNetwork} from '../map/map.js';
 import {prefixOfNetwork, readVlans, usageOf, vlanOf} from '../networks/network-columns.js';
 import {go, linkTo} from '../core/place.js';
@@ -76,7 +76,7 @@ function networksCard(kind, name, {networks, count, vlans, byNetwork}, vrf) {
   const none = () => quiet('–');
   const row = (/** @type {Api.Network} */ network) => [
     make('span', {}, networkLink(network), network.vrf !== vrf && quiet(` ${network.vrf}`)),
-    network.description, vlanOf(network, byNetwork.get(network.id)) ?? none(),
+    networkName(network), vlanOf(network, byNetwork.get(network.id)) ?? none(),
     (isTenants ? tenantLink(network.metadata?.tenant) : siteLink(network.metadata?.site)) ?? none(),
     usageOf(network)];
   const unused = (/** @type {Api.Vlan} */ {id, vid, name: text, description}) =>

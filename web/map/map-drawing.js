@@ -1,5 +1,6 @@
 // The geometry of a map's cells and blocks, and their colors and patterns on the canvas.
 import {blocksOf, lastOf, parsePrefix, sizeOf} from '../core/addresses.js';
+import {networkName} from '../core/elements.js';
 
 // A wider gap follows each group of this many cells, which makes cells easier to count.
 const groupCells = 16;
@@ -29,11 +30,12 @@ export function blocksIn({first, size, count, data}, subnets) {
   const end = first.value + BigInt(count) * size;
   /** @type {Block[]} */
   const blocks = [];
-  for (const {cidr, description, children_count: children} of subnets) {
+  for (const subnet of subnets) {
+    const {cidr, children_count: children} = subnet;
     const prefix = parsePrefix(cidr);
     if (!prefix || sizeOf(prefix) < size || prefix.value < first.value || prefix.value >= end)
       continue;
-    blocks.push({cidr, description, length: prefix.length, isLeaf: !children,
+    blocks.push({cidr, description: networkName(subnet), length: prefix.length, isLeaf: !children,
       from: cellOf(prefix.value), to: Math.min(cellOf(lastOf(prefix).value), count - 1)});
   }
   if (data.states) return blocks;

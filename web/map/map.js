@@ -4,7 +4,7 @@
 import {formatAddress, formatPrefix, lastOf, parseAddress, parsePrefix, prefixOf, shortNumber,
   sizeOf} from '../core/addresses.js';
 import {isPast, read, screenOf} from '../core/api.js';
-import {counted, fill, make} from '../core/elements.js';
+import {counted, fill, make, networkName} from '../core/elements.js';
 import {Grid, Paint, blocksIn} from './map-drawing.js';
 import {go} from '../core/place.js';
 
@@ -407,7 +407,7 @@ export class AddressMap {
     const marked = (low ? `, ${counted(low, 'subnet')} running out` : '') +
       (this.marks?.describe(cell) || (data.observed?.[cell] ? ', observed host' : ''));
     const subnet = this.subnetAt(cell);
-    const title = subnet && [subnet.cidr, subnet.description].filter(Boolean).join(', ');
+    const title = subnet && [subnet.cidr, networkName(subnet)].filter(Boolean).join(', ');
     if (data.states) {
       const name = this.names.get(ip);
       return `${ip}: ${name ? `${name}, ` : ''}${nameOfState(data.states[cell])}` +

@@ -3,6 +3,7 @@
 // no I/O.
 import {blocksOf, contains, formatPrefix, lastOf, parsePrefix, sizeOf, subnetUnitOf}
   from '../core/addresses.js';
+import {networkName} from '../core/elements.js';
 
 const partsMax = 64; // A network is split into at most this many parts.
 // The most subnets that one request can add, because more rows would not be readable.
@@ -109,13 +110,13 @@ export function rowsOf(whole, networks, drafts) {
     const network = networks.find((one) => one.cidr === formatPrefix(prefix));
     for (let value = prefix.value; value <= lastOf(prefix).value;) {
       const part = {...prefix, value, length};
-      taken.push({kind, prefix: part, note: network?.description ?? '', network});
+      taken.push({kind, prefix: part, note: networkName(network), network});
       value += sizeOf(part);
     }
   }
   for (const network of networks)
     if (!drafts.some((draft) => contains(draft.prefix, prefixOf(network))))
-      taken.push({kind: 'there', prefix: prefixOf(network), note: network.description, network});
+      taken.push({kind: 'there', prefix: prefixOf(network), note: networkName(network), network});
   taken.sort((a, b) => (a.prefix.value < b.prefix.value ? -1 : 1));
   /** @type {Row[]} */
   const rows = [];

@@ -1,7 +1,7 @@
 // How a network is shown in a table and in its header: its usage, its VLAN and its columns.
 import {parsePrefix, shortNumber, subnetUnitOf} from '../core/addresses.js';
 import {Refusal, read} from '../core/api.js';
-import {icon, make} from '../core/elements.js';
+import {icon, make, networkName} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 import {metadataColumn, tagsColumn} from '../table/table-layout.js';
 import {networkLink, vlanLink} from '../core/widgets.js';
@@ -112,9 +112,9 @@ export function vlanOf({metadata: {vlan: vid} = {}}, vlan) {
 export const networkColumns = (table, inset) => [
   {key: 'cidr', label: 'Network', value: (one) => one.cidr, isMono: true, widthMin: 132,
     extraWidth: inset, cell: (one) => (table.isCompact() ? one.cidr : networkLink(one))},
-  {key: 'description', label: 'Description', value: (one) => one.description, grows: true,
-    isStandard: true, widthMin: 150, phone: 'below', cell: ({description, metadata}) =>
-      description || (metadata?.role && make('span', {class: 'quiet'}, metadata.role))},
+  {key: 'description', label: 'Description', value: networkName, grows: true,
+    isStandard: true, widthMin: 150, phone: 'below', cell: (one) => networkName(one) ||
+      (one.metadata?.role && make('span', {class: 'quiet'}, one.metadata.role))},
   {...metadataColumn('site'), isStandard: true, widthMin: 70},
   {...metadataColumn('vlan'), isStandard: true, width: 130,
     cell: (one) => vlanOf(one, table.vlanOf(one.id))},

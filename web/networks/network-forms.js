@@ -2,7 +2,7 @@
 import {formatPrefix, parsePrefix} from '../core/addresses.js';
 import {Refusal, read, screenOf, write} from '../core/api.js';
 import {loadDefinitions} from '../core/custom-fields.js';
-import {counted, duration, make} from '../core/elements.js';
+import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
 const [{Objection, ask}, {cidrList, resizePreview}] =
@@ -142,7 +142,7 @@ export function carve(network) {
       body.metadata = {[key]: '', ...body.metadata};
     await checkVlan(network.cidr, body, once);
     return /** @type {Api.Network[]} */ ((await write('POST', path, body, once)).data);
-  }, {subtitle: network.description, isPreviewBinding: true,
+  }, {subtitle: networkName(network), isPreviewBinding: true,
     derive: async () => ({prefix_length: String(usualLength(network.cidr))}),
     preview: async (values) => {
       if (!values.prefix_length) return null;
@@ -185,8 +185,8 @@ export async function editNetwork(version) {
 }
 
 /** @param {Api.Network} network */
-export function deleteNetwork({id, cidr, description, parent_id: parent, children_count: count,
-  stats}) {
+export function deleteNetwork(network) {
+  const {id, cidr, parent_id: parent, children_count: count, stats} = network;
   const isEmpty = stats && Number(stats.allocated_ips) + Number(stats.reserved_ips) === 0;
   const hosts = Number(stats?.allocated_ips ?? 0);
   const fate = `It has ${hosts.toLocaleString('en')} allocated address${hosts > 1 ? 'es' : ''}. ` +
@@ -210,7 +210,7 @@ export function deleteNetwork({id, cidr, description, parent_id: parent, childre
         }
         return true;
       }, {said: () => `Deleted ${cidr}.`, isDanger: true,
-        text: `Delete ${description || cidr}${isEmpty ? '' : ' and its reservations'}? ` +
+        text: `Delete ${networkName(network) || cidr}${isEmpty ? '' : ' and its reservations'}? ` +
           (hosts > 0 ? fate : '') +
           (count ? `Its ${counted(count, 'subnet')} will be kept.` : '')});
 }

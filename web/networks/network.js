@@ -2,7 +2,7 @@
 import {AddressList, isWide, readReserved} from '../addresses/address-list.js';
 import {shortNumber, subnetUnitOf} from '../core/addresses.js';
 import {Refusal, isPast, read, screenOf} from '../core/api.js';
-import {copy, fill, icon, make, tagList} from '../core/elements.js';
+import {copy, fill, icon, make, networkName, tagList} from '../core/elements.js';
 import {AddressMap} from '../map/map.js';
 import {capacityFacts} from './capacity.js';
 import {nextAddressOf, prefixOfNetwork, readVlans, usageOf, vlanOf} from './network-columns.js';
@@ -220,10 +220,10 @@ export class NetworkPane {
 
   /** @param {Api.Network} network @param {Api.Network | undefined} parent @param {string} view */
   top(network, parent, view) {
-    const {cidr, description, status, tags, metadata = {}} = network;
+    const {cidr, status, tags, metadata = {}} = network;
     const header = pageHeader({title: cidr, isMono: true, ...this.actionsFor(network),
       back: linkTo(parent ? {view: 'net', cidr: parent.cidr} : {view: 'networks', cidr: ''}),
-      note: make('span', {}, description, ' ',
+      note: make('span', {}, networkName(network), ' ',
           tagList(status === 'active' ? tags : [status, ...tags]))});
     return [header,
       facts([...usageFacts(network),

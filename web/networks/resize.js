@@ -2,7 +2,7 @@
 import {contains, formatAddress, formatPrefix, lastOf, maskOf, parsePrefix,
   subnetUnitOf} from '../core/addresses.js';
 import {read, screenOf, write} from '../core/api.js';
-import {counted, make} from '../core/elements.js';
+import {counted, make, networkName} from '../core/elements.js';
 import {prefixOfNetwork} from './network-columns.js';
 
 const [{ask, warningLines}, {invalid}] =
@@ -57,7 +57,7 @@ function proposing(network, direction) {
   const step = subnetUnitOf({...prefix, length: prefix.length + Math.min(direction, 0)}) > 1n ?
     4 : 1; // IPv6 plans use multiples of four bits down to /64.
   const length = (Math[direction < 0 ? 'ceil' : 'floor'](prefix.length / step) + direction) * step;
-  return {subtitle: network.description, derive: async () => ({length: String(length)})};
+  return {subtitle: networkName(network), derive: async () => ({length: String(length)})};
 }
 
 const lengthField = (/** @type {string} */ hint) =>

@@ -1,7 +1,7 @@
 // The "Needs attention" card of the overview. It lists problems with the cluster, services,
 // observed addresses and networks that run out. Each problem has one row with one action.
 import {read, screenOf} from '../core/api.js';
-import {counted, icon, make, sentence, unbroken} from '../core/elements.js';
+import {counted, icon, make, networkName, sentence, unbroken} from '../core/elements.js';
 import {checkHealth, lastHealth, nodeStates, troubledNodes} from '../shell/health.js';
 import {beginNavigation, go, linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink, stateBadge, timeAgo} from '../core/widgets.js';
@@ -80,12 +80,12 @@ async function findSpace(/** @type {Api.FullNetwork} */ {network_id: id, cidr, v
 
 /** @param {Ranking['rows'][number]} row @returns {Problem} */
 function supplyProblem({network, supply}) {
-  const {cidr, vrf, description, metadata: {site}} = network;
+  const {cidr, vrf, metadata: {site}} = network;
   const {kind, state, exhaustion_date: date} = supply;
   const outlook = state === 'full' ? ' is full.' :
     date ? ` will be full in about ${timeUntil(date)}.` : ' is running out.';
   const ending = {static: ' static addresses in use', dhcp: '', subnets: ' in subnets'}[kind];
-  const name = [description, site].filter(Boolean).join(' in ');
+  const name = [networkName(network), site].filter(Boolean).join(' in ');
   return {tone: state === 'full' ? 'bad' : 'warn', icon: 'rise',
     ...(kind === 'dhcp' ? {action: 'Show pool', to: {vrf, view: 'reservations', cidr}} :
       {action: 'Find space', to: () => findSpace(network)}),

@@ -1,6 +1,6 @@
 // The overview of one or all VRFs: what needs attention, what runs out, totals and recent changes.
 import {isPast, read, screenOf} from '../core/api.js';
-import {fill, make} from '../core/elements.js';
+import {fill, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 import {card, earlierTimeAction, importAction, pageHeader} from '../core/widgets.js';
 
@@ -67,7 +67,7 @@ export async function show(element, context) {
     return void await (await screenOf('overview/first-run')).show(element, context);
   const hasVrfs = vrfs.length > 1;
   const layout = !vrf ? 'All VRFs' :
-    [hasVrfs && `VRF ${vrf}`, stored?.description].filter(Boolean).join(': ');
+    [hasVrfs && `VRF ${vrf}`, networkName(stored)].filter(Boolean).join(': ');
   if (parts?.layout !== layout || !element.contains(parts.recent)) {
     parts = {layout, attention: new Attention(vrf), ranked: make('div'), totals: make('div'),
       recent: card('Recent changes', [cardLink('All activity', {view: 'activity'})])};

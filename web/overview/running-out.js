@@ -1,6 +1,6 @@
 // The "Running out" card of the overview, which lists networks in the server's order of urgency.
 import {Refusal, read, screenOf} from '../core/api.js';
-import {counted, make, makeSvg} from '../core/elements.js';
+import {counted, make, makeSvg, networkName} from '../core/elements.js';
 import {linkTo, listedVrf} from '../core/place.js';
 import {card, networkLink} from '../core/widgets.js';
 import {forecastOf, supplyBar, supplyNames} from '../networks/capacity.js';
@@ -54,7 +54,8 @@ function sparkline(/** @type {Api.FullNetwork} */ {weeks = []}, supply) {
 
 /** @param {Ranking['rows'][number]} row */
 function cellsOf({network, supply}) {
-  const {cidr, vrf, description, metadata: {site}} = network;
+  const {cidr, vrf, metadata: {site}} = network;
+  const description = networkName(network);
   const year = sparkline(network, supply);
   return [networkLink(network),
     make('span', {}, !listedVrf() && quiet(`${vrf} · `), description,

@@ -50,7 +50,8 @@ export async function showKeys() {
     ['Arrow keys', 'Move through a table or the map (also Home, End, PageUp, PageDown)'],
     ['→', 'Expand a network'], ['←', 'Collapse a network, or go to its parent'],
     ['Space', 'Select a row. Hold Shift to select a range of rows'],
-    ['Ctrl+A', 'Select all rows'], ['Enter', 'Open the row'], ['Esc', 'Close or go back']];
+    ['Ctrl+A', 'Select all rows'], ['Ctrl+C', 'Copy the selected rows'],
+    ['Enter', 'Open the row'], ['Esc', 'Close or go back']];
   const lines = [...Object.entries(letters).map(([key, [text]]) => [key, text]), ...others];
   const isOff = localStorage.getItem(lettersName) === 'off';
   await (await screenOf('forms/dialogs')).ask('Keyboard shortcuts', 'Done',

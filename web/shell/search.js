@@ -2,7 +2,7 @@
 // covers every VRF. The results show their VRFs unless they are all in the current VRF.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, canWrite, isPast, read, screenOf} from '../core/api.js';
-import {fill, hostName, localTime, make} from '../core/elements.js';
+import {fill, hostName, localTime, make, networkName} from '../core/elements.js';
 import {go} from '../core/place.js';
 import {Table, tagsColumn} from '../table/table.js';
 import {pageHeader} from '../core/widgets.js';
@@ -122,7 +122,7 @@ async function findAll(text, max, {goesOn, filter, signal}) {
     const network = networks.get(one.network_id) ?? {vrf: result.vrf, cidr: result.network_cidr};
     return {...one, vrf: one.vrf ?? network.vrf, network: network.cidr,
       text: one.cidr ?? one.ip ?? (one.vid ? `VLAN ${one.vid}` : `${one.start} – ${one.end}`),
-      title: hostName(one) || one.reason || one.description || '',
+      title: one.cidr ? networkName(one) : hostName(one) || one.reason || one.description || '',
       match: matchOf(one, one.isMention ? address : text)};
   });
   const rank = (/** @type {Result} */ one) =>
@@ -292,7 +292,8 @@ export class Search {
     const at = objects.findIndex(({id}) => id === network?.id);
     if (at >= 0) objects.unshift(...objects.splice(at, 1));
     else if (network)
-      return [{text: cidr, vrf, more: network.description, open: () => this.actions.choose(cidr)}];
+      return [{text: cidr, vrf, more: networkName(network),
+        open: () => this.actions.choose(cidr)}];
     return network || !canWrite('editor') ? [] :
       [{text: cidr, vrf, more: 'Create this network', open: () => this.actions.makeNetwork(cidr)}];
   }

@@ -31,7 +31,8 @@ function cellsOf(one) {
   return [make('span', {class: 'mono'}, one.cidr ?? one.ip ?? one.start ?? `VLAN ${one.vid}`,
       last && ` – ${last}`, one.group && ` in ${one.group}`,
       one.vrf && one.vrf !== listedVrf() && ` in VRF ${one.vrf}`),
-  one.hostname || one.name || one.description || one.reason || one.owner];
+  one.hostname || one.name || one.description || one.reason || one.owner ||
+    one.metadata?.name];
 }
 
 /**

@@ -1,7 +1,7 @@
 // The parts of a table that are loaded on first use: the column menu, column resizing, the actions
 // for a selection, and the export.
 import {canWrite, download, read, saveFile, screenOf} from '../core/api.js';
-import {counted, fill, make, say} from '../core/elements.js';
+import {copy, counted, fill, make, say} from '../core/elements.js';
 import {find, objectsMax} from './filter.js';
 import {chosenKeys, metadataColumn, textOf} from './table-layout.js';
 
@@ -232,6 +232,14 @@ function drawBulk(table, text, need) {
 function csvField(/** @type {string} */ value) {
   const text = /^'*[=+\-@\t\r]/.test(value) ? `'${value}` : value;
   return /[",;\t\r\n]|^ | $/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/** Copies the visible cells of the selected rows for a spreadsheet. @param {Table} table */
+export function copySelected({rows, columns, selected}) {
+  const keys = new Set([...rows.map(({key}) => key), ...selected.keys()]);
+  const lines = [...keys].filter((key) => selected.has(key)).map((key) =>
+    columns.map((column) => csvField(textOf(column, selected.get(key)))).join('\t'));
+  copy(lines.join('\n'), counted(lines.length, 'row'));
 }
 
 // The column names that an import reads as fields or ignores. An import reads any other column as a

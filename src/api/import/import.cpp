@@ -66,6 +66,14 @@ base::Result<ipam::OnConflict, http::Response> on_conflict_of(const Query& query
               fmt::format("on_conflict must be fail, skip or update, not {}", quoted(*text))));
 }
 
+base::Result<SubnetLengths, http::Response> subnet_lengths_of(const Query& query) {
+  const std::string* text = query.find("create_subnets");
+  if (!text) return SubnetLengths();
+  if (auto lengths = parse_subnet_lengths(*text)) return *std::move(lengths);
+  return base::fail(invalid_parameter(
+      fmt::format("create_subnets must be {}, not {}", subnet_lengths_syntax, quoted(*text))));
+}
+
 // Without its line ends a file is one heading or one comment, in which its addresses stand.
 bool may_have_lost_line_ends(std::string_view body) {
   const std::size_t first = body.find_first_not_of(" \t");
@@ -124,6 +132,9 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
   });
   if (errors.empty()) {
     transfer::arrange(piece.plan.rows);
+    NameAdvisor names;
+    for (const transfer::Row& row : piece.plan.rows) names.add(row);
+    piece.plan.advice = names.advice(findings);
     return std::nullopt;
   }
   base::stable_sort(errors, std::cref(piece.order));
@@ -166,6 +177,8 @@ Body import_rows(const Call& call) {
   if (!encoding) return Answer{encoding.error()};
   auto options = read_options_of(call);
   if (!options) return Answer{options.error()};
+  const auto subnet_lengths = subnet_lengths_of(call.query);
+  if (!subnet_lengths) return Answer{subnet_lengths.error()};
   const auto clears_empty = call.query.boolean("clear_empty");
   if (!clears_empty) return Answer{clears_empty.error()};
   const auto is_strict = call.query.boolean("strict");
@@ -182,6 +195,7 @@ Body import_rows(const Call& call) {
   piece->clears_empty = *clears_empty;
   piece->is_strict = *is_strict;
   piece->on_conflict = *on_conflict;
+  piece->subnet_lengths = *subnet_lengths;
   piece->vrf = call.query.text("vrf").value_or("");
   piece->read = [format = *format, named = *encoding, options = *std::move(options),
                  body = std::string(call.request.body)](const ipam::StateMachine& state,
@@ -205,7 +219,7 @@ Routes import_routes() {
        .access = for_allocators,
        .traits = Trait::plan_write | Trait::own_body,
        .parameters = {"format", "on_conflict", "encoding", "clear_empty", "dry_run", "column",
-                      "vrf", "strict"},
+                      "vrf", "strict", "create_subnets"},
        .filters = {"column"},
        .group = "bulk",
        .summary = "Import networks, allocations, VLANs and other objects from a file",

@@ -11,6 +11,7 @@
 
 #include "api/core/caller.hpp"
 #include "api/core/problems.hpp"
+#include "api/import/import_advice.hpp"
 #include "ipam/model/command.hpp"
 #include "transfer/rows/findings.hpp"
 #include "transfer/rows/row.hpp"
@@ -38,6 +39,7 @@ struct ImportPlan {
   // The existing networks that the file implies without listing them, as pairs of VRF name and
   // prefix.
   std::set<std::pair<std::string, ipam::Prefix>> implied;
+  std::vector<ImportAdvice> advice = {};
 };
 
 ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail);

@@ -47,6 +47,21 @@ void write_how_read(JsonWriter& json, const ImportedFile& file,
   write_file_messages(json, "warnings", warnings);
 }
 
+void write_import_advice(JsonWriter& json, const std::vector<ImportAdvice>& advice) {
+  if (advice.empty()) return;
+  json.key("advice");
+  json.begin_array();
+  for (const ImportAdvice& one : advice) {
+    json.begin_object();
+    json.text("detail", one.detail());
+    json.count("count", one.count);
+    json.text("parameter", one.parameter);
+    json.text("value", one.value);
+    json.end_object();
+  }
+  json.end_array();
+}
+
 void write_changed_fields(JsonWriter& json, const std::vector<ImportChange::Field>& fields) {
   json.key("fields");
   json.begin_object();
@@ -143,6 +158,33 @@ ImportPlan::Refused refused_by_command(const ipam::Error& error, std::uint64_t r
   return {0, problem_of(error.code), detail_for_users(error)};
 }
 
+// Only the first row for a new object creates it. Later rows are compared with its values.
+std::vector<ImportChange> with_repeats_compared(const ImportedFile& file,
+                                                const ipam::ImportReport& report) {
+  std::set<std::size_t> refused;
+  for (const ipam::Error& error : report.refused)
+    if (error.operation) refused.insert(*error.operation);
+  const bool updates = file.on_conflict == ipam::OnConflict::update;
+  std::vector<ImportChange> changes = file.changes;
+  std::map<std::string, std::map<std::string, std::string>> created;
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    ImportChange& change = changes[i];
+    // Fields for different kinds of objects may share a key.
+    if (change.action != "create" || refused.contains(i) || change.object.starts_with("field "))
+      continue;
+    const auto [values, is_first] = created.try_emplace(change.object);
+    for (ImportChange::Field& field : change.fields) {
+      std::string& value = values->second.try_emplace(field.name, field.before).first->second;
+      field.before = value;
+      if (is_first || updates) value = field.after;
+    }
+    if (is_first) continue;
+    std::erase_if(change.fields, [](const auto& field) { return field.before == field.after; });
+    change.action = updates && !change.fields.empty() ? "update" : "keep";
+  }
+  return changes;
+}
+
 // Removes from a preview what the state machine did not apply.
 std::vector<ImportChange> applied_changes(std::vector<ImportChange> changes,
                                           const ipam::ImportReport& report) {
@@ -228,8 +270,10 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
   }
   json.end_array();
   write_how_read(json, file, all_row_warnings(report, file));
+  // If all objects exist, they may have what the file lacks.
+  if (report.created > 0 || !refused.empty()) write_import_advice(json, file.plan.advice);
   if (file.is_dry_run) {
-    const std::vector<ImportChange> changes = applied_changes(file.changes, report);
+    const auto changes = applied_changes(with_repeats_compared(file, report), report);
     write_import_changes(json, changes);
     write_previewed_rows(json, file, changes, report, refused);
   }
@@ -252,6 +296,7 @@ http::Response problem_with_file(Problem problem, const std::vector<transfer::Re
     write_file_position(json, first);
     write_file_messages(json, "errors", errors);
     write_how_read(json, file, file.warnings);
+    write_import_advice(json, file.plan.advice);
   });
 }
 

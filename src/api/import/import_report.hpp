@@ -23,6 +23,7 @@ struct ImportedFile {
   ipam::OnConflict on_conflict = ipam::OnConflict::fail;
   bool clears_empty = false;
   std::string vrf = {};  // This applies to rows that name no VRF. Empty means the default VRF.
+  SubnetLengths subnet_lengths = {};
   bool is_strict = false;
   bool is_dry_run = false;
   std::vector<ImportChange> changes;  // In a dry run, this has one element for each row of `plan`.

@@ -6,6 +6,7 @@
 #include "api/core/handlers.hpp"
 #include "api/core/steps/write.hpp"
 #include "api/import/import_rows.hpp"
+#include "api/import/missing_subnets.hpp"
 #include "api/import/netbox_rows.hpp"
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
@@ -42,6 +43,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   if (!ipam::rules_of(version).addresses_fill_gateways) ignore_gateway_marks(file.plan);
   drop_known(file.plan, state, caller);
+  add_missing_subnets(file.plan, file.subnet_lengths, state, caller);
   refuse_strays(file.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !file.plan.refused.empty()) {
     std::vector<transfer::ReadError> errors;
@@ -54,7 +56,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   add_missing_vrfs(file.plan, state, caller);
   if (file.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,
-                   fmt::format("the import has more than {} rows. Each VRF that the import must "
+                   fmt::format("the import has more than {} rows. Each VRF or subnet that it must "
                                "create counts as one additional row. Split the file",
                                ipam::operations_max));
   if (on_conflict == ipam::OnConflict::update &&

@@ -341,6 +341,9 @@ const FieldText parameters[] = {
      "existing record, and update applies the values in the row", R"("skip")"},
     {"strict", R"({"type":"boolean","default":false})",
      "Import nothing if a row would be refused or would get a warning that has a reason", "true"},
+    {"create_subnets", R"({"type":"string"})",
+     "Create subnets of this prefix length for addresses that have no network. A length above 32 "
+     "applies to IPv6, and 24,64 covers both families", R"("24")"},
     {"clear_empty", R"({"type":"boolean","default":false})",
      "With on_conflict=update, blank cells clear existing values", "true"},
     {"at", R"({"type":"string"})",

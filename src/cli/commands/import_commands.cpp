@@ -22,6 +22,7 @@
 #include "cli/support/imports/field_import.hpp"
 #include "cli/support/imports/import_includes.hpp"
 #include "cli/support/imports/import_output.hpp"
+#include "cli/support/imports/import_progress.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "cli/support/imports/import_spool.hpp"
 #include "cli/support/imports/source_comparison.hpp"
@@ -83,10 +84,17 @@ class Importer {
   }
 
   CommandResult import(ImportedFile& input) {
-    if (auto read = read_file(input); !read) return read;
+    auto read = read_file(input);
+    progress_.clear();
+    if (!read) return read;
+    if (auto checked = report_errors(); !checked) return checked;
     if (fields_error_) return base::fail(*fields_error_);
     if (spool_.count() == 0) context_.io.err << "the file has no rows\n";
-    return send_rows();
+    totals_.advice = names_.advice(reader_.findings());
+    auto sent = send_rows();
+    // If all objects exist, they may have what the file lacks.
+    if (sent && totals_.created == 0 && totals_.refused.empty()) totals_.advice.clear();
+    return sent;
   }
 
   CommandResult import(ImportSource& source, const SourceProgram& program) {
@@ -156,7 +164,6 @@ class Importer {
     return errors_.size() + reader_.findings().errors().size() >= transfer::Findings::errors_max;
   }
 
-  // Checks all of it; what is wrong is told line by line.
   CommandResult read_file(ImportedFile& input) {
     reader_.options().workbook = {transfer::workbook::local_unpacked_bytes_max, read_xls_cells,
                                   [this] { return keep_rows().ok(); }};
@@ -168,14 +175,13 @@ class Importer {
       reader_.feed(std::string_view(bytes).substr(0, static_cast<std::size_t>(stream.gcount())));
       if (auto kept = keep_rows(); !kept) return kept;
       if (before / progress_rows != spool_.count() / progress_rows)
-        context_.io.err << fmt::format("{} rows read so far; nothing has been sent yet\n",
-                                       spool_.count());
+        progress_.log(
+            fmt::format("{} rows read so far; nothing has been sent yet", spool_.count()));
     }
     if (input.is_broken()) return base::fail(failed("cannot read the file: nothing was imported"));
     if (!has_too_many_errors()) reader_.finish();
     if (auto kept = keep_rows(); !kept) return kept;
-    if (auto spooled = spool_rows(repeated_.take()); !spooled) return spooled;
-    return report_errors();
+    return spool_rows(repeated_.take());
   }
 
   // Returns the rows that contradict an earlier one. They are refused, because they would
@@ -212,7 +218,7 @@ class Importer {
     if (errors_.empty()) return base::Ok{};
     base::stable_sort(errors_, std::cref(findings.source_order()));
     print_how_read(context_.io.err, reader_);
-    for (const transfer::ReadError& error : errors_) context_.io.err << import_message(error);
+    print_import_errors(context_.io.err, errors_);
     return base::fail(failed(fmt::format("nothing was imported: the {} has {}{} error{}",
                                          is_file_ ? "file" : "source",
                                          is_incomplete ? "at least " : "", errors_.size(),
@@ -221,6 +227,7 @@ class Importer {
 
   // Rows are compared with as many others as one request holds, which bounds the memory.
   CommandResult keep_rows() {
+    progress_.show_read(reader_.findings().row_count());
     for (transfer::Row& row : reader_.take_rows()) {
       if (has_too_many_errors()) break;
       check_limits(row);
@@ -235,6 +242,7 @@ class Importer {
 
   CommandResult spool_rows(const std::vector<transfer::Row>& rows) {
     for (const transfer::Row& row : rows) {
+      names_.add(row);
       if (errors_.empty() && !spool_.add(row))
         return base::fail(failed("not enough disk space for temporary files: nothing was "
                                  "imported"));
@@ -272,7 +280,9 @@ class Importer {
       if (is_strict_ && !is_whole_ && !std::exchange(is_checked_, true))
         if (auto checked = check_batches(); !checked) return checked;
       const std::string body = next_piece(rows_max, bytes_max);
+      progress_.show_step(is_dry_run_ ? "Checking" : "Importing", totals_.rows, spool_.count());
       auto answer = post(body, on_conflict_, is_dry_run_);
+      progress_.clear();
       if (answer && answer->status == 413 && positions_.size() > 1) {
         if (std::exchange(is_whole_, false) && !is_dry_run_)
           context_.io.err << "the file is too large for one request, so it is sent in batches\n";
@@ -286,7 +296,7 @@ class Importer {
       unsent_.erase(unsent_.begin(), unsent_.begin() + std::ssize(positions_));
       const std::uint64_t rows = totals_.rows + positions_.size();
       if (totals_.rows / progress_step != rows / progress_step)
-        context_.io.err << fmt::format("{} of {} rows processed\n", rows, spool_.count());
+        progress_.log(fmt::format("{} of {} rows processed", rows, spool_.count()));
       totals_.rows = rows;
     }
     if (spool_.is_broken())
@@ -313,7 +323,9 @@ class Importer {
         body += unsent_[index].json;
         positions_.push_back({unsent_[index].position, unsent_[index].source});
       }
+      progress_.show_step("Checking", begin, spool_.count());
       auto answer = post(body, on_conflict_, true);
+      progress_.clear();
       if (answer && answer->status == 413 && end - begin > 1) {
         rows_max = batch.size() / 2;
         continue;
@@ -378,6 +390,7 @@ class Importer {
     }
     const boost::json::value value = client::parse_or_null(answer->body);
     const boost::json::object* report = value.if_object();
+    if (report) totals_.add_subnet_advice(*report);
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
     if (!report) return base::fail(failed("the import stopped because the server sent an "
                                           "unexpected response" + so_far()));
@@ -417,6 +430,8 @@ class Importer {
     if (is_strict_) query.emplace_back("strict", "true");
     if (clears_empty_ && on_conflict == "update") query.emplace_back("clear_empty", "true");
     if (const auto vrf = context_.arguments.get("vrf")) query.emplace_back("vrf", *vrf);
+    if (const auto lengths = context_.arguments.get("create-subnets"))
+      query.emplace_back("create_subnets", *lengths);
     return context_.client.perform(client::with_body(
         client::api_request(http::Method::post, "/import", query), "application/x-ndjson", body));
   }
@@ -485,24 +500,30 @@ class Importer {
       error.message += so_far();
       return error;
     }
-    std::uint64_t count = 0;
+    std::vector<transfer::ReadError> rows;
     bool has_existing_object = false;
-    const auto print = [&](const Place& place, std::string_view text, bool exists = false) {
+    const auto add = [&](const Place& place, std::string_view text, bool exists = false) {
       if (exists) has_existing_object = true;
-      if (++count <= transfer::Findings::errors_max)
-        context_.io.err << import_message({place.position, with_file_row(text), place.source});
+      rows.push_back({place.position, with_file_row(text), place.source});
     };
-    const boost::json::array* const errors = client::member(*problem, "errors").if_array();
-    if (errors != nullptr && text_of(*problem, "reason") == "IMPORT_NOT_CLEAN") {
-      for (const boost::json::value& one : *errors)
-        if (const auto* const row = one.if_object()) print(place_of(*row), text_of(*row, "detail"));
+    const bool is_unclean = text_of(*problem, "reason") == "IMPORT_NOT_CLEAN";
+    if (is_unclean) {
+      for (const auto& one : client::elements_of(client::member(*problem, "errors"))) {
+        if (!one.is_object()) continue;
+        add(place_of(one.get_object()), text_of(one.get_object(), "detail"));
+        rows.back().reason = text_of(one.get_object(), "reason");
+      }
+    } else if (!find_all_refused(body, add)) {
+      add(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
+    }
+    print_import_errors(context_.io.err, rows, transfer::Findings::errors_max);
+    const std::size_t count = rows.size();
+    if (is_unclean) {
       error.message = fmt::format("--strict found {}{} problem{}{}",
                                   count >= transfer::Findings::errors_max ? "at least " : "", count,
                                   count == 1 ? "" : "s", so_far());
       return error;
     }
-    if (!print_all_refused(body, print))
-      print(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     error.message =
         fmt::format("{} row{} cannot be imported{}", count, count == 1 ? "" : "s", so_far());
     if (has_existing_object && on_conflict_ == "fail")
@@ -512,8 +533,8 @@ class Importer {
 
   // A command says no more than the first row that is in the way: one that skips what is there, and
   // is only tried, tells all. False: it did not.
-  template <class Print>
-  bool print_all_refused(const std::string& body, const Print& print) {
+  template <class Add>
+  bool find_all_refused(const std::string& body, const Add& add) {
     const auto report = tried(body, "skip");
     if (!report) return false;
     // An outdated row is skipped with a warning, although its object may not exist.
@@ -535,9 +556,9 @@ class Importer {
         if (list == "changes" && (!is_there || outdated.contains(number_of(object, "position"))))
           continue;
         if (is_there)
-          print(place_of(object), text_of(object, "object") + " already exists", true);
+          add(place_of(object), text_of(object, "object") + " already exists", true);
         else
-          print(place_of(object), text_of(object, "detail"), is_taken(object));
+          add(place_of(object), text_of(object, "detail"), is_taken(object));
         is_any = true;
       }
     }
@@ -574,6 +595,8 @@ class Importer {
   std::vector<Place> positions_;  // in the file, of the rows of the piece
   std::optional<std::vector<ipam::CustomField>> custom_fields_;  // read when a table needs them
   std::optional<CommandError> fields_error_;
+  api::NameAdvisor names_;
+  ImportProgress progress_{context_.io};
   ImportTotals totals_;
 };
 
@@ -608,6 +631,9 @@ CommandResult check_import(const Arguments& arguments) {
   for (const std::string& text : arguments.all("column"))
     if (const auto column = transfer::parse_column_use(text); !column)
       return base::fail(usage("--column " + column.error()));
+  if (const auto text = arguments.get("create-subnets"); text && !api::parse_subnet_lengths(*text))
+    return base::fail(usage(
+        fmt::format("--create-subnets must be {}, not '{}'", api::subnet_lengths_syntax, *text)));
   const std::string on_conflict = import_conflict_mode(arguments);
   if (on_conflict != "fail" && on_conflict != "skip" && on_conflict != "update")
     return base::fail(
@@ -622,6 +648,8 @@ CommandResult report_import(Context& context, const Importer& importer, const Co
     print_import_report(context, importer.totals(), importer.reader());
   else if (importer.totals().rows > 0)  // The warnings concern the batches that were imported.
     print_how_read(context.io.err, importer.reader());
+  if (!done || context.format != OutputFormat::json)
+    print_import_advice(context, importer.totals());
   if (!done) return done;
   const std::size_t refused = importer.totals().refused.size();
   if (refused == 0) return base::Ok{};
@@ -688,6 +716,9 @@ std::vector<Command> import_commands() {
           .help = "import the file's column HEADER into the ipam field FIELD, such as "
                   "Notes=description. Use HEADER=ignore to skip a column",
           .repeats = true},
+         {"create-subnets", 0, "LENGTH",
+          "create subnets of this prefix length for addresses that have no network, such as 24 for "
+          "IPv4, 64 for IPv6, or 24,64"},
          {"vrf", 0, "VRF",
           "VRF (name or id) for the imported rows that do not name a VRF"},
          {"on-conflict", 0, "WHAT",

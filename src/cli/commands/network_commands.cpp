@@ -29,12 +29,6 @@ std::string status_unless_active(const boost::json::object& network) {
   return status == "active" ? "" : status;
 }
 
-// An import stores the Name column of a table as metadata. Such a table often has no description.
-std::string description_or_name(const boost::json::object& network) {
-  const std::string description = text_of(network, "description");
-  return description.empty() ? metadata_field("name")(network) : description;
-}
-
 std::vector<Column> network_columns() {
   return {
       {"ID", field("id")},
@@ -231,7 +225,8 @@ CommandResult network_add(Context& context) {
 }
 
 ListLayout network_layout(Context& context) {
-  ListLayout layout = is_for_terminal(context) ? network_overview() : ListLayout{network_columns()};
+  ListLayout layout =
+      is_for_terminal(context) ? network_overview(context) : ListLayout{network_columns()};
   layout.if_empty = "No networks found";
   return with_field_columns(context, "network", std::move(layout));
 }
@@ -306,6 +301,10 @@ CommandResult network_free(Context& context) {
   const auto subnets = [](const auto& block) { return subnets_64_in(text_of(block, "cidr")); };
   if (counts_subnets_64(context))
     layout.columns.push_back({"/64s", subnets, Shown::always, false, true, true});
+  if (is_for_terminal(context) && context.arguments.get("prefix-length") == "32" &&
+      context.arguments.positional(0).find(':') == std::string::npos)
+    context.io.err << "Note: these blocks are free for subnets, and may include network and "
+                      "broadcast addresses. 'ipam map' shows what is free for hosts.\n";
   constexpr std::uint64_t limit_default = 100;
   return print_unpaged_list(context, {"/networks/" + *id + "/free", query}, limit_default, layout);
 }

@@ -12,6 +12,7 @@
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/field_display.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/records.hpp"
 #include "cli/support/where_option.hpp"
 
 namespace cli {
@@ -259,12 +260,16 @@ CommandResult search(Context& context) {
     context.io.out << "Nothing found\n";
     return base::Ok{};
   }
+  const auto description = [&context](const boost::json::object& row) {
+    return is_for_terminal(context) && row.contains("cidr") ? description_or_name(row)
+                                                            : text_of(row, "description");
+  };
   print_rows(context,
              {{"Type", field("type")},
               {"ID", field("id")},
               {"Address", field("address")},
               {"Hostname", field("name"), Shown::always, true},
-              {"Description", field("description"), Shown::always, true, false, true},
+              {"Description", description, Shown::always, true, false, true},
               {"Tags", field("tags"), Shown::always, true, false, true},
               {"Match", field("match"), Shown::table_only, false, false, true}},
              rows);

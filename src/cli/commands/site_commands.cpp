@@ -81,7 +81,7 @@ base::Result<boost::json::object, CommandError> read_site(Client& client, const 
 }
 
 CommandResult print_site_networks(Context& context, const boost::json::object& site) {
-  ListLayout layout = network_overview();
+  ListLayout layout = network_overview(context);
   std::erase_if(layout.columns, [](const Column& column) { return column.title == "Site"; });
   return print_returned_list(context, boost::json::serialize(site.at("networks")), layout);
 }

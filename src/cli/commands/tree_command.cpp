@@ -12,6 +12,7 @@
 #include "cli/lists/list.hpp"
 #include "cli/support/drawing.hpp"
 #include "cli/support/lookup.hpp"
+#include "cli/support/records.hpp"
 #include "ipam/model/address.hpp"
 
 namespace cli {
@@ -134,7 +135,7 @@ class SortedPlan {
     if (format_ == OutputFormat::table) {
       pack(value_, text_of(row, "id"));
       pack_tree_row(value_,
-                    {0, ipam::to_string(*prefix), use_of(row), text_of(row, "description")});
+                    {0, ipam::to_string(*prefix), use_of(row), description_or_name(row)});
     }
     sorter_->add(key_, value_);
   }

@@ -8,6 +8,7 @@
 
 #include "cli/common/table.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/records.hpp"
 
 namespace cli {
 namespace {
@@ -118,7 +119,7 @@ ListLayout capacity_layout() {
            {"Available", field("available_ips"), Shown::csv_only, false, true},
            {"Observed", field("observed_ips"), Shown::csv_only, false, true},
            {"Growth per day", field("growth_per_day"), Shown::csv_only, false, true},
-           {"Description", field("description"), Shown::always, true, false, true}},
+           {"Description", description_or_name, Shown::always, true, false, true}},
           "No networks are running out"};
 }
 
@@ -187,11 +188,13 @@ std::string subnets_64_in(const std::string& cidr) {
   return ipam::to_string(ipam::U128{1} << (64 - prefix->length));
 }
 
-ListLayout network_overview() {
+ListLayout network_overview(const Context& context) {
   const auto unusual_status = [](const boost::json::object& network) {
     const std::string status = text_of(network, "status");
     return status == "active" ? "" : status;
   };
+  auto description = field("description");
+  if (is_for_terminal(context)) description = description_or_name;
   const std::vector<Column> columns = {
       {"ID", field("id")},
       {"CIDR", field("cidr")},
@@ -201,7 +204,7 @@ ListLayout network_overview() {
       {"Utilization", used_share, Shown::always, false, true, true},
       {"Status", unusual_status, Shown::table_only, false, false, true},
       {"Status", field("status"), Shown::csv_only},
-      {"Description", field("description"), Shown::always, true},
+      {"Description", description, Shown::always, true},
       {"Tags", field("tags"), Shown::always, true, false, true},
       {"Created", field("created_at"), Shown::csv_only},
       {"Updated", field("updated_at"), Shown::csv_only}};

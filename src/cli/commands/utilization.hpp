@@ -11,7 +11,7 @@ namespace cli {
 // Requests the statistics of each listed network if the output may need them.
 void add_stats_parameter(const Context& context, Query& query);
 // Shows networks sorted by address, with their VRF, VLAN, site and utilization.
-ListLayout network_overview();
+ListLayout network_overview(const Context& context);
 // Adds the utilization and the capacity to the fields that `ipam network show` prints.
 void add_usage_fields(boost::json::object& fields, const boost::json::object& stats);
 

@@ -26,6 +26,11 @@ std::function<std::string(const boost::json::object&)> metadata_field(std::strin
   };
 }
 
+std::string description_or_name(const boost::json::object& network) {
+  const std::string description = text_of(network, "description");
+  return description.empty() ? metadata_field("name")(network) : description;
+}
+
 CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,
                            std::string_view message) {
   if (!answer) return base::fail(answer.error());

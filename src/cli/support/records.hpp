@@ -25,6 +25,8 @@ struct RecordLayout {
 // Returns a function that reads the metadata value `key` from a record. That function returns an
 // empty string if the key is absent.
 std::function<std::string(const boost::json::object&)> metadata_field(std::string key);
+// An import stores the Name column of a table as metadata. Such a table often has no description.
+std::string description_or_name(const boost::json::object& network);
 
 // Prints the message and then one field per line. JSON and CSV output have no message.
 CommandResult print_record(Context& context, const ResponseBody& answer, const RecordLayout& layout,

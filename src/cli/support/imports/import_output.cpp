@@ -8,6 +8,7 @@
 #include <set>
 
 #include "api/core/warnings.hpp"
+#include "cli/common/shell_quoting.hpp"
 
 namespace cli {
 namespace {
@@ -60,6 +61,25 @@ boost::json::array described_changes(const ImportTotals& totals) {
   return rows;
 }
 
+bool needs_own_line(const transfer::ReadError& message) {
+  return message.reason == "ADDRESS_UNPROTECTED" || message.reason == "HOLDER_REPLACED";
+}
+
+// Returns a text such as "3-7, 9".
+std::string row_ranges_text(const std::set<std::uint64_t>& rows) {
+  constexpr std::size_t text_bytes_max = 200;
+  std::string text;
+  for (const std::uint64_t row : rows) {
+    if (rows.contains(row - 1)) {
+      if (!rows.contains(row + 1)) text += fmt::format("-{}", row);
+      continue;
+    }
+    if (text.size() > text_bytes_max) return text + " and others";
+    text += fmt::format("{}{}", text.empty() ? "" : ", ", row);
+  }
+  return text;
+}
+
 // Repeated warnings become one line, unless each names an address that needs attention.
 void print_import_warnings(std::ostream& out, const std::vector<transfer::ReadError>& warnings) {
   std::vector<std::string> texts;
@@ -67,8 +87,7 @@ void print_import_warnings(std::ostream& out, const std::vector<transfer::ReadEr
   for (const transfer::ReadError& warning : warnings) texts.push_back(warning.text);
   for (const std::vector<std::size_t>& group : api::group_warnings(texts)) {
     transfer::ReadError first = warnings[group.front()];
-    if (group.size() == 1 || first.reason == "ADDRESS_UNPROTECTED" ||
-        first.reason == "HOLDER_REPLACED") {
+    if (group.size() == 1 || needs_own_line(first)) {
       for (const std::size_t index : group) out << "warning: " << import_message(warnings[index]);
       continue;
     }
@@ -139,6 +158,13 @@ boost::json::object import_report_json(const ImportTotals& totals, const transfe
                                 {"format", std::string(transfer::to_string(reader.format()))}};
   report["columns"] = std::move(columns);
   report["warnings"] = std::move(warnings);
+  boost::json::array advice;
+  for (const api::ImportAdvice& one : totals.advice)
+    advice.push_back({{"detail", one.detail()},
+                      {"count", one.count},
+                      {"parameter", one.parameter},
+                      {"value", one.value}});
+  if (!advice.empty()) report["advice"] = std::move(advice);
   if (!totals.source_lists.empty()) {
     report["source"] = source_counts(totals);
     report["only_in_ipam"] = totals.only_in_ipam;
@@ -163,6 +189,19 @@ void print_refused_as_csv(Context& context, const boost::json::array& refused) {
 
 }  // namespace
 
+void ImportTotals::add_subnet_advice(const boost::json::object& response) {
+  const std::string parameter(api::ImportAdvice::for_subnets);
+  for (const boost::json::value& one : client::elements_of(client::member(response, "advice"))) {
+    auto lengths = api::parse_subnet_lengths(client::view_of(client::member(one, "value")));
+    if (!lengths || client::view_of(client::member(one, "parameter")) != parameter) continue;
+    if (advice.empty() || advice.back().parameter != parameter) advice.push_back({parameter, ""});
+    api::ImportAdvice& total = advice.back();
+    if (auto earlier = api::parse_subnet_lengths(total.value)) lengths->merge(*earlier);
+    total.value = api::subnet_lengths_text(*lengths);
+    total.count += client::whole_number_of(client::member(one, "count")).value_or(0);
+  }
+}
+
 std::string import_conflict_mode(const Arguments& arguments) {
   return arguments.get("on-conflict").value_or(arguments.positionals().empty() ? "update" : "fail");
 }
@@ -173,6 +212,45 @@ std::string import_message(const transfer::ReadError& message) {
     place += fmt::format("{}row {}", place.empty() ? "" : ", ", message.position);
   return fmt::format("{}{}{}\n", place, place.empty() ? "" : ": ",
                      with_import_advice(message.text));
+}
+
+void print_import_errors(std::ostream& out, const std::vector<transfer::ReadError>& errors,
+                         std::size_t lines_max) {
+  // Each sheet has its own groups, so that their row numbers are unambiguous.
+  std::map<std::string, std::size_t> sheets;
+  std::vector<std::string> texts;
+  texts.reserve(errors.size());
+  for (const transfer::ReadError& error : errors) {
+    const std::size_t sheet = sheets.try_emplace(error.source, sheets.size()).first->second;
+    const bool is_single = needs_own_line(error) || error.position == 0;
+    texts.push_back(is_single ? fmt::format("#{}", texts.size())
+                              : fmt::format("#{} {}", sheet, error.text));
+  }
+  std::size_t line_count = 0;
+  for (const std::vector<std::size_t>& group : api::group_warnings(texts)) {
+    if (++line_count > lines_max) break;
+    out << import_message(errors[group.front()]);
+    std::set<std::uint64_t> rows;
+    for (std::size_t i = 1; i < group.size(); ++i) rows.insert(errors[group[i]].position);
+    if (!rows.empty())
+      out << fmt::format("  and {} more such errors, in row{} {}\n", group.size() - 1,
+                         rows.size() == 1 ? "" : "s", row_ranges_text(rows));
+  }
+}
+
+void print_import_advice(Context& context, const ImportTotals& totals) {
+  const bool is_stored = totals.created > 0 && !context.arguments.has("dry-run");
+  for (const api::ImportAdvice& one : totals.advice) {
+    const std::string remedy =
+        one.parameter == api::ImportAdvice::for_names
+            ? fmt::format("To set the names, {} --column {}",
+                          is_stored ? "repeat the import with --on-conflict update" : "add",
+                          shell_quoted(one.value))
+            : fmt::format("To create the subnets, add --create-subnets {}, or your own prefix "
+                          "length",
+                          one.value);
+    context.io.err << fmt::format("advice: {}. {}\n", one.detail(), printable(remedy));
+  }
 }
 
 void print_how_read(std::ostream& out, const transfer::Reader& reader) {
@@ -212,11 +290,16 @@ void print_import_report(Context& context, const ImportTotals& totals,
   context.io.out << fmt::format("{} {}, {}, {} refused\n", totals.created,
                                 dry_run ? "would be created" : "created", existing,
                                 totals.refused.size());
+  std::vector<transfer::ReadError> errors;
   for (const boost::json::value& value : totals.refused) {
     const boost::json::object& row = value.as_object();
-    context.io.out << import_message({row.at("position").to_number<std::uint64_t>(),
-                                      text_of(row, "detail"), text_of(row, "source")});
+    transfer::ReadError error{row.at("position").to_number<std::uint64_t>(), text_of(row, "detail"),
+                              text_of(row, "source")};
+    // A script gets one line for each row.
+    if (context.io.is_terminal) errors.push_back(std::move(error));
+    else context.io.out << import_message(error);
   }
+  print_import_errors(context.io.out, errors);
   print_source_report(context.io.out, totals, dry_run);
   for (const boost::json::value& kind : totals.ignored)
     context.io.out << fmt::format("ignored: {} (count: {})\n",

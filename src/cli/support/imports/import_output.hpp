@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "api/import/import_advice.hpp"
 #include "cli/commands.hpp"
 #include "cli/support/imports/import_source.hpp"
 #include "transfer/reader.hpp"
@@ -29,6 +30,10 @@ struct ImportTotals {
   // Only a completed import from a running system has these.
   std::vector<SourceList> source_lists;
   boost::json::array only_in_ipam;
+  std::vector<api::ImportAdvice> advice;
+
+  // Adds the server's advice about the subnets of one batch.
+  void add_subnet_advice(const boost::json::object& response);
 };
 
 // Returns the value of --on-conflict, whose default is `update` for a running system.
@@ -36,6 +41,10 @@ std::string import_conflict_mode(const Arguments& arguments);
 
 // Returns a line such as "Berlin, row 3: the text".
 std::string import_message(const transfer::ReadError& message);
+// Prints one line for each error, or for many errors that differ only in their addresses.
+void print_import_errors(std::ostream& out, const std::vector<transfer::ReadError>& errors,
+                         std::size_t lines_max = SIZE_MAX);
+void print_import_advice(Context& context, const ImportTotals& totals);
 // Prints how the file was interpreted: its format, its columns, and the reader's warnings.
 void print_how_read(std::ostream& out, const transfer::Reader& reader);
 void print_import_report(Context& context, const ImportTotals& totals,

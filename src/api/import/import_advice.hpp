@@ -1,0 +1,50 @@
+// Finds what the result of an import would lack, and the option that supplies it. Unlike a warning,
+// advice reports no fault of the file. `ipam import` also uses this code, which does no I/O.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "transfer/rows/findings.hpp"
+
+namespace api {
+
+struct ImportAdvice {
+  static constexpr std::string_view for_names = "column";
+  static constexpr std::string_view for_subnets = "create_subnets";
+
+  std::string parameter;  // the parameter of POST /import that supplies what is missing
+  std::string value;
+  std::uint64_t count = 0;  // the number of rows that lack it
+
+  std::string detail() const;
+};
+
+// Proposes a column such as "Device" as the name, if no host of its sheet has one.
+class NameAdvisor {
+ public:
+  void add(const transfer::Row& row);
+  std::vector<ImportAdvice> advice(const transfer::Findings& findings) const;
+
+ private:
+  struct Sheet {
+    bool has_names = false;
+    std::map<std::string, std::uint64_t> hosts_by_key;
+  };
+
+  std::map<std::string, Sheet> sheets_;
+};
+
+// The prefix lengths of the subnets that an import creates for addresses outside all networks.
+using SubnetLengths = std::map<ipam::Family, int>;
+
+inline constexpr std::string_view subnet_lengths_syntax =
+    "a prefix length for IPv4 (1 to 32), one for IPv6 (33 to 128), or both, such as 24,64";
+std::optional<SubnetLengths> parse_subnet_lengths(std::string_view text);
+std::string subnet_lengths_text(const SubnetLengths& lengths);
+
+}  // namespace api

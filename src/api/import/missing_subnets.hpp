@@ -1,0 +1,15 @@
+// Finds the rows of an import whose network is in neither the file nor the address plan. This code
+// does no I/O.
+#pragma once
+
+#include "api/import/import_plan.hpp"
+
+namespace api {
+
+// Adds a row for each missing subnet whose family has a length, and advice about the others. If a
+// row names its network, that network is added instead.
+// REQUIRES: the rows are arranged.
+void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
+                         const ipam::StateMachine& state, const Caller& caller);
+
+}  // namespace api

@@ -1,0 +1,52 @@
+// The part of an import's preview that says what the result will lack, and offers the remedy.
+import {counted, make} from '../core/elements.js';
+
+/**
+ * @typedef {import('./preview.js').Preview} Preview
+ * @typedef {NonNullable<Api.ImportReport['advice']>[number]} Advice
+ */
+
+const ipv4Bits = 32;
+const ipv4Lengths = Array.from({length: 25}, (_, i) => 8 + i);
+const ipv6Lengths = [48, 52, 56, 60, 64, 80, 96, 112, 120, 126, 127, 128];
+
+/** @param {string} text @param {HTMLElement[]} controls */
+const offer = (text, ...controls) =>
+  make('div', {class: 'notice toolbar'}, make('span', {}, text), ...controls);
+
+/** @param {Preview} preview @param {string} text @param {() => unknown} act */
+const remedy = (preview, text, act) => make('button', {class: 'do', onclick: () => {
+  act();
+  preview.element.dispatchEvent(new Event('change'));
+  void preview.update();
+}}, text);
+
+/** @param {Preview} preview @param {Advice} advice */
+function nameOffer(preview, {count, value}) {
+  const header = value.slice(0, value.lastIndexOf('='));
+  return offer(`No column gives a name to ${counted(count, 'host')}.`,
+      remedy(preview, `Use "${header}" as the name`,
+          () => preview.corrections.set(header, 'name')));
+}
+
+/** @param {Preview} preview @param {Advice} advice */
+function subnetOffer(preview, {count, value}) {
+  const menus = value.split(',').map(Number).map((proposed) => {
+    const isIpv4 = proposed <= ipv4Bits;
+    return make('select', {'aria-label': `Length of the IPv${isIpv4 ? 4 : 6} subnets`},
+        ...(isIpv4 ? ipv4Lengths : ipv6Lengths).map((length) =>
+          make('option', {value: length, selected: length === proposed}, `/${length}`)));
+  });
+  return offer(`No subnet exists yet for ${counted(count, 'row')}. Check the prefix length:`,
+      ...menus, remedy(preview, 'Add the missing subnets',
+          () => (preview.options.subnets = menus.map((menu) => menu.value).join())));
+}
+
+/** @param {Preview} preview @param {Advice[]} advice */
+export function offersOf(preview, advice) {
+  const {subnets} = preview.options;
+  return [...advice.map((one) => (one.parameter === 'column' ? nameOffer(preview, one) :
+    one.parameter === 'create_subnets' && subnetOffer(preview, one))),
+  subnets && offer(`Missing subnets are added as /${subnets.replace(',', ' and /')}.`,
+      remedy(preview, 'Change', () => (preview.options.subnets = '')))];
+}
