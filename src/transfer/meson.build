@@ -97,6 +97,8 @@ transfer_sources = files(
   'plan_formats.cpp',
   'reader.cpp',
   'sighting_reader.cpp',
+  'text/spreadsheet_values.cpp',
+  'tables/field_cells.cpp',
 )
 transfer_lib = static_library('transfer', transfer_sources,
   dependencies: [usual, base, ipam, boost_json, file_libraries])

@@ -10,10 +10,21 @@
 
 namespace {
 
+// Each field is named after its type.
+const std::vector<ipam::CustomField>& typed_fields() {
+  using enum ipam::FieldType;
+  static const std::vector<ipam::CustomField> fields = {{{}, "text", {"allocation"}, text},
+                                                        {{}, "integer", {"allocation"}, integer},
+                                                        {{}, "boolean", {"allocation"}, boolean},
+                                                        {{}, "date", {"allocation"}, date}};
+  return fields;
+}
+
 // None where the file has errors: its rows are of no use then.
 std::vector<transfer::Row> read(transfer::Format format, std::string_view text,
                                 std::size_t piece) {
   transfer::Reader reader(format);
+  reader.options().custom_fields = typed_fields;
   while (!text.empty()) {
     reader.feed(text.substr(0, piece));
     text.remove_prefix(std::min(piece, text.size()));

@@ -44,6 +44,7 @@ struct Selection {
   std::optional<ipam::Prefix> within;
   Filter filter;
   bool has_fields = false;  // Only a complete JSON export has their definitions.
+  bool has_field_columns = false;
 
   bool admits(const ipam::Network& candidate) const {
     return has(candidate) && (!within || within->contains(candidate.prefix)) &&
@@ -83,6 +84,12 @@ struct Selection {
   }
 };
 
+void write_field(std::string& out, const ipam::CustomField& field, const Selection& selection,
+                 ExportFile& file) {
+  if (selection.has_fields) file.write(out, transfer::FieldRow{field});
+  if (selection.has_field_columns) file.add_column(field);
+}
+
 void write_vrfs(std::string& out, const auto& plan, const Selection& selection, ExportFile& file) {
   if (selection.network || selection.within) return;
   plan.visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
@@ -103,9 +110,8 @@ class ExportSource final : public http::BodySource {
         matching_(selection_.matching_networks()),
         hosts_(selection_.sparse_hosts()),
         file_(std::move(file)) {
-    if (!selection_.has_fields) return;
     for (const auto& [id, field] : state.catalog().custom_fields())
-      file_.write(definitions_, transfer::FieldRow{field});
+      write_field(definitions_, field, selection_, file_);
   }
 
   void next(std::function<void(Piece)> done) override {
@@ -284,6 +290,8 @@ base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& s
     selection.vrf = vrf->id;
   }
   selection.has_fields = selection.has_catalog() && wanted.format == transfer::ExportFormat::json;
+  selection.has_field_columns =
+      wanted.format == transfer::ExportFormat::csv || wanted.format == transfer::ExportFormat::xlsx;
   return selection;
 }
 
@@ -360,10 +368,11 @@ class PastExport {
   }
 
   Task<http::Response> write() {
-    const auto write_field = [this](const ipam::CustomField& field) {
-      file_.write(out_.body, transfer::FieldRow{field});
+    const auto add_field = [this](const ipam::CustomField& field) {
+      write_field(out_.body, field, selection_, file_);
     };
-    if (selection_.has_fields) co_await visit_at<ipam::CustomField>(steps_, at_, write_field);
+    if (selection_.has_fields || selection_.has_field_columns)
+      co_await visit_at<ipam::CustomField>(steps_, at_, add_field);
     if (selection_.has_catalog()) {
       co_await write_records<ipam::Label>();
       co_await write_records<ipam::Vlan>();

@@ -71,9 +71,16 @@ transfer::LabelRow export_row(const ipam::Label& label) {
   return {label.kind, label.name, label.slug, label.description, label.metadata};
 }
 
+void ExportFile::add_column(const ipam::CustomField& field) {
+  const auto add = [&](auto& writer) {
+    if constexpr (requires { writer.table(); }) writer.table().add_field(field);
+  };
+  std::visit(add, writer_);
+}
+
 void ExportFile::write(std::string& out, const transfer::Object& object) {
   const auto add_catalog_columns = [](auto& writer) {
-    if constexpr (requires { writer.add_catalog_columns(); }) writer.add_catalog_columns();
+    if constexpr (requires { writer.table(); }) writer.table().add_catalog();
   };
   if (!has_begun_ && transfer::is_catalog_row(object)) std::visit(add_catalog_columns, writer_);
   begin(out);

@@ -38,6 +38,23 @@ bool is_exported_row(const std::vector<Field>& fields) {
          type == "label";
 }
 
+// Puts the entries back that Row::column_values have replaced, and returns those values.
+std::vector<Field> take_column_values(json::value& row) {
+  std::vector<Field> values;
+  if (!row.get_object().contains("display")) return values;
+  boost::system::error_code ec;
+  const json::value* const replaced = row.find_pointer("/display/0/replaced", ec);
+  json::value* const metadata = row.get_object().if_contains("metadata");
+  if (!replaced || !replaced->is_object() || !metadata || !metadata->is_object()) return values;
+  for (const auto& entry : replaced->get_object()) {
+    json::value& value = metadata->get_object()[entry.key()];
+    values.push_back(column_value_field(entry.key(), text_of(value)));
+    value = entry.value();
+    if (value.is_null()) metadata->get_object().erase(entry.key());
+  }
+  return values;
+}
+
 }  // namespace
 
 void DocumentReader::feed(std::string_view text, Findings& findings) {
@@ -168,7 +185,7 @@ std::optional<std::size_t> JsonReader::end_of_object() {
 
 void JsonReader::read_object(std::string_view text, Findings& findings) {
   const std::uint64_t position = is_array_ ? ++object_ : line_;
-  const auto value = parse_document(text);
+  auto value = parse_document(text);
   if (!value) return findings.refuse(position, value.error());
   const json::object* members = value->if_object();
   if (members == nullptr) return findings.refuse(position, "the row is not a JSON object");
@@ -177,6 +194,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
     if (!field) return findings.refuse(position, field.error());
     return findings.add(position, FieldRow{*std::move(field)});
   }
+  const std::vector<Field> column_values = take_column_values(*value);
   std::vector<Field> fields;
   fields.reserve(members->size());
   const json::value* derived = members->if_contains("derived");
@@ -202,6 +220,7 @@ void JsonReader::read_object(std::string_view text, Findings& findings) {
   }
   clear_empty(fields, findings);
   if (derived != nullptr) add_field(fields, derived_field({}).name, *derived);
+  fields.insert(fields.end(), column_values.begin(), column_values.end());
   add_object(std::move(fields), position, findings);
 }
 

@@ -8,10 +8,12 @@
 #include <boost/json/string.hpp>
 #include <boost/json/value.hpp>
 
+#include "ipam/model/catalog/field_values.hpp"
 #include "transfer/export/zone.hpp"
 #include "transfer/rows/field_rows.hpp"
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/text/formula_escaping.hpp"
+#include "transfer/text/spreadsheet_values.hpp"
 
 namespace transfer {
 
@@ -172,6 +174,32 @@ void write_csv(std::string& out, const std::vector<std::string>& cells, ForWhom 
   out += '\n';
 }
 
+// A value that a spreadsheet program has converted would look like an edit, so it gets the same
+// apostrophe as a formula.
+void mark_field_texts(std::vector<std::string>& cells, const ExportColumns& table,
+                      const Object& object) {
+  for (std::size_t i = table.first_field(); i < cells.size(); ++i) {
+    std::string& text = cells[i];
+    if (text.empty() || table.has_type(ipam::FieldType::date, object, i, text) ||
+        table.has_type(ipam::FieldType::boolean, object, i, text))
+      continue;
+    if (may_be_converted(text) && !needs_text_mark(text)) text.insert(0, 1, '\'');
+  }
+}
+
+// Row describes this member.
+void write_replaced_entries(std::string& out, ipam::Metadata& metadata,
+                            const ipam::Metadata& column_values) {
+  if (column_values.empty()) return;
+  boost::json::object replaced;
+  for (const auto& [key, value] : column_values) {
+    boost::json::value& entry = replaced[key];
+    if (metadata.contains(key)) entry = metadata[key];
+    metadata[key] = value;
+  }
+  out += R"(,"display":[{"replaced":)" + boost::json::serialize(replaced) + "}]";
+}
+
 // Of a field that a row resets: what a reader takes for that.
 std::string_view reset_text(std::string_view name) {
   if (name == "pool") return "false";
@@ -190,7 +218,7 @@ void write_json_list(std::string& out, std::string_view name,
 }
 
 void write_json(std::string& out, Texts texts, const std::vector<std::string>& resets,
-                const std::vector<std::string>& derived) {
+                const std::vector<std::string>& derived, const ipam::Metadata& column_values) {
   out += '{';
   const auto write_texts = [&](const auto& names) {
     for (const auto& [name, text] : names)
@@ -200,7 +228,7 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
   write_texts(later_columns);
   write_texts(catalog_columns);
   write_json_list(out, "tags", texts.tags);
-  bool has_metadata = !texts.metadata.empty();
+  bool has_metadata = !texts.metadata.empty() || !column_values.empty();
   for (const std::string& name : resets) {
     constexpr std::string_view of_entry = "metadata.";
     has_metadata = has_metadata || name.starts_with("metadata");
@@ -209,6 +237,7 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
     else if (name != "metadata")
       out += fmt::format(",\"{}\":\"{}\"", name, reset_text(name));
   }
+  write_replaced_entries(out, texts.metadata, column_values);
   if (has_metadata) out += ",\"metadata\":" + metadata_json(texts.metadata);
   if (texts.is_implied) out += ",\"implied\":true";
   write_json_list(out, "derived", derived);
@@ -250,7 +279,36 @@ std::string_view media_type(ExportFormat format) {
   UNREACHABLE();
 }
 
-std::vector<std::string> table_header(bool has_catalog_columns) {
+void ExportColumns::add_field(const ipam::CustomField& field) {
+  if (field.key == "hostname" || field.key == "description" || field.key == "owner") return;
+  const auto known = std::ranges::find_if(
+      fields_, [&field](const auto& fields) { return fields.front().key == field.key; });
+  // The choices can be long, and are not needed.
+  (known != fields_.end() ? *known : fields_.emplace_back())
+      .push_back({.id = field.id, .key = field.key, .kinds = field.kinds, .type = field.type});
+}
+
+std::size_t ExportColumns::first_field() const {
+  constexpr std::size_t other_columns = 3;  // tags, metadata and revision
+  return std::size(columns) + later_columns.size() + other_columns +
+         (has_catalog_ ? std::size(catalog_columns) : 0);
+}
+
+bool ExportColumns::has_type(ipam::FieldType type, const Object& object, std::size_t column,
+                             std::string_view cell) const {
+  const auto fits = [&](const ipam::CustomField& field) {
+    return field.type == type && applies_to_row(field, object) && is_normal_value(field, cell);
+  };
+  return column >= first_field() && std::ranges::any_of(fields_.at(column - first_field()), fits);
+}
+
+bool ExportColumns::has_only_dates(std::size_t column) const {
+  const auto is_date = [](const auto& field) { return field.type == ipam::FieldType::date; };
+  return column >= first_field() && column < first_field() + fields_.size() &&
+         std::ranges::all_of(fields_[column - first_field()], is_date);
+}
+
+std::vector<std::string> ExportColumns::header() const {
   std::vector<std::string> header;
   const auto add_all = [&](const auto& names) {
     for (const auto& [name, text] : names) header.emplace_back(name);
@@ -258,15 +316,16 @@ std::vector<std::string> table_header(bool has_catalog_columns) {
   add_all(columns);
   header.insert(header.end(), {"tags", "metadata"});
   add_all(later_columns);
-  if (has_catalog_columns) add_all(catalog_columns);
+  if (has_catalog_) add_all(catalog_columns);
   header.emplace_back("revision");
+  for (const auto& fields : fields_) header.push_back("metadata." + fields.front().key);
   return header;
 }
 
-std::vector<std::string> table_cells(const Object& object, bool has_catalog_columns) {
+std::vector<std::string> ExportColumns::cells(const Object& object) const {
   Texts texts = std::visit(ToTexts(), object);
   std::vector<std::string> cells;
-  cells.reserve(std::size(columns) + 3 + later_columns.size() + std::size(catalog_columns));
+  cells.reserve(first_field() + fields_.size());
   const auto add_all = [&](const auto& names) {
     for (const auto& [name, text] : names) cells.push_back(std::move(texts.*text));
   };
@@ -274,26 +333,34 @@ std::vector<std::string> table_cells(const Object& object, bool has_catalog_colu
   cells.push_back(join_tags(texts.tags));
   cells.push_back(texts.metadata.empty() ? "" : metadata_json(texts.metadata));
   add_all(later_columns);
-  if (has_catalog_columns) add_all(catalog_columns);
+  if (has_catalog_) add_all(catalog_columns);
   cells.push_back(std::move(texts.revision));
+  for (const auto& fields : fields_) {
+    const auto entry = texts.metadata.find(fields.front().key);
+    cells.push_back(entry != texts.metadata.end() ? entry->second : std::string());
+  }
   return cells;
 }
 
 void Writer::begin(std::string& out) const {
-  if (format_ == ExportFormat::csv) write_csv(out, table_header(has_catalog_columns_), readers_);
+  if (format_ == ExportFormat::csv) write_csv(out, table_.header(), readers_);
   if (format_ == ExportFormat::hosts) out += "# by ipam\n";
 }
 
 void Writer::write(std::string& out, const Object& object, const std::vector<std::string>& resets,
-                   const std::vector<std::string>& derived) const {
+                   const std::vector<std::string>& derived,
+                   const ipam::Metadata& column_values) const {
   if (const auto* const definition = std::get_if<FieldRow>(&object)) {
     if (format_ == ExportFormat::json) out += field_row_text(definition->field) + "\n";
     return;
   }
-  if (format_ == ExportFormat::csv)
-    return write_csv(out, table_cells(object, has_catalog_columns_), readers_);
+  if (format_ == ExportFormat::csv) {
+    std::vector<std::string> cells = table_.cells(object);
+    if (readers_ == ForWhom::people) mark_field_texts(cells, table_, object);
+    return write_csv(out, cells, readers_);
+  }
   if (format_ == ExportFormat::json) {
-    write_json(out, std::visit(ToTexts(), object), resets, derived);
+    write_json(out, std::visit(ToTexts(), object), resets, derived, column_values);
     return;
   }
   const AllocationRow* row = std::get_if<AllocationRow>(&object);

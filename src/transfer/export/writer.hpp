@@ -34,10 +34,29 @@ inline bool is_dhcp_format(ExportFormat format) {
 std::optional<ExportFormat> parse_export_format(std::string_view text);
 std::string_view media_type(ExportFormat format);
 
-// The header and the cells of an exported table. See Writer::add_catalog_columns().
-// REQUIRES: the object is not a FieldRow.
-std::vector<std::string> table_header(bool has_catalog_columns);
-std::vector<std::string> table_cells(const Object& object, bool has_catalog_columns);
+// The columns of an exported table. They must not change once the header has been written.
+class ExportColumns {
+ public:
+  // Adds the columns of VLAN and label rows. A file without such rows does not have them.
+  void add_catalog() { has_catalog_ = true; }
+  // Appends the column metadata.KEY, unless the field's values already have a column.
+  void add_field(const ipam::CustomField& field);
+
+  std::vector<std::string> header() const;
+  // REQUIRES: the object is not a FieldRow.
+  std::vector<std::string> cells(const Object& object) const;
+  // Returns the index at which the columns of the fields begin.
+  std::size_t first_field() const;
+  // Returns whether the cell is a valid value of a field of this type, which is date or boolean.
+  bool has_type(ipam::FieldType type, const Object& object, std::size_t column,
+                std::string_view cell) const;
+  bool has_only_dates(std::size_t column) const;
+
+ private:
+  bool has_catalog_ = false;
+  // The fields of each column. A key can have a different one for each kind of object.
+  std::vector<std::vector<ipam::CustomField>> fields_;
+};
 
 // Of a CSV: people open it in a spreadsheet, which would calculate some texts
 // (formula_escaping.hpp).
@@ -49,20 +68,19 @@ class Writer {
   explicit Writer(ExportFormat format, ForWhom readers = ForWhom::people)
       : format_(format), readers_(readers) {}
 
-  // Adds the CSV columns of VLAN and label rows. A file without such rows does not have them.
-  // REQUIRES: nothing has been written yet.
-  void add_catalog_columns() { has_catalog_columns_ = true; }
+  ExportColumns& table() { return table_; }  // Only csv has columns.
   // What stands before all rows.
   void begin(std::string& out) const;
-  // Nothing where the format has no place for it. Only json has `resets` and `derived` (Row).
+  // Nothing where the format has no place for it. Only json has the other members of Row.
   void write(std::string& out, const Object& object,
              const std::vector<std::string>& resets = {},
-             const std::vector<std::string>& derived = {}) const;
+             const std::vector<std::string>& derived = {},
+             const ipam::Metadata& column_values = {}) const;
 
  private:
   ExportFormat format_;
   ForWhom readers_;
-  bool has_catalog_columns_ = false;
+  ExportColumns table_;
 };
 
 }  // namespace transfer

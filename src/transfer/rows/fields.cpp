@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
@@ -17,6 +18,7 @@ namespace {
 
 constexpr std::string_view metadata_prefix = "metadata.";
 constexpr std::string_view derived_field_name = "derived";
+constexpr std::string_view column_value_name = "column_value";
 
 // A whole number as spreadsheets write it: "120.0".
 std::string without_point(std::string text) {
@@ -530,6 +532,16 @@ Type guessed_type(const Record& record) {
   return is_vrf ? Type::vrf : Type::unknown;
 }
 
+void add_column_value(const Field& field, Reading& reading) {
+  const std::string key = metadata_key(field.label);
+  std::string& value = reading.column_values[key];
+  if (value.empty()) value = field.value;
+  if (field.value.empty() || field.value == value) return;
+  reading.errors.push_back(
+      fmt::format("{}: one column has {:?}, but another has {:?}: remove one of the two values",
+                  key, value, field.value));
+}
+
 }  // namespace
 
 std::string_view row_type_named(std::string_view text) {
@@ -561,6 +573,11 @@ Field derived_field(const std::vector<std::string>& names) {
 
 Field unknown_revision_field() { return {"revision", std::string(unknown_revision), {}}; }
 
+Field column_value_field(std::string_view key, std::string value) {
+  return {std::string(column_value_name), std::move(value),
+          std::string(metadata_prefix).append(key)};
+}
+
 Reading object_of(std::vector<Field> fields) {
   Reading reading;
   std::string revision;
@@ -571,7 +588,8 @@ Reading object_of(std::vector<Field> fields) {
     if (name == derived_field_name) reading.derived = split_tags(field.value);
     if (const auto id = field.label == "id" ? parse_netbox_id(field.value) : std::nullopt)
       reading.netbox_id = id;
-    return name == derived_field_name || name == "revision";
+    if (name == column_value_name) add_column_value(field, reading);
+    return name == derived_field_name || name == "revision" || name == column_value_name;
   });
   if (std::ranges::any_of(fields, is_end_of_lease)) reading.derived = lease_fields();
   Record record(std::move(fields), reading);
@@ -589,6 +607,9 @@ Reading object_of(std::vector<Field> fields) {
                         "name of a VRF");
   }
   if (!reading.errors.empty()) reading.object.reset();
+  if (reading.object && std::holds_alternative<VrfRow>(*reading.object))
+    for (const auto& entry : std::exchange(reading.column_values, {}))
+      record.ignore(fmt::format("{}{} of a vrf", metadata_prefix, entry.first));
   // The five kinds of labels share their ids, so none can keep that of NetBox.
   if (reading.netbox_id && named == Type::label) reading.netbox_id.emplace();
   if (reading.object) set_revision(*reading.object, revision);
@@ -629,7 +650,7 @@ void add_reading(Reading reading, std::uint64_t position, Findings& findings) {
   for (std::string& kind : reading.ignored) findings.ignore(std::move(kind));
   if (reading.object)
     findings.add(position, *std::move(reading.object), std::move(reading.resets),
-                 std::move(reading.derived), reading.netbox_id);
+                 std::move(reading.derived), reading.netbox_id, std::move(reading.column_values));
 }
 
 }  // namespace transfer

@@ -24,6 +24,9 @@ Field derived_field(const std::vector<std::string>& names);
 // Returns the field that marks a record as written by a program at an unknown time.
 Field unknown_revision_field();
 
+// Returns the field that becomes an entry of Row::column_values.
+Field column_value_field(std::string_view key, std::string value);
+
 // What a record gives. Every value of it is in the object, in `errors` or in `ignored`.
 struct Reading {
   std::optional<Object> object;      // none: see errors, or it is all ignored
@@ -32,6 +35,7 @@ struct Reading {
   std::vector<std::string> errors;   // all that is wrong with it, each with the name of its column
   std::vector<std::string> ignored;  // kinds of Ignored, one for each value
   std::optional<ipam::NetboxId> netbox_id = {};
+  ipam::Metadata column_values = {};  // of Row
 };
 
 // `type` is vrf, network, allocation, reservation, vlan or label, and it is inferred if it is

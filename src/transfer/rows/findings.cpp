@@ -54,11 +54,13 @@ base::Result<ColumnUse, std::string> parse_column_use(std::string_view text) {
 }
 
 void Findings::add(std::uint64_t position, Object&& object, std::vector<std::string> resets,
-                   std::vector<std::string> derived, std::optional<ipam::NetboxId> netbox_id) {
+                   std::vector<std::string> derived, std::optional<ipam::NetboxId> netbox_id,
+                   ipam::Metadata column_values) {
   if (is_over_) return;
   if (rows_.size() >= rows_max_)
     return stop(position, fmt::format("the file has more than {} rows: split the file", rows_max_));
   bytes_ += string_bytes(resets) + string_bytes(derived);
+  for (const auto& [key, value] : column_values) bytes_ += key.size() + value.size();
   bytes_ += std::visit([](const auto& row) { return string_bytes(row); }, object);
   if (has_too_many_bytes())
     return stop(position, fmt::format("the text in the rows exceeds the limit of {} bytes: split "
@@ -66,6 +68,7 @@ void Findings::add(std::uint64_t position, Object&& object, std::vector<std::str
   skipped_.add_row(object);
   rows_.push_back(
       {position, std::move(object), std::move(resets), source_, std::move(derived), netbox_id});
+  rows_.back().column_values = std::move(column_values);
   ++row_count_;
 }
 

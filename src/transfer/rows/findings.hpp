@@ -86,6 +86,7 @@ struct ReadOptions {
   // it reads the file on its I/O thread.
   bool is_upload = false;
   // Returns the custom fields. It is called only for a table with a column that might name one.
+  // They must stay unchanged while the file is read.
   std::function<const std::vector<ipam::CustomField>&()> custom_fields = {};
 };
 
@@ -103,7 +104,8 @@ class Findings {
 
   void limit_rows_to(std::size_t bytes) { bytes_max_ = bytes; }
   void add(std::uint64_t position, Object&& object, std::vector<std::string> resets = {},
-           std::vector<std::string> derived = {}, std::optional<ipam::NetboxId> netbox_id = {});
+           std::vector<std::string> derived = {}, std::optional<ipam::NetboxId> netbox_id = {},
+           ipam::Metadata column_values = {});
   // Adds `bytes` to the total size of the column names that were copied into fields, and stops the
   // import if the total is too large. The limit exists because copying takes time even if no row
   // keeps the name.

@@ -117,6 +117,11 @@ class RowCombiner {
     if constexpr (requires { row.metadata; }) combine_metadata(row.metadata, later.metadata);
   }
 
+  void combine_columns(ipam::Metadata& values, const ipam::Metadata& later) {
+    for (const auto& [key, value] : later)
+      field(fmt::format("value of {:?}", key), values[key], value);
+  }
+
   std::string difference;  // the first field in which the rows contradict each other
   // The first metadata key for which the values of both rows were joined.
   std::string joined_key;
@@ -269,6 +274,8 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
         combiner.combine(held, std::get<std::decay_t<decltype(held)>>(later));
       },
       combined);
+  ipam::Metadata column_values = first.column_values;
+  combiner.combine_columns(column_values, row.column_values);
   if (!combiner.difference.empty()) {
     std::string text = fmt::format(
         "{}, with a different {}: correct one of the two rows{}", repetition_text(first, row),
@@ -281,7 +288,8 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
     hold(std::move(row));
     return std::nullopt;
   }
-  if (!refuses_conflicts_ && row.object == first.object && !is_implied) {
+  if (!refuses_conflicts_ && row.object == first.object &&
+      row.column_values == first.column_values && !is_implied) {
     hold(std::move(row));
     return std::nullopt;
   }
@@ -301,6 +309,7 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
                             repetition_text(first, row), combiner.joined_key),
                 findings);
   first.object = std::move(combined);
+  first.column_values = std::move(column_values);
   // The higher ID stays, because the server then never gives the lower one to another object.
   if (row.netbox_id && (!first.netbox_id || first.netbox_id->wanted() < row.netbox_id->wanted()))
     first.netbox_id = row.netbox_id;
@@ -321,6 +330,7 @@ void RepeatedRows::hold(Row&& row) {
       for (const auto& [key, value] : object.metadata) text_bytes_ += key.size() + value.size();
   };
   std::visit(count_bytes, row.object);
+  for (const auto& [key, value] : row.column_values) text_bytes_ += key.size() + value.size();
   rows_.push_back(std::move(row));
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/large_variant_members.hpp"
 #include "base/text.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 
 namespace base {
 
@@ -12,6 +13,14 @@ template bool operator==(const transfer::Object&, const transfer::Object&);
 }  // namespace base
 
 namespace transfer {
+
+bool applies_to_row(const ipam::CustomField& field, const Object& object) {
+  using Kind = ipam::ObjectKind;
+  if (std::holds_alternative<AllocationRow>(object)) return applies_to(field, Kind::allocation);
+  if (std::holds_alternative<NetworkRow>(object)) return applies_to(field, Kind::network);
+  if (std::holds_alternative<ReservationRow>(object)) return applies_to(field, Kind::reservation);
+  return std::holds_alternative<VlanRow>(object) && applies_to(field, Kind::vlan);
+}
 
 std::string_view revision_in(const Object& object) {
   std::string_view revision;

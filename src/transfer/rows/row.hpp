@@ -127,6 +127,9 @@ inline bool is_catalog_row(const Object& object) {
   return std::holds_alternative<VlanRow>(object) || std::holds_alternative<LabelRow>(object);
 }
 
+// Returns whether the field is defined for the row's kind of object.
+bool applies_to_row(const ipam::CustomField& field, const Object& object);
+
 // VRFs, labels and fields have no revision.
 std::string_view revision_in(const Object& object);
 void set_revision(Object& object, std::string_view revision);
@@ -141,6 +144,8 @@ inline std::vector<std::string> lease_fields() {
 std::string netbox_id_text(const ipam::NetboxId& id);
 std::optional<ipam::NetboxId> parse_netbox_id(std::string_view text);
 
+// In a JSON row, Row::column_values replace the entries of `metadata`. The replaced entries are in
+// `"display": [{"replaced": {KEY: VALUE or null}}]`, which all released versions ignore.
 struct Row {
   // Where it stood: the line of a text, from 1; the place of the record in a JSON document, from 1.
   std::uint64_t position = 0;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "transfer/documents/document_reader.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -19,6 +18,8 @@ namespace {
 // The maximum number of rows that are sampled to identify the columns. It is large enough for a
 // sheet that lists an entire /24.
 constexpr std::size_t sample_rows_max = 300;
+// Rows are held back up to this size while later cells may settle the order of day and month.
+constexpr std::size_t waiting_rows_bytes_max = 16u << 20;
 constexpr std::string_view placeless_row_kind = "row without a network or an address";
 
 TableSetting with_dialect(TableSetting setting, const CsvRecord& header) {
@@ -67,13 +68,21 @@ AddressTable::AddressTable(CsvRecord header, TableSetting setting)
       interpreter_(setting_.ranges) {}
 
 void AddressTable::add(CsvRecord row, Findings& findings) {
-  if (is_started_) return read(row, findings);
+  if (!is_started_) {
+    sample_.push_back(std::move(row));
+    if (sample_.size() >= sample_rows_max) start(findings);
+    return;
+  }
+  interpreter_.field_cells().survey(row);
+  if (!interpreter_.field_cells().has_ambiguous_cells()) return read(row, findings);
+  waiting_bytes_ += held_bytes_of(row);
   sample_.push_back(std::move(row));
-  if (sample_.size() >= sample_rows_max) start(findings);
+  if (waiting_bytes_ > waiting_rows_bytes_max) read_held_rows(findings);
 }
 
 bool AddressTable::finish(Findings& findings) {
   if (!is_started_) start(findings);
+  read_held_rows(findings);
   for (const auto& [address, row] : leases_)
     if (!findings.is_over()) read_fields(row, findings);
   return !is_skipped_;
@@ -107,6 +116,14 @@ void AddressTable::start(Findings& findings) {
   }
   read_title(findings);
   free_rows_ = FreeRows(columns_, sample_);
+  FieldCells& cells = interpreter_.field_cells();
+  cells = FieldCells(columns_, setting_.dialect, findings.options());
+  for (const CsvRecord& row : sample_) cells.survey(row);
+  if (!cells.has_ambiguous_cells()) read_held_rows(findings);
+}
+
+void AddressTable::read_held_rows(Findings& findings) {
+  waiting_bytes_ = 0;
   for (const CsvRecord& row : std::exchange(sample_, {}))
     if (!findings.is_over()) read(row, findings);
 }
@@ -232,6 +249,12 @@ bool AddressTable::skips_unused(const CsvRecord& row, Findings& findings) const 
 
 std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& row,
                                                               Findings& findings) const {
+  const FieldCells& cells = interpreter_.field_cells();
+  const std::optional<std::vector<Field>> entries = cells.json_entries(row);
+  if (!entries) {
+    findings.refuse(row.line, "metadata must be a JSON object");
+    return std::nullopt;
+  }
   std::vector<Field> fields;
   for (std::size_t i = 0; i < row.cells.size(); ++i) {
     const std::string& value = row.cells[i];
@@ -244,16 +267,10 @@ std::optional<std::vector<Field>> AddressTable::fields_of_row(const CsvRecord& r
                                             row.cells.size(), columns_.size()));
       return std::nullopt;
     } else if (columns_[i].field == "metadata" && !value.empty()) {
-      const auto metadata = parse_document(value);
-      if (!metadata || !metadata->is_object()) {
-        findings.refuse(row.line, "metadata must be a JSON object");
-        return std::nullopt;
-      }
-      add_field(fields, "metadata", *metadata);
+      fields.insert(fields.end(), entries->begin(), entries->end());
     } else {
       findings.count_column_name(row.line, header_.cells[i].size());
-      fields.push_back({columns_[i].field, std::string(unmarked_cell(setting_.dialect, value)),
-                        columns_[i].label});
+      cells.add_cell(i, columns_[i], value, *entries, fields);
     }
   }
   return fields;

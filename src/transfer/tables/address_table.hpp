@@ -43,6 +43,7 @@ class AddressTable {
   bool has_titled_network() const;
   bool has_other_subject() const;
   void read_title(Findings& findings);
+  void read_held_rows(Findings& findings);
   void read(const CsvRecord& row, Findings& findings);
   bool skips_heading(const CsvRecord& row, Findings& findings);
   bool skips_unused(const CsvRecord& row, Findings& findings) const;
@@ -52,7 +53,9 @@ class AddressTable {
 
   CsvRecord header_;
   TableSetting setting_;
+  // After start(), it has the rows that wait for later cells to settle an ambiguous value.
   std::vector<CsvRecord> sample_;
+  std::size_t waiting_bytes_ = 0;
   bool is_started_ = false;
   bool is_skipped_ = false;
   TableColumns columns_;

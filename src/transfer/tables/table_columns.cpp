@@ -11,6 +11,7 @@
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
 #include "ipam/model/model.hpp"
+#include "ipam/model/plan_limits.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -35,6 +36,26 @@ const ColumnUse* correction_for(std::string_view header, const ReadOptions& opti
 
 std::string_view sampled_cell(const CsvRecord& row, std::size_t column) {
   return column < row.cells.size() ? std::string_view(row.cells[column]) : std::string_view();
+}
+
+// How the title of a column names a custom field, from the best way to the worst.
+enum class TitleMatch : std::uint8_t { exact_key, key, label, similar_key, similar_label, none };
+
+TitleMatch match_title(std::string_view header, const ipam::CustomField& field) {
+  // A title is compared with every field, so a long one must not be copied each time.
+  constexpr std::size_t title_bytes_max = 2 * ipam::field_label_bytes_max;
+  if (header == field.key) return TitleMatch::exact_key;
+  if (header.size() > title_bytes_max) return TitleMatch::none;
+  std::string title = base::fold_case(base::trim(cleaned(header)));
+  std::string key = base::fold_case(field.key);
+  std::string label = base::fold_case(field.label);
+  if (title == key) return TitleMatch::key;
+  if (title == label && !title.empty()) return TitleMatch::label;
+  for (std::string* const name : {&title, &key, &label})
+    std::erase_if(*name, [](char c) { return c == ' ' || c == '_' || c == '\n'; });
+  if (title.empty()) return TitleMatch::none;
+  if (title == key) return TitleMatch::similar_key;
+  return title == label ? TitleMatch::similar_label : TitleMatch::none;
 }
 
 // Counts the kinds of values that the sample has in one column.
@@ -183,17 +204,24 @@ class ColumnJudge {
            (ipam::applies_to(custom, Kind::vlan) && has({"vid", "vlan"}));
   }
 
-  // Returns the field whose key, or else whose label, is the title of the column.
+  // Returns the field whose key or label is closest to the title of the column.
   const ipam::CustomField* custom_field_for(const TableColumn& column) const {
     const auto& custom_fields = findings_.options().custom_fields;
     if (!custom_fields || !may_name_custom_field(column)) return nullptr;
-    const std::string title = base::fold_case(base::trim(cleaned(column.header)));
-    for (const auto name : {&ipam::CustomField::key, &ipam::CustomField::label})
-      for (const ipam::CustomField& custom : custom_fields())
-        if (!title.empty() && base::fold_case(custom.*name) == title &&
-            !ipam::is_built_in_key(custom.key) && may_have_rows_for(custom))
-          return &custom;
-    return nullptr;
+    const ipam::CustomField* best = nullptr;
+    TitleMatch best_match = TitleMatch::none;
+    for (const ipam::CustomField& custom : custom_fields()) {
+      const TitleMatch match = match_title(column.header, custom);
+      if (match >= best_match || ipam::is_built_in_key(custom.key) || !may_have_rows_for(custom))
+        continue;
+      best = &custom;
+      best_match = match;
+    }
+    if (best == nullptr || best_match < TitleMatch::similar_key) return best;
+    const auto is_closer = [&](const TableColumn& other) {
+      return match_title(other.header, *best) < best_match;
+    };
+    return std::ranges::any_of(columns_, is_closer) ? nullptr : best;
   }
 
   // Changes the field of a column whose values clearly belong to a related field.

@@ -552,6 +552,7 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   const bool may_be_pool = may_be_untagged_pool(fields);
   const bool is_pool = may_be_pool && describes_dhcp_pool(fields);
   Reading reading = object_of(std::move(fields));
+  field_cells_.normalize(reading, line, findings);
   auto* const range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
   if (range != nullptr && may_be_pool) recognize_dhcp_tag(*range);
   if (range != nullptr && is_pool) {

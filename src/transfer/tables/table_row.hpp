@@ -10,6 +10,7 @@
 
 #include "transfer/rows/fields.hpp"
 #include "transfer/rows/known_ranges.hpp"
+#include "transfer/tables/field_cells.hpp"
 #include "transfer/tables/stray_addresses.hpp"
 
 namespace transfer {
@@ -35,6 +36,8 @@ class RowInterpreter {
   const std::vector<ipam::Prefix>& networks() const { return networks_; }
   // Records hosts that the table lists, so that other columns may mention them without a warning.
   void expect_hosts(const std::vector<ipam::Address>& hosts);
+  FieldCells& field_cells() { return field_cells_; }
+  const FieldCells& field_cells() const { return field_cells_; }
 
   void add(std::vector<Field> fields, std::uint64_t line, Findings& findings);
   // Adds the row with add_object(), and warns about addresses in cells that are ignored or stored
@@ -49,6 +52,7 @@ class RowInterpreter {
 
   std::vector<ipam::Prefix> networks_;
   StrayAddresses strays_;
+  FieldCells field_cells_;
   KnownRanges* ranges_;
 };
 

@@ -2,9 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <iterator>
 
-#include "transfer/export/writer.hpp"
+#include "base/text.hpp"
 #include "transfer/workbook/cell_text.hpp"
 
 namespace transfer::workbook {
@@ -22,20 +23,23 @@ constexpr std::string_view relation_namespace =
     "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
 constexpr std::string_view package_namespace = "http://schemas.openxmlformats.org/package/2006";
 
-// Style 1 has the number format "Text", and style 2 is also bold.
-constexpr int text_style = 1, header_style = 2;
+// Style 1 has the number format "Text", style 2 is also bold, and style 3 shows a date.
+constexpr int text_style = 1, header_style = 2, date_style = 3;
 constexpr std::string_view export_styles =
+    R"(<numFmts count="1"><numFmt numFmtId="164" formatCode="yyyy\-mm\-dd"/></numFmts>)"
     R"(<fonts count="2"><font><sz val="11"/><name val="Calibri"/></font>)"
     R"(<font><b/><sz val="11"/><name val="Calibri"/></font></fonts>)"
     R"(<fills count="2"><fill><patternFill patternType="none"/></fill>)"
     R"(<fill><patternFill patternType="gray125"/></fill></fills>)"
     R"(<borders count="1"><border><left/><right/><top/><bottom/><diagonal/></border></borders>)"
     R"(<cellStyleXfs count="1"><xf numFmtId="0" fontId="0" fillId="0" borderId="0"/>)"
-    R"(</cellStyleXfs><cellXfs count="3">)"
+    R"(</cellStyleXfs><cellXfs count="4">)"
     R"(<xf numFmtId="0" fontId="0" fillId="0" borderId="0" xfId="0"/>)"
     R"(<xf numFmtId="49" fontId="0" fillId="0" borderId="0" xfId="0" applyNumberFormat="1"/>)"
     R"(<xf numFmtId="49" fontId="1" fillId="0" borderId="0" xfId="0" applyNumberFormat="1" )"
-    R"(applyFont="1"/></cellXfs>)"
+    R"(applyFont="1"/>)"
+    R"(<xf numFmtId="164" fontId="0" fillId="0" borderId="0" xfId="0" applyNumberFormat="1"/>)"
+    R"(</cellXfs>)"
     R"(<cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles>)";
 constexpr std::string_view frozen_header =
     R"(<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" )"
@@ -60,6 +64,19 @@ std::string sheet_part_name(std::uint32_t number) {
   return fmt::format("worksheets/sheet{}.xml", number);
 }
 
+// Spreadsheet programs disagree about the numbers of earlier days.
+constexpr std::string_view first_numbered_date = "1900-03-01";
+
+// REQUIRES: the date has the form 2027-03-31.
+auto day_number_of(std::string_view date) {
+  namespace chrono = std::chrono;
+  const auto part = [date](std::size_t at, std::size_t size) {
+    return base::parse_integer<int>(date.substr(at, size)).value_or(0);
+  };
+  const chrono::sys_days day = chrono::year(part(0, 4)) / part(5, 2) / part(8, 2);
+  return (day - chrono::sys_days(chrono::year(1899) / 12 / 30)).count();
+}
+
 }  // namespace
 
 void XlsxWriter::begin(std::string& out) {
@@ -72,15 +89,19 @@ void XlsxWriter::begin(std::string& out) {
 }
 
 void XlsxWriter::write(std::string& out, const Object& object) {
-  write(out, table_cells(object, has_catalog_columns_));
+  make_room(out);
+  write_row(out, table_.cells(object), &object);
 }
 
 void XlsxWriter::write(std::string& out, const std::vector<std::string>& cells) {
-  if (row_count_ >= sheet_rows_max_ || sheet_bytes_ >= sheet_bytes_max) {
-    end_sheet(out);
-    begin_sheet(out);
-  }
+  make_room(out);
   write_row(out, cells);
+}
+
+void XlsxWriter::make_room(std::string& out) {
+  if (row_count_ < sheet_rows_max_ && sheet_bytes_ < sheet_bytes_max) return;
+  end_sheet(out);
+  begin_sheet(out);
 }
 
 void XlsxWriter::flush(std::string& out) {
@@ -116,16 +137,20 @@ void XlsxWriter::end(std::string& out) {
   zip_.end(out);
 }
 
-// Starts a new sheet. Entire columns get the text style, so that the spreadsheet program does not
-// convert values that the user types in later.
+// Starts a new sheet. Entire columns get a style, so that it applies to values that the user types
+// in later.
 void XlsxWriter::begin_sheet(std::string& out) {
-  const std::vector<std::string> header =
-      header_.empty() ? table_header(has_catalog_columns_) : header_;
+  const std::vector<std::string> header = header_.empty() ? table_.header() : header_;
+  std::string styles;
+  for (std::size_t begin = 0, end = 0; begin < header.size(); begin = end) {
+    const bool has_dates = table_.has_only_dates(begin);
+    while (end < header.size() && table_.has_only_dates(end) == has_dates) ++end;
+    styles += fmt::format(R"(<col min="{}" max="{}" width="18" style="{}" customWidth="1"/>)",
+                          begin + 1, end, has_dates ? date_style : text_style);
+  }
   zip_.begin_entry(out, "xl/" + sheet_part_name(++sheet_count_));
-  zip_.write(out, fmt::format(R"({}<worksheet xmlns="{}">{}<cols><col min="1" max="{}" width="18" )"
-                              R"(style="{}" customWidth="1"/></cols><sheetData>)",
-                              xml_declaration, main_namespace, frozen_header, header.size(),
-                              text_style));
+  zip_.write(out, fmt::format(R"({}<worksheet xmlns="{}">{}<cols>{}</cols><sheetData>)",
+                              xml_declaration, main_namespace, frozen_header, styles));
   row_count_ = 0;
   sheet_bytes_ = 0;
   write_row(out, header);
@@ -136,12 +161,19 @@ void XlsxWriter::end_sheet(std::string& out) {
   zip_.end_entry(out);
 }
 
-void XlsxWriter::write_row(std::string& out, const std::vector<std::string>& cells) {
+void XlsxWriter::write_row(std::string& out, const std::vector<std::string>& cells,
+                           const Object* object) {
   const int style = ++row_count_ == 1 ? header_style : text_style;
   std::string xml = fmt::format(R"(<row r="{}">)", row_count_);
   for (std::uint32_t column = 0; column < cells.size(); ++column) {
     const std::string& text = cells[column];
     if (text.empty()) continue;
+    if (object != nullptr && table_.has_type(ipam::FieldType::date, *object, column, text) &&
+        text >= first_numbered_date) {
+      fmt::format_to(std::back_inserter(xml), R"(<c r="{}" s="{}"><v>{}</v></c>)",
+                     cell_name({row_count_, column}), date_style, day_number_of(text));
+      continue;
+    }
     const bool has_spaces = text.find_first_of("\n\t") != text.npos || stripped(text) != text;
     fmt::format_to(std::back_inserter(xml),
                    R"(<c r="{}" s="{}" t="inlineStr"><is><t{}>{}</t></is></c>)",

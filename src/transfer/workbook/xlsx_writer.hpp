@@ -1,6 +1,6 @@
-// Writes rows as an .xlsx workbook with the columns of the CSV export. Every cell is text, so a
-// spreadsheet program neither calculates nor converts it. The output can be streamed. This code
-// does no I/O.
+// Writes rows as an .xlsx workbook with the columns of the CSV export. Every cell except the dates
+// of custom fields is text, so a spreadsheet program neither calculates nor converts it. The output
+// can be streamed. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "transfer/rows/row.hpp"
+#include "transfer/export/writer.hpp"
 #include "transfer/workbook/zip_writer.hpp"
 
 namespace transfer::workbook {
@@ -21,8 +21,7 @@ class XlsxWriter {
   explicit XlsxWriter(std::uint32_t sheet_rows_max = excel_rows_max)
       : sheet_rows_max_(sheet_rows_max) {}
 
-  // Adds the columns of VLAN and label rows. REQUIRES: nothing has been written yet.
-  void add_catalog_columns() { has_catalog_columns_ = true; }
+  ExportColumns& table() { return table_; }
   // Replaces the columns of the export. REQUIRES: nothing has been written yet.
   void set_header(std::vector<std::string> header) { header_ = std::move(header); }
   void begin(std::string& out);
@@ -39,11 +38,14 @@ class XlsxWriter {
  private:
   void begin_sheet(std::string& out);
   void end_sheet(std::string& out);
-  void write_row(std::string& out, const std::vector<std::string>& cells);
+  void make_room(std::string& out);
+  // Without an object, all cells are text.
+  void write_row(std::string& out, const std::vector<std::string>& cells,
+                 const Object* object = nullptr);
 
   ZipWriter zip_;
   std::uint32_t sheet_rows_max_;
-  bool has_catalog_columns_ = false;
+  ExportColumns table_;
   std::vector<std::string> header_;  // If empty, the standard columns of the export are used.
   std::uint32_t sheet_count_ = 0;
   std::uint32_t row_count_ = 0;  // The number of rows in the current sheet.

@@ -11,4 +11,5 @@ test('transfer', executable('test_transfer', 'dhcp_reader_test.cpp', 'netbox_rea
   'sheet_reader_test.cpp',
   'workbook_test.cpp',
   'sightings_test.cpp',
+  'field_cells_test.cpp',
   dependencies: [usual, unit, transfer]))

@@ -25,7 +25,7 @@ TEST_CASE("VLANs, labels and an empty VLAN group are read as they were written")
                               {"vlan_group", ""}}}};
   for (const ExportFormat format : {ExportFormat::csv, ExportFormat::json}) {
     Writer writer(format);
-    writer.add_catalog_columns();
+    writer.table().add_catalog();
     std::string text;
     writer.begin(text);
     for (const Object& object : objects) writer.write(text, object);
