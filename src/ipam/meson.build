@@ -40,7 +40,8 @@ ipam_sources = files(
   'rules/addresses/reuse.cpp', 'rules/imports/cells.cpp',
   'model/catalog/field_values.cpp', 'rules/fields/definitions.cpp',
   'rules/fields/written_values.cpp', 'model/addresses/sighting_rules.cpp',
-  'rules/addresses/aging.cpp', 'index/usage/usage_index.cpp', 'index/observations/finding_index.cpp')
+  'rules/addresses/aging.cpp', 'index/usage/usage_index.cpp', 'index/observations/finding_index.cpp',
+  'rules/fields/inheritance.cpp')
 # These sources instantiate the large variants, which an edit of another source should not repeat.
 ipam_variant_sources = files(
   'model/change.cpp', 'model/command.cpp', 'model/command_header.cpp',

@@ -26,6 +26,8 @@ MODULES = (
     'api.disconnects', 'api.reasons', 'api.directory', 'api.active_directory',
     'api.directory_rounds',
     'api.custom_fields',
+    'api.inherited_fields',
+    'cli.searches',
     'cli.argument_kinds', 'cli.daily_tasks', 'cli.demo', 'cli.surprises',
     'cli.failover', 'cli.unavailable_nodes', 'cli.help_texts', 'cli.login',
     'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',

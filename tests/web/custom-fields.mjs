@@ -313,3 +313,27 @@ await flow('the panel shows an imported status, and the filter suggests choices'
         offered);
   }
 }, at(`addresses/${office.cidr}?sel=10.2.0.70`));
+
+await deleteFields();
+for (const [i, zone] of ['dmz', 'dmz', 'DMZ', 'inside'].entries())
+  await api('networks', {cidr: `10.20.${i}.0/24`, metadata: {fw_zone: zone}});
+
+await flow('a key in use becomes an inherited field', async (page) => {
+  await press(pane(page), 'New field');
+  const key = input(dialog(page), 'Key');
+  await key.fill('fw_zone');
+  await untilEqual(() => key.evaluate(({list}) =>
+    [...list.options].find(({value}) => value === 'fw_zone')?.textContent), 'Networks');
+  await choose(page, 'Type', 'Choice');
+  await untilEqual(() => input(dialog(page), 'Choices').inputValue(), 'dmz\ninside');
+  for (const label of ['Networks', 'Inherited by hosts and new subnets'])
+    await input(dialog(page), label).check();
+  await submit(page, 'Create', {Label: 'Firewall zone', Default: 'inside'});
+  await pane(page).getByText('inherited', {exact: true}).waitFor();
+  await goTo(page, 'addresses/10.20.0.0/24');
+  await open(page, '10.20.0.0/24', 'a');
+  await submit(page, 'Allocate', {Hostname: 'proxy'});
+  await panel(page).getByText('dmz (inherited)').waitFor();
+  await page.locator('.search input').fill('inside');
+  await page.getByRole('option', {name: 'Firewall zone: inside'}).waitFor();
+}, at('system/fields'));

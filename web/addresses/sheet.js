@@ -1,8 +1,8 @@
 // The address panel, which shows the holder of an address, its observations and the available
 // actions.
 import {isPast, missingRole, permissionIn, read, screenOf} from '../core/api.js';
-import {customField, customFields, fieldEntries, isInvalid, labelOf, metadataValue}
-  from '../core/custom-fields.js';
+import {customField, customFields, fieldEntries, fieldLabel, inheritedFields, isInvalid, labelOf,
+  metadataValue, valueText} from '../core/custom-fields.js';
 import {copy, fill, hostName, localTime, make, tagList, timeLeft} from '../core/elements.js';
 import {go, place} from '../core/place.js';
 import {actionButton, iconButton, menuButton, networkLink, pairs, siteLink, tenantLink,
@@ -162,6 +162,10 @@ export class Sheet {
       ['Tags', allocation.tags.length > 0 && tagList(allocation.tags)],
       ['Site', siteLink(site)], ['Tenant', tenantLink(tenant)],
       ...fieldEntries(customFields('allocation').filter((one) => one !== inHead), allocation),
+      ...inheritedFields().filter(({key}) => !metadataValue(allocation, key)).map((field) => {
+        const value = valueText(field, metadataValue(network ?? {}, field.key));
+        return entry(fieldLabel(field), value && `${value} (inherited)`);
+      }),
       ...Object.entries(metadata).filter(([name]) => !customField('allocation', name))
           .map(([name, value]) => entry(labelOf(name), value)),
       ['Network', network && network.cidr !== place().cidr && networkLink(network)],

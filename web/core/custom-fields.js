@@ -48,6 +48,17 @@ export const customFields = (kind) =>
 /** @param {string | undefined} kind @param {string} key */
 export const customField = (kind, key) => customFields(kind).find((one) => one.key === key);
 
+/** Returns the fields whose values a network passes on to its hosts and its new subnets. */
+export const inheritedFields = () => definitions.filter(({inherited}) => inherited);
+
+/**
+ * Returns whether the server fills in an empty value from the object's network or parent.
+ * @param {Api.CustomField} field
+ * @param {string | undefined} kind
+ */
+export const inherits = (field, kind, isNew = true) =>
+  field.inherited && kind !== 'vlan' && (isNew || kind !== 'network');
+
 /** Returns the built-in keys that a kind of object must have. @param {string} kind */
 export const requiredBuiltIns = (kind) => definitionsFor(kind)
     .filter(({key, required}) => required && builtInKeys.includes(key)).map(({key}) => key);

@@ -1,6 +1,6 @@
 // Turns the definitions of custom fields into the inputs of a form. Only the server checks what the
 // user enters.
-import {customFields, fieldLabel, isInvalid, metadataValue, valueText}
+import {customFields, fieldLabel, inherits, isInvalid, metadataValue, valueText}
   from '../core/custom-fields.js';
 import {icon, make} from '../core/elements.js';
 
@@ -64,8 +64,14 @@ export const inRows = (inputs) =>
  * @param {Described} [stored]
  */
 export const customInputs = (kind, stored) => customFields(kind).map((field) => {
-  const input = {...inputOf(field, metadataValue(stored ?? {}, field.key), 'Not set'),
-    value: field.default};
+  const old = metadataValue(stored ?? {}, field.key);
+  if (inherits(field, kind, !stored)) {
+    const fallback = field.default && !stored ? `, or else ${valueText(field, field.default)}` : '';
+    const description = `${field.description} The default is that of the ${
+      kind === 'network' ? 'parent' : 'network'}${fallback}.`.trim();
+    return inputOf({...field, description}, old, 'Inherited');
+  }
+  const input = {...inputOf(field, old, 'Not set'), value: field.default};
   return field.required ? requiredInput(input, stored) : input;
 });
 

@@ -2,7 +2,7 @@
 // body of an API request.
 import {formatAddress, lastOf, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, read, screenOf} from '../core/api.js';
-import {customFields, labelOf, requiredBuiltIns} from '../core/custom-fields.js';
+import {customFields, inherits, labelOf, requiredBuiltIns} from '../core/custom-fields.js';
 
 const [{rowsOf, textOfRows}, {customInputs, inRows, requiredInput}] =
   await Promise.all([screenOf('forms/controls'), screenOf('forms/custom-inputs')]);
@@ -362,7 +362,7 @@ export const inheritedFrom = (parent) => Object.fromEntries(
 export function bodyOf(values, type) {
   const body = patchOf(Object.fromEntries(Object.entries(values).filter(([, text]) => text)));
   for (const field of customFields(type))
-    if (field.default && values[`metadata.${field.key}`] === '')
+    if (field.default && !inherits(field, type) && values[`metadata.${field.key}`] === '')
       body.metadata = {[field.key]: '', ...body.metadata};
   return body;
 }

@@ -1,7 +1,7 @@
 // The forms that create, edit and delete networks and VRFs.
 import {formatPrefix, parsePrefix} from '../core/addresses.js';
 import {Refusal, read, screenOf, write} from '../core/api.js';
-import {loadDefinitions} from '../core/custom-fields.js';
+import {inheritedFields, loadDefinitions} from '../core/custom-fields.js';
 import {counted, duration, make, networkName} from '../core/elements.js';
 import {listedVrf} from '../core/place.js';
 
@@ -146,7 +146,8 @@ export function carve(network) {
     derive: async () => ({prefix_length: String(usualLength(network.cidr))}),
     preview: async (values) => {
       if (!values.prefix_length) return null;
-      const needed = fields.filter(({name, required}) => required || name === 'count');
+      const needed = fields.filter(({name, required}) => required || name === 'count' ||
+        inheritedFields().some(({key}) => name === `metadata.${key}`));
       const body = bodyOf(Object.fromEntries(needed.map(({name}) => [name, values[name]])));
       return subnetList((await write('POST', path, {...body, dry_run: true}, {key: ''})).data);
     },

@@ -3,6 +3,7 @@
 import {contains, formatAddress, formatPrefix, shortNumber, sizeOf, subnetUnitOf}
   from '../core/addresses.js';
 import {read, screenOf, write} from '../core/api.js';
+import {inheritedFields} from '../core/custom-fields.js';
 import {counted, fill, make} from '../core/elements.js';
 import {linkTo} from '../core/place.js';
 
@@ -147,7 +148,8 @@ async function confirm(network, networks, drafts) {
   const warningsOf = async (values = {}) => warningLines((await write('POST', 'transactions',
       {...requestOf(values), dry_run: true}, {key: ''})).warnings);
   // The dry run has to wait for the required values.
-  const needsValues = fields.some(({required}) => required);
+  const needsValues = fields.length > 0 &&
+    [...fields, ...inheritedFields()].some(({required}) => required);
   const steps = operationsOf(network, networks, drafts);
   const given = [...Object.entries(inherited).map(([key, value]) => `the ${key} ${value}`),
     ...(fields.length > 0 ? ['the values below'] : [])];

@@ -2,6 +2,7 @@
 // covers every VRF. The results show their VRFs unless they are all in the current VRF.
 import {formatAddress, formatPrefix, parseAddress, parsePrefix} from '../core/addresses.js';
 import {Refusal, canWrite, isPast, read, screenOf} from '../core/api.js';
+import {customField, fieldLabel} from '../core/custom-fields.js';
 import {fill, hostName, localTime, make, networkName} from '../core/elements.js';
 import {go} from '../core/place.js';
 import {Table, tagsColumn} from '../table/table.js';
@@ -56,14 +57,17 @@ function termsIn(/** @type {string} */ text) {
 }
 
 /** Names the first field that contains the text, such as "mac: 00:1a:2b:3c:4d:05". */
-function matchOf(/** @type {Found} */ object, /** @type {string} */ text) {
+function matchOf(/** @type {Found & {type: string}} */ object, /** @type {string} */ text) {
   const words = text.toLowerCase().replaceAll('"', '').split(/\s+/)
       .map((word) => word.replace(/^[^=]+=/, ''));
   const names =
     /** @type {const} */ (['hostname', 'name', 'description', 'reason', 'owner', 'comments']);
   const fields = [...names.map((name) => [name, object[name] ?? '']),
     ...(object.tags ?? []).map((tag) => ['tag', tag]),
-    ...Object.entries(object.metadata ?? {})];
+    ...Object.entries(object.metadata ?? {}).map(([key, value]) => {
+      const field = customField(object.type, key);
+      return [field ? fieldLabel(field) : key, value];
+    })];
   return fields.find(([name, value]) => words.some((word) =>
     value.toLowerCase().includes(word) ||
       (name === 'mac' && isInMac(word, value))))?.join(': ') ?? '';
@@ -127,7 +131,8 @@ async function findAll(text, max, {goesOn, filter, signal}) {
   });
   const rank = (/** @type {Result} */ one) =>
     (one.isMention ? typeOrder.length : typeOrder.indexOf(one.type));
-  if (address) objects.sort((a, b) => rank(a) - rank(b));
+  if (address || termsIn(text).some((term) => parseAddress(term)))
+    objects.sort((a, b) => rank(a) - rank(b));
   return {objects: [...objects, ...observed], sites, warning, isComplete: !cursor && !hasMore};
 }
 

@@ -1,9 +1,9 @@
 // The forms that create, edit and delete the definition of a custom field.
 import {read, screenOf, write} from '../core/api.js';
-import {builtInKeys, fieldLabel} from '../core/custom-fields.js';
+import {builtInKeys, definitions, fieldLabel} from '../core/custom-fields.js';
 import {make} from '../core/elements.js';
 
-const [{ask, warningLines}, {halves, invalid, more, textField}] =
+const [{ask, warningLines}, {halves, invalid, more, readOptional, textField}] =
   await Promise.all([screenOf('forms/dialogs'), screenOf('forms/fields')]);
 
 /**
@@ -25,11 +25,47 @@ const linesOf = (/** @type {string} */ text) =>
 const checkbox = (name, label) =>
   ({name, label, type: 'checkbox', of: (field) => (field[name] ? 'on' : '')});
 
-/** @param {string} [storedKey] the key of the field that is being edited @returns {Field[]} */
-function inputsOf(storedKey) {
+// The server refuses a field for a key that ipam maintains.
+const maintainedKeys = ['vlan', 'vlan_group', 'vlan_name', 'prefix_length', 'dns_name_final_dot',
+  'more_macs', 'pod', 'namespace', 'labels', 'added_at'];
+
+/** @typedef {Map<string, {kinds: string[], values: string[]}>} KeysInUse */
+
+/** Reads the metadata keys that have no field yet. @returns {Promise<KeysInUse>} */
+async function readKeysInUse() {
+  const types = Object.keys(kindNames);
+  /** @type {Partial<Api.FieldsInUse>[]} */
+  const lists = await Promise.all(types.map((type) => readOptional('fields', {type})));
+  const taken = [...builtInKeys, ...maintainedKeys, ...definitions.map(({key}) => key)];
+  /** @type {KeysInUse} */
+  const keys = new Map();
+  for (const [i, {metadata = []}] of lists.entries())
+    for (const {key = '', values} of metadata) {
+      if (taken.includes(key) || /^(dhcp|dns)\./.test(key)) continue;
+      const use = keys.get(key) ?? {kinds: [], values: []};
+      keys.set(key, use);
+      use.kinds.push(types[i]);
+      // Choices must differ in more than case. The most common spelling comes first.
+      for (const text of values.flatMap(({value}) => linesOf(value)))
+        if (!use.values.some((one) => one.toLowerCase() === text.toLowerCase()))
+          use.values.push(text);
+    }
+  return keys;
+}
+
+/**
+ * @param {{storedKey?: string, inUse?: Promise<KeysInUse>}} options `storedKey` is the key of the
+ *   field that is being edited.
+ * @returns {Field[]}
+ */
+function inputsOf({storedKey, inUse}) {
   const isShown = (/** @type {Values} */ {key}) => !builtInKeys.includes(storedKey ?? key);
   const key = textField('key', 'Key', {required: true, isMono: true,
-    suggest: async () => builtInKeys.map((one) => [one, 'Built-in']),
+    suggest: async () => {
+      const used = await inUse;
+      return [...used?.keys() ?? [], ...builtInKeys].map((one) =>
+        [one, used?.get(one)?.kinds.map((kind) => kindNames[kind]).join(', ') ?? 'Built-in']);
+    },
     hint: (values) => (isShown(values) ? 'Example: cost_center' :
       'A built-in field can only be made required.')});
   const label = textField('label', 'Label', {isShown, hint: 'By default, it follows the key.'});
@@ -50,6 +86,8 @@ function inputsOf(storedKey) {
         {...checkbox('required', 'Required for new objects'),
           isShown: storedKey ? undefined : isShown},
         {...checkbox('column', 'Show as a column in tables'), isShown, checked: true}),
+    {...checkbox('inherited', 'Inherited by hosts and new subnets'), isShown: (values) =>
+      isShown(values) && (values.kinds.includes('network') || Boolean(values.inherited))},
     ...more([textField('description', 'Description',
         {isShown, hint: 'Forms show it below the input.'})])];
 }
@@ -63,6 +101,8 @@ function bodyOf(values, stored) {
   if (values.kinds === '') throw invalid('Choose at least one kind of object.');
   /** @type {Record<string, (text: string) => unknown>} */
   const conversions = {kinds: (text) => text.split(', '), required: Boolean, column: Boolean,
+    // A new field omits the flag unless it is set, because older nodes refuse it.
+    inherited: (text) => (stored || text ? Boolean(text) : undefined),
     choices: (text) => ((values.type ?? stored?.type) === 'choice' ? linesOf(text) : undefined)};
   const body = Object.fromEntries(Object.entries(values).map(
       ([name, text]) => [name, (conversions[name] ?? String)(text)]));
@@ -92,16 +132,20 @@ function previewOf(method, path, stored) {
   };
 }
 
-export const createField = () => ask('New field', 'Create', inputsOf(),
-    async (values, once) => (await write('POST', 'custom-fields', bodyOf(values), once)).data,
-    {said: ({key}) => `Created the field ${key}.`, preview: previewOf('POST', 'custom-fields'),
-      subtitle: 'Existing objects keep their values.'});
+export function createField() {
+  const inUse = readKeysInUse();
+  return ask('New field', 'Create', inputsOf({inUse}),
+      async (values, once) => (await write('POST', 'custom-fields', bodyOf(values), once)).data,
+      {said: ({key}) => `Created the field ${key}.`, preview: previewOf('POST', 'custom-fields'),
+        derive: async ({key}) => ({choices: (await inUse).get(key)?.values.join('\n') ?? ''}),
+        subtitle: 'Existing objects keep their values.'});
+}
 
 /** @param {Api.CustomField} field */
 export async function editField({id, key}) {
   const path = `custom-fields/${id}`;
   const version = await read(path);
-  return ask(`Edit field ${key}`, 'Save', inputsOf(key),
+  return ask(`Edit field ${key}`, 'Save', inputsOf({storedKey: key}),
       (values, once) => write('PATCH', path, bodyOf(values, version.data), once),
       {version, current: () => read(path), said: () => `Saved the field ${key}.`,
         preview: previewOf('PATCH', path, version.data),

@@ -40,7 +40,8 @@ function cellsOf(field, misfits) {
   const {id, key, type, choices, kinds, required, description} = field;
   return [
     make('span', {title: description || null}, fieldLabel(field), ' ',
-        required && make('span', {class: 'tag'}, 'required')),
+        required && make('span', {class: 'tag'}, 'required'),
+        field.inherited && make('span', {class: 'tag'}, 'inherited')),
     make('span', {class: 'mono'}, key),
     make('span', {title: choices.join(', ') || null},
         builtInKeys.includes(key) ? 'Built-in' : typeNames[type], ' ', quiet(choices.join(', '))),

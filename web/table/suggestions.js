@@ -1,6 +1,6 @@
 // Suggests fields and values for the last term in the filter box of a table.
 import {read, screenOf} from '../core/api.js';
-import {customField} from '../core/custom-fields.js';
+import {customField, inheritedFields} from '../core/custom-fields.js';
 import {fill, make} from '../core/elements.js';
 
 const {filterTerm} = await screenOf('core/cards');
@@ -36,6 +36,11 @@ async function readVocabulary({type = 'allocation', filterFields}) {
     if (!field) add(name, one);
     else if (!['choice', 'boolean'].includes(field.type))
       add(fields.has(name) ? name : field.key, one);
+  }
+  for (const one of outer?.metadata ?? []) {
+    const name = fields.has(`metadata.${one.key}`) ? `metadata.${one.key}` : one.key ?? '';
+    const field = inheritedFields().find(({key}) => key === one.key);
+    if (field && !['choice', 'boolean'].includes(field.type)) add(name, one);
   }
   return fields;
 }

@@ -15,6 +15,7 @@
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_syntax.hpp"
 #include "api/query/point_in_time.hpp"
+#include "base/unicode.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/catalog/field_values.hpp"
@@ -52,7 +53,9 @@ struct MisfitCount {
 
   void count_hosts(const ipam::StateMachine& state, std::uint64_t from) {
     const ipam::HostTest test = test_of_misfit_hosts(field);
-    const bool may_inherit = ipam::is_built_in_key(field.key);
+    const ipam::HostTest is_invalid = test_of_invalid_hosts(field);
+    const bool is_inherited = field.is_inherited && field.is_required;
+    const bool may_inherit = is_inherited || ipam::is_built_in_key(field.key);
     const ipam::Allocation without_value;
     ipam::TextReader reader = state.text_index().reader();
     while (from < ipam::number_max && reader.work++ < list_visits_max) {
@@ -63,10 +66,12 @@ struct MisfitCount {
         count += rows.count();
         continue;
       }
+      const ipam::Rows invalid = is_inherited ? block.find(is_invalid, reader) : ipam::Rows();
       block.visit(rows, first_row, [&](std::size_t row) {
         ++reader.work;
         const ipam::Network* const network = caller.network(state, block.host(row).network_id());
-        if (network != nullptr && (!may_inherit || lacks_value(field, without_value, network)))
+        if (network != nullptr &&
+            (!may_inherit || invalid.has(row) || lacks_value(field, without_value, network)))
           ++count;
         return true;
       });
@@ -151,6 +156,43 @@ Body get_misfits(const Call& call) {
 
 // ---- definitions ----
 
+std::string plain_spelling_of(std::string_view key) {
+  std::string plain = base::fold_case(key);
+  std::erase_if(plain, [](char c) { return c == ' ' || c == '_' || c == '-'; });
+  return plain;
+}
+
+// Returns another spelling of the field's key that is in use, or an empty string.
+Task<std::string> similar_key_in_use(Steps& steps, const ipam::CustomField& field) {
+  const std::string wanted = plain_spelling_of(field.key);
+  std::string similar;
+  std::size_t visits = 0;
+  const auto consider = [&](const std::string& key) {
+    ++visits;
+    if (key != field.key && plain_spelling_of(key) == wanted) similar = key;
+  };
+  for (const auto& entry : steps.state().catalog().custom_fields()) consider(entry.second.key);
+  std::string last_key;
+  ipam::VlanId next_vlan(1);
+  const auto consider_vlan = [&](const ipam::Vlan& vlan) {
+    for (const auto& entry : vlan.metadata) consider(entry.first);
+    next_vlan = vlan.id + 1;
+    return ++visits < list_visits_max;
+  };
+  while (similar.empty()) {
+    const ipam::Catalog& catalog = steps.state().catalog();
+    for (auto it = catalog.metadata_keys().upper_bound(last_key);
+         it != catalog.metadata_keys().end() && visits < list_visits_max; ++it) {
+      last_key = it->first;
+      consider(last_key);
+    }
+    if (applies_to(field, ipam::ObjectKind::vlan)) catalog.visit(next_vlan, consider_vlan);
+    if (std::exchange(visits, 0) < list_visits_max) break;
+    co_await steps.yield();
+  }
+  co_return similar;
+}
+
 Task<http::Response> write_definition(Steps& steps, Write& write, bool may_demand_value) {
   http::Response response = co_await propose_and_render(steps, write);
   const auto* const field = std::get_if<ipam::CustomField>(&steps.decided()->outcome);
@@ -162,11 +204,17 @@ Task<http::Response> write_definition(Steps& steps, Write& write, bool may_deman
     add_warning(response, "REQUIRED_WITHOUT_DEFAULT",
                 fmt::format("The field {} is required and has no default, so scripts that create "
                             "these objects must now supply a value.", field->key));
+  if (response.status != 201) co_return response;
   for (const char* const name : {"name", "comments", "tags", "gateway", "reason", "status"})
-    if (field->key == name && response.status == 201)
+    if (field->key == name)
       add_warning(response, "BUILT_IN_NAME",
                   fmt::format("This field is metadata.{0}, which is separate from the "
                               "built-in {0}.", name));
+  const std::string similar = co_await similar_key_in_use(steps, *field);
+  if (!similar.empty())
+    add_warning(response, "SIMILAR_KEY",
+                fmt::format("The similar key '{}' is in use, and the field {} does not cover its "
+                            "values. If they mean the same, use that key.", similar, field->key));
   co_return response;
 }
 

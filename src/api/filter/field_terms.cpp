@@ -23,6 +23,13 @@ constexpr std::pair<ipam::ObjectKind, unsigned> types_with_fields[] = {
     {ipam::ObjectKind::reservation, listed::reservations},
     {ipam::ObjectKind::vlan, listed::vlans}};
 
+// Returns the field of networks with this key if the list has hosts, and otherwise nullptr.
+const ipam::CustomField* field_above_hosts(const FilterScope& scope, std::string_view key) {
+  if (scope.catalog == nullptr || (scope.types & (listed::allocations | listed::reservations)) == 0)
+    return nullptr;
+  return scope.catalog->custom_field(ipam::ObjectKind::network, key);
+}
+
 // Unlike fields_of_key(), this includes a field that only makes a built-in key required.
 std::vector<const ipam::CustomField*> definitions_of(const ipam::Catalog* catalog, unsigned types,
                                                      std::string_view key) {
@@ -40,6 +47,12 @@ unsigned kinds_described_by(const ipam::CustomField& field) {
   for (const ipam::ObjectKind kind : ipam::kinds_with_fields)
     if (ipam::applies_to(field, kind)) kinds |= bit_of_kind(kind);
   return kinds;
+}
+
+unsigned kinds_reading(const ipam::CustomField& field) {
+  constexpr unsigned hosts =
+      bit_of_kind(ipam::ObjectKind::allocation) | bit_of_kind(ipam::ObjectKind::reservation);
+  return kinds_described_by(field) | (field.is_inherited ? hosts : 0);
 }
 
 template <class Object>
@@ -67,7 +80,13 @@ Clue clue_of_misfits(const ipam::CustomField& field) {
   };
   TextClue clue{is_suspect, ipam::TextPlace::metadata, field.key, field.is_required};
   clue.hosts = test_of_misfit_hosts(field);
-  return Clue::of_text(std::move(clue));
+  if (!field.is_inherited || !field.is_required) return Clue::of_text(std::move(clue));
+  const auto passes_on_nothing = [field](const ipam::Network& network) {
+    return ipam::value_of_field(field, network).empty();
+  };
+  const Clue missing = Clue::all_of({Clue::of_network(passes_on_nothing), Clue::of_text(clue)});
+  clue.hosts = test_of_invalid_hosts(field);
+  return Clue::any_of({missing, Clue::of_text(std::move(clue))});
 }
 
 }  // namespace
@@ -91,10 +110,16 @@ ipam::HostTest test_of_misfit_hosts(const ipam::CustomField& field) {
   return {std::hash<std::string>()(rules), passes};
 }
 
+ipam::HostTest test_of_invalid_hosts(ipam::CustomField field) {
+  field.is_required = false;
+  return test_of_misfit_hosts(field);
+}
+
 std::vector<const ipam::CustomField*> fields_of_key(const FilterScope& scope,
                                                     std::string_view key) {
   if (ipam::is_built_in_key(key)) return {};
-  return definitions_of(scope.catalog, scope.types, key);
+  const bool inherits = reader_of_key(scope, key) == object_fields::inherited;
+  return definitions_of(scope.catalog, scope.types | (inherits ? listed::networks : 0U), key);
 }
 
 std::string filter_name_of_field(const FilterScope& scope, std::string_view key) {
@@ -120,13 +145,32 @@ std::string hint_at_hidden_field(const FilterScope& scope, std::string_view name
   return fmt::format(". To compare the custom field, write metadata.{}", name);
 }
 
+std::string hint_at_network_field(const FilterScope& scope, std::string_view name) {
+  const std::string_view key = metadata_key_of(name).value_or(name);
+  const ipam::CustomField* const field = field_above_hosts(scope, key);
+  if (field == nullptr || field->is_inherited || ipam::is_built_in_key(key)) return "";
+  if (key == name && filter_name_of_field(scope, key) != key) return "";
+  const auto kind = (scope.types & listed::allocations) != 0 ? ipam::ObjectKind::allocation
+                                                             : ipam::ObjectKind::reservation;
+  if (scope.catalog->custom_field(kind, key) != nullptr) return "";
+  return fmt::format("{} is a field of networks, which {}s do not inherit. To filter them by their "
+                     "network's value, make the field inherited", key, to_string(kind));
+}
+
+Field* reader_of_key(const FilterScope& scope, std::string_view key) {
+  const ipam::CustomField* const field = field_above_hosts(scope, key);
+  return field != nullptr && field->is_inherited ? object_fields::inherited
+                                                 : object_fields::metadata;
+}
+
 Condition condition_of_ranks(const ipam::CustomField& field, std::string_view operation,
                              std::int64_t bound) {
   RankRange range{std::make_shared<const ipam::CustomField>(field),
                   operation.starts_with('<') ? INT64_MIN : bound,
                   operation.starts_with('>') ? INT64_MAX : bound};
   Condition condition{object_fields::metadata, field.key};
-  condition.kinds = kinds_described_by(field);
+  if (field.is_inherited) condition.field = object_fields::inherited;
+  condition.kinds = kinds_reading(field);
   // No integer lies beyond the lowest or the highest one.
   if (!operation.ends_with('=') && range.first == range.last) condition.kinds = 0;
   else if (operation == "<") --range.last;
@@ -151,7 +195,7 @@ base::Result<Condition, std::string> compare_by_type(
     const auto rank = rank_in_field(*field, term.value);
     if (!rank) continue;
     condition.alternatives.push_back(condition_of_ranks(*field, term.operation, *rank));
-    condition.kinds &= ~kinds_described_by(*field);
+    condition.kinds &= ~kinds_reading(*field);
   }
   if (!condition.alternatives.empty()) return condition;
   // A bound such as 2.5 still suits integers and numeric choices, but 2027 is not a date.

@@ -30,6 +30,12 @@ std::vector<const ipam::CustomField*> fields_of_name(const FilterScope& scope,
 IsField field_names_in(const FilterScope& scope);
 // If a built-in name hides a field, returns a sentence to append to the error about its value.
 std::string hint_at_hidden_field(const FilterScope& scope, std::string_view name);
+// If the listed hosts neither have nor inherit the network field of this name, returns sentences
+// that say so. The last one has no full stop.
+std::string hint_at_network_field(const FilterScope& scope, std::string_view name);
+// Returns the function that reads a metadata key, which depends on whether its field is inherited.
+// The prefix `metadata.` makes no difference, because clients add it to every custom key.
+Field* reader_of_key(const FilterScope& scope, std::string_view key);
 
 // Compares the rank_in_field() of a value with `bound`. The operation is =, <, <=, > or >=.
 Condition condition_of_ranks(const ipam::CustomField& field, std::string_view operation,
@@ -49,5 +55,7 @@ bool is_misfit_term(const FilterScope& scope, const FilterTerm& term);
 Condition condition_of_misfits(const FilterScope& scope, const FilterTerm& term);
 // Returns a test for the allocations that do not fit the field unless they inherit a value.
 ipam::HostTest test_of_misfit_hosts(const ipam::CustomField& field);
+// Returns a test for the allocations whose own value is invalid.
+ipam::HostTest test_of_invalid_hosts(ipam::CustomField field);
 
 }  // namespace api

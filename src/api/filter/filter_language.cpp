@@ -96,7 +96,8 @@ TermCondition compare_key(const FilterKey& key, const FilterTerm& term, const Fi
 TermCondition compare_custom_field(const FilterTerm& term, const FilterScope& scope) {
   const std::string_view key = metadata_key_of(term.key).value_or(term.key);
   TermCondition condition = compare_key({key, object_fields::metadata, listed::all}, term, scope);
-  if (!is_equality(term) && !term.is_pattern()) return compare_by_type(scope, term, condition);
+  if (!is_equality(term) && !term.is_pattern()) condition = compare_by_type(scope, term, condition);
+  if (condition) condition->field = reader_of_key(scope, key);
   if (condition && is_equality(term)) add_typed_equality(scope, term.value, *condition);
   return condition;
 }
@@ -119,6 +120,8 @@ TermCondition comparison_of(const FilterTerm& term, const FilterScope& scope) {
     // With any other comparison, a misspelled name could match every object.
     if (scope.is_search || (term.operation == "=" && !term.value.empty()))
       return compare_metadata(term.key, KeyType::text);
+    if (std::string cause = hint_at_network_field(scope, term.key); !cause.empty())
+      return base::fail(std::move(cause));
     return base::fail(fmt::format("{} is not a field. {}", api::quoted(term.key), hint));
   }
   // Scripts use names such as `group` for their own metadata in --where and in searches.

@@ -33,7 +33,8 @@ std::optional<http::Response> add_conditions(const FilterKey& row, const Query::
       return invalid_parameter(name, refusal_of(value.error())->detail + hint);
     }
     const std::string_view key = metadata_key.value_or(row.name);
-    const Condition empty{row.field, std::string(key), row.comparison};
+    Field* const read = metadata_key ? reader_of_key(scope, key) : row.field;
+    const Condition empty{read, std::string(key), row.comparison};
     Condition& condition = by_key.try_emplace(key, empty).first->second;
     condition.any_of.push_back(*std::move(value));
     if (metadata_key) add_typed_equality(scope, text, condition);

@@ -9,6 +9,7 @@
 #include "api/core/render.hpp"
 #include "api/filter/finding.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
 
 namespace api::object_fields {
@@ -161,6 +162,10 @@ FieldValue inherited(const Subject& subject, const std::string& key) {
   if (subject.network == nullptr || subject.as<ipam::Network>() != nullptr)
     return text_or_empty(own);
   const std::string* const outer = find_entry(&ipam::metadata_of(*subject.network), key);
+  // An empty value of a custom field is unset, whereas an empty site replaces that of the network.
+  if (own != nullptr && own->empty() && !ipam::is_built_in_key(key) &&
+      !ipam::is_maintained_key(key))
+    return text_or_empty(outer);
   // For the key `role`, both the object's value and its network's value can match. An address role
   // such as "loopback" does not replace the role of the network.
   if (own != nullptr && outer != nullptr && key == ipam::role_key) return EitherText{*own, *outer};

@@ -262,6 +262,7 @@ struct Describe {
     compare.text("label", held.label, given.label);
     compare.text("description", held.description, given.description);
     compare.flag("column", held.has_column, given.has_column);
+    compare.flag("inherited", held.is_inherited, given.is_inherited);
     return stored != nullptr;
   }
 };

@@ -159,7 +159,8 @@ struct CommandOf {
     const ipam::CustomField& field = row.field;
     return ipam::CreateCustomField{field.key,     field.kinds,       field.type,
                                    field.choices, field.is_required, field.default_value,
-                                   field.label,   field.description, field.has_column};
+                                   field.label,   field.description, field.has_column,
+                                   field.is_inherited};
   }
 };
 

@@ -7,6 +7,7 @@
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_language.hpp"
 #include "api/filter/filter_parameters.hpp"
+#include "base/text.hpp"
 
 namespace api {
 namespace {
@@ -40,6 +41,30 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
   return meaning;
 }
 
+// Reads the addresses among the words as a filter does, so that an object needs only one of them.
+// Returns nothing if there are none.
+FilterTerms with_address_terms(const FilterTerms& terms) {
+  FilterTerms read;
+  bool has_address = false;
+  for (const FilterTerm& term : terms) {
+    FilterTerms parts;
+    for (const std::string_view part : base::split(term.value, ",;\r\n"))
+      if (!part.empty()) parts.push_back({"contains", "=", std::string(part)});
+    const auto is_address = [](const FilterTerm& part) {
+      return ipam::parse_address(part.value).has_value();
+    };
+    if (term.is_word() && !term.is_quoted && std::ranges::all_of(parts, is_address)) {
+      has_address = has_address || !parts.empty();
+      read.insert(read.end(), parts.begin(), parts.end());
+    } else {
+      read.push_back(term);
+    }
+  }
+  // The search for a single address has its own rules.
+  if (!has_address || read.size() == 1) read.clear();
+  return read;
+}
+
 }  // namespace
 
 SearchTerms::SearchTerms(std::string_view text, bool is_broad, const ipam::Catalog& catalog)
@@ -59,6 +84,7 @@ SearchTerms::SearchTerms(std::string_view text, bool is_broad, const ipam::Catal
   if (is_broad) {
     const auto terms = split_filter(text, field_names_in(scope));
     complaint_ = terms ? add_meanings(*terms, true) : terms.error();
+    if (complaint_.empty()) add_meanings(with_address_terms(*terms), true);
   }
   if (!is_broad || !complaint_.empty()) add_meanings(split_exact_search(text), false);
 }

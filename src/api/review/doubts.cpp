@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "api/filter/filter_keys.hpp"
@@ -39,6 +40,17 @@ FilterCorrection correction_to(const FilterTerm& term, std::string_view note,
   return {FilterTerms(1, term), note, is_certain};
 }
 
+// Reads 10.0.48.* as 10.0.48.0/24, and 10.0.* or 10.0.*.* as 10.0.0.0/16.
+std::optional<std::string> cidr_of_wildcards(std::string_view word) {
+  if (!word.ends_with(".*")) return std::nullopt;
+  while (word.ends_with(".*")) word.remove_suffix(2);
+  const auto octets = std::ranges::count(word, '.') + 1;
+  std::string cidr(word);
+  for (auto i = octets; i < 4; ++i) cidr += ".0";
+  cidr += fmt::format("/{}", 8 * octets);
+  return ipam::parse_prefix(cidr) ? std::optional(cidr) : std::nullopt;
+}
+
 std::vector<FilterCorrection> corrections_of_word(const std::string& word) {
   std::vector<FilterCorrection> all;
   if (has_any_of(word, "-") && transfer::read_range(word)) {
@@ -47,6 +59,8 @@ std::vector<FilterCorrection> corrections_of_word(const std::string& word) {
     if (const auto terms = split_filter("metadata." + word); terms && terms->front().is_pattern())
       all.push_back({*terms, "A pattern must follow a field or a metadata key.", true});
   } else if (has_any_of(word, "*?")) {
+    if (const auto cidr = cidr_of_wildcards(word))
+      all.push_back(correction_to({"within", "=", *cidr}, "Addresses take a CIDR.", true));
     for (const bool is_certain : {false, true})
       for (const char* const key : {"hostname", "name", "description"})
         all.push_back(correction_to({key, "~", word}, wildcard_note, is_certain));
@@ -127,9 +141,11 @@ std::vector<FilterDoubt> doubts_about(const Query::Pairs& pairs, const IsField& 
       const auto split = split_filter(text, is_field);
       if (!split || split->size() > 2 * corrected_terms_max) continue;
       const FilterTerms terms = with_spoken_terms(*split);
-      for (std::size_t i = 0; i < terms.size(); ++i)
-        if (!has_any_of(terms[i].operation, "<>") && !(terms[i].is_word() && terms[i].is_quoted))
-          doubts.push_back({terms, i});
+      for (std::size_t i = 0; i < terms.size(); ++i) {
+        const FilterTerm& term = terms[i];
+        if (has_any_of(term.operation, "<>") && find_filter_key(term.key) != nullptr) continue;
+        if (!term.is_word() || !term.is_quoted) doubts.push_back({terms, i});
+      }
     } else if (is_filter_name(name) && !text.empty()) {
       const FilterKey* const key = find_filter_key(name);
       if (key == nullptr || key->takes_patterns() || has_any_of(text, " ,") ||

@@ -106,6 +106,10 @@ class TermReview {
   // Returns an empty string if the term gives no cause for a warning.
   Task<std::string> warning() {
     if (is_misfit_term(scope(), term_)) co_return std::string();
+    if (const std::string hint = hint_at_network_field(scope(), term_.key);
+        !hint.empty() && is_about_hosts())
+      co_return hint + '.';
+    if (term_.operation.find_first_of("<>") != std::string::npos) co_return std::string();
     if (!review_.has_matches && names_unknown_field())
       co_return fmt::format("No custom field has the key '{}'.", term_.value);
     corrections_ = doubt_.corrections();
@@ -141,6 +145,16 @@ class TermReview {
 
  private:
   FilterScope scope() const { return scope_in_step(review_.scope, steps_); }
+
+  // A mixed list that names a type, or has found what it asked for, may be meant for networks.
+  bool is_about_hosts() const {
+    if ((review_.scope.types & listed::networks) == 0) return true;
+    const auto asks_for_networks = [](const FilterTerm& term) {
+      return term.key == "type" && term.operation == "=" && term.value == "network";
+    };
+    return (term_.is_exclusion() || !review_.has_matches) &&
+           std::ranges::none_of(doubt_.filter, asks_for_networks);
+  }
 
   // The empty result of `invalid=TYPO` would suggest that all objects fit. The CLI sends such a
   // term as an exact filter on metadata.
@@ -362,7 +376,8 @@ Task<std::vector<std::string>> filter_warnings(Steps& steps, const FilterReview&
   for (const FilterDoubt& doubt : doubts) {
     TermReview term(steps, review, doubt, step_visits);
     std::string warning = co_await term.warning();
-    if (!warning.empty()) warnings.push_back(std::move(warning));
+    if (!warning.empty() && std::ranges::count(warnings, warning) == 0)
+      warnings.push_back(std::move(warning));
   }
   co_return warnings;
 }

@@ -272,19 +272,19 @@ class FieldCounter {
       json.end_array();
       json.end_object();
     };
-    const FilterScope scope{types_in_table(wanted_.table)};
+    const FilterScope scope{.types = types_in_table(wanted_.table), .catalog = &catalog};
     json.key("filters");
     json.begin_array();
     for (const FilterKey* const key : filter_keys_of(scope.types))
       if (key->name != "capacity") write(key->name, key->choices(wanted_.table));
     Values keys;
     const auto kind = ipam::kinds_with_fields.at(static_cast<std::size_t>(wanted_.table));
-    for (const ipam::CustomField* const field : catalog.custom_fields(kind)) {
-      keys.push_back(field->key);
-      if (ipam::is_built_in_key(field->key)) continue;
-      Values values(field->choices.begin(), field->choices.end());
-      if (field->type == ipam::FieldType::boolean) values = {std::string_view("true"), "false"};
-      write(filter_name_of_field(scope, field->key), values);
+    for (const auto& [id, field] : catalog.custom_fields()) {
+      if (ipam::applies_to(field, kind)) keys.push_back(field.key);
+      if (std::ranges::count(fields_of_key(scope, field.key), &field) == 0) continue;
+      Values values(field.choices.begin(), field.choices.end());
+      if (field.type == ipam::FieldType::boolean) values = {std::string_view("true"), "false"};
+      write(filter_name_of_field(scope, field.key), values);
     }
     if (!keys.empty()) write(misfit_filter, keys);
     json.end_array();

@@ -12,6 +12,14 @@
 namespace cli {
 namespace {
 
+// The options that set and clear each flag. The first one is also its name in the API.
+constexpr std::pair<const char*, const char*> definition_flags[] = {
+    {"required", "optional"}, {"column", "no-column"}, {"inherited", "not-inherited"}};
+
+std::string inherited_or_empty(const boost::json::object& definition) {
+  return text_of(definition, "inherited") == "true" ? "true" : "";
+}
+
 std::string choices_as_option(const boost::json::object& definition) {
   std::string text;
   for (const auto& choice : client::elements_of(client::member(definition, "choices"))) {
@@ -35,7 +43,8 @@ RecordLayout definition_layout() {
            {"Default", field("default"), Shown::always, true, false, true},
            {"Column", field("column"), Shown::csv_only},
            {"Description", field("description"), Shown::csv_only},
-           {"Revision", field("revision"), Shown::csv_only}}};
+           {"Revision", field("revision"), Shown::csv_only},
+           {"Inherited", inherited_or_empty, Shown::always, false, false, true}}};
 }
 
 RecordPath definition_path(Context& context) {
@@ -66,7 +75,7 @@ base::Result<boost::json::object, CommandError> definition_body(const Arguments&
   }
   for (const char* const name : {"type", "default", "label", "description"})
     if (const auto text = arguments.get(name)) body[name] = *text;
-  for (const auto& [on, off] : {std::pair{"required", "optional"}, {"column", "no-column"}})
+  for (const auto& [on, off] : definition_flags)
     if (arguments.has(on) || arguments.has(off)) body[on] = arguments.has(on);
   return body;
 }
@@ -104,7 +113,7 @@ CommandResult field_show(Context& context) {
 }
 
 CommandResult check_field_edit(const Arguments& arguments) {
-  for (const auto& [on, off] : {std::pair{"required", "optional"}, {"column", "no-column"}})
+  for (const auto& [on, off] : definition_flags)
     if (arguments.has(on) && arguments.has(off))
       return base::fail(usage(fmt::format("--{} cannot be combined with --{}", on, off)));
   TRY(const auto body, definition_body(arguments));
@@ -133,6 +142,9 @@ std::vector<OptionSpec> definition_options(bool edits) {
   if (edits) options.push_back({"optional", 0, "", "accept new objects that have no value"});
   options.push_back({"column", 0, "", "show the field as a column in tables"});
   if (edits) options.push_back({"no-column", 0, "", "remove the field's column from tables"});
+  options.push_back({"inherited", 0, "",
+                     "let hosts read their network's value, and new subnets copy their parent's"});
+  if (edits) options.push_back({"not-inherited", 0, "", "stop passing on the values of networks"});
   return with_dry_run_option(std::move(options));
 }
 
@@ -145,7 +157,7 @@ std::vector<Command> field_commands() {
         "Define a custom field. It gives a metadata key a type, and changes no stored value.",
         {{"KEY", "the metadata key that holds the values"}},
         definition_options(false),
-        {"ipam field add environment --for network,allocation --choices prod,test",
+        {"ipam field add environment --for network,allocation --choices prod,test --inherited",
          "ipam field add warranty --for allocation --type date --column"}},
        check_field_add,
        field_add},

@@ -222,13 +222,38 @@ std::string search_text(const std::vector<std::string>& words) {
   return text;
 }
 
+std::set<std::string> ids_found_in(const boost::json::value& found) {
+  std::set<std::string> ids;
+  for (const auto& site : client::elements_of(client::member(found, "sites")))
+    ids.insert(client::string_of(client::member(site, "id")));
+  for (const auto& result : client::elements_of(client::member(found, "results")))
+    if (result.is_object()) ids.insert(text_of(row_of(result.get_object()), "id"));
+  return ids;
+}
+
+// Only the server knows what a broad search finds. This is only advice, so a failure is no error.
+void note_other_results(Context& context, const Query& broad, const std::string& exact_answer) {
+  const auto answer = context.client.get("/search", broad);
+  if (!answer) return;
+  const boost::json::value found = client::parse_or_null(*answer);
+  const bool omits_hosts = context.format == OutputFormat::csv &&
+                           !client::elements_of(client::member(found, "observations")).empty();
+  if (omits_hosts || ids_found_in(found) != ids_found_in(client::parse_or_null(exact_answer)))
+    context.io.err << "Note: table output finds other results, because JSON and CSV output search "
+                      "exactly. Add --broad to get them, or --exact to hide this note.\n";
+}
+
 // A table is for people, so it shows what the web UI finds. Other formats need --broad for that.
 base::Result<std::string, CommandError> send_search(Context& context, const Query& query) {
   const Arguments& arguments = context.arguments;
-  if (arguments.has("exact") || (!arguments.has("broad") && context.format != OutputFormat::table))
-    return context.client.get("/search", query);
+  if (arguments.has("exact")) return context.client.get("/search", query);
   Query broad = query;
   broad.emplace_back("broad", "true");
+  if (!arguments.has("broad") && context.format != OutputFormat::table) {
+    auto exact = context.client.get("/search", query);
+    if (exact && !arguments.has("cursor")) note_other_results(context, broad, *exact);
+    return exact;
+  }
   auto answer = context.client.get("/search", broad);
   // A server of an earlier release refuses the parameter.
   if (answer || arguments.has("broad") || answer.error().status != 400) return answer;
@@ -286,7 +311,7 @@ std::vector<Command> search_commands() {
         "Find VLANs, networks, reservations and allocations. Search by address, CIDR, id or text. "
         "A hostname or a MAC address also finds discovered hosts.",
         {{"WHAT",
-          "what to find: an IP address, a CIDR, an id such as alloc-7, words, or filters such as "
+          "what to find: IP addresses, a CIDR, an id such as alloc-7, words, or filters such as "
           "site=London. If you give several words or filters, all of them must match", true, true}},
         {where_option("find only objects"),
          {"broad", 0, "",

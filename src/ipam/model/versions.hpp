@@ -142,6 +142,7 @@ struct Rules {
 
   // Version 7.
   bool has_evidence = version >= 7;  // Absences and the counts of pools came with it.
+  bool new_objects_inherit_fields = version >= 7;
   bool departures_are_recorded = version >= 7;
   // Earlier versions delete old observations only with a complete scan of their network.
   bool observations_age = version >= 7;

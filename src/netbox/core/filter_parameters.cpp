@@ -195,6 +195,7 @@ base::Result<api::Condition, std::string> typed_bound(const ipam::CustomField& f
       return base::fail(
           fmt::format("must be {}, not {}", ipam::allowed_values(field), api::quoted(text)));
     condition.alternatives.push_back(api::condition_of_ranks(field, operation, *bound));
+    condition.alternatives.back().field = condition.field;  // In NetBox, nothing is inherited.
   }
   return condition;
 }

@@ -47,9 +47,11 @@ void apply_definitions(boost::json::object& custom, const ipam::StateMachine& st
 ipam::Metadata new_metadata(const ipam::MetadataPatch& patch, const ipam::StateMachine& state,
                             ipam::ObjectKind kind) {
   ipam::Metadata metadata = ipam::patched({}, patch);
+  const bool is_prefix = kind == ipam::ObjectKind::network;
   for (const ipam::CustomField* field : state.catalog().custom_fields(kind))
-    if (!field->default_value.empty() && patch.entries.contains(field->key) &&
-        is_shown_as_custom(*field, kind) && metadata.size() < ipam::metadata_entries_max)
+    if ((!field->default_value.empty() || (field->is_inherited && is_prefix)) &&
+        patch.entries.contains(field->key) && is_shown_as_custom(*field, kind) &&
+        metadata.size() < ipam::metadata_entries_max)
       metadata.emplace(field->key, "");
   return metadata;
 }

@@ -5,7 +5,7 @@
 //
 // A released table cannot get another column, so a field that is marked with base::since() has no
 // column. The two timestamps of a VLAN or a label are stored next to its metadata (Extended in
-// tags.hpp).
+// tags.hpp). The later flags of a custom field are the higher bits of its column has_column.
 #pragma once
 
 #include <fmt/format.h>
@@ -14,6 +14,7 @@
 #include <string>
 #include <tuple>
 #include <type_traits>
+#include <vector>
 
 #include "ipam/model/records/kinds.hpp"
 #include "sqlite/sqlite.hpp"
@@ -28,10 +29,26 @@ template <class Value>
 std::tuple<Value&> as_columns(Value& value) {
   return {value};
 }
-template <class Time>
-requires std::is_same_v<const Time, const ipam::TimeMs> std::tuple<> as_columns(
-    base::Since<Time>&) {
+template <class Value>
+std::tuple<> as_columns(base::Since<Value>&) {
+  static_assert(std::is_same_v<const Value, const ipam::TimeMs> ||
+                std::is_same_v<const Value, const bool>);
   return {};
+}
+
+// Returns the flags in the column of `first`, from the lowest bit on. A new flag goes last.
+template <class Record, class Bool>
+std::vector<Bool*> flags_in_column([[maybe_unused]] Record& record, Bool& first) {
+  if constexpr (std::is_same_v<const Record, const ipam::CustomField>)
+    if (&first == &record.has_column) return {&first, &record.is_inherited};
+  return {&first};
+}
+
+inline std::int64_t packed_flags(const std::vector<const bool*>& flags) {
+  std::int64_t bits = 0;
+  for (std::size_t bit = 0; bit < flags.size(); ++bit)
+    if (*flags[bit]) bits |= std::int64_t{1} << bit;
+  return bits;
 }
 
 // Calls `visit` once, with all fields that have a column.
@@ -71,6 +88,8 @@ auto to_column([[maybe_unused]] const Record& record, const Value& value) {
     return to_json(value);
   else if constexpr (std::is_same_v<Value, ipam::Metadata>)
     return metadata_with_times(record);
+  else if constexpr (std::is_same_v<Value, bool>)
+    return packed_flags(flags_in_column(record, value));
   else if constexpr (std::is_integral_v<Value> || std::is_enum_v<Value>)
     return static_cast<std::int64_t>(value);
   else
@@ -89,6 +108,13 @@ bool from_column(const Row& row, int column, [[maybe_unused]] Record& record, Va
     value = *std::move(tags);
   } else if constexpr (std::is_same_v<Value, ipam::Metadata>) {
     return read_metadata_with_times(row.text(column), record);
+  } else if constexpr (std::is_same_v<Value, bool>) {
+    std::uint64_t bits = row.number(column);
+    for (bool* const flag : flags_in_column(record, value)) {
+      *flag = (bits & 1) != 0;
+      bits >>= 1;
+    }
+    return bits == 0;
   } else if constexpr (std::is_enum_v<Value>) {
     value = static_cast<Value>(row.number(column));
     return static_cast<std::uint64_t>(value) == row.number(column) && is_valid(value);

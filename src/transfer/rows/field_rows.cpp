@@ -22,6 +22,7 @@ void visit_definition(auto& field, const auto& visit) {
   visit("label", field.label);
   visit("description", field.description);
   visit("column", field.has_column);
+  visit("inherited", field.is_inherited);
 }
 
 struct DefinitionWriter {

@@ -368,3 +368,13 @@ def field_definitions_wait_for_the_upgrade_and_spare_pods(env, release):
     cluster.replace(first, env.binary)
     one_state(cluster.nodes)
     check_equal(len(json.loads(same_on_all(cluster.nodes, '/custom-fields'))), 1, 'the fields')
+
+
+@test()
+def field_definitions_warn_of_a_similar_key(env):
+    client = with_network(env, metadata={'cost center': '4100', 'rack': '7'})
+    client.post('/vlans', {'metadata': {'Contact': 'ops'}})
+    check_equal(ipam(env, 'field add rack --for network').stderr, '', 'the same key')
+    for line, key in (('cost_center --for network --dry-run', 'cost center'),
+                      ('contact --for vlan', 'Contact'), ('Rack --for allocation', 'rack')):
+        complains(ipam(env, f'field add {line}'), 0, f"The similar key '{key}' is in use")

@@ -37,7 +37,7 @@ Record sample_of_kind() {
   RecordKind<Record>::for_each_field(
       [&record](const auto& field) { set_sample_value(record.*field.member); });
   if constexpr (std::is_same_v<Record, CustomField>) {
-    record.kinds = {"vlan"};
+    record.kinds = {"network"};
     record.type = FieldType::choice;
   }
   return record;

@@ -34,10 +34,13 @@ struct CustomField {
   Revision revision = {};  // of its last change
   TimeMs created_at = 0;
   TimeMs updated_at = 0;  // 0 until the first edit
+  // Allocations and reservations read their network's value, and a new subnet copies its parent's.
+  bool is_inherited = false;
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.key, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
-          it.description, it.has_column, it.revision, it.created_at, it.updated_at);
+          it.description, it.has_column, it.revision, it.created_at, it.updated_at,
+          base::since(7, it.is_inherited));
   }
   friend bool operator==(const CustomField&, const CustomField&) = default;
 };

@@ -79,7 +79,7 @@ std::optional<Error> check_built_in_field(const CustomField& field) {
   for (const auto& [member, is_set] :
        {std::pair{"choices", !field.choices.empty()}, {"type", field.type != FieldType::text},
         {"default", !field.default_value.empty()}, {"label", !field.label.empty()},
-        {"column", field.has_column}})
+        {"column", field.has_column}, {"inherited", field.is_inherited}})
     if (is_set)
       return invalid_definition(
           member, fmt::format("{} must be left out, because {} is built in and can only be made "
@@ -145,6 +145,8 @@ std::optional<Error> normalize_definition(CustomField& field) {
   if (is_built_in_key(field.key))
     if (auto error = check_built_in_field(field)) return error;
   if (auto error = check_field_choices(field)) return error;
+  if (field.is_inherited && !applies_to(field, ObjectKind::network))
+    return invalid_definition("kinds", "kinds must include network if the field is inherited");
   field.label = std::string(base::trim(field.label));
   if (field.label.size() > field_label_bytes_max || !is_trimmed_line(field.label))
     return invalid_definition(
@@ -233,8 +235,8 @@ bool lacks_value(const CustomField& field, const Object& object, const Network* 
   // Only a single address can have a MAC address.
   if constexpr (std::is_same_v<Object, Allocation>)
     if (field.key == mac_key && object.first != object.last) return false;
-  const bool inherits =
-      network != nullptr && is_inherited_key(field.key) && !value_of_field(field, *network).empty();
+  const bool inherits = network != nullptr && (field.is_inherited || is_inherited_key(field.key)) &&
+                        !value_of_field(field, *network).empty();
   return !inherits && !needs_no_values(object);
 }
 

@@ -129,10 +129,11 @@ struct CreateCustomField {
   std::string label = {};
   std::string description = {};
   bool has_column = false;
+  bool is_inherited = false;
 
   static void fields(auto& it, auto visit) {
     visit(it.key, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
-          it.description, it.has_column);
+          it.description, it.has_column, base::since(7, it.is_inherited));
   }
   friend bool operator==(const CreateCustomField&, const CreateCustomField&) = default;
 };
@@ -151,10 +152,11 @@ struct UpdateCustomField {
   std::optional<std::string> label = {};
   std::optional<std::string> description = {};
   std::optional<bool> has_column = {};
+  std::optional<bool> is_inherited = {};
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
-          it.description, it.has_column);
+          it.description, it.has_column, base::since(7, it.is_inherited));
   }
   friend bool operator==(const UpdateCustomField&, const UpdateCustomField&) = default;
 };

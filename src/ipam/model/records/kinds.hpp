@@ -172,6 +172,8 @@ struct RecordKind<CustomField> {
                       "description of the field", description_bytes_max});
     visit(RecordField{"column", &It::has_column, &Create::has_column, &Update::has_column,
                       "flag that gives the field a column in tables"});
+    visit(RecordField{"inherited", &It::is_inherited, &Create::is_inherited, &Update::is_inherited,
+                      "flag that passes a network's value on to its hosts and new subnets"});
   }
 };
 

@@ -41,6 +41,7 @@ Outcome extend_field(Decision& decision, const CustomField& field, const CreateC
   if (updates) {
     if (row.is_required) update.is_required = true;
     if (row.has_column) update.has_column = true;
+    if (row.is_inherited) update.is_inherited = true;
     if (!row.default_value.empty()) update.default_value = row.default_value;
     if (!row.label.empty()) update.label = row.label;
     if (!row.description.empty()) update.description = row.description;
@@ -49,6 +50,12 @@ Outcome extend_field(Decision& decision, const CustomField& field, const CreateC
   CustomField extended = field;
   if (!apply_update(extended, update) && extended == field) return field;
   return decision.decide_any(update);
+}
+
+// Hosts read an inherited field even if it is not for their kind, so they can have no second one.
+bool hides_inherited_field(const CustomField& field, const CustomField& other) {
+  return other.is_inherited && other.key == field.key && other.id != field.id &&
+         (applies_to(field, ObjectKind::allocation) || applies_to(field, ObjectKind::reservation));
 }
 
 }  // namespace
@@ -66,6 +73,12 @@ std::optional<Error> check_room_for_field(const Catalog& catalog, const CustomFi
                    fmt::format("there can be at most {} {} fields; delete one first",
                                custom_fields_per_kind_max, to_string(kind))};
   }
+  for (const auto& [id, other] : catalog.custom_fields())
+    if (hides_inherited_field(field, other) || hides_inherited_field(other, field))
+      return Error{ErrorCode::custom_field_exists,
+                   fmt::format("{} also has the key \"{}\", but networks and their hosts must "
+                               "share an inherited field; use one field for all of these kinds",
+                               to_string(id), field.key)};
   return std::nullopt;
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "ipam/model/catalog/field_values.hpp"
+#include "ipam/rules/fields/inheritance.hpp"
 
 namespace ipam {
 namespace {
@@ -181,6 +182,9 @@ struct WrittenObjectCheck {
         if (broken.empty()) continue;
         if constexpr (base::OneOf<Object, Allocation>)
           if (value_of_field(*field, written).empty() && is_adoption(plan, body, written)) continue;
+        // An old invalid value does not keep its network from getting subnets.
+        if constexpr (base::OneOf<Object, Network>)
+          if (!held && has_value_of_parent(plan, *field, written)) continue;
         return Error{.code = ErrorCode::invalid_field,
                      .detail = "nothing was changed, because " + broken,
                      .field = name_in_request(*field, object_kind<Object>())};
@@ -238,12 +242,31 @@ Outcome decide_with_fields(Decision& decision, const CommandBody& body) {
   if (catalog.custom_fields(given.id.kind).empty()) return decision.decide_any(body);
   const bool is_new = given.id.number == 0;
   const std::optional<PlanObject> held = is_new ? std::nullopt : decision.plan.find(given.id);
-  const ValueReview review = review_values(catalog, given, held, is_new);
+  ValueReview review = review_values(catalog, given, held, is_new);
+  const bool inherits = is_new && decision.rules.new_objects_inherit_fields;
+  const Metadata none;
+  const Metadata& own = given.entries != nullptr ? *given.entries : none;
+  if (inherits)
+    inherit_values(decision, body, given.id.kind, own, given.entries_max, review.corrections);
   const auto decide = [&](const CommandBody& one) {
     return review.is_doubtful ? decide_and_check(decision, one, held) : decision.decide_any(one);
   };
   if (review.corrections.entries.empty()) return decide(body);
-  return decide(with_corrections(body, review.corrections));
+  Outcome outcome = decide(with_corrections(body, review.corrections));
+  if (inherits) warn_of_contradicting_defaults(decision, given.id.kind, own, outcome);
+  return outcome;
+}
+
+std::optional<CommandBody> with_values_of_parent(Decision& decision, const CommandBody& row) {
+  if (!std::holds_alternative<CreateNetwork>(row) || !decision.rules.new_objects_inherit_fields)
+    return std::nullopt;
+  const GivenValues given = values_given_in(row);
+  const Metadata none;
+  MetadataPatch copies;
+  inherit_values(decision, row, given.id.kind, given.entries != nullptr ? *given.entries : none,
+                 given.entries_max, copies);
+  if (copies.entries.empty()) return std::nullopt;
+  return with_corrections(row, copies);
 }
 
 std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& transaction) {

@@ -16,6 +16,9 @@ namespace ipam {
 // Decides a client's command, or an operation of its transaction.
 Outcome decide_with_fields(Decision& decision, const CommandBody& body);
 
+// Returns a copy of an imported row with the values that its new subnet inherits, if there are any.
+std::optional<CommandBody> with_values_of_parent(Decision& decision, const CommandBody& row);
+
 // Marks each Allocate that copies the host which the operation before or after it releases. Such a
 // move is not checked. Call this before the first operation.
 std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& transaction);

@@ -85,9 +85,15 @@ bool returns_to_own_address(const AddressPlan& plan, NetworkId network, const Ad
 
 Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms, RowAge age) {
   if (auto error = check_limits(body, decision.version)) return *std::move(error);
-  if (const auto* network = std::get_if<CreateNetwork>(&body);
-      network != nullptr && network->quarantine_seconds > 0 && age != RowAge::stated)
-    return decision.decide_any(without_shorter_period(decision.plan, *network));
+  if (std::holds_alternative<CreateNetwork>(body)) {
+    // A subnet from an export or from NetBox is not new, so it must arrive as it was.
+    const auto completed =
+        terms.stamp || terms.netbox_id ? std::nullopt : with_values_of_parent(decision, body);
+    const CommandBody& row = completed ? *completed : body;
+    const auto& network = std::get<CreateNetwork>(row);
+    if (network.quarantine_seconds == 0 || age == RowAge::stated) return decision.decide_any(row);
+    return decision.decide_any(without_shorter_period(decision.plan, network));
+  }
   if (const auto* reservation = std::get_if<CreateReservation>(&body))
     return decide_reservation(decision, *reservation, terms);
   if (const auto* vlan = std::get_if<CreateVlan>(&body);

@@ -1,0 +1,113 @@
+#include "ipam/rules/fields/inheritance.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "ipam/model/catalog/field_values.hpp"
+
+namespace ipam {
+namespace {
+
+// Finds the outer network of the objects that a command has created, if there are any.
+struct OuterNetworkOfOutcome {
+  const AddressPlan& plan;
+
+  template <class Object>
+  const NetworkState* operator()([[maybe_unused]] const Object& object) const {
+    if constexpr (base::OneOf<Object, Allocation, Reservation>)
+      return plan.network(object.network_id);
+    else if constexpr (base::OneOf<Object, NetworkView>)
+      return object.is_reused ? nullptr : plan.parent_of(object.vrf, object.prefix);
+    else
+      return nullptr;
+  }
+  template <class Object>
+  const NetworkState* operator()(const std::vector<Object>& list) const {
+    return list.empty() ? nullptr : (*this)(list.front());
+  }
+};
+
+const NetworkState* outer_network_for(Decision& decision, const CommandBody& body) {
+  const AddressPlan& plan = decision.plan;
+  if (const auto* const create = std::get_if<CreateNetwork>(&body)) {
+    const VrfState* const vrf = plan.vrf(create->vrf);
+    return vrf != nullptr ? plan.parent_of(vrf->vrf.id, create->prefix) : nullptr;
+  }
+  if (const auto* const carve = std::get_if<CarveNetworks>(&body); carve && !carve->where)
+    return plan.network(carve->parent);
+  if (const auto* const host = std::get_if<Allocate>(&body); host && !host->where)
+    if (const auto* const id = std::get_if<NetworkId>(&host->network); id && *id)
+      return plan.network(*id);
+  // Only the decision knows which network it chooses.
+  Attempt trial(decision);
+  const Outcome outcome = decision.decide_any(body);
+  const NetworkState* const chosen = std::visit(OuterNetworkOfOutcome{plan}, outcome);
+  const NetworkId id = chosen != nullptr ? chosen->network.id : NetworkId();
+  trial.undo();
+  return plan.network(id);
+}
+
+// Returns the value in its standard spelling, or unchanged if it is invalid.
+std::string value_passed_on(const CustomField& field, const NetworkState* outer) {
+  if (outer == nullptr) return "";
+  const std::string_view value = value_of_field(field, outer->network);
+  return normalized_value(field, value).value_or(std::string(value));
+}
+
+}  // namespace
+
+void inherit_values(Decision& decision, const CommandBody& body, ObjectKind kind,
+                    const Metadata& given, std::size_t entries_max, MetadataPatch& corrections) {
+  if (kind == ObjectKind::vlan) return;
+  std::vector<const CustomField*> omitted;
+  for (const CustomField* const field : decision.plan.catalog().custom_fields(kind)) {
+    if (!field->is_inherited) continue;
+    if (const std::string* const own = find_value(given, field->key)) {
+      if (own->empty()) corrections.entries[field->key] = std::nullopt;
+    } else if (kind == ObjectKind::network || !field->default_value.empty()) {
+      omitted.push_back(field);
+    }
+  }
+  if (omitted.empty()) return;
+  const NetworkState* const outer = outer_network_for(decision, body);
+  for (const CustomField* const field : omitted) {
+    std::string value = value_passed_on(*field, outer);
+    if (value.empty()) continue;
+    corrections.entries.erase(field->key);
+    if (kind != ObjectKind::network) continue;
+    if (patched(given, corrections).size() < entries_max)
+      corrections.entries[field->key] = std::move(value);
+    else
+      decision.warn(
+          fmt::format("The subnet has too many metadata keys to inherit {}.", field->key));
+  }
+}
+
+bool has_value_of_parent(const AddressPlan& plan, const CustomField& field, const Network& subnet) {
+  const std::string_view value = value_of_field(field, subnet);
+  return field.is_inherited && !value.empty() &&
+         value == value_passed_on(field, plan.parent_of(subnet.vrf, subnet.prefix));
+}
+
+void warn_of_contradicting_defaults(Decision& decision, ObjectKind kind, const Metadata& given,
+                                    const Outcome& created) {
+  const NetworkState* const outer = std::visit(OuterNetworkOfOutcome{decision.plan}, created);
+  if (outer == nullptr) return;
+  for (const CustomField* const field : decision.plan.catalog().custom_fields(kind)) {
+    if (field->is_inherited || field->default_value.empty() || given.contains(field->key)) continue;
+    const std::string value = value_passed_on(*field, outer);
+    if (value.empty() || value == field->default_value) continue;
+    std::string text = fmt::format(
+        "The new {0} gets the default {1}={2}, although {3} has {1}={4}. Give a value, or make the "
+        "field inherited.",
+        to_string(kind), field->key, field->default_value, to_string(outer->network.prefix), value);
+    // The operations of a transaction often share a network.
+    if (std::ranges::count(decision.notes.warnings, text) == 0) decision.warn(std::move(text));
+  }
+}
+
+}  // namespace ipam

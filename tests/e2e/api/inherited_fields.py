@@ -1,0 +1,125 @@
+"""Tests the custom fields that hosts and subnets inherit, and the warnings about the others."""
+import pathlib
+from urllib.parse import urlencode
+
+from api.custom_fields import HOST, define, ipam, patch, refused, undo, values_in, with_network
+from cli.standalone import complains, says, start_server
+from harness import Client, check, check_equal, test
+
+PROD = {'stage': 'prod'}
+
+
+def hosts(client, text, **more):
+    query = urlencode({'filter': text, **more})
+    return [one['hostname'] for one in client.get(f'/allocations?{query}').json()]
+
+
+@test()
+def inherited_fields_reach_every_new_subnet(env):
+    client = with_network(env, metadata={'stage': 'PROD'})
+    client.post('/networks', {'cidr': '10.9.0.0/16', 'metadata': {'stage': 'live'}})
+    define(client, inherited=True, default='test')
+    netbox = Client(client.port, root='/api/ipam')
+    ipam(env, 'network add 10.0.1.0/24')
+    ipam(env, 'network carve 10.0.0.0/16 -p 24')
+    ipam(env, 'network carve --where within=10.0.0.0/16 -p 20')
+    client.post('/transactions', {'operations': [{'op': 'network.create', 'cidr': '10.0.2.0/24'}]},
+                200)
+    netbox.post('/prefixes/', {'prefix': '10.0.3.0/24'})
+    netbox.post('/prefixes/1/available-prefixes/', {'prefix_length': 24})
+    pathlib.Path(env.directory, 'new.csv').write_text('cidr\n10.0.9.0/24\n')
+    for _ in range(2):
+        ipam(env, 'import new.csv --strict --on-conflict update')
+    subnets = client.get('/networks?within=10.0.0.0/16').json()[1:]
+    check_equal([one['metadata'] for one in subnets], [PROD] * 7, 'the subnets')
+    for cidr, given, stored in (('10.0.10.0/24', {'stage': 'test'}, 'test'),
+                                ('10.0.11.0/24', {'stage': ''}, None),
+                                ('10.1.0.0/24', {}, 'test'), ('10.9.0.0/24', {}, 'live')):
+        created = client.post('/networks', {'cidr': cidr, 'metadata': given})
+        check_equal(values_in(created).get('stage'), stored, cidr)
+
+    pathlib.Path(env.directory, 'plan.json').write_text(ipam(env, 'export --format json').stdout)
+    ipam(env, 'import plan.json --db copy')
+    copy = start_server(env, '--db', 'copy')[1]
+    field = copy.get('/custom-fields/field-1').json()
+    check_equal((field['inherited'], field['column']), (True, False), 'the stored flags')
+    check_equal(values_in(copy.get('/networks/10.0.11.0/24')), {}, 'an exported subnet')
+
+
+@test()
+def inherited_fields_select_hosts(env):
+    client = with_network(env, metadata={**PROD, 'level': '3'})
+    client.post('/networks', {'cidr': '10.1.0.0/24'})
+    define(client, inherited=True, default='test', required=True)
+    define(client, key='level', kinds=['network'], type='integer', choices=[], inherited=True)
+    for line in ('--where stage=prod -H db', 'net-1 -H web', 'net-2 -H lab',
+                 '10.0.0.0/16 -H own --metadata stage=test'):
+        check_equal(ipam(env, f'allocate {line}').stderr, '', line)
+    kept = client.post('/networks/net-1/reservations', {'start': '10.0.0.200'})
+    check_equal(values_in(kept), {}, 'the values of the reservation')
+    check_equal(len(client.get('/networks/net-1/reservations?metadata.stage=prod').json()), 1,
+                'the reservations')
+    patch(client, '/allocations/alloc-2', metadata={'stage': ''})
+    expected = {'stage=PROD': ['db', 'web'], 'stage!=prod': ['lab', 'own'], 'stage=""': [],
+                'stage~pr*': ['db', 'web'], 'stage<test': ['db', 'web'], 'level!=03': ['lab'],
+                'level>2': ['db', 'web', 'own'], 'level=""': ['lab'], 'invalid=stage': []}
+    check_equal({text: hosts(client, text) for text in expected}, expected, 'the hosts')
+    netbox = Client(client.port, root='/api/ipam')
+    check_equal(netbox.get('/ip-addresses/?cf_stage=prod').json()['count'], 0, 'hosts in NetBox')
+
+    edit = patch(client, '/networks/net-1', metadata={'stage': 'test', 'level': None})
+    check_equal(hosts(client, 'stage=prod'), [], 'the hosts after the edit')
+    before = edit.json()['revision'] - 1
+    check_equal({text: hosts(client, text, at=before) for text in expected}, expected, 'the past')
+    undo(client, edit)
+    ipam(env, 'release --where stage=test --yes')
+    check_equal(hosts(client, 'family=4'), ['db', 'web'], 'the remaining hosts')
+    check('db' not in ipam(env, 'export --format hosts --where level!=3').stdout, 'db is exported')
+
+
+@test()
+def inherited_fields_satisfy_a_requirement(env):
+    client = with_network(env, metadata=PROD)
+    client.post('/networks', {'cidr': '10.1.0.0/24'})
+    for line in ('net-1 -H fine', 'net-1 -H odd --metadata stage=live', 'net-2 -H bare'):
+        ipam(env, f'allocate {line}')
+
+    def check_misfits(*names):
+        check_equal(hosts(client, 'invalid=stage'), list(names), 'the misfits')
+        check_equal(client.get('/custom-fields/field-1/invalid').json()['counts']['allocation'],
+                    len(names), 'their count')
+    define(client, required=True)
+    check_misfits('fine', 'odd', 'bare')
+    edit = patch(client, '/custom-fields/field-1', inherited=True)
+    check_misfits('odd', 'bare')
+    client.post('/allocations', {**HOST, 'hostname': 'new'})
+    refused(client, 'POST', '/allocations', {'network_id': 'net-2'})
+    refused(client, 'POST', '/networks', {'cidr': '10.1.0.128/25'})
+    patch(client, '/networks/net-2', metadata=PROD)
+    check_misfits('odd')
+    undo(client, edit)
+    check_misfits('fine', 'odd', 'bare', 'new')
+
+
+@test()
+def fields_that_are_not_inherited_warn(env):
+    with_network(env, metadata={**PROD, 'zone': 'dmz'})
+    ipam(env, 'field add stage --for network,allocation --default test')
+    ipam(env, 'field add zone --for network')
+    for line in ('allocate --where stage=prod -H db', 'network add 10.0.1.0/24'):
+        complains(ipam(env, line), 0, 'default stage=test, although 10.0.0.0/16 has stage=prod')
+    for line in ('list --where zone=dmz', 'list --where metadata.zone>3',
+                 'export --format hosts --where zone!=dmz', 'release --where zone=dmz --yes'):
+        complains(ipam(env, line), 0, 'zone is a field of networks')
+    for line in ('allocate net-1 --metadata stage=test', 'allocate net-2', 'search zone=dmz',
+                 'network list --where zone=dmz'):
+        check_equal(ipam(env, line).stderr, '', line)
+    ipam(env, 'field edit zone --inherited')
+    says(ipam(env, 'list --where zone=dmz'), 'db')
+    says(ipam(env, 'field list'), 'Inherited')
+    for line, cause in (('zone --for allocation', 'must share an inherited field'),
+                        ('rack --for allocation --inherited', 'must include network'),
+                        ('site --for network --inherited', 'built in')):
+        complains(ipam(env, f'field add {line}', expect=None), 1, cause)
+    ipam(env, 'field edit zone --not-inherited')
+    says(ipam(env, 'list --where zone=dmz'), 'No allocations')

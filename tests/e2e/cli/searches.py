@@ -1,0 +1,33 @@
+"""Tests that a search does not silently miss what a filter or another output format finds."""
+import re
+
+from cli.standalone import complains, start_server
+from harness import check_equal, test
+
+
+def add_hosts(env):
+    client = start_server(env)[1]
+    client.post('/networks', {'cidr': '10.1.0.0/24', 'metadata': {'site': 'London'}})
+    for number in range(1, 12):
+        client.post('/allocations', {'network_id': 'net-1', 'hostname': f'db-{number}'})
+
+
+@test()
+def search_reads_several_addresses(env):
+    add_hosts(env)
+    for words in (['10.1.0.1', '10.1.0.3'], ['10.1.0.1, 10.1.0.3,10.1.0.99'],
+                  ['10.1.0.1\n10.1.0.3'], ['site=london', '10.1.0.1', '10.1.0.3']):
+        found = re.findall(r'db-\d+', env.ipam('search', *words).stdout)
+        check_equal(found, ['db-1', 'db-3'], repr(words))
+    for word, cidr in (('10.1.0.*', '10.1.0.0/24'), ('10.2.*.*', '10.2.0.0/16')):
+        complains(env.ipam('search', word), 0, f"Try 'within={cidr}'")
+
+
+@test()
+def search_says_if_the_format_changes_its_results(env):
+    add_hosts(env)
+    for output in ('csv', 'json'):
+        for text in ('hostname~db-*', 'site!=Paris', 'site=london', '10.1.0.1 10.1.0.3'):
+            complains(env.ipam('search', text, '--output', output), 0, '--broad')
+        for words in (['site=London'], ['db-3'], ['site=london', '--exact']):
+            check_equal(env.ipam('search', *words, '--output', output).stderr, '', repr(words))
