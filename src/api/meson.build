@@ -102,6 +102,7 @@ api_sources = files(
   'import/netbox_rows.cpp',
   'import/own_rows.cpp',
   'import/row_history.cpp',
+  'import/field_columns.cpp',
   'services/service_codec.cpp',
   'services/service_report.cpp',
   'services/service_routes.cpp',

@@ -44,7 +44,7 @@ MODULES = (
     'imports.from_netbox', 'imports.first_import',
     'imports.ansible_export', 'imports.round_trips', 'imports.tables',
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
-    'imports.recorded_exports', 'imports.repeating',
+    'imports.recorded_exports', 'imports.repeating', 'imports.strictness',
     'imports.from_phpipam',
     'imports.moved_fields', 'netbox.netbox_fields',
     'netbox.netbox', 'netbox.netbox_catalog', 'netbox.netbox_clients', 'netbox.netbox_lists',

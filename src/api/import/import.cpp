@@ -122,7 +122,7 @@ std::optional<http::Response> take_file(transfer::Reader& reader, std::string_vi
     errors.front().text += "; curl -d @FILE removes the line breaks: use --data-binary @FILE";
   }
   std::erase_if(piece.plan.rows, [&](const transfer::Row& row) {
-    const std::vector<std::string> complaints = complaints_of(row.object);
+    const std::vector<std::string> complaints = complaints_of(row);
     if (complaints.empty()) return false;
     if (piece.on_conflict != ipam::OnConflict::fail)
       piece.plan.refused.push_back(refused_row(row, Problem::invalid_argument, complaints.front()));

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "api/core/field_parsers.hpp"
+#include "api/core/text.hpp"
 #include "api/import/import_rows.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
@@ -562,6 +563,34 @@ void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Call
   });
 }
 
+void apply_stated_statuses(ImportPlan& plan, const ipam::StateMachine& state,
+                           const Caller& caller) {
+  for (transfer::Row& row : plan.rows) {
+    const auto mark = std::ranges::find_if(row.derived, [](const std::string& name) {
+      return name.starts_with(transfer::stated_status_mark);
+    });
+    if (mark == row.derived.end()) continue;
+    const std::string word = mark->substr(transfer::stated_status_mark.size());
+    row.derived.erase(mark);
+    if (check_text("status", word, ipam::metadata_value_bytes_max)) continue;
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, vrf_named_by(row.object));
+    const auto apply = [&](ipam::ObjectKind kind, bool has_status, ipam::Metadata& metadata) {
+      const ipam::CustomField* const field = state.catalog().custom_field(kind, "status");
+      if (has_status || (field != nullptr && ipam::normalized_value(*field, word)))
+        metadata.emplace("status", word);
+    };
+    if (auto* const host = std::get_if<AllocationRow>(&row.object)) {
+      const auto held = vrf ? state.allocation_of(host->first, vrf->id) : std::nullopt;
+      apply(ipam::ObjectKind::allocation, held && ipam::metadata_of(*held).contains("status"),
+            host->metadata);
+    } else if (auto* const range = std::get_if<ReservationRow>(&row.object)) {
+      const auto* const held = vrf ? reservation_under(state, *range, vrf->id) : nullptr;
+      apply(ipam::ObjectKind::reservation, held != nullptr && held->metadata.contains("status"),
+            range->metadata);
+    }
+  }
+}
+
 void keep_existing_values(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
   for (transfer::Row& row : plan.rows) {
     if (row.derived.empty()) continue;
@@ -597,6 +626,9 @@ std::vector<ipam::RowTerms> terms_of(const ImportPlan& plan, ipam::CommandVersio
       terms.back().is_generated = true;
       terms.back().stamp = ipam::parse_export_stamp(revision);
     }
+    if (const auto* const network = std::get_if<NetworkRow>(&row.object))
+      terms.back().is_status_stated =
+          ipam::rules_of(version).imports_have_one_rule && network->status == "active";
     terms.back().netbox_id = row.netbox_id;
     if (row.netbox_id)
       terms.back().highest_netbox_id = plan.highest_netbox_ids.at(row.object.index());

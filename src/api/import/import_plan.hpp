@@ -68,6 +68,10 @@ void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const C
 // The address would otherwise be imported into a larger network.
 void refuse_strays(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 
+// Stores a status such as "active" if it replaces another one in the metadata, or if a custom field
+// `status` accepts it. Otherwise, it only says that the address is in use.
+void apply_stated_statuses(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+
 // Clears the derived values that the mode `update` must not apply to existing objects. From command
 // version 4 on, the state machine does this itself, and this function is needed only for the report
 // of a dry run.

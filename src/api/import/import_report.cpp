@@ -234,6 +234,7 @@ std::vector<transfer::ReadError> all_row_warnings(const ipam::ImportReport& repo
   std::vector<transfer::ReadError> warnings = file.warnings;
   warnings.insert(warnings.end(), file.plan.warnings.begin(), file.plan.warnings.end());
   for (const ipam::RowWarning& warning : report.warnings) {
+    if (warning.detail.empty()) continue;
     warnings.push_back({0, warning.detail, {}, reason_of_concern(warning.concern)});
     if (decided_rows(report) != rows.size() || warning.row >= rows.size()) continue;
     warnings.back().position = rows[warning.row].position;

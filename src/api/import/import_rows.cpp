@@ -166,9 +166,10 @@ struct CommandOf {
 
 }  // namespace
 
-std::vector<std::string> complaints_of(const transfer::Object& object) {
+std::vector<std::string> complaints_of(const transfer::Row& row) {
   Complaints complaints;
-  std::visit(complaints, object);
+  std::visit(complaints, row.object);
+  complaints.metadata(row.column_values);
   return complaints.take();
 }
 

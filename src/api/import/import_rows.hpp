@@ -19,9 +19,9 @@ inline constexpr std::string_view catalog_rows_skipped =
     "all nodes, then import the file again and skip existing objects";
 
 // Returns one sentence for each invalid field. The result is empty if the row is valid.
-std::vector<std::string> complaints_of(const transfer::Object& object);
+std::vector<std::string> complaints_of(const transfer::Row& row);
 
-// REQUIRES: complaints_of(object) is empty.
+// REQUIRES: complaints_of() is empty for its row.
 ipam::CommandBody import_command_of(const transfer::Object& object);
 // Returns the row's import options and conditions, which are not part of its object.
 ipam::RowTerms import_terms_of(const transfer::Row& row);

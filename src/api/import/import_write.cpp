@@ -5,6 +5,7 @@
 #include "api/core/field_parsers.hpp"
 #include "api/core/handlers.hpp"
 #include "api/core/steps/write.hpp"
+#include "api/import/field_columns.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/import/missing_subnets.hpp"
 #include "api/import/netbox_rows.hpp"
@@ -52,7 +53,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
       errors.push_back({row.position, row.detail, row.source});
     return problem_with_file(file.plan.refused.front().problem, errors, file);
   }
-  if (auto refusal = check_strictly({}, file)) return refusal;
+  apply_stated_statuses(file.plan, state, caller);
   add_missing_vrfs(file.plan, state, caller);
   if (file.plan.rows.size() > ipam::operations_max)
     return problem(Problem::body_too_large,
@@ -67,6 +68,8 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
     keep_existing_tags(file.plan, state, caller);
   std::vector<ipam::RowTerms> terms;
   if (ipam::rules_of(version).has_row_terms) terms = terms_of(file.plan, version);
+  pass_on_rival_values(file.plan, terms, version);
+  if (auto refusal = check_strictly({}, file)) return refusal;
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);
   command.body = command_of(file.plan, on_conflict, std::move(terms));
   std::get<ipam::Import>(command.body).is_strict = file.is_strict;
@@ -80,6 +83,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   // An unreadable file does not use up its idempotency key.
   if (write.early_response && !steps.state().has_key(write.command, steps.view().version))
     co_await steps.refuse(*write.early_response);
+  if (!write.early_response) co_await choose_edited_values(steps, file.plan);
   const ipam::CommandVersion version = steps.view().version;
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
   if (steps.state().has_key(write.command, version)) as_read = file.plan;
@@ -88,7 +92,8 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
     co_await recognize_own_rows(steps, rows);
-    co_await follow_own_imports(steps, rows, write.command.actor);
+    co_await follow_own_imports(steps, rows, write.command.actor,
+                                !caller.token && !caller.is_person);
     co_await recognize_returning_hosts(steps, rows);
   }
   const Decided* const decided = co_await propose(steps, write);

@@ -110,14 +110,18 @@ ipam::VrfId vrf_at_export(const ipam::StateMachine& state, const ipam::ObjectCha
 void note_seen_version(const View& view, ipam::Import& command, std::size_t row,
                        const std::optional<ipam::PlanObject>& version) {
   ipam::RowTerms& terms = command.terms[row];
-  if (!ipam::rules_of(view.version).imports_merge_edits || !version || !terms.stamp ||
-      command.on_conflict != ipam::OnConflict::update)
+  const ipam::Rules& rules = ipam::rules_of(view.version);
+  const bool is_needed =
+      command.on_conflict == ipam::OnConflict::update
+          ? rules.imports_merge_edits
+          : command.on_conflict == ipam::OnConflict::skip && rules.imports_have_one_rule;
+  if (!is_needed || !version || !terms.stamp || !ipam::is_stamped_version(*version, *terms.stamp))
     return;
-  const ipam::ExportStamp found = stamp_of_version(*version);
-  if (!found.is_same_object(*terms.stamp) || found.revision != terms.stamp->revision) return;
+  const ipam::ObjectKind kind = terms.stamp->id.kind;
   ipam::Cells& seen = terms.seen.emplace();
   for (ipam::CellDifference& cell : ipam::differing_cells(*version, command.rows[row].body, terms))
-    seen.emplace(std::move(cell.name), std::move(cell.held));
+    if (!rules.imports_have_one_rule || !ipam::is_respelled(view.state.catalog(), kind, cell))
+      seen.emplace(std::move(cell.name), std::move(cell.held));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "api/import/row_history.hpp"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <utility>
@@ -7,7 +8,8 @@
 
 #include "base/ascii.hpp"
 #include "ipam/model/addresses/mac.hpp"
-#include "ipam/rules/imports/cells.hpp"
+#include "ipam/model/released_text.hpp"
+#include "ipam/rules/imports/row_review.hpp"
 
 namespace api {
 namespace {
@@ -21,6 +23,17 @@ struct OwnImports {
   std::map<ipam::Revision, bool> known = {};
 };
 
+// Releases up to 1.4.0 did not mark what an import created, and the log does not say which release
+// wrote an entry. A write of several objects therefore counts, so that their files keep working.
+Task<bool> resembles_import(Steps& steps, ipam::Revision revision) {
+  ipam::AuditQuery query;
+  query.revision = revision;
+  const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+  co_return std::ranges::count_if(entries, [](const ipam::AuditEntry& entry) {
+    return ipam::is_creation_of_addresses(entry.action) || ipam::is_marked_as_imported(entry);
+  }) > 1;
+}
+
 Task<bool> is_own_import(Steps& steps, ipam::ObjectId id, ipam::Revision revision,
                          OwnImports& own) {
   if (own.known.contains(revision)) co_return own.known.at(revision);
@@ -28,46 +41,78 @@ Task<bool> is_own_import(Steps& steps, ipam::ObjectId id, ipam::Revision revisio
   query.resource = ipam::to_string(id);
   query.revision = revision;
   const auto entries = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
-  for (const ipam::AuditEntry& entry : entries)
-    if (entry.action.ends_with("_updated"))
-      co_return own.known[revision] =
-          entry.user == own.actor && entry.details.ends_with(ipam::imported_mark);
+  for (const ipam::AuditEntry& entry : entries) {
+    const bool is_creation = ipam::is_creation_of_addresses(entry.action);
+    if (!is_creation && !entry.action.ends_with("_updated")) continue;
+    bool is_own = entry.user == own.actor && ipam::is_marked_as_imported(entry);
+    if (!is_own && is_creation && entry.user == own.actor)
+      is_own = co_await resembles_import(steps, revision);
+    co_return own.known[revision] = is_own;
+  }
   co_return false;
 }
 
-// Reads the object's versions backwards, until it has found the last change of each cell that both
-// the row and a later write have changed.
-Task<> follow_row(Steps& steps, const ipam::CommandBody& row, ipam::RowTerms& terms,
-                  OwnImports& own) {
-  if (!terms.stamp || !terms.seen) co_return;
-  const ipam::ExportStamp stamp = *terms.stamp;
-  ipam::Cells& seen = *terms.seen;
-  const std::optional<ipam::PlanObject> now = steps.state().find(stamp.id);
-  if (!now) co_return;
-  ipam::Cells contested;
-  for (const ipam::CellDifference& cell : ipam::differing_cells(*now, row, terms))
-    if (seen.contains(cell.name) && seen.at(cell.name) != cell.held)
-      contested.emplace(cell.name, cell.held);
-  ipam::Revision revision = ipam::revision_of(*now);
-  for (std::size_t read = 0;
-       read < row_versions_read_max && !contested.empty() && revision > stamp.revision; ++read) {
+// Returns those of the cells whose last change was an import by the actor. It reads the object's
+// versions backwards, until it has found that change for each.
+Task<ipam::Cells> own_cells_among(Steps& steps, const ipam::PlanObject& now, ipam::Cells cells,
+                                  OwnImports& own) {
+  const ipam::ObjectId id = ipam::object_id_of(now);
+  ipam::Revision revision = ipam::revision_of(now);
+  ipam::Cells found;
+  for (std::size_t read = 0; read < row_versions_read_max && !cells.empty(); ++read) {
     ipam::ChangesQuery query;
-    query.objects.emplace_back(stamp.id, revision);
+    query.objects.emplace_back(id, revision);
     const auto answer = co_await steps.ask<ipam::ObjectChanges>(query);
+    // The oldest version that the history has counts as the origin of all its cells.
     const std::optional<ipam::PlanObject>& before = answer.changes.at(0).before;
-    if (!before) co_return;
-    const ipam::Cells earlier = ipam::cells_of(*before);
-    const ipam::Cells open = std::exchange(contested, {});
+    const ipam::Cells earlier = before ? ipam::cells_of(*before) : ipam::Cells();
+    const ipam::Cells open = std::exchange(cells, {});
     for (const auto& cell : open) {
-      if (ipam::cell_in(earlier, cell.first) == cell.second) {
-        contested.insert(cell);
+      if (before && ipam::cell_in(earlier, cell.first) == cell.second) {
+        cells.insert(cell);
         continue;
       }
-      const bool is_own = co_await is_own_import(steps, stamp.id, revision, own);
-      if (is_own) seen[cell.first] = cell.second;
+      const bool is_own = co_await is_own_import(steps, id, revision, own);
+      if (is_own) found.insert(cell);
     }
-    revision = ipam::revision_of(*before);
+    if (before) revision = ipam::revision_of(*before);
   }
+  co_return found;
+}
+
+// Returns the host, network or reservation at the row's first address.
+std::optional<ipam::PlanObject> holder_at_row(const ipam::StateMachine& state,
+                                              const ipam::CommandBody& row) {
+  if (const auto* const host = std::get_if<ipam::Allocate>(&row)) {
+    const std::optional<ipam::Address>& ip = host->options->ip;
+    if (const ipam::Vrf* const vrf = state.vrf(host->vrf); vrf != nullptr && ip)
+      if (auto held = state.allocation_of(*ip, vrf->id)) return *std::move(held);
+  } else if (const auto* const network = std::get_if<ipam::CreateNetwork>(&row)) {
+    if (const ipam::Vrf* const vrf = state.vrf(network->vrf))
+      if (const auto* const held = state.network(network->prefix, vrf->id)) return *held;
+  } else if (const auto* const range = std::get_if<ipam::CreateReservation>(&row)) {
+    if (const ipam::Vrf* const vrf = state.vrf(range->vrf))
+      if (const auto* const held = state.reservation_of(range->first, vrf->id)) return *held;
+  }
+  return std::nullopt;
+}
+
+// Returns the cells of `now` whose last writer decides what the row does or reports.
+ipam::Cells cells_to_follow(const ipam::Catalog& catalog, const ipam::PlanObject& now,
+                            const ipam::CommandBody& row, const ipam::RowTerms& terms,
+                            bool with_untouched) {
+  ipam::Cells cells;
+  if (!terms.seen) {
+    for (const ipam::RowLoss& loss : ipam::losses_to_row(catalog, now, row, terms))
+      if (loss.spares_own_imports) cells.emplace(loss.cell.name, loss.cell.held);
+  } else if (terms.stamp && ipam::revision_of(now) != terms.stamp->revision) {
+    const ipam::Cells& seen = *terms.seen;
+    for (const ipam::CellDifference& cell : ipam::differing_cells(now, row, terms))
+      if (seen.contains(cell.name) ? seen.at(cell.name) != cell.held
+                                   : with_untouched && cell.name != "expires_at")
+        cells.emplace(cell.name, cell.held);
+  }
+  return cells;
 }
 
 bool is_former_holder(const ipam::Allocate& row, const ipam::Allocation& former) {
@@ -88,12 +133,31 @@ ipam::AllocationId quarantined_after(const ipam::StateMachine& state, const ipam
 
 }  // namespace
 
-Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor) {
+Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor,
+                          bool is_actor_shared) {
+  if (command.on_conflict == ipam::OnConflict::fail) co_return;
+  const bool has_one_rule = ipam::rules_of(steps.view().version).imports_have_one_rule;
+  const ipam::RowTerms no_terms;
   OwnImports own{actor};
-  for (std::size_t row = 0; row < command.terms.size(); ++row) {
+  for (std::size_t row = 0; row < command.rows.size(); ++row) {
+    const ipam::CommandBody& body = command.rows[row].body;
+    const ipam::RowTerms& given = command.terms.empty() ? no_terms : command.terms[row];
+    std::optional<ipam::PlanObject> now;
+    if (given.seen && given.stamp) now = steps.state().find(given.stamp->id);
+    else if (has_one_rule) now = holder_at_row(steps.state(), body);
+    if (!now) continue;
+    const ipam::Cells open = cells_to_follow(steps.state().catalog(), *now, body, given,
+                                             has_one_rule && !is_actor_shared);
+    if (open.empty()) continue;
+    const ipam::PlanObject& held = *now;
+    const ipam::Cells found = co_await own_cells_among(steps, held, open, own);
+    command.terms.resize(command.rows.size());
     ipam::RowTerms& terms = command.terms[row];
-    if (terms.seen && !terms.seen->empty())
-      co_await follow_row(steps, command.rows[row].body, terms, own);
+    for (const auto& [name, value] : found)
+      if (terms.seen && terms.seen->contains(name)) terms.seen->at(name) = value;
+    if (!has_one_rule) continue;
+    terms.own = found;
+    terms.is_actor_shared = is_actor_shared;
   }
 }
 

@@ -205,7 +205,7 @@ class Importer {
   // In the other conflict modes, the server refuses only that row.
   void check_limits(const transfer::Row& row) {
     if (on_conflict_ != "fail") return;
-    for (std::string& complaint : api::complaints_of(row.object))
+    for (std::string& complaint : api::complaints_of(row))
       errors_.push_back({row.position, std::move(complaint), row.source});
   }
 
@@ -729,8 +729,8 @@ std::vector<Command> import_commands() {
           "erase an existing value if the file has an empty value for that field; use with "
           "--on-conflict update"},
          {"strict", 0, "",
-          "import nothing and fail if a row would be refused, would still differ afterwards, would "
-          "replace a host, would leave an address unprotected or does not fit a custom field"},
+          "import nothing and fail if a row is refused, an edit is invalid or not applied, an "
+          "address is left unprotected or a holder is replaced"},
          {"dry-run", 0, "",
           "show what would be imported without changing anything. A dry run checks at most 10,000 "
           "rows, and then fails if the file has more"}},

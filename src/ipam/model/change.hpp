@@ -295,7 +295,7 @@ constexpr bool is_valid(RowConcern concern) { return concern <= RowConcern::inva
 struct Outcomes;
 struct RowWarning {
   std::uint32_t row = 0;  // counted from 0
-  std::string detail = {};
+  std::string detail = {};     // If it is empty, the entry only corrects the preview.
   bool is_skipped = false;     // Nothing of the row was applied.
   std::string kept_field = {};  // This field of the row was not applied.
   RowConcern concern = RowConcern::none;

@@ -103,7 +103,10 @@ std::size_t text_bytes(const Record& record) {
 inline constexpr std::string_view restored_action = "restored";
 // The action of the last audit entry of an undo.
 inline constexpr std::string_view undone_action = "write_undone";
-// Ends the details of an audit entry for an object that an import has updated.
+// Ends the details of an audit entry for an object that an import has written.
 inline constexpr std::string_view imported_mark = " (imported)";
+inline bool is_creation_of_addresses(std::string_view action) {
+  return action == "ip_allocated" || action == "network_created" || action == "reservation_created";
+}
 
 }  // namespace ipam

@@ -213,6 +213,10 @@ std::optional<ObjectId> restored_id(const AuditEntry& entry) {
   return parse_object_id(entry.details.substr(entry.details.rfind(' ') + 1));
 }
 
+bool is_marked_as_imported(const AuditEntry& entry) {
+  return entry.details.ends_with(imported_mark);
+}
+
 std::optional<std::string> next_label_name(const AuditEntry& entry, const Label& label,
                                            std::string_view name) {
   if (entry.details.starts_with("Updated ")) return std::nullopt;

@@ -53,6 +53,9 @@ ConflictFacts facts_of_conflict(std::string_view line);
 // Returns the new id of the object if the entry records that an undo has restored it.
 std::optional<ObjectId> restored_id(const AuditEntry& entry);
 
+// An import marks its updates from command version 6 on, and its creations from version 7 on.
+bool is_marked_as_imported(const AuditEntry& entry);
+
 // Returns the next name of a label that is called `name`, if the entry renames or merges it.
 std::optional<std::string> next_label_name(const AuditEntry& entry, const Label& label,
                                            std::string_view name);

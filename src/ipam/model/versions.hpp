@@ -146,7 +146,8 @@ struct Rules {
   bool departures_are_recorded = version >= 7;
   // Earlier versions delete old observations only with a complete scan of their network.
   bool observations_age = version >= 7;
-  bool strict_imports_check_fields = version >= 7;
+  // See rules/imports/row_review.hpp. The audit log also marks what an import creates.
+  bool imports_have_one_rule = version >= 7;
   bool selection_names_unmatched_subnets = version >= 7;
   bool access_follows_directory = version >= 7;
 };

@@ -610,6 +610,12 @@ Reading object_of(std::vector<Field> fields) {
   if (reading.object && std::holds_alternative<VrfRow>(*reading.object))
     for (const auto& entry : std::exchange(reading.column_values, {}))
       record.ignore(fmt::format("{}{} of a vrf", metadata_prefix, entry.first));
+  // A program writes "active" for every address that is in use, whatever its metadata says.
+  if (const std::string_view status = record.value_of("status");
+      !status.empty() && revision.empty() && use_of(status) == Use::held && reading.object &&
+      (std::holds_alternative<AllocationRow>(*reading.object) ||
+       std::holds_alternative<ReservationRow>(*reading.object)))
+    reading.derived.push_back(std::string(stated_status_mark) + cleaned(base::trim(status)));
   // The five kinds of labels share their ids, so none can keep that of NetBox.
   if (reading.netbox_id && named == Type::label) reading.netbox_id.emplace();
   if (reading.object) set_revision(*reading.object, revision);

@@ -139,6 +139,10 @@ inline std::vector<std::string> lease_fields() {
   return {"hostname", "name", "metadata.mac", "expires_at"};
 }
 
+// An entry of Row::derived such as "status=active" has a status that means "in use". Only the
+// server knows whether the object has a status to replace.
+inline constexpr std::string_view stated_status_mark = "status=";
+
 // A JSON row has its NetBox ID in `id`, as "netbox-12" or "netbox-aggregate-3". All released
 // versions ignore that field.
 std::string netbox_id_text(const ipam::NetboxId& id);

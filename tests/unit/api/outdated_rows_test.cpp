@@ -77,8 +77,16 @@ TEST_CASE("outdated rows: an export takes back no later write") {
       const std::string old = world.file(format);
       for (const http::Request& write : writes) succeed(world, write);
       const std::string expected = world.file();
-      for (const char* mode : {"update", "update&clear_empty=true"})
-        CHECK(world.warnings_of(old, mode).find("after the export") != std::string::npos);
+      const http::Request& write = writes.front();
+      const bool is_gone = write.method == del("").method || write.path.ends_with("release") ||
+                           write.path.ends_with("split") || write.body.starts_with(R"({"vrf")") ||
+                           write.body.starts_with(R"({"cidr")");
+      for (const char* mode : {"update", "update&clear_empty=true"}) {
+        // Only a row whose object is gone is mentioned, and it stops no strict import.
+        const std::string warnings = world.warnings_of(old, std::string(mode) + "&strict=true");
+        if (is_gone) CHECK(warnings.find("after the export") != std::string::npos);
+        else CHECK(warnings == "[]");
+      }
       world.warnings_of(old, "skip");
       CHECK(world.perform(ExportingWorld::import_of(old, "fail")).status == 409);
       CHECK(world.file() == expected);
@@ -249,7 +257,7 @@ TEST_CASE("outdated rows: an exported range grows twice, and a copied host gets 
   ExportingWorld world;
   const std::string old = world.file("csv");
   for (const char* start : {"10.7.0.30", "10.7.0.20"}) {
-    CHECK(world.warnings_of(edited_file(old, "10.7.0.40", start)) == "[]");
+    world.warnings_of(edited_file(old, "10.7.0.40", start), "update&strict=true");
     CHECK(ipam::to_string(world.state.reservation(ipam::ReservationId(1))->first) == start);
   }
   CHECK(world.warnings_of(edited_file(old, "10.7.0.1,", "10.7.0.2,")).find("ipam move") !=

@@ -80,16 +80,21 @@ class Office {
     for (const auto& [ip, row] : editor.edited) {
       file += serialize(row) + "\n";
       const bool has_revision = row.at("revision") != "none";
+      const bool is_identified = row.at("hostname") == expected_[ip]["hostname"];
       for (const std::string column : columns) {
         boost::json::value& now = expected_[ip][column];
         const boost::json::value& seen = editor.exported.at(ip).at(column);
         if (row.at(column) == now) continue;
-        const bool may_win = now == seen || importers_[ip + column] == editor.name;
-        if (has_revision && (row.at(column) == seen || !may_win)) {
+        if (has_revision && row.at(column) == seen) continue;
+        const bool is_own = importers_[ip + column] == editor.name;
+        if (has_revision && now != seen && !is_own) {
           ++reasons["VALUE_DIFFERS"];
           continue;
         }
+        // The editors have no tokens, so they are told what their own imports had written.
         if (!has_revision && column != "description") ++reasons["HOLDER_REPLACED"];
+        else if (has_revision ? now != seen : !is_identified)
+          ++reasons[is_own ? "" : "HOLDER_REPLACED"];
         now = row.at(column);
         importers_[ip + column] = editor.name;
       }
@@ -98,7 +103,8 @@ class Office {
         api_test::parsed(send_as(editor, api_test::post("import?on_conflict=update", file)));
     std::map<std::string, int> reported;
     for (const auto& warning : report.at("warnings").as_array())
-      ++reported[std::string(warning.at("reason").as_string())];
+      ++reported[warning.as_object().contains("reason") ? warning.at("reason").as_string().c_str()
+                                                        : ""];
     REQUIRE_MESSAGE((reported == reasons), serialize(report));
   }
 

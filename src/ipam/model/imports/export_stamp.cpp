@@ -6,6 +6,11 @@
 
 namespace ipam {
 
+bool is_stamped_version(const PlanObject& version, const ExportStamp& stamp) {
+  const auto found = std::visit([](const auto& one) { return export_stamp_of(one); }, version);
+  return found.is_same_object(stamp) && found.revision == stamp.revision;
+}
+
 std::string to_string(const ExportStamp& stamp) {
   std::string text =
       fmt::format("{}@{}/{}", to_string(stamp.id), stamp.revision.value(), stamp.created_at);

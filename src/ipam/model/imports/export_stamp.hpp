@@ -35,6 +35,8 @@ ExportStamp export_stamp_of(const Record& record) {
   return {object_id_of(record.id), record.revision, creation_of(record), last_change_of(record)};
 }
 
+bool is_stamped_version(const PlanObject& version, const ExportStamp& stamp);
+
 std::string to_string(const ExportStamp& stamp);
 std::optional<ExportStamp> parse_export_stamp(std::string_view text);
 

@@ -49,6 +49,13 @@ struct RowTerms {
   std::optional<Cells> seen = {};
   // The row's host had this allocation, whose quarantine is therefore no obstacle.
   AllocationId former_holder = {};
+  // The current cells that the actor's own imports wrote, as far as that matters for this row.
+  Cells own = {};
+  bool is_actor_shared = false;   // Without tokens, several people can have the actor's name.
+  bool is_status_stated = false;  // The row resets the status by naming it, not by an empty cell.
+  // For these custom fields, the row has the value of their column, but its cell `metadata` had
+  // this one. The revision cannot tell which was edited.
+  Metadata rivals = {};
 
   static void fields(auto& it, auto visit) {
     visit(it.network, it.resets, base::since(4, it.derived));
@@ -56,6 +63,8 @@ struct RowTerms {
           base::since(5, it.is_from_here));
     visit(base::since(5, it.netbox_id), base::since(5, it.highest_netbox_id));
     visit(base::since(6, it.seen), base::since(6, it.former_holder));
+    visit(base::since(7, it.own), base::since(7, it.is_actor_shared),
+          base::since(7, it.is_status_stated), base::since(7, it.rivals));
   }
   friend bool operator==(const RowTerms&, const RowTerms&) = default;
 };

@@ -58,6 +58,19 @@ bool hides_inherited_field(const CustomField& field, const CustomField& other) {
          (applies_to(field, ObjectKind::allocation) || applies_to(field, ObjectKind::reservation));
 }
 
+// A definition has no revision, so an old export can bring back what somebody has removed. Returns
+// an empty string for a new field of a file that comes from elsewhere.
+std::string changed_definition_text(const Import& command, const std::optional<CustomField>& before,
+                                    const CustomField& after) {
+  if (before)
+    return fmt::format("the row changes the definition of the field {:?}: {}", after.key,
+                       changed_fields(*before, after));
+  if (std::ranges::none_of(command.terms, [](const auto& row) { return row.seen.has_value(); }))
+    return {};
+  return fmt::format("the row creates the field {:?}, which may have been deleted after the export",
+                     after.key);
+}
+
 }  // namespace
 
 std::optional<Error> check_room_for_field(const Catalog& catalog, const CustomField& field) {
@@ -90,6 +103,7 @@ void import_definition(Decision& decision, const Import& command, std::size_t ro
   const std::size_t changes_before = decision.changes.size();
   const CustomField* const existing = field_extended_by(decision.plan.catalog(), wanted);
   const bool is_new = existing == nullptr;
+  const auto before = is_new ? std::nullopt : std::optional(*existing);
   decision.plan.note_steps(wanted.choices.size());
   const auto beyond_limits = check_limits(body, decision.version);
   const Outcome outcome = beyond_limits ? Outcome(*beyond_limits)
@@ -102,6 +116,10 @@ void import_definition(Decision& decision, const Import& command, std::size_t ro
     ++report.skipped;
   } else if (decision.changes.size() > changes_before) {
     ++(is_new ? report.created : report.updated);
+    if (!decision.rules.imports_have_one_rule) return;
+    std::string text = changed_definition_text(command, before, std::get<CustomField>(outcome));
+    if (!text.empty())
+      report.warnings.push_back({static_cast<std::uint32_t>(row), std::move(text)});
   } else {
     ++(updates ? report.unchanged : report.skipped);
   }

@@ -8,6 +8,7 @@
 
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/rules/fields/inheritance.hpp"
+#include "ipam/rules/imports/cells.hpp"
 
 namespace ipam {
 namespace {
@@ -291,15 +292,57 @@ std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandB
   return with_corrections(row, review.corrections);
 }
 
-void warn_of_row_values(const AddressPlan& plan, const std::optional<PlanObject>& held,
-                        const PlanObject& written, std::size_t row, bool stops_import,
+std::optional<CommandBody> settled_row(const Catalog& catalog, const CommandBody& body,
+                                       const RowTerms& terms, const std::optional<PlanObject>& held,
+                                       std::size_t row, std::vector<RowWarning>& warnings) {
+  if (!held && terms.rivals.empty()) return std::nullopt;
+  const GivenValues given = values_given_in(body);
+  const auto number = static_cast<std::uint32_t>(row);
+  MetadataPatch corrections;
+  for (const CustomField* const field : catalog.custom_fields(given.id.kind)) {
+    const std::string* const value = given.find(field->key);
+    const CellDifference cell{"metadata." + field->key, std::string(held_value(*field, held)),
+                              value != nullptr ? *value : std::string()};
+    const auto keep = [&](RowConcern concern, const std::string& detail) {
+      corrections.entries[field->key] = cell.held.empty() ? std::nullopt : std::optional(cell.held);
+      warnings.push_back({number, detail, false, cell.name, concern});
+    };
+    const std::string rival = cell_in(terms.rivals, field->key);
+    const bool only_fills = rival.empty() && (cell.held.empty() || cell.held == cell.wanted);
+    const std::optional<std::string> normal = normalized_value(*field, cell.wanted);
+    if (terms.rivals.contains(field->key) && !only_fills &&
+        !is_respelled(catalog, given.id.kind, {cell.name, rival, cell.wanted})) {
+      const std::string dispute =
+          fmt::format("{} of {} is {} in its column, but {} in the cell metadata", cell.name,
+                      subject_of_row(body), shown_cell(cell.wanted), shown_cell(rival));
+      if (held)
+        keep(RowConcern::differs, fmt::format("{}, so it stays {}: give both the same value",
+                                              dispute, shown_cell(cell.held)));
+      else
+        warnings.push_back({number, dispute + ", so the column applies"});
+    } else if (normal) {
+      if (*normal != cell.wanted) corrections.entries[field->key] = normal;
+    } else if (!cell.held.empty() && normalized_value(*field, cell.held) &&
+               (!terms.seen || terms.seen->contains(cell.name))) {
+      keep(RowConcern::invalid_value,
+           kept_cell_text(body, cell) + ", because it must be " + allowed_values(*field));
+    }
+  }
+  if (corrections.entries.empty()) return std::nullopt;
+  return with_corrections(body, corrections);
+}
+
+void warn_of_row_values(const Decision& decision, const std::optional<PlanObject>& held,
+                        const PlanObject& written, std::size_t row, bool is_strict,
                         ImportReport& report) {
+  const AddressPlan& plan = decision.plan;
+  const bool has_concern = decision.rules.imports_have_one_rule;
   // Harmless warnings must not crowd out the one that stops the import.
   if (report.warnings.size() >= row_value_warnings_max &&
-      (!stops_import || report.warnings.back().concern != RowConcern::none))
+      (!has_concern || report.warnings.back().concern != RowConcern::none))
     return;
-  const char* const lead = stops_import ? "" : "the row is imported, although ";
-  const RowConcern concern = stops_import ? RowConcern::invalid_value : RowConcern::none;
+  const char* const lead = has_concern && is_strict ? "" : "the row is imported, although ";
+  const RowConcern concern = has_concern ? RowConcern::invalid_value : RowConcern::none;
   const auto warn = [&]<class Object>([[maybe_unused]] const Object& object) {
     if constexpr (HasCustomFields<Object>)
       for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>()))

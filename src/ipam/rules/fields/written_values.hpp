@@ -27,10 +27,15 @@ std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& tr
 // the row's object before the import, if it exists.
 std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandBody& row,
                                           const std::optional<PlanObject>& held);
-// Warns of the invalid or missing values that the row has caused in `written`. With
-// `stops_import`, the warnings have a concern.
-void warn_of_row_values(const AddressPlan& plan, const std::optional<PlanObject>& held,
-                        const PlanObject& written, std::size_t row, bool stops_import,
+// Returns a copy of a normalized row that is to update `held`, or nullopt if it needs none. The
+// copy has the stored value in place of an invalid or disputed one, for which `warnings` gets an
+// entry. It also normalizes the cells that repeat the stored value.
+std::optional<CommandBody> settled_row(const Catalog& catalog, const CommandBody& body,
+                                       const RowTerms& terms, const std::optional<PlanObject>& held,
+                                       std::size_t row, std::vector<RowWarning>& warnings);
+// Warns of the invalid or missing values that the row has caused in `written`.
+void warn_of_row_values(const Decision& decision, const std::optional<PlanObject>& held,
+                        const PlanObject& written, std::size_t row, bool is_strict,
                         ImportReport& report);
 
 }  // namespace ipam

@@ -1,8 +1,14 @@
 #include "ipam/rules/imports/cells.hpp"
 
+#include <fmt/format.h>
+
 #include <string_view>
 #include <utility>
 
+#include "base/ascii.hpp"
+#include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/catalog/field_values.hpp"
+#include "ipam/rules/decision.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace ipam {
@@ -96,6 +102,12 @@ Cells cells_of(const PlanObject& object) {
   return std::move(reader.cells);
 }
 
+Cells cells_of_row(const CommandBody& row) {
+  CellReader reader;
+  std::visit(reader, row);
+  return std::move(reader.cells);
+}
+
 std::string cell_in(const Cells& cells, const std::string& name) {
   const auto found = cells.find(name);
   return found != cells.end() ? found->second : std::string();
@@ -104,18 +116,64 @@ std::string cell_in(const Cells& cells, const std::string& name) {
 std::vector<CellDifference> differing_cells(const PlanObject& held, const CommandBody& row,
                                             const RowTerms& terms) {
   const Cells before = cells_of(held);
-  CellReader wanted;
-  std::visit(wanted, row);
+  Cells wanted = cells_of_row(row);
   for (const auto& [name, value] : before)
     if (has_field(terms.resets, name) ||
         (name.starts_with("metadata.") && has_field(terms.resets, "metadata")))
-      wanted.cells.try_emplace(name);
+      wanted.try_emplace(name);
   const FieldNames kept = cells_kept_by(held, row, terms);
   std::vector<CellDifference> differences;
-  for (const auto& [name, value] : wanted.cells)
+  for (const auto& [name, value] : wanted)
     if (std::string old = cell_in(before, name); old != value && !has_field(kept, name))
       differences.push_back({name, std::move(old), value});
   return differences;
+}
+
+bool is_respelled(const Catalog& catalog, ObjectKind kind, const CellDifference& cell) {
+  constexpr std::string_view of_entry = "metadata.";
+  if (cell.held == cell.wanted) return true;
+  if (!cell.name.starts_with(of_entry)) return false;
+  const CustomField* const field = catalog.custom_field(kind, cell.name.substr(of_entry.size()));
+  if (field == nullptr) return false;
+  const std::optional<std::string> normal = normalized_value(*field, cell.held);
+  return normal && normal == normalized_value(*field, cell.wanted);
+}
+
+bool is_same_holder(const CellDifference& cell) {
+  if (cell.name != "metadata.mac") return base::equal_ignoring_case(cell.held, cell.wanted);
+  return parse_mac(cell.held).value_or(cell.held) == parse_mac(cell.wanted).value_or(cell.wanted);
+}
+
+bool replaces_holder(const CellDifference& cell) {
+  if (cell.held.empty()) return false;
+  return cell.name == "owner" ||
+         ((cell.name == "hostname" || cell.name == "metadata.mac") && !is_same_holder(cell));
+}
+
+std::string subject_of_row(const CommandBody& row) {
+  if (const auto* const network = std::get_if<CreateNetwork>(&row))
+    return "the network " + to_string(network->prefix);
+  if (const auto* const range = std::get_if<CreateReservation>(&row))
+    return "the reservation " + held_range(range->first, range->last);
+  if (const auto* const vlan = std::get_if<CreateVlan>(&row))
+    return fmt::format("the VLAN {}", vlan->vid);
+  if (const auto* const vrf = std::get_if<CreateVrf>(&row)) return "the VRF " + vrf->name;
+  if (const auto* const label = std::get_if<CreateLabel>(&row))
+    return fmt::format("the {} {}", noun_of(label->kind), label->name);
+  const auto* const host = std::get_if<Allocate>(&row);
+  const auto ip = host != nullptr && host->options ? host->options->ip : std::nullopt;
+  return ip ? "the allocation of " + to_string(*ip) : "the object";
+}
+
+std::string shown_cell(const std::string& value) {
+  constexpr std::size_t shown_bytes_max = 256;
+  if (value.empty()) return "the default";
+  return value.size() > shown_bytes_max ? "a long text" : fmt::format("{:?}", value);
+}
+
+std::string kept_cell_text(const CommandBody& row, const CellDifference& cell) {
+  return fmt::format("{} of {} stays {} instead of {}", cell.name, subject_of_row(row),
+                     shown_cell(cell.held), shown_cell(cell.wanted));
 }
 
 }  // namespace ipam

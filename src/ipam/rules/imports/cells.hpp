@@ -10,7 +10,10 @@
 
 namespace ipam {
 
+class Catalog;
+
 Cells cells_of(const PlanObject& object);
+Cells cells_of_row(const CommandBody& row);
 std::string cell_in(const Cells& cells, const std::string& name);
 
 struct CellDifference {
@@ -21,5 +24,17 @@ struct CellDifference {
 // Returns the cells that the row would change if it updated `held`.
 std::vector<CellDifference> differing_cells(const PlanObject& held, const CommandBody& row,
                                             const RowTerms& terms);
+
+// Returns true if the two values are equal, or mean the same to the cell's custom field.
+bool is_respelled(const Catalog& catalog, ObjectKind kind, const CellDifference& cell);
+// Returns true if the two values are the same name or the same MAC address.
+bool is_same_holder(const CellDifference& cell);
+// Returns true if the cell overwrites a hostname, a MAC address or an owner.
+bool replaces_holder(const CellDifference& cell);
+
+// These three return parts of warnings.
+std::string subject_of_row(const CommandBody& row);
+std::string shown_cell(const std::string& value);
+std::string kept_cell_text(const CommandBody& row, const CellDifference& cell);
 
 }  // namespace ipam

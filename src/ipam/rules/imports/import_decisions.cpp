@@ -16,6 +16,7 @@
 #include "ipam/rules/imports/marked_gateways.hpp"
 #include "ipam/rules/imports/netbox_numbering.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
+#include "ipam/rules/imports/row_review.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace ipam {
@@ -450,6 +451,22 @@ struct RowImport {
   RowAge age;
   const CommandBody& body = command.rows[row].body;
   RowGuard guard{decision, report, row, age};
+  std::size_t first_warning = report.warnings.size();
+
+  bool is_untouched() const {
+    return decision.rules.imports_have_one_rule && terms.seen && terms.seen->empty();
+  }
+  // A row that would only normalize a stored value counts as equal to its object.
+  bool is_equal() const {
+    return changes_nothing(decision, body, terms) ||
+           (decision.rules.imports_have_one_rule &&
+            changes_nothing(decision, command.rows[row].body, terms));
+  }
+  RowReview review_of(const PlanObject& before) const {
+    const bool is_identified = age != RowAge::stated && age != RowAge::unknown;
+    return {decision.plan.catalog(), body, terms, before, is_identified,
+            static_cast<std::uint32_t>(row), report.warnings, first_warning};
+  }
 
   std::optional<Error> run() {
     const bool merges = command.on_conflict == OnConflict::update && terms.seen &&
@@ -467,8 +484,11 @@ struct RowImport {
   }
 
   std::optional<Error> skip_outdated() {
-    const bool is_same = changes_nothing(decision, body, terms);
-    if (!is_same) guard.warn_outdated(body, true);
+    const bool is_same = is_equal();
+    const bool is_expected =
+        is_untouched() && age == RowAge::changed && command.on_conflict == OnConflict::skip;
+    if (!is_same && !is_expected)
+      guard.warn_outdated(body, true, !is_untouched() || age != RowAge::gone);
     ++(is_same && command.on_conflict == OnConflict::update ? report.unchanged : report.skipped);
     return std::nullopt;
   }
@@ -476,6 +496,10 @@ struct RowImport {
   std::optional<Error> merge() {
     const auto held = object_of_row(decision, body, terms);
     if (!held) return skip_outdated();
+    // The size of a block is no cell, so the merge would not notice that it was edited.
+    if (decision.rules.imports_have_one_rule && std::holds_alternative<Allocate>(body) &&
+        !update_of(decision, body, terms))
+      return skip_outdated();
     const std::optional<Cells> newer = guard.merge(*held, body, terms);
     if (!newer) return std::nullopt;
     if (auto change = update_of(decision, body, terms, *newer)) return update(*std::move(change));
@@ -486,17 +510,22 @@ struct RowImport {
   std::optional<Error> update(CommandBody change) {
     const auto unchanged = report.unchanged;
     const auto skipped = report.skipped;
-    std::optional<Allocation> before;
+    std::optional<PlanObject> before;
     if (const auto* const host = std::get_if<UpdateAllocation>(&change))
       before = decision.plan.allocation(host->id).unpacked();
+    else if (decision.rules.imports_have_one_rule)
+      before = object_of_row(decision, body, terms);
     Outcome outcome = guard.update(std::move(change));
     if (auto* const error = std::get_if<Error>(&outcome)) {
       guard.withdraw_warnings();
       return std::move(*error);
     }
     if (report.skipped != skipped) return std::nullopt;
-    if (before && decision.rules.imports_report_concerns)
-      guard.review_updated(*before, std::get<Allocate>(body), terms);
+    if (before && decision.rules.imports_have_one_rule)
+      if (const auto after = decision.plan.find(object_id_of(*before)))
+        review_of(*before).updated(*after);
+    if (before && std::holds_alternative<Allocate>(body) && decision.rules.imports_report_concerns)
+      guard.review_updated(std::get<Allocation>(*before), std::get<Allocate>(body), terms);
     if (fill_gateway(decision, body, terms, row, report))
       report.updated += std::exchange(report.unchanged, unchanged) - unchanged;
     return std::nullopt;
@@ -515,14 +544,17 @@ struct RowImport {
     if (mode == OnConflict::fail) return error;
     if (mode == OnConflict::skip && is_conflict(error) &&
         std::visit(IsThere{decision.plan}, body)) {
-      if (decision.rules.imports_report_concerns)
-        if (const auto held = object_at(decision.plan, body))
+      if (decision.rules.imports_report_concerns && !is_untouched())
+        if (const auto held = object_at(decision.plan, body)) {
           guard.review_skipped(*held, body, terms, command.is_strict);
+          if (decision.rules.imports_have_one_rule && !command.is_strict)
+            review_of(*held).skipped();
+        }
       ++report.skipped;
       return std::nullopt;
     }
     if (error.code == ErrorCode::forbidden && decision.rules.unchanged_rows_need_no_grant &&
-        changes_nothing(decision, body, terms)) {
+        is_equal()) {
       ++(mode == OnConflict::update ? report.unchanged : report.skipped);
       return std::nullopt;
     }
@@ -545,14 +577,19 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
       check_limits(body, decision.version))
     return RowImport{decision, command, report, row, terms, age}.run();
   std::optional<PlanObject> held = object_of_row(decision, body, terms);
-  const std::optional<CommandBody> normal = normalized_row(catalog, body, held);
+  std::optional<CommandBody> normal = normalized_row(catalog, body, held);
+  std::vector<RowWarning> kept;
+  if (decision.rules.imports_have_one_rule &&
+      (!held || command.on_conflict == OnConflict::update))
+    if (auto settled = settled_row(catalog, normal ? *normal : body, terms, held, row, kept))
+      normal = std::move(settled);
   const std::uint64_t created = report.created;
   RowImport one{decision, command, report, row, terms, age, normal ? *normal : body};
   if (auto error = one.run()) return error;
+  if (age != RowAge::gone) report.warnings.insert(report.warnings.end(), kept.begin(), kept.end());
   if (report.created > created) held.reset();
   if (const auto written = object_of_row(decision, body, terms))
-    warn_of_row_values(decision.plan, held, *written, row,
-                       command.is_strict && decision.rules.strict_imports_check_fields, report);
+    warn_of_row_values(decision, held, *written, row, command.is_strict, report);
   return std::nullopt;
 }
 
@@ -581,7 +618,12 @@ Outcome Decision::decide(const Import& command) {
       attempt.undo();
       return *std::move(too_much);
     }
-    const RowTerms& terms = command.terms.empty() ? no_terms : command.terms[row];
+    const RowTerms& given = command.terms.empty() ? no_terms : command.terms[row];
+    // A copied row has the stamp of another object, so all of its cells are edits.
+    std::optional<RowTerms> of_copy;
+    if (rules.imports_have_one_rule && given.seen && ages[row] == RowAge::unknown)
+      of_copy.emplace(given).seen.reset();
+    const RowTerms& terms = of_copy ? *of_copy : given;
     std::optional<Error> error = import_row(*this, command, report, row, terms, ages[row]);
     if (!error) continue;
     error->operation = static_cast<std::uint32_t>(row);

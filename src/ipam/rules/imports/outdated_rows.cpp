@@ -5,49 +5,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/ascii.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
-#include "ipam/model/addresses/mac.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/imports/cells.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 
 namespace ipam {
 namespace {
-
-std::string subject_of_row(const CommandBody& row) {
-  if (const auto* const network = std::get_if<CreateNetwork>(&row))
-    return "the network " + to_string(network->prefix);
-  if (const auto* const range = std::get_if<CreateReservation>(&row))
-    return "the reservation " + held_range(range->first, range->last);
-  if (const auto* const vlan = std::get_if<CreateVlan>(&row))
-    return fmt::format("the VLAN {}", vlan->vid);
-  if (const auto* const vrf = std::get_if<CreateVrf>(&row)) return "the VRF " + vrf->name;
-  if (const auto* const label = std::get_if<CreateLabel>(&row))
-    return fmt::format("the {} {}", noun_of(label->kind), label->name);
-  const auto* const host = std::get_if<Allocate>(&row);
-  const auto ip = host != nullptr && host->options ? host->options->ip : std::nullopt;
-  return ip ? "the allocation of " + to_string(*ip) : "the object";
-}
-
-std::string shown_cell(const std::string& value) {
-  constexpr std::size_t shown_bytes_max = 256;
-  if (value.empty()) return "the default";
-  return value.size() > shown_bytes_max ? "a long text" : fmt::format("{:?}", value);
-}
-
-std::string kept_cell_text(const CommandBody& row, const CellDifference& cell) {
-  return fmt::format("{} of {} stays {} instead of {}", cell.name, subject_of_row(row),
-                     shown_cell(cell.held), shown_cell(cell.wanted));
-}
-
-// Returns true if the cell identifies a host, and would now name another one.
-bool replaces_holder(const CellDifference& cell) {
-  if (cell.held.empty()) return false;
-  if (cell.name == "hostname") return !base::equal_ignoring_case(cell.held, cell.wanted);
-  if (cell.name != "metadata.mac") return cell.name == "owner";
-  return parse_mac(cell.held).value_or(cell.held) != parse_mac(cell.wanted).value_or(cell.wanted);
-}
 
 // Returns true if the cell is a bound of a reservation, and the row moves it inwards.
 bool shrinks_reservation(const PlanObject& held, const CommandBody& row, const std::string& cell) {
@@ -83,13 +47,13 @@ RowAge age_of_row(const AddressPlan& plan, const RowTerms& terms,
   return is_replaced ? RowAge::gone : RowAge::unknown;
 }
 
-void RowGuard::warn_outdated(const CommandBody& row, bool is_skipped) {
+void RowGuard::warn_outdated(const CommandBody& row, bool is_skipped, bool is_edited) {
   std::string detail = fmt::format(
       "{} was {} after the export, {}", subject_of_row(row),
       age_ == RowAge::changed ? "changed" : "removed, moved or replaced",
       is_skipped ? "so the row is skipped: export again, or clear the row's revision to apply it"
                  : "and the row creates it again");
-  warn(is_skipped ? RowConcern::differs : RowConcern::none, std::move(detail));
+  warn(is_skipped && is_edited ? RowConcern::differs : RowConcern::none, std::move(detail));
   report_.warnings.back().is_skipped = is_skipped;
 }
 
@@ -103,8 +67,20 @@ std::optional<Cells> RowGuard::merge(const PlanObject& held, const CommandBody& 
   const Cells seen = terms.seen.value_or(Cells());
   const std::vector<CellDifference> cells = differing_cells(held, row, terms);
   Cells kept;
+  bool is_edit_lost = false;
   for (const CellDifference& cell : cells) {
     const auto edit = seen.find(cell.name);
+    if (edit == seen.end() && decision_.rules.imports_have_one_rule) {
+      if (is_respelled(decision_.plan.catalog(), object_id_of(held).kind, cell)) continue;
+      kept.emplace(cell.name, cell.held);
+      // Somebody who takes back an imported edit leaves a cell that looks untouched.
+      warn(RowConcern::none,
+           terms.own.contains(cell.name)
+               ? kept_cell_text(row, cell) + ", because you imported that value after the export"
+               : std::string(),
+           cell.name);
+      continue;
+    }
     std::string cause = ", because it was changed after the export";
     if (edit != seen.end()) {
       if (shrinks_reservation(held, row, cell.name))
@@ -115,10 +91,11 @@ std::optional<Cells> RowGuard::merge(const PlanObject& held, const CommandBody& 
         continue;
     }
     kept.emplace(cell.name, cell.held);
+    is_edit_lost = true;
     warn(RowConcern::differs, kept_cell_text(row, cell) + cause, cell.name);
   }
   if (kept.size() < cells.size()) return kept;
-  const bool is_skipped = !kept.empty() && is_outdated();
+  const bool is_skipped = is_edit_lost && is_outdated();
   if (is_skipped) report_.warnings.back().is_skipped = true;
   ++(is_skipped ? report_.skipped : report_.unchanged);
   return std::nullopt;
@@ -150,6 +127,7 @@ void RowGuard::review_updated(const Allocation& before, const Allocate& row,
     for (const CellDifference& cell : differing_cells(before, row, terms)) {
       if (!replaces_holder(cell)) continue;
       is_other_host = true;
+      if (decision_.rules.imports_have_one_rule) break;
       warn(RowConcern::replaces,
            fmt::format("the row replaces the {} {} of {}",
                        cell.name == "metadata.mac" ? "MAC address" : cell.name,
@@ -181,7 +159,9 @@ void RowGuard::warn_of_short_lease(const Allocation& held, const Allocate& row,
 
 void RowGuard::review_skipped(const PlanObject& held, const CommandBody& row, const RowTerms& terms,
                               bool names_cells) {
-  const std::vector<CellDifference> cells = differing_cells(held, row, terms);
+  std::vector<CellDifference> cells = differing_cells(held, row, terms);
+  if (terms.seen && decision_.rules.imports_have_one_rule)
+    std::erase_if(cells, [&](const auto& cell) { return !terms.seen->contains(cell.name); });
   const auto* const network = std::get_if<Network>(&held);
   const auto* const wanted = std::get_if<CreateNetwork>(&row);
   const bool is_network = network != nullptr && wanted != nullptr;
@@ -256,13 +236,14 @@ std::optional<Address> RowGuard::limit(UpdateNetwork& command) {
   const Network& held = decision_.plan.network(command.id)->network;
   if (command.quarantine_seconds && *command.quarantine_seconds < held.quarantine_seconds &&
       keeps("quarantine_seconds", fmt::format("the quarantine period of {} seconds in {}",
-                                              held.quarantine_seconds, to_string(held.prefix))))
+                                              held.quarantine_seconds, to_string(held.prefix)),
+            *command.quarantine_seconds == 0))
     command.quarantine_seconds.reset();
   const std::optional<Address> gateway = held.gateway();
   if (!gateway || !command.gateway) return std::nullopt;
   const std::optional<Address> wanted = *command.gateway;
   if (wanted == gateway || (wanted && !held.prefix.contains(*wanted)) ||
-      !keeps("gateway", "the gateway " + to_string(*gateway)))
+      !keeps("gateway", "the gateway " + to_string(*gateway), !wanted))
     return std::nullopt;
   command.gateway.reset();
   return wanted;
@@ -278,13 +259,15 @@ void RowGuard::limit(UpdateReservation& command) {
     report_.warnings.push_back(
         {row_, fmt::format("the reservation {} becomes a DHCP pool, so DHCP clients may lease its "
                            "addresses: if that is wrong, remove its tag dhcp", addresses)});
-  else if (keeps("tags", "the tags of the DHCP pool " + addresses))
+  else if (keeps("tags", "the tags of the DHCP pool " + addresses, true))
     command.tags.reset();
 }
 
-bool RowGuard::keeps(const std::string& field, const std::string& protection) {
+bool RowGuard::keeps(const std::string& field, const std::string& protection, bool is_removed) {
+  const bool is_reviewed = is_removed && decision_.rules.imports_have_one_rule;
   // The JSON exports of earlier releases look like rows that a person wrote.
-  if (age_ == RowAge::stated) report_.warnings.push_back({row_, "the row replaces " + protection});
+  if (age_ == RowAge::stated && !is_reviewed)
+    report_.warnings.push_back({row_, "the row replaces " + protection});
   if (age_ != RowAge::unknown && age_ != RowAge::changed) return false;
   warn(RowConcern::differs,
        fmt::format("the row does not replace {}, because the file may be outdated: if the row is "

@@ -1,5 +1,5 @@
-// Keeps an imported row from overruling what happened after its file was written, and says where
-// the result differs from the row. This code does no I/O.
+// Keeps an imported row from overruling what happened after its file was written, and says why
+// it has kept a value. This code does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -31,9 +31,9 @@ class RowGuard {
 
   bool is_outdated() const { return age_ == RowAge::changed || age_ == RowAge::gone; }
   // REQUIRES: is_outdated().
-  void warn_outdated(const CommandBody& row, bool is_skipped);
-  // Returns the cells that the row must leave as they are in `held`, and warns of each. Returns
-  // nullopt, and counts the row, if no other cell differs. REQUIRES: terms.seen.
+  void warn_outdated(const CommandBody& row, bool is_skipped, bool is_edited = true);
+  // Returns the cells that the row must leave as they are in `held`, and warns of lost edits.
+  // Returns nullopt, and counts the row, if no other cell differs. REQUIRES: terms.seen.
   std::optional<Cells> merge(const PlanObject& held, const CommandBody& row, const RowTerms& terms);
   // Decides the update without the changes that the row must not make, and counts the row.
   Outcome update(CommandBody command);
@@ -57,7 +57,8 @@ class RowGuard {
   std::optional<Address> limit(UpdateNetwork& command);
   void limit(UpdateReservation& command);
   // Warns that the row would end this protection. Returns true if the field must stay as it is.
-  bool keeps(const std::string& field, const std::string& protection);
+  // RowReview reports a protection that is removed and not only replaced.
+  bool keeps(const std::string& field, const std::string& protection, bool is_removed = false);
   void reserve_router(NetworkId id, const Address& router);
 
   Decision& decision_;

@@ -1,0 +1,125 @@
+"""Tests when an import warns, and when --strict fails."""
+import csv
+import io
+
+from harness import check, check_equal, test
+from imports.repeating import MAC, UPDATE, Plan, check_has
+
+STRICT = (*UPDATE, '--strict')
+
+
+def check_silent(output):
+    check('warning' not in output, f'there is a warning in {output!r}')
+
+
+def with_cells(exported, cells):
+    """Returns the CSV export with these cells in the row of 10.0.0.1."""
+    rows = list(csv.DictReader(io.StringIO(exported)))
+    text = io.StringIO()
+    writer = csv.DictWriter(text, list(rows[0]))
+    writer.writeheader()
+    writer.writerows({**row, **cells} if row['ip'] == '10.0.0.1' else row for row in rows)
+    return text.getvalue()
+
+
+@test()
+def strict_imports_keep_unidentified_holders(env):
+    plan = Plan(env, metadata={'tenant': 'Shop'})
+    plan.allocate(name='Printer 2nd floor', description='laser')
+    plan.allocate(description='Firewall VIP')
+    plan.allocate(mac=MAC)
+    for rows, former in (('ip,hostname\n10.0.0.1,Camera lobby\n', 'Printer 2nd floor'),
+                         ('ip,hostname,description\n10.0.0.2,build,CI\n', 'Firewall VIP'),
+                         ('ip,hostname\n10.0.0.3,build\n', MAC),
+                         ('cidr,tenant\n10.0.0.0/24,Research\n', 'Shop')):
+        check_has(plan.load(rows, *STRICT, code=1), former)
+        check_has(plan.load(rows, '--on-conflict', 'skip'), former)
+    for rows in ('ip,name,description\n10.0.0.1,Printer 2nd floor,inkjet\n',
+                 'ip,rack\n10.0.0.2,7\n', f'ip,hostname,mac\n10.0.0.3,build,{MAC}\n'):
+        check_silent(plan.load(rows, *STRICT))
+
+
+@test()
+def strict_imports_keep_omitted_protections(env):
+    plan = Plan(env, gateway='10.0.0.1', quarantine_seconds=60)
+    plan.run('reservation', 'add', 'net-1', '10.0.0.50-10.0.0.60', '--tags', 'dhcp')
+    plan.run('network', 'edit', 'net-1', '--status', 'reserved')
+    for column, former in (('gateway', '10.0.0.1'), ('quarantine_seconds', '60'),
+                           ('status', 'reserved')):
+        check_has(plan.load(f'cidr,{column}\n10.0.0.0/24,\n', *STRICT, '--clear-empty', code=1),
+                  f'removes the {column} "{former}"')
+    check_has(plan.load('type,range,tags\nreservation,10.0.0.50-10.0.0.60,wifi\n', *STRICT, code=1),
+              '"dhcp"')
+    check_silent(plan.load('cidr,status\n10.0.0.0/24,active\n', *STRICT))
+    check_silent(plan.load(plan.export('csv').replace('10.0.0.1', ''), *STRICT, '--clear-empty'))
+
+
+@test()
+def strict_imports_overwrite_their_own_values(env):
+    plan = Plan(env)
+    heading = 'cidr,site,gateway\n'
+    plan.load(heading + '10.1.0.0/24,Leeds,10.1.0.1\n')
+    plan.run('network', 'edit', '10.1.0.0/24', '-d', 'direct')
+    check_has(plan.load(heading + '10.1.0.0/24,York,\n', *STRICT, '--clear-empty'),
+              '"Leeds"', '"10.1.0.1"')
+    plan.allocate(hostname='spare')
+    exported = plan.export('csv')
+    check_silent(plan.load(exported.replace('spare', 'first'), *STRICT))
+    check_has(plan.load(exported.replace('spare', 'second'), *STRICT), '"first"')
+
+
+@test()
+def strict_imports_ignore_untouched_cells(env):
+    plan = Plan(env)
+    plan.allocate(hostname='db', description='alpha')
+    plan.allocate(hostname='runner', ttl=3600)
+    exported = plan.export('csv')
+    plan.run('lease', 'renew', '10.0.0.2', '--ttl', '2h')
+    plan.client.request('PATCH', '/allocations/alloc-1', {'hostname': 'renamed'})
+    check_silent(plan.load(exported, '--on-conflict', 'skip', '--strict'))
+    edited = exported.replace('alpha', 'beta')
+    check('renamed' not in plan.load(edited, *STRICT, '--dry-run'), 'the preview shows a kept cell')
+    check_silent(plan.load(edited, *STRICT))
+    check_equal((plan.host()['hostname'], plan.host()['description']), ('renamed', 'beta'),
+                'the host')
+
+
+@test()
+def strict_imports_normalize_values_and_keep_valid_ones(env):
+    plan = Plan(env)
+    rows = 'ip,hostname,backup,status\n10.0.0.1,db,Yes,reserved\n'
+    plan.load(rows)
+    plan.run('field', 'add', 'backup', '--for', 'allocation', '--type', 'boolean')
+    check_silent(plan.load(rows.replace('reserved', 'active'), *STRICT))
+    invalid = 'ip,hostname,backup\n10.0.0.1,db,perhaps\n'
+    plan.load(invalid, *STRICT, code=1)
+    check_has(plan.load(invalid, *UPDATE), 'stays "true"')
+    check_equal(plan.host()['metadata'], {'backup': 'true', 'status': 'active'}, 'the metadata')
+
+
+@test()
+def strict_imports_take_the_edited_one_of_two_cells(env):
+    plan = Plan(env)
+    plan.run('field', 'add', 'rack', '--for', 'allocation')
+    plan.allocate(hostname='db', metadata={'rack': 'a'})
+    for cells, expected in (({'metadata.rack': 'b'}, 'b'), ({'metadata': '{"rack":"c"}'}, 'c')):
+        edited = with_cells(plan.export('csv'), cells)
+        plan.client.request('PATCH', '/allocations/alloc-1', {'description': expected})
+        check_silent(plan.load(edited, *STRICT))
+        check_equal(plan.host()['metadata'], {'rack': expected}, 'the metadata')
+    for cells in ({'revision': ''}, {'metadata': '{"rack":"e"}'}):
+        edited = with_cells(plan.export('csv'), {'metadata.rack': 'd', **cells})
+        plan.load(edited, *STRICT, code=1)
+        check_has(plan.load(edited, *UPDATE), 'stays "c"')
+    check_equal(plan.host()['metadata'], {'rack': 'c'}, 'the metadata')
+
+
+@test()
+def strict_imports_name_restored_definitions(env):
+    plan = Plan(env)
+    plan.run('field', 'add', 'stage', '--for', 'allocation', '--choices', 'prod,test')
+    plan.run('field', 'add', 'rack', '--for', 'allocation')
+    exported = plan.export()
+    plan.run('field', 'edit', 'stage', '--choices', 'prod')
+    plan.run('field', 'delete', 'rack')
+    check_has(plan.load(exported, *STRICT), '"stage": choices', 'creates the field "rack"')
