@@ -43,6 +43,7 @@ MODULES = (
     'harness.runner',
     'imports.from_netbox', 'imports.first_import',
     'imports.ansible_export', 'imports.round_trips', 'imports.tables',
+    'imports.field_columns',
     'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
     'imports.recorded_exports', 'imports.repeating', 'imports.strictness',
     'imports.from_phpipam',
