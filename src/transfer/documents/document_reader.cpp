@@ -38,19 +38,19 @@ bool is_exported_row(const std::vector<Field>& fields) {
          type == "label";
 }
 
-// Puts the entries back that Row::column_values have replaced, and returns those values.
+// Returns Row::column_values, and takes those out of `metadata` that are there for older servers.
 std::vector<Field> take_column_values(json::value& row) {
   std::vector<Field> values;
   if (!row.get_object().contains("display")) return values;
   boost::system::error_code ec;
-  const json::value* const replaced = row.find_pointer("/display/0/replaced", ec);
+  const json::value* const listed = row.find_pointer("/display/0/columns", ec);
   json::value* const metadata = row.get_object().if_contains("metadata");
-  if (!replaced || !replaced->is_object() || !metadata || !metadata->is_object()) return values;
-  for (const auto& entry : replaced->get_object()) {
-    json::value& value = metadata->get_object()[entry.key()];
+  if (!listed || !listed->is_object() || !metadata || !metadata->is_object()) return values;
+  for (const auto& entry : listed->get_object()) {
+    const bool is_in_metadata = entry.value().is_null();
+    const json::value& value = is_in_metadata ? metadata->get_object()[entry.key()] : entry.value();
     values.push_back(column_value_field(entry.key(), text_of(value)));
-    value = entry.value();
-    if (value.is_null()) metadata->get_object().erase(entry.key());
+    if (is_in_metadata) metadata->get_object().erase(entry.key());
   }
   return values;
 }

@@ -188,16 +188,15 @@ void mark_field_texts(std::vector<std::string>& cells, const ExportColumns& tabl
 }
 
 // Row describes this member.
-void write_replaced_entries(std::string& out, ipam::Metadata& metadata,
-                            const ipam::Metadata& column_values) {
+void write_column_values(std::string& out, ipam::Metadata& metadata,
+                         const ipam::Metadata& column_values) {
   if (column_values.empty()) return;
-  boost::json::object replaced;
+  boost::json::object values;
   for (const auto& [key, value] : column_values) {
-    boost::json::value& entry = replaced[key];
-    if (metadata.contains(key)) entry = metadata[key];
-    metadata[key] = value;
+    boost::json::value& entry = values[key];
+    if (!metadata.emplace(key, value).second) entry = value;
   }
-  out += R"(,"display":[{"replaced":)" + boost::json::serialize(replaced) + "}]";
+  out += R"(,"display":[{"columns":)" + boost::json::serialize(values) + "}]";
 }
 
 // Of a field that a row resets: what a reader takes for that.
@@ -237,7 +236,7 @@ void write_json(std::string& out, Texts texts, const std::vector<std::string>& r
     else if (name != "metadata")
       out += fmt::format(",\"{}\":\"{}\"", name, reset_text(name));
   }
-  write_replaced_entries(out, texts.metadata, column_values);
+  write_column_values(out, texts.metadata, column_values);
   if (has_metadata) out += ",\"metadata\":" + metadata_json(texts.metadata);
   if (texts.is_implied) out += ",\"implied\":true";
   write_json_list(out, "derived", derived);

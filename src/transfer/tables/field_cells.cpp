@@ -11,7 +11,6 @@
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/table_dialects.hpp"
-#include "transfer/text/spreadsheet_values.hpp"
 
 namespace transfer {
 namespace {
@@ -48,6 +47,8 @@ std::string entry_value_of(const Field& field) {
 FieldCells::FieldCells(const TableColumns& columns, TableDialect dialect,
                        const ReadOptions& options)
     : dialect_(dialect) {
+  const bool is_full_export =
+      dialect == TableDialect::ipam_export && has_column_for(columns, {"metadata"});
   entry_names_.reserve(columns.size());
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const TableColumn& column = columns[i];
@@ -58,27 +59,30 @@ FieldCells::FieldCells(const TableColumns& columns, TableDialect dialect,
     const std::string key = metadata_key(name);
     for (const ipam::CustomField& field : options.custom_fields())
       if (field.key == key && field.type != ipam::FieldType::text)
-        typed_.push_back({i, column.header, &field});
+        typed_.push_back({i, column.header, &field, is_full_export && column.header == name});
   }
 }
 
 void FieldCells::survey(const CsvRecord& row) {
   std::optional<std::vector<Field>> entries;
   for (TypedColumn& column : typed_) {
-    if (column.index >= row.cells.size()) continue;
-    const CellMeanings meanings = meanings_for(*column.field, row.cells[column.index]);
+    if (column.index >= row.cells.size() || row.cells[column.index].empty()) continue;
+    const std::string& cell = row.cells[column.index];
+    const CellMeanings meanings = meanings_for(*column.field, cell);
+    if (column.field->type == ipam::FieldType::date && cell == meanings.american)
+      column.has_iso_dates = true;
     if (meanings.american == meanings.european) continue;
     Convention& convention = column.conventions[meanings.date_separator];
-    if (meanings.european.empty()) convention.american = true;
-    if (meanings.american.empty()) convention.european = true;
+    if (meanings.european.empty()) convention.american.has_proof = true;
+    if (meanings.american.empty()) convention.european.has_proof = true;
     if (!meanings.is_ambiguous()) continue;
     has_ambiguous_cells_ = true;
     // A spreadsheet program reformats the column of an export, but not its JSON.
     if (!entries) entries = json_entries(row).value_or(std::vector<Field>());
     const auto entry = std::ranges::find(*entries, entry_names_[column.index], &Field::name);
     if (entry == entries->end()) continue;
-    if (entry->value == meanings.american) convention.american = true;
-    if (entry->value == meanings.european) convention.european = true;
+    if (entry->value == meanings.american) ++convention.american.json_matches;
+    if (entry->value == meanings.european) ++convention.european.json_matches;
   }
 }
 
@@ -95,16 +99,15 @@ void FieldCells::add_cell(std::size_t index, const TableColumn& column, const st
                           const std::vector<Field>& entries, std::vector<Field>& fields) const {
   Field field{column.field, std::string(unmarked_cell(dialect_, cell)), column.label};
   const std::string& name = entry_names_[index];
-  const bool is_export = dialect_ == TableDialect::ipam_export;
-  const bool has_json = json_index_ != SIZE_MAX;
-  if (name.empty() || (!is_export && !has_json)) return fields.push_back(std::move(field));
-
   const bool is_exported = column.header == name && dialect_ != TableDialect::ipam_web_table;
   if (is_exported && cell.starts_with('\'') && may_be_converted(cell)) field.value = cell.substr(1);
+  if (name.empty() || json_index_ == SIZE_MAX) return fields.push_back(std::move(field));
+
+  const bool is_export = dialect_ == TableDialect::ipam_export;
   const auto entry = std::ranges::find(entries, name, &Field::name);
   if (entry == entries.end()) {
     // In an export, the user may have removed the entry rather than filled the cell.
-    if (is_export && has_json && is_exported && !cell.empty())
+    if (is_export && is_exported && !cell.empty())
       field = column_value_field(metadata_key(name), field.value);
     return fields.push_back(std::move(field));
   }
@@ -135,7 +138,8 @@ void FieldCells::normalize(Reading& reading, std::uint64_t line, Findings& findi
     const std::string& key = column.field->key;
     const bool has_entry = metadata->contains(key);
     if (!reading.column_values.contains(key)) {
-      if (has_entry) (*metadata)[key] = stored_form(column, (*metadata)[key], {}, line, findings);
+      if (has_entry && !column.repeats_json)
+        (*metadata)[key] = stored_form(column, (*metadata)[key], {}, line, findings);
       continue;
     }
     const std::string in_json = has_entry ? (*metadata)[key] : "";
@@ -145,27 +149,35 @@ void FieldCells::normalize(Reading& reading, std::uint64_t line, Findings& findi
   }
 }
 
+std::string FieldCells::settled_meaning(TypedColumn& column, const CellMeanings& meanings,
+                                        std::string_view in_json) {
+  if (!meanings.is_ambiguous())
+    return meanings.american.empty() ? meanings.european : meanings.american;
+  auto [american, european] = column.conventions[meanings.date_separator];
+  if (column.has_iso_dates) american.json_matches = european.json_matches = 0;
+  // An untouched cell stays untouched even if an edited one follows the other convention.
+  if (in_json == meanings.american && american.json_matches > european.json_matches)
+    return meanings.american;
+  if (in_json == meanings.european && european.json_matches > american.json_matches)
+    return meanings.european;
+  const bool may_be_european = european.has_proof || european.json_matches > 0;
+  if (american.has_proof || american.json_matches > 0)
+    return may_be_european ? "" : meanings.american;
+  // Spreadsheet programs put the day first in a date with points.
+  return may_be_european || meanings.date_separator == '.' ? meanings.european : "";
+}
+
 std::string FieldCells::stored_form(TypedColumn& column, const std::string& value,
                                     std::string_view in_json, std::uint64_t line,
                                     Findings& findings) {
   const CellMeanings meanings = meanings_for(*column.field, value);
-  bool is_american = meanings.european.empty();
-  if (meanings.is_ambiguous()) {
-    const Convention convention = column.conventions[meanings.date_separator];
-    is_american = convention.american;
-    // No spreadsheet program puts the month first in a date with points.
-    const bool is_usual = meanings.date_separator == '.' && !convention.american;
-    if (convention.american == convention.european && !is_usual) {
-      if (!std::exchange(column.has_warned, true))
-        findings.warn(line, fmt::format("{:?} in the column {:?} can mean {} or {}, and the other "
-                                        "cells do not show which: write such values {}",
-                                        value, column.header, meanings.american, meanings.european,
-                                        meanings.date_separator != 0 ? "as YYYY-MM-DD"
-                                                                     : "without separators"));
-      return value;
-    }
-  }
-  const std::string& meaning = is_american ? meanings.american : meanings.european;
+  const std::string meaning = settled_meaning(column, meanings, in_json);
+  if (meaning.empty() && meanings.is_ambiguous() && !std::exchange(column.has_warned, true))
+    findings.warn(
+        line, fmt::format("{:?} in the column {:?} can mean {} or {}, and the other "
+                          "cells do not show which: write such values {}",
+                          value, column.header, meanings.american, meanings.european,
+                          meanings.date_separator != 0 ? "as YYYY-MM-DD" : "without separators"));
   if (meaning.empty()) return value;
   const bool is_shortened = meanings.lacks_century && in_json.ends_with(meaning.substr(2));
   return is_shortened ? std::string(in_json) : meaning;

@@ -12,6 +12,7 @@
 
 #include "transfer/rows/fields.hpp"
 #include "transfer/tables/table_columns.hpp"
+#include "transfer/text/spreadsheet_values.hpp"
 
 namespace transfer {
 
@@ -36,21 +37,30 @@ class FieldCells {
   void normalize(Reading& reading, std::uint64_t line, Findings& findings);
 
  private:
-  // The conventions for which a column has evidence.
+  // The cells of a column that speak for one convention.
+  struct Evidence {
+    bool has_proof = false;        // A cell is valid only in this convention.
+    std::size_t json_matches = 0;  // ambiguous cells that then equal their JSON entry
+  };
   struct Convention {
-    bool american = false;
-    bool european = false;
+    Evidence american;
+    Evidence european;
   };
   // A column has one of these for each field of its key, unless that is a text field.
   struct TypedColumn {
     std::size_t index = 0;
     std::string header;
     const ipam::CustomField* field = nullptr;
+    bool repeats_json = false;  // An export wrote it, so only its Row::column_values can be edits.
     std::map<char, Convention> conventions = {};  // by CellMeanings::date_separator
+    bool has_iso_dates = false;                   // If so, no program has reformatted the column.
     bool has_warned = false;
   };
 
   // `in_json` is the value that the JSON cell has instead, if any.
+  // Returns the meaning that the other cells support, or "" if they leave it open.
+  static std::string settled_meaning(TypedColumn& column, const CellMeanings& meanings,
+                                     std::string_view in_json);
   static std::string stored_form(TypedColumn& column, const std::string& value,
                                  std::string_view in_json, std::uint64_t line, Findings& findings);
 

@@ -250,10 +250,15 @@ def field_columns_have_own_values_and_real_dates(env):
 @test()
 def field_columns_can_be_added_and_repair_older_values(env):
     plan = Plan(env)
-    plan.allocate(metadata={'cost_center': '4100', 'rack': 'a', 'managed': 'Yes'})
+    plan.allocate(metadata={'cost_center': '4100', 'rack': 'a', 'managed': 'Yes',
+                            'until': '3/31/2027'})
     plan.run('field', 'add', 'cost_center', '--for', 'allocation', '--choices', '4100,4200')
     plan.run('field', 'add', 'managed', '--for', 'allocation', '--type', 'boolean')
+    plan.run('field', 'add', 'until', '--for', 'allocation', '--type', 'date')
+    plan.load(plan.export('csv'), '--on-conflict', 'skip', '--strict')
     row = rows_of(plan.export('csv'))[-1]
     plan.load(csv_of([{**row, 'Cost center': '4200', 'Rack': 'b'}]), *UPDATE, '--strict')
-    check_equal(plan.host()['metadata'], {'cost_center': '4200', 'rack': 'b', 'managed': 'true'},
+    plan.load('ip,Until\n10.0.0.1,3/31/2027\n', *UPDATE)
+    check_equal(plan.host()['metadata'],
+                {'cost_center': '4200', 'rack': 'b', 'managed': 'true', 'until': '2027-03-31'},
                 'the metadata')

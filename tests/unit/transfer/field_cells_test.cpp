@@ -93,6 +93,21 @@ TEST_CASE("a reformatted date is no edit, and shows the order of its column") {
   CHECK(sheet.rows.at(2).column_values.at("until") == "2027-06-05");
 }
 
+TEST_CASE("an edited date neither decides nor spoils the order of its column") {
+  const std::string first = R"(ip;metadata;metadata.until
+10.0.0.1;"{""until"":""2027-03-04""}";4/3/2027
+)";
+  const std::vector fields = {host_field("until", FieldType::date)};
+  const Sheet swapped = sheet_of(first + "10.0.0.2;;2027-01-02\n", fields);
+  CHECK(swapped.rows.at(0).column_values.at("until") == "4/3/2027");
+  CHECK(swapped.warnings.size() == 1);
+  CHECK(sheet_of(first + "10.0.0.2;;3/31/2027\n", fields).rows.at(0).column_values.empty());
+}
+
+TEST_CASE("an exported column loses its apostrophes in another table too") {
+  CHECK(sheet_of("ip,metadata.asset\n10.0.0.1,'007\n", {}).metadata().at("asset") == "007");
+}
+
 TEST_CASE("a heading finds the closest field") {
   const std::vector fields = {host_field("cost_center"), host_field("rack"), host_field("Rack")};
   CHECK(sheet_of("ip,Cost Center,Rack\n10.0.0.1,a,b\n", fields).metadata() ==
