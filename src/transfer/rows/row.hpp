@@ -148,8 +148,8 @@ inline constexpr std::string_view stated_status_mark = "status=";
 std::string netbox_id_text(const ipam::NetboxId& id);
 std::optional<ipam::NetboxId> parse_netbox_id(std::string_view text);
 
-// In a JSON row, Row::column_values replace the entries of `metadata`. The replaced entries are in
-// `"display": [{"replaced": {KEY: VALUE or null}}]`, which all released versions ignore.
+// A JSON row has column_values in `"display": [{"columns": {KEY: VALUE}}]`, which all released
+// versions ignore. If `metadata` lacks the key, the value goes there for them, and VALUE is null.
 struct Row {
   // Where it stood: the line of a text, from 1; the place of the record in a JSON document, from 1.
   std::uint64_t position = 0;

@@ -6,6 +6,8 @@
 #include <iterator>
 
 #include "base/text.hpp"
+#include "transfer/text/formula_escaping.hpp"
+#include "transfer/text/spreadsheet_values.hpp"
 #include "transfer/workbook/cell_text.hpp"
 
 namespace transfer::workbook {
@@ -90,7 +92,12 @@ void XlsxWriter::begin(std::string& out) {
 
 void XlsxWriter::write(std::string& out, const Object& object) {
   make_room(out);
-  write_row(out, table_.cells(object), &object);
+  std::vector<std::string> cells = table_.cells(object);
+  // An import removes one such apostrophe, because a user may save a CSV export as a workbook.
+  for (std::size_t i = table_.first_field(); i < cells.size(); ++i)
+    if (cells[i].starts_with('\'') && may_be_converted(cells[i]) && !needs_text_mark(cells[i]))
+      cells[i].insert(0, 1, '\'');
+  write_row(out, cells, &object);
 }
 
 void XlsxWriter::write(std::string& out, const std::vector<std::string>& cells) {

@@ -109,7 +109,7 @@ class SharedPlan(Plan):
                         end=f'10.0.{number}.89')
             for name in 'abc':
                 self.create('/allocations', network_id=network, hostname=f'{name}{number}')
-        self.create('/allocations', network_id='net-1', ttl_seconds=3600)
+        self.create('/allocations', network_id='net-1', ttl=3600)
 
     def create(self, path, **fields):
         values = {key: self.random.choice(VALUES[key]) for key in TYPES
@@ -218,8 +218,8 @@ def field_columns_merge_edits_from_libreoffice(env):
         options = f'{ord(LOCALES[locale][-1])},34,76,1,,0,false,true'
         saved = saved_by_libreoffice(env, data, form, f'csv:Text - txt - csv (StarCalc):{options}',
                                      f'--infilter=CSV:{options}')
-        check(not re.search(rb'[,;](true|false)[,;]', saved), 'LibreOffice converted nothing')
-        check((b'TRUE' in saved or b'FALSE' in saved) == (locale == 'en-US'), 'the wrong locale')
+        # It shortens the year of each date that its locale recognizes.
+        check(not re.search(rb'[,;]\d\d[./]\d\d[./]\d{4}', saved), 'a date was not converted')
         return saved
 
     plan = SharedPlan(env)
@@ -241,8 +241,9 @@ def field_columns_have_own_values_and_real_dates(env):
     check_has(exported, ',revision,metadata.zone,metadata.until,metadata.serial\n', ',dmz,,\n',
               ",,2027-03-31,'007\n")
     check_has(plan.export('csv&raw=true'), ',007\n')
+    plan.allocate(hostname='quoted', metadata={'serial': "'008"})
     with zipfile.ZipFile(io.BytesIO(plan.client.get('/export?format=xlsx').body)) as book:
-        check_has(book.read(SHEET).decode(), '<v>46477</v>', '<t>007</t>')
+        check_has(book.read(SHEET).decode(), '<v>46477</v>', '<t>007</t>', "<t>''008</t>")
     plan.run('field', 'delete', 'serial')
     check_equal(plan.export(f'csv&at={host["revision"]}'), exported, 'the earlier export')
 
