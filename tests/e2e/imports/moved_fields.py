@@ -228,7 +228,8 @@ def upload(own, query, text):
 def moved_fields_survive_a_json_export(env):
     _, own = start_server(env)
     own.post('/networks', {'cidr': '10.0.0.0/24', 'metadata': {'stage': 'old'}})
-    table = env.ipam('export', '--format', 'csv').stdout
+    header, network = env.ipam('export', '--format', 'csv').stdout.splitlines()
+    table = f'{header},metadata.stage,metadata.large\n{network},old,\n'
     define(own, {'key': 'stage', 'choices': ['=1+1', 'a; "b"', 'none', 'prefix'], 'column': True,
                  'label': '<i>{}</i>', 'description': '-', 'default': 'none', 'required': True})
     at, before = str(defined(env)[0]['revision']), exported(env)
