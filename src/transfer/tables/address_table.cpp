@@ -18,8 +18,6 @@ namespace {
 // The maximum number of rows that are sampled to identify the columns. It is large enough for a
 // sheet that lists an entire /24.
 constexpr std::size_t sample_rows_max = 300;
-// Rows are held back up to this size while later cells may settle the order of day and month.
-constexpr std::size_t waiting_rows_bytes_max = 16u << 20;
 constexpr std::string_view placeless_row_kind = "row without a network or an address";
 
 TableSetting with_dialect(TableSetting setting, const CsvRecord& header) {
