@@ -7,8 +7,8 @@ import {counted, make} from '../core/elements.js';
  */
 
 const ipv4Bits = 32;
-const ipv4Lengths = Array.from({length: 25}, (_, i) => 8 + i);
-const ipv6Lengths = [48, 52, 56, 60, 64, 80, 96, 112, 120, 126, 127, 128];
+const lengths = (/** @type {number} */ first, /** @type {number} */ last) =>
+  Array.from({length: last - first + 1}, (_, i) => first + i);
 
 /** @param {string} text @param {HTMLElement[]} controls */
 const offer = (text, ...controls) =>
@@ -34,7 +34,7 @@ function subnetOffer(preview, {count, value}) {
   const menus = value.split(',').map(Number).map((proposed) => {
     const isIpv4 = proposed <= ipv4Bits;
     return make('select', {'aria-label': `Length of the IPv${isIpv4 ? 4 : 6} subnets`},
-        ...(isIpv4 ? ipv4Lengths : ipv6Lengths).map((length) =>
+        ...(isIpv4 ? lengths(8, ipv4Bits) : lengths(48, 128)).map((length) =>
           make('option', {value: length, selected: length === proposed}, `/${length}`)));
   });
   return offer(`No subnet exists yet for ${counted(count, 'row')}. Check the prefix length:`,

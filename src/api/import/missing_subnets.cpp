@@ -12,6 +12,7 @@ namespace {
 
 constexpr int proposed_ipv4_length = 24;
 constexpr int proposed_ipv6_length = 64;
+constexpr int proposed_growth_bits_max = 16;  // up to a /8 or a /48
 
 ipam::Prefix subnet_around(const ipam::Address& address, int length) {
   ipam::Prefix prefix{address, length};
@@ -22,15 +23,27 @@ ipam::Prefix subnet_around(const ipam::Address& address, int length) {
 struct NeededSubnet {
   std::string vrf;
   ipam::Address address;
+  ipam::Address last;
   int length_min = 0;  // that of the network which the row names
 };
 
 std::optional<NeededSubnet> subnet_needed_by(const transfer::Object& object) {
   if (const auto* const host = std::get_if<transfer::AllocationRow>(&object))
-    return NeededSubnet{host->vrf, host->first, host->has_network ? host->network.length : 0};
+    return NeededSubnet{host->vrf, host->first, host->last,
+                        host->has_network ? host->network.length : 0};
   if (const auto* const range = std::get_if<transfer::ReservationRow>(&object))
-    return NeededSubnet{range->vrf, range->first};
+    return NeededSubnet{range->vrf, range->first, range->last};
   return std::nullopt;
+}
+
+// Shortens the proposed length until one subnet holds all addresses of the row.
+void propose_length_for(const NeededSubnet& needed, SubnetLengths& proposed) {
+  const bool is_ipv4 = needed.address.family == ipam::Family::ipv4;
+  const int usual = is_ipv4 ? proposed_ipv4_length : proposed_ipv6_length;
+  int& length = proposed.try_emplace(needed.address.family, usual).first->second;
+  while (length > usual - proposed_growth_bits_max &&
+         !subnet_around(needed.address, length).contains(needed.last))
+    --length;
 }
 
 // The networks of the address plan, and those that the import adds.
@@ -83,18 +96,20 @@ void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
     if (const auto* network = std::get_if<transfer::NetworkRow>(&row.object)) known.add(*network);
     const std::optional<NeededSubnet> needed = subnet_needed_by(row.object);
     if (!needed || known.has(*needed)) continue;
+    // The network of an exported row was probably deleted on purpose.
+    if (ipam::parse_export_stamp(transfer::revision_in(row.object))) continue;
     const ipam::Family family = needed->address.family;
     if (lengths.contains(family)) {
       const int length = needed->length_min > 0 ? needed->length_min : lengths.at(family);
       const transfer::NetworkRow subnet{
           .vrf = needed->vrf, .prefix = subnet_around(needed->address, length), .is_implied = true};
-      known.add(subnet);
-      added.push_back({.position = row.position, .object = subnet, .source = row.source});
-      continue;
+      if (subnet.prefix.contains(needed->last)) {
+        known.add(subnet);
+        added.push_back({.position = row.position, .object = subnet, .source = row.source});
+        continue;
+      }
     }
-    // The network of an exported row was probably deleted on purpose.
-    if (ipam::parse_export_stamp(transfer::revision_in(row.object))) continue;
-    proposed[family] = family == ipam::Family::ipv4 ? proposed_ipv4_length : proposed_ipv6_length;
+    propose_length_for(*needed, proposed);
     ++lacking_count;
   }
   plan.rows.insert(first_host, std::make_move_iterator(added.begin()),

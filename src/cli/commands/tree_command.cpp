@@ -88,7 +88,8 @@ struct PlanNetwork {
 // Sorts the networks so that each comes before its subnets, and skips those that are too deep.
 class SortedPlan {
  public:
-  SortedPlan(OutputFormat format, std::uint64_t depth) : format_(format), depth_(depth) {}
+  SortedPlan(const Context& context, std::uint64_t depth)
+      : format_(context.format), shows_names_(context.io.is_terminal), depth_(depth) {}
 
   CommandResult read(Client& client, const ListRequest& request) {
     const auto discard = [this] {
@@ -135,7 +136,8 @@ class SortedPlan {
     if (format_ == OutputFormat::table) {
       pack(value_, text_of(row, "id"));
       pack_tree_row(value_,
-                    {0, ipam::to_string(*prefix), use_of(row), description_or_name(row)});
+                    {0, ipam::to_string(*prefix), use_of(row),
+                     shows_names_ ? description_or_name(row) : text_of(row, "description")});
     }
     sorter_->add(key_, value_);
   }
@@ -157,6 +159,7 @@ class SortedPlan {
   }
 
   const OutputFormat format_;
+  const bool shows_names_;
   const std::uint64_t depth_;
   const std::vector<Column> columns_ = tree_columns();
   std::unique_ptr<Sorter> sorter_ = std::make_unique<Sorter>();
@@ -307,7 +310,7 @@ CommandResult print_tree(Context& context) {
   const ListRequest request{"/networks", query};
   const auto depth = context.arguments.get("depth");
   if (context.format == OutputFormat::json && !depth) return print_list(context, request, {});
-  SortedPlan plan(context.format,
+  SortedPlan plan(context,
                   depth ? *parse_number("--depth", *depth, 1, depth_max) : depth_max);
   TRY_VOID(plan.read(context.client, request));
   if (context.format != OutputFormat::table) {

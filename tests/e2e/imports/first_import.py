@@ -68,6 +68,18 @@ def created_subnets_respect_the_vrf_and_the_network_of_a_row(env):
 
 
 @test()
+def no_subnet_is_created_that_would_stay_empty(env):
+    plan = Plan(env)
+    plan.allocate()
+    host = next(line for line in plan.export().splitlines() if '"allocation"' in line)
+    plan.run('release', '10.0.0.1')
+    plan.run('network', 'delete', 'net-1')
+    rows = host + '\n{"type":"reservation","start":"10.8.0.10","end":"10.8.1.200"}\n'
+    check_has(plan.load(rows, '--create-subnets', '24', *UPDATE, code=1), '--create-subnets 23')
+    check_equal(cidrs(plan), [], 'the networks')
+
+
+@test()
 def preview_creates_a_repeated_address_once(env):
     plan = Plan(env)
     rows = 'ip,hostname\n10.0.0.1,a\n10.0.0.1,a\n10.0.0.1,b\n'
@@ -85,7 +97,7 @@ def name_of_a_subnet_stands_in_for_its_description(env):
     for line in ('network list', 'network show net-1', 'network fullest', 'tree', 'search Scan',
                  'site show Leeds'):
         check_has(terminal_output(env, line.split(), 160), 'Scanners')
-    check('Scanners' not in env.ipam('tree', '--output', 'csv').stdout, 'CSV has the stored value')
+    check('Scanners' not in env.ipam('tree').stdout, 'a pipe gets the stored value')
 
 
 @test()
