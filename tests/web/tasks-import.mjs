@@ -125,8 +125,10 @@ await flow('task: import a sheet of VLANs, names and subnets', async (page) => {
   checkEqual([await alarms(page), await dialog(page).locator('.notice:visible').count()], [[], 0]);
   await submit(page, 'Import');
   await page.getByRole('link', {name: 'Networks', exact: true}).first().click();
-  await page.getByRole('row', {name: 'Warehouse scanners'}).getByText('10.71.0.0/24').click();
-  await pane(page).locator('header').getByText('Warehouse scanners').waitFor();
+  const row = page.getByRole('row', {name: 'Warehouse scanners'});
+  await untilEqual(() => row.getByText('Warehouse scanners').count(), 1);
+  await row.getByText('10.71.0.0/24').click();
+  await pane(page).locator('.page-head').getByText('Warehouse scanners').waitFor();
 }, {hash: '#/vrf/Named'});
 
 await api('vrfs', {name: 'Devices'});

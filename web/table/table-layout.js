@@ -128,7 +128,7 @@ export class Layout {
     const inputs = [this.sample, this.options.columns, state.columns, state.sort, definitions];
     if (inputs.every((one, i) => one === this.inputs[i])) return;
     this.inputs = inputs;
-    /** @type {{metadata?: Record<string, string>}[]} */
+    /** @type {Partial<Api.Network>[]} */
     const sample = this.sample ?? [];
     const keys = new Set(sample.flatMap((object) => Object.keys(object.metadata ?? {})));
     const named = [...chosenKeys(state) ?? [], state.sort].map((key) => key.replace(/^-/, ''))
@@ -137,6 +137,9 @@ export class Layout {
     // and the VLAN column shows the current name.
     keys.delete('vlan_name');
     keys.delete('vlan name');
+    // A network's name already stands in for its missing description.
+    if (sample.every((one) => !one.metadata?.name || (one.cidr && !one.description)))
+      keys.delete('name');
     const columns = this.columnsWith([...[...keys].slice(0, automaticKeysMax),
       ...named.map((key) => key.replace(/^metadata\./, ''))]);
     this.measured = columns.map((column, i) => {

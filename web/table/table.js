@@ -518,7 +518,7 @@ export class Table {
     const step = {ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page, Home: -rows.length,
       End: rows.length}[key];
     const isControl = event.ctrlKey || event.metaKey;
-    if (isControl && key === 'c' && this.selected.size > 0 && !String(getSelection()))
+    if (isControl && key === 'c' && this.selected.size > 0 && !String(document.getSelection()))
       void screenOf('table/table-tools').then((tools) => tools.copySelected(this));
     if (!row || event.target !== this.grid || event.altKey || (isControl && key !== 'a')) return;
     if (isControl && !this.hasSelection) return;
