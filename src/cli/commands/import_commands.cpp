@@ -543,6 +543,10 @@ class Importer {
       for (const boost::json::value& one : *warnings)
         if (one.is_object() && text_of(one.get_object(), "reason") == "VALUE_DIFFERS")
           outdated.insert(number_of(one.get_object(), "position"));
+    // A row for another holder has the same warning, but it differs from an object that exists.
+    for (const boost::json::value& row : client::elements_of(client::member(*report, "rows")))
+      if (client::member(row, "fields").is_object())
+        outdated.erase(number_of(row.get_object(), "position"));
     bool is_any = false;
     for (const std::string_view list : {"refused", "changes"}) {
       const boost::json::value* rows = report->if_contains(list);
