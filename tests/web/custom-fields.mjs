@@ -319,7 +319,7 @@ for (const [i, zone] of ['dmz', 'dmz', 'DMZ', 'inside'].entries())
   await api('networks', {cidr: `10.20.${i}.0/24`, metadata: {fw_zone: zone}});
 
 await flow('a key in use becomes an inherited field', async (page) => {
-  await press(pane(page), 'New field');
+  await press(page, 'Add a field');
   const key = input(dialog(page), 'Key');
   await key.fill('fw_zone');
   await untilEqual(() => key.evaluate(({list}) =>
@@ -329,7 +329,7 @@ await flow('a key in use becomes an inherited field', async (page) => {
   for (const label of ['Networks', 'Inherited by hosts and new subnets'])
     await input(dialog(page), label).check();
   await submit(page, 'Create', {Label: 'Firewall zone', Default: 'inside'});
-  await pane(page).getByText('inherited', {exact: true}).waitFor();
+  await page.getByText('inherited', {exact: true}).waitFor();
   await goTo(page, 'addresses/10.20.0.0/24');
   await open(page, '10.20.0.0/24', 'a');
   await submit(page, 'Allocate', {Hostname: 'proxy'});

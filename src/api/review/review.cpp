@@ -107,7 +107,7 @@ class TermReview {
   Task<std::string> warning() {
     if (is_misfit_term(scope(), term_)) co_return std::string();
     if (const std::string hint = hint_at_network_field(scope(), term_.key);
-        !hint.empty() && is_about_hosts())
+        !hint.empty() && may_expect_inheritance())
       co_return hint + '.';
     if (term_.operation.find_first_of("<>") != std::string::npos) co_return std::string();
     if (!review_.has_matches && names_unknown_field())
@@ -146,9 +146,8 @@ class TermReview {
  private:
   FilterScope scope() const { return scope_in_step(review_.scope, steps_); }
 
-  // A mixed list that names a type, or has found what it asked for, may be meant for networks.
-  bool is_about_hosts() const {
-    if ((review_.scope.types & listed::networks) == 0) return true;
+  // A filter that finds something may be meant for networks, or for the own metadata of hosts.
+  bool may_expect_inheritance() const {
     const auto asks_for_networks = [](const FilterTerm& term) {
       return term.key == "type" && term.operation == "=" && term.value == "network";
     };

@@ -38,6 +38,11 @@ def inherited_fields_reach_every_new_subnet(env):
         created = client.post('/networks', {'cidr': cidr, 'metadata': given})
         check_equal(values_in(created).get('stage'), stored, cidr)
 
+    row = ipam(env, 'export --format csv --where within=10.0.11.0/24').stdout
+    pathlib.Path(env.directory, 'copied.csv').write_text(row.replace('10.0.11.', '10.0.12.'))
+    ipam(env, 'import copied.csv')
+    check_equal(values_in(client.get('/networks/10.0.12.0/24')), PROD, 'a copied row')
+
     pathlib.Path(env.directory, 'plan.json').write_text(ipam(env, 'export --format json').stdout)
     ipam(env, 'import plan.json --db copy')
     copy = start_server(env, '--db', 'copy')[1]
@@ -75,6 +80,7 @@ def inherited_fields_select_hosts(env):
     ipam(env, 'release --where stage=test --yes')
     check_equal(hosts(client, 'family=4'), ['db', 'web'], 'the remaining hosts')
     check('db' not in ipam(env, 'export --format hosts --where level!=3').stdout, 'db is exported')
+    complains(ipam(env, 'allocate net-1 --metadata level=top'), 0, 'should be a whole number')
 
 
 @test()
@@ -112,7 +118,8 @@ def fields_that_are_not_inherited_warn(env):
                  'export --format hosts --where zone!=dmz', 'release --where zone=dmz --yes'):
         complains(ipam(env, line), 0, 'zone is a field of networks')
     for line in ('allocate net-1 --metadata stage=test', 'allocate net-2', 'search zone=dmz',
-                 'network list --where zone=dmz'):
+                 'network list --where zone=dmz', 'allocate net-2 --metadata zone=lab',
+                 'list --where zone=lab'):
         check_equal(ipam(env, line).stderr, '', line)
     ipam(env, 'field edit zone --inherited')
     says(ipam(env, 'list --where zone=dmz'), 'db')

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -131,6 +132,20 @@ ValueReview review_values(const Catalog& catalog, const GivenValues& given,
   return review;
 }
 
+// A host's own value hides an inherited one, even if the field does not check that kind of host.
+void warn_of_invalid_overrides(Decision& decision, const GivenValues& given) {
+  const ObjectKind kind = given.id.kind;
+  if (kind != ObjectKind::allocation && kind != ObjectKind::reservation) return;
+  for (const auto* const field : decision.plan.catalog().custom_fields(ObjectKind::network)) {
+    if (!field->is_inherited || applies_to(*field, kind)) continue;
+    const std::string* const value = given.find(field->key);
+    if (value == nullptr || normalized_value(*field, *value)) continue;
+    std::string text = fmt::format("{}={} hides the network's value, and should be {}.", field->key,
+                                   *value, allowed_values(*field));
+    if (std::ranges::count(decision.notes.warnings, text) == 0) decision.warn(std::move(text));
+  }
+}
+
 // ---- after the decision ----
 
 // Returns how the write has broken the field's rules, or an empty string.
@@ -240,6 +255,7 @@ Outcome decide_with_fields(Decision& decision, const CommandBody& body) {
   if (catalog.custom_fields().empty() || !decision.rules.has_custom_fields)
     return decision.decide_any(body);
   const GivenValues given = values_given_in(body);
+  warn_of_invalid_overrides(decision, given);
   if (catalog.custom_fields(given.id.kind).empty()) return decision.decide_any(body);
   const bool is_new = given.id.number == 0;
   const std::optional<PlanObject> held = is_new ? std::nullopt : decision.plan.find(given.id);

@@ -84,12 +84,20 @@ bool returns_to_own_address(const AddressPlan& plan, NetworkId network, const Ad
   return own != nullptr && own->allocation_id == terms.former_holder && range.last <= own->last;
 }
 
+// A subnet from an export or from NetBox must arrive as it was. But if the exported network is
+// still here, a row that creates another one is a copy that somebody has added.
+bool is_new_subnet(const Decision& decision, const RowTerms& terms) {
+  if (!decision.rules.new_objects_inherit_fields || terms.netbox_id) return false;
+  if (!terms.stamp) return true;
+  const NetworkState* const original = decision.plan.network(NetworkId(terms.stamp->id.number));
+  return original != nullptr && export_stamp_of(original->network).is_same_object(*terms.stamp);
+}
+
 Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& terms, RowAge age) {
   if (auto error = check_limits(body, decision.version)) return *std::move(error);
   if (std::holds_alternative<CreateNetwork>(body)) {
-    // A subnet from an export or from NetBox is not new, so it must arrive as it was.
     const auto completed =
-        terms.stamp || terms.netbox_id ? std::nullopt : with_values_of_parent(decision, body);
+        is_new_subnet(decision, terms) ? with_values_of_parent(decision, body) : std::nullopt;
     const CommandBody& row = completed ? *completed : body;
     const auto& network = std::get<CreateNetwork>(row);
     if (network.quarantine_seconds == 0 || age == RowAge::stated) return decision.decide_any(row);
