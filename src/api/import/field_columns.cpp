@@ -84,7 +84,8 @@ void pass_on_rival_values(ImportPlan& plan, std::vector<ipam::RowTerms>& terms,
     ipam::Metadata* const metadata = metadata_in_row(row);
     if (metadata == nullptr) continue;
     for (const auto& [key, value] : row.column_values) {
-      if (ipam::rules_of(version).imports_have_one_rule) {
+      if (ipam::rules_of(version).imports_have_one_rule &&
+          !std::holds_alternative<transfer::LabelRow>(row.object)) {
         terms.resize(plan.rows.size());
         terms[index].rivals[key] = ipam::cell_in(*metadata, key);
         take_column_value(*metadata, terms[index].resets, key, value);

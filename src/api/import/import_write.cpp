@@ -12,6 +12,8 @@
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
 #include "api/query/first_outcome.hpp"
+#include "ipam/rules/imports/derived_fields.hpp"
+#include "ipam/rules/imports/row_review.hpp"
 
 namespace api {
 namespace {
@@ -68,6 +70,10 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
     keep_existing_tags(file.plan, state, caller);
   std::vector<ipam::RowTerms> terms;
   if (ipam::rules_of(version).has_row_terms) terms = terms_of(file.plan, version);
+  if (!file.clears_empty && ipam::rules_of(version).imports_have_one_rule)
+    for (ipam::RowTerms& row : terms)
+      if (ipam::has_field(row.resets, "quarantine_seconds"))
+        row.derived.emplace_back(ipam::no_quarantine_mark);
   pass_on_rival_values(file.plan, terms, version);
   if (auto refusal = check_strictly({}, file)) return refusal;
   if (file.is_dry_run) file.changes = changes_of(file.plan, state, caller, on_conflict, terms);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,8 @@ constexpr std::size_t row_versions_read_max = 1000;
 struct OwnImports {
   const std::string& actor;
   std::map<ipam::Revision, bool> known = {};
+  std::set<ipam::Revision> guessed = {};  // These revisions only resemble an import.
+  bool is_row_guessed = false;            // A cell of the current row comes from one of them.
 };
 
 // Releases up to 1.4.0 did not mark what an import created, and the log does not say which release
@@ -45,8 +48,10 @@ Task<bool> is_own_import(Steps& steps, ipam::ObjectId id, ipam::Revision revisio
     const bool is_creation = ipam::is_creation_of_addresses(entry.action);
     if (!is_creation && !entry.action.ends_with("_updated")) continue;
     bool is_own = entry.user == own.actor && ipam::is_marked_as_imported(entry);
-    if (!is_own && is_creation && entry.user == own.actor)
+    if (!is_own && is_creation && entry.user == own.actor) {
       is_own = co_await resembles_import(steps, revision);
+      if (is_own) own.guessed.insert(revision);
+    }
     co_return own.known[revision] = is_own;
   }
   co_return false;
@@ -74,6 +79,7 @@ Task<ipam::Cells> own_cells_among(Steps& steps, const ipam::PlanObject& now, ipa
       }
       const bool is_own = co_await is_own_import(steps, id, revision, own);
       if (is_own) found.insert(cell);
+      own.is_row_guessed |= own.guessed.contains(revision);
     }
     if (before) revision = ipam::revision_of(*before);
   }
@@ -146,8 +152,8 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
     if (given.seen && given.stamp) now = steps.state().find(given.stamp->id);
     else if (has_one_rule) now = holder_at_row(steps.state(), body);
     if (!now) continue;
-    const ipam::Cells open = cells_to_follow(steps.state().catalog(), *now, body, given,
-                                             has_one_rule && !is_actor_shared);
+    const ipam::Cells open =
+        cells_to_follow(steps.state().catalog(), *now, body, given, has_one_rule);
     if (open.empty()) continue;
     const ipam::PlanObject& held = *now;
     const ipam::Cells found = co_await own_cells_among(steps, held, open, own);
@@ -157,7 +163,8 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
       if (terms.seen && terms.seen->contains(name)) terms.seen->at(name) = value;
     if (!has_one_rule) continue;
     terms.own = found;
-    terms.is_actor_shared = is_actor_shared;
+    // After a guess, the former value is printed as if there were no tokens.
+    terms.is_actor_shared = std::exchange(own.is_row_guessed, false) || is_actor_shared;
   }
 }
 

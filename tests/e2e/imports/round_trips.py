@@ -63,8 +63,8 @@ def an_imported_workbook_takes_back_no_later_write(env):
     expected = env.ipam('export').stdout
     report = env.ipam('import', 'plan.xlsx', '--on-conflict', 'update').stdout
     check('0 created, 0 updated, 2 unchanged, 2 skipped' in report, report)
-    check('row 3: expires_at of the allocation of 10.7.0.1 stays' in report, report)
-    check(report.count('warning:') == 3, report)
+    check('10.7.0.1' not in report, report)
+    check(report.count('warning:') == 2, report)
     check_equal(env.ipam('export').stdout, expected, 'the address plan')
 
 

@@ -30,6 +30,7 @@ def strict_imports_keep_unidentified_holders(env):
     plan.allocate(mac=MAC)
     for rows, former in (('ip,hostname\n10.0.0.1,Camera lobby\n', 'Printer 2nd floor'),
                          ('ip,hostname,description\n10.0.0.2,build,CI\n', 'Firewall VIP'),
+                         ('ip,hostname\n10.0.0.2,build\n', 'Firewall VIP'),
                          ('ip,hostname\n10.0.0.3,build\n', MAC),
                          ('cidr,tenant\n10.0.0.0/24,Research\n', 'Shop')):
         check_has(plan.load(rows, *STRICT, code=1), former)
@@ -50,6 +51,7 @@ def strict_imports_keep_omitted_protections(env):
                   f'removes the {column} "{former}"')
     check_has(plan.load('type,range,tags\nreservation,10.0.0.50-10.0.0.60,wifi\n', *STRICT, code=1),
               '"dhcp"')
+    plan.load('cidr,quarantine_seconds\n10.0.0.0/24,0\n', *STRICT)
     check_silent(plan.load('cidr,status\n10.0.0.0/24,active\n', *STRICT))
     check_silent(plan.load(plan.export('csv').replace('10.0.0.1', ''), *STRICT, '--clear-empty'))
 
@@ -66,6 +68,7 @@ def strict_imports_overwrite_their_own_values(env):
     exported = plan.export('csv')
     check_silent(plan.load(exported.replace('spare', 'first'), *STRICT))
     check_has(plan.load(exported.replace('spare', 'second'), *STRICT), '"first"')
+    check_has(plan.load(exported, *STRICT), 'stays "second"')
 
 
 @test()
@@ -111,6 +114,8 @@ def strict_imports_take_the_edited_one_of_two_cells(env):
         edited = with_cells(plan.export('csv'), {'metadata.rack': 'd', **cells})
         plan.load(edited, *STRICT, code=1)
         check_has(plan.load(edited, *UPDATE), 'stays "c"')
+    plan.run('field', 'delete', 'rack')
+    check_has(plan.load(edited, *UPDATE), 'stays "c"')
     check_equal(plan.host()['metadata'], {'rack': 'c'}, 'the metadata')
 
 

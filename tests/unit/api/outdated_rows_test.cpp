@@ -257,7 +257,10 @@ TEST_CASE("outdated rows: an exported range grows twice, and a copied host gets 
   ExportingWorld world;
   const std::string old = world.file("csv");
   for (const char* start : {"10.7.0.30", "10.7.0.20"}) {
-    world.warnings_of(edited_file(old, "10.7.0.40", start), "update&strict=true");
+    const std::string warnings =
+        world.warnings_of(edited_file(old, "10.7.0.40", start), "update&strict=true");
+    if (std::string_view(start) == "10.7.0.30") CHECK(warnings == "[]");
+    else CHECK(warnings.find("10.7.0.30") != std::string::npos);
     CHECK(ipam::to_string(world.state.reservation(ipam::ReservationId(1))->first) == start);
   }
   CHECK(world.warnings_of(edited_file(old, "10.7.0.1,", "10.7.0.2,")).find("ipam move") !=

@@ -85,8 +85,11 @@ class Office {
         boost::json::value& now = expected_[ip][column];
         const boost::json::value& seen = editor.exported.at(ip).at(column);
         if (row.at(column) == now) continue;
-        if (has_revision && row.at(column) == seen) continue;
         const bool is_own = importers_[ip + column] == editor.name;
+        if (has_revision && row.at(column) == seen) {
+          if (is_own) ++reasons[""];
+          continue;
+        }
         if (has_revision && now != seen && !is_own) {
           ++reasons["VALUE_DIFFERS"];
           continue;

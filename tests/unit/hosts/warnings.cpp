@@ -20,7 +20,7 @@ bool Warnings::names(const ipam::Address& address) const {
 
 void Warnings::read(std::string_view text) {
   while (!text.empty()) {
-    std::string_view word = text.substr(0, text.find_first_of(" ,;\"()"));
+    std::string_view word = text.substr(0, text.find_first_of(" ,;\"\\()"));
     text.remove_prefix(std::min(word.size() + 1, text.size()));
     if (word.ends_with('.')) word.remove_suffix(1);
     const std::size_t dash = word.find('-');

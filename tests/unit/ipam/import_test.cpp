@@ -22,9 +22,11 @@ Operation address_row(const char* ip) {
 }  // namespace
 
 TEST_CASE("on_conflict=skip does what each row alone does, and counts") {
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     CAPTURE(seed);
     base::Random random(seed);
+    // From version 7 on, the audit log marks what an import creates, so the digests differ.
+    const CommandVersion version = seed > 40 ? command_version_latest : CommandVersion(6);
     StateMachine at_once;
     StateMachine by_one;
     Import import{{}, OnConflict::skip};
@@ -43,7 +45,7 @@ TEST_CASE("on_conflict=skip does what each row alone does, and counts") {
         import.rows.push_back({CreateNetwork{prefix, "", {}}, {}});
       else
         import.rows.push_back({allocate, {}});
-      Applied applied = by_one.apply(Revision(1), 5, {.body = import.rows.back().body});
+      Applied applied = by_one.apply(Revision(1), 5, {.body = import.rows.back().body}, version);
       auto* error = std::get_if<Error>(&applied.outcome);
       if (!error) {
         ++expected.created;
@@ -55,9 +57,9 @@ TEST_CASE("on_conflict=skip does what each row alone does, and counts") {
         expected.refused.push_back(*error);
       }
     }
-    const Applied applied = at_once.apply(Revision(1), 5, {.body = import});
+    const Applied applied = at_once.apply(Revision(1), 5, {.body = import}, version);
     CHECK(applied.outcome == Outcome(expected));
-    CHECK(at_once.digest() == by_one.digest());
+    CHECK((at_once.digest() == by_one.digest()) == (version == 6));
     CHECK(expected.created > 0);
   }
 }

@@ -315,32 +315,40 @@ std::optional<CommandBody> settled_row(const Catalog& catalog, const CommandBody
   const GivenValues given = values_given_in(body);
   const auto number = static_cast<std::uint32_t>(row);
   MetadataPatch corrections;
-  for (const CustomField* const field : catalog.custom_fields(given.id.kind)) {
-    const std::string* const value = given.find(field->key);
-    const CellDifference cell{"metadata." + field->key, std::string(held_value(*field, held)),
-                              value != nullptr ? *value : std::string()};
-    const auto keep = [&](RowConcern concern, const std::string& detail) {
-      corrections.entries[field->key] = cell.held.empty() ? std::nullopt : std::optional(cell.held);
-      warnings.push_back({number, detail, false, cell.name, concern});
-    };
-    const std::string rival = cell_in(terms.rivals, field->key);
+  const Cells stored = held ? cells_of(*held) : Cells();
+  const auto cell_of = [&](const std::string& key) {
+    const std::string* const value = given.find(key);
+    const std::string name = "metadata." + key;
+    const std::string old = cell_in(stored, name);
+    return CellDifference{name, old == empty_entry_cell ? "" : old, value != nullptr ? *value : ""};
+  };
+  const auto keep = [&](const std::string& key, RowConcern concern, const std::string& detail) {
+    const CellDifference cell = cell_of(key);
+    corrections.entries[key] = stored.contains(cell.name) ? std::optional(cell.held) : std::nullopt;
+    warnings.push_back({number, detail, false, cell.name, concern});
+  };
+  for (const auto& [key, rival] : terms.rivals) {
+    const CellDifference cell = cell_of(key);
     const bool only_fills = rival.empty() && (cell.held.empty() || cell.held == cell.wanted);
-    const std::optional<std::string> normal = normalized_value(*field, cell.wanted);
-    if (terms.rivals.contains(field->key) && !only_fills &&
-        !is_respelled(catalog, given.id.kind, {cell.name, rival, cell.wanted})) {
-      const std::string dispute =
-          fmt::format("{} of {} is {} in its column, but {} in the cell metadata", cell.name,
-                      subject_of_row(body), shown_cell(cell.wanted), shown_cell(rival));
-      if (held)
-        keep(RowConcern::differs, fmt::format("{}, so it stays {}: give both the same value",
-                                              dispute, shown_cell(cell.held)));
-      else
-        warnings.push_back({number, dispute + ", so the column applies"});
-    } else if (normal) {
+    if (only_fills || is_respelled(catalog, given.id.kind, {cell.name, rival, cell.wanted}))
+      continue;
+    const std::string dispute =
+        fmt::format("{} of {} is {} in its column, but {} in the cell metadata", cell.name,
+                    subject_of_row(body), shown_cell(cell.wanted), shown_cell(rival));
+    if (held)
+      keep(key, RowConcern::differs,
+           dispute + ", so it stays " + shown_cell(cell.held) + ": give both the same value");
+    else
+      warnings.push_back({number, dispute + ", so the column applies"});
+  }
+  for (const CustomField* const field : catalog.custom_fields(given.id.kind)) {
+    if (corrections.entries.contains(field->key)) continue;
+    const CellDifference cell = cell_of(field->key);
+    if (const std::optional<std::string> normal = normalized_value(*field, cell.wanted)) {
       if (*normal != cell.wanted) corrections.entries[field->key] = normal;
     } else if (!cell.held.empty() && normalized_value(*field, cell.held) &&
                (!terms.seen || terms.seen->contains(cell.name))) {
-      keep(RowConcern::invalid_value,
+      keep(field->key, RowConcern::invalid_value,
            kept_cell_text(body, cell) + ", because it must be " + allowed_values(*field));
     }
   }

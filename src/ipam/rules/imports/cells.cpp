@@ -33,7 +33,7 @@ struct CellReader {
   }
   void add_metadata(const Metadata& metadata) {
     for (const auto& [key, value] : metadata)
-      add_text("metadata." + key, value.empty() ? std::string("(empty)") : value);
+      add_text("metadata." + key, value.empty() ? std::string(empty_entry_cell) : value);
   }
   void add_host(const auto& host, const AllocationExtras& extras, std::optional<TimeMs> end) {
     add_text("hostname", host.hostname);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ipam/model/command.hpp"
@@ -11,6 +12,9 @@
 namespace ipam {
 
 class Catalog;
+
+// The cell of a metadata entry that exists but has no value.
+inline constexpr std::string_view empty_entry_cell = "(empty)";
 
 Cells cells_of(const PlanObject& object);
 Cells cells_of_row(const CommandBody& row);

@@ -581,8 +581,8 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
     import_definition(decision, command, row, report);
     return std::nullopt;
   }
-  if (catalog.custom_fields().empty() || !decision.rules.has_custom_fields ||
-      check_limits(body, decision.version))
+  if ((catalog.custom_fields().empty() && terms.rivals.empty()) ||
+      !decision.rules.has_custom_fields || check_limits(body, decision.version))
     return RowImport{decision, command, report, row, terms, age}.run();
   std::optional<PlanObject> held = object_of_row(decision, body, terms);
   std::optional<CommandBody> normal = normalized_row(catalog, body, held);

@@ -74,10 +74,9 @@ std::optional<Cells> RowGuard::merge(const PlanObject& held, const CommandBody& 
       if (is_respelled(decision_.plan.catalog(), object_id_of(held).kind, cell)) continue;
       kept.emplace(cell.name, cell.held);
       // Somebody who takes back an imported edit leaves a cell that looks untouched.
-      warn(RowConcern::none,
-           terms.own.contains(cell.name)
-               ? kept_cell_text(row, cell) + ", because you imported that value after the export"
-               : std::string(),
+      const bool is_own = terms.own.contains(cell.name);
+      warn(is_own && !terms.is_actor_shared ? RowConcern::differs : RowConcern::none,
+           is_own ? kept_cell_text(row, cell) + ", because it was imported after the export" : "",
            cell.name);
       continue;
     }

@@ -38,9 +38,10 @@ std::vector<RowLoss> losses_of_host(const Allocation& held, const CommandBody& r
       losses.push_back({cell});
   }
   // A new name also takes over a host that is known by something else, without overwriting that.
-  if (gives_name && !is_identified && losses.empty())
-    for (const char* const name : identifying_cells)
-      if (before.contains(name)) return {RowLoss{{name, before.at(name), before.at(name)}}};
+  if (!gives_name || is_identified || !losses.empty()) return losses;
+  for (const char* const name : {"hostname", "name", "metadata.mac", "description", "owner"})
+    if (before.contains(name) && !wanted.contains(name))
+      return {RowLoss{{name, before.at(name), before.at(name)}}};
   return losses;
 }
 
@@ -49,7 +50,8 @@ RowConcern concern_of_network_cell(const Network& held, const RowTerms& terms,
   if (cell.held.empty()) return RowConcern::none;
   if (cell.name == "metadata.site" || cell.name == "metadata.tenant") return RowConcern::replaces;
   const bool is_protection =
-      cell.name == "gateway" || cell.name == "quarantine_seconds" ||
+      cell.name == "gateway" ||
+      (cell.name == "quarantine_seconds" && !has_field(terms.derived, no_quarantine_mark)) ||
       (cell.name == "status" && !hands_out_addresses(held.status()) && !terms.is_status_stated);
   return is_protection && cell.wanted.empty() ? RowConcern::unprotected : RowConcern::none;
 }
@@ -107,7 +109,8 @@ void RowReview::updated(const PlanObject& after) const {
   const Cells result = cells_of(after);
   const auto warn_of_own = [&](const CellDifference& cell) {
     if (terms.is_actor_shared)
-      warnings.push_back({number, loss_text(row, cell) + ", which an earlier import wrote"});
+      warnings.push_back(
+          {number, loss_text(row, cell) + ", which an earlier import may have written"});
   };
   for (const CellDifference& cell : cells) {
     if (cell_in(result, cell.name) != cell.held) {
