@@ -555,7 +555,9 @@ struct RowImport {
       if (decision.rules.imports_report_concerns && !is_untouched())
         if (const auto held = object_at(decision.plan, body)) {
           guard.review_skipped(*held, body, terms, command.is_strict);
-          if (decision.rules.imports_have_one_rule && !command.is_strict)
+          // The reader has already warned of a row that contradicts an earlier row.
+          if (decision.rules.imports_have_one_rule && !command.is_strict &&
+              revision_of(*held) != decision.revision)
             review_of(*held).skipped();
         }
       ++report.skipped;
