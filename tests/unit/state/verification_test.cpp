@@ -17,7 +17,7 @@ std::string contents(const fs::path& directory) {
     for (const char* table : {"networks", "allocations", "old_networks", "old_allocations",
                               "moved_allocations", "reservations", "tokens", "vrfs", "audit",
                               "observations", "token_groups", "token_owners",
-                              "idempotency", "meta"}) {
+                              "idempotency", "meta", "former_terms", "ended_ranges"}) {
       sqlite::Statement row = connection.prepare(fmt::format("SELECT * FROM {}", table));
       sqlite::Statement names = connection.prepare(
           fmt::format("SELECT count(*) FROM pragma_table_info('{}')", table));
@@ -55,13 +55,18 @@ std::string fill_to_verify(const fs::path& directory) {
   {
     auto store = open(directory, loop);
     Node node(7, store->take_loaded());
-    for (int i = 0; i < 1200; ++i) node.apply_random(*store);
+    for (int i = 0; i < 2000; ++i) node.apply_random(*store);
     for (int i = 0; i < 30; ++i) node.apply(*store, ipam::AdvanceClock{});  // Some have keys.
     const ipam::Verification found = verify(loop, *store);
     CHECK_MESSAGE(found.intact, found.problem);
     CHECK(found.entries == node.machine().counters().next_audit - 1);
     CHECK(found.head == node.machine().counters().audit_hash);
     CHECK(found.rows > found.entries + node.machine().allocation_count());
+  }
+  for (const char* table : {"idempotency", "outcomes"}) {
+    sqlite::Connection connection(directory / "state.db", sqlite::OpenMode::existing);
+    REQUIRE_MESSAGE(connection.prepare(fmt::format("SELECT 1 FROM {}", table)).step(),
+                    "all keys of a table have expired, so apply another number of commands");
   }
   return read_file(directory / "state.db");
 }
