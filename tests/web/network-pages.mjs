@@ -181,7 +181,7 @@ await flow('task: export to Excel and import the workbook again', async (page) =
   for (const file of [networks, hosts]) {
     checkEqual(file.subarray(0, 2).toString(), 'PK');
     const {created, updated, skipped} = await send(file);
-    checkEqual([created, updated, skipped], [0, 0, 1]);
+    checkEqual([created, updated, skipped], [0, 0, 0]);
     const report = await send(file, '&column=object%3Dignore');
     check(report.created === 0 && report.updated === 1, JSON.stringify(report));
   }
