@@ -137,7 +137,7 @@ export class Layout {
     // and the VLAN column shows the current name.
     keys.delete('vlan_name');
     keys.delete('vlan name');
-    // A network's name already stands in for its missing description.
+    // A network's name already replaces its missing description.
     if (sample.every((one) => !one.metadata?.name || (one.cidr && !one.description)))
       keys.delete('name');
     const columns = this.columnsWith([...[...keys].slice(0, automaticKeysMax),

@@ -94,7 +94,7 @@ class Office {
           ++reasons["VALUE_DIFFERS"];
           continue;
         }
-        // The editors have no tokens, so they are told what their own imports had written.
+        // The editors have no tokens, so warnings name what their own imports had written.
         if (!has_revision && column != "description") ++reasons["HOLDER_REPLACED"];
         else if (has_revision ? now != seen : !is_identified)
           ++reasons[is_own ? "" : "HOLDER_REPLACED"];
