@@ -60,6 +60,12 @@ TEST_CASE("on_conflict=skip does what each row alone does, and counts") {
     const Applied applied = at_once.apply(Revision(1), 5, {.body = import}, version);
     CHECK(applied.outcome == Outcome(expected));
     CHECK((at_once.digest() == by_one.digest()) == (version == 6));
+    for (std::uint64_t number = 1; number <= import.rows.size(); ++number) {
+      CHECK((at_once.allocation(AllocationId(number)) == by_one.allocation(AllocationId(number))));
+      const Network* const imported = at_once.network(NetworkId(number));
+      const Network* const created = by_one.network(NetworkId(number));
+      CHECK((imported && created ? *imported == *created : imported == created));
+    }
     CHECK(expected.created > 0);
   }
 }
