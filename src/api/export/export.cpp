@@ -290,8 +290,9 @@ base::Result<Selection, http::Response> selection_of(const ipam::StateMachine& s
     selection.vrf = vrf->id;
   }
   selection.has_fields = selection.has_catalog() && wanted.format == transfer::ExportFormat::json;
-  selection.has_field_columns =
-      wanted.format == transfer::ExportFormat::csv || wanted.format == transfer::ExportFormat::xlsx;
+  selection.has_field_columns = wanted.format == transfer::ExportFormat::csv ||
+                                wanted.format == transfer::ExportFormat::xlsx ||
+                                wanted.format == transfer::ExportFormat::ansible;
   return selection;
 }
 

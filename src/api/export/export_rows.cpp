@@ -74,6 +74,7 @@ transfer::LabelRow export_row(const ipam::Label& label) {
 void ExportFile::add_column(const ipam::CustomField& field) {
   const auto add = [&](auto& writer) {
     if constexpr (requires { writer.table(); }) writer.table().add_field(field);
+    if constexpr (requires { writer.add_field(field); }) writer.add_field(field);
   };
   std::visit(add, writer_);
 }
@@ -109,11 +110,11 @@ void ExportFile::write(std::string& out, const ipam::Vrf& vrf, const ipam::Netwo
     const transfer::dns::Host host = zone->host_of(allocation, network.prefix, dns_settings_);
     return zone->needs_survey() ? zone->survey(host) : zone->write(out, host, allocation.hostname);
   }
-  transfer::AllocationRow row = export_row(vrf, network, allocation);
-  // As in a filter, a host that has no site, tenant or role inherits the value from its network.
-  if (std::holds_alternative<transfer::AnsibleWriter>(writer_) && network.extras)
-    row.metadata.insert(network.extras->metadata.begin(), network.extras->metadata.end());
-  write(out, std::move(row));
+  if (auto* const inventory = std::get_if<transfer::AnsibleWriter>(&writer_)) {
+    begin(out);
+    return inventory->write(out, network, allocation);
+  }
+  write(out, export_row(vrf, network, allocation));
 }
 
 bool ExportFile::end(std::string& out) {

@@ -29,7 +29,8 @@ class ExportFile {
                                  transfer::workbook::XlsxWriter>;
   explicit ExportFile(AnyWriter writer) : writer_(std::move(writer)) {}
 
-  // Gives the field a column if the file is a table. REQUIRES: no row has been written.
+  // Gives the field a column in a table, or a variable in an inventory.
+  // REQUIRES: no row has been written.
   void add_column(const ipam::CustomField& field);
   // REQUIRES: VLANs and labels precede all other rows.
   void write(std::string& out, const transfer::Object& object);

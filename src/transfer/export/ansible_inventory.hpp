@@ -1,9 +1,10 @@
-// Writes hosts as an Ansible inventory, with a group for each site, tenant, role and tag. This code
-// does no I/O.
+// Writes hosts as an Ansible inventory, with a group for each site, tenant, role, tag and choice.
+// This code does no I/O.
 //
 // The output uses Ansible's INI format, because only that format lets a group appear several times,
-// which streaming requires. The output has no free text such as descriptions, because Ansible
-// evaluates variable values as templates.
+// which streaming requires. Ansible evaluates every string in it as a template, and an escaped one
+// can be evaluated twice. A variable that could be a template therefore goes into a comment at the
+// end of its host's line, from which examples/ansible/inventory.py reads it.
 #pragma once
 
 #include <cstddef>
@@ -11,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "transfer/rows/row.hpp"
 
@@ -21,15 +23,22 @@ std::string ansible_group(std::string_view kind, std::string_view name);
 
 class AnsibleWriter {
  public:
+  // REQUIRES: no host has been written.
+  void add_field(const ipam::CustomField& field);
   void begin(std::string& out) const;
-  // Writes `object` if it is a single-address allocation with a hostname, and ignores all other
-  // objects. The allocation's metadata must already include the values inherited from its network.
-  void write(std::string& out, const Object& object);
+  // Ignores the allocation unless it is a single address with a hostname.
+  void write(std::string& out, const ipam::Network& network, const ipam::Allocation& allocation);
   void end(std::string& out);
 
  private:
+  struct HostField {
+    ipam::CustomField definition;
+    std::string name;  // It is unique and valid in a variable's name, such as "field_cost_center".
+  };
+
   void add(std::string_view kind, std::string_view name, std::string_view host);
 
+  std::vector<HostField> fields_;
   // The lines of the sections that are not written yet. The section "all" sorts first.
   std::map<std::string, std::string> sections_;
   std::size_t pending_bytes_ = 0;
