@@ -193,6 +193,22 @@ Task<std::string> similar_key_in_use(Steps& steps, const ipam::CustomField& fiel
   co_return similar;
 }
 
+std::string required_field_warning(const ipam::CustomField& field) {
+  std::string text = fmt::format("The field {} is required and has no default, so scripts that "
+                                 "create these objects must now supply a value.", field.key);
+  std::string resources;
+  const auto add = [&](ipam::ObjectKind kind, std::string_view resource) {
+    if (applies_to(field, kind)) resources.append(resources.empty() ? "" : " or ").append(resource);
+  };
+  // The provider creates these objects first, and sends most values in a second request.
+  if (ipam::is_built_in_key(field.key)) add(ipam::ObjectKind::network, "netbox_available_prefix");
+  add(ipam::ObjectKind::allocation, "netbox_available_ip_address");
+  if (field.key != "description") add(ipam::ObjectKind::reservation, "netbox_ip_range");
+  if (resources.empty()) return text;
+  return fmt::format("{} Terraform cannot supply one when it creates a {}, so keep the field "
+                     "optional if you use that resource.", text, resources);
+}
+
 Task<http::Response> write_definition(Steps& steps, Write& write, bool may_demand_value) {
   http::Response response = co_await propose_and_render(steps, write);
   const auto* const field = std::get_if<ipam::CustomField>(&steps.decided()->outcome);
@@ -201,9 +217,7 @@ Task<http::Response> write_definition(Steps& steps, Write& write, bool may_deman
   const Misfits misfits = co_await count_misfits(steps, *field, of_all_vrfs);
   if (misfits.total > 0) add_warning(response, "INVALID_OBJECTS", misfit_warning(*field, misfits));
   if (may_demand_value && field->is_required && field->default_value.empty())
-    add_warning(response, "REQUIRED_WITHOUT_DEFAULT",
-                fmt::format("The field {} is required and has no default, so scripts that create "
-                            "these objects must now supply a value.", field->key));
+    add_warning(response, "REQUIRED_WITHOUT_DEFAULT", required_field_warning(*field));
   if (response.status != 201) co_return response;
   for (const char* const name : {"name", "comments", "tags", "gateway", "reason", "status"})
     if (field->key == name)
