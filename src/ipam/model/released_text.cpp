@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 #include "base/text.hpp"
+#include "ipam/model/timestamp.hpp"
 
 namespace ipam {
 
@@ -215,6 +217,15 @@ std::optional<ObjectId> restored_id(const AuditEntry& entry) {
 
 bool is_marked_as_imported(const AuditEntry& entry) {
   return entry.details.ends_with(imported_mark);
+}
+
+// Both texts give the size as "by SECONDS.MILLISECONDS s".
+std::optional<TimeMs> size_of_clock_change(std::string_view details) {
+  details.remove_prefix(std::min(details.find_first_of("0123456789"), details.size()));
+  const auto seconds = base::parse_integer<TimeMs>(base::take_until(details, '.'));
+  const auto rest_ms = base::parse_integer<std::uint16_t>(base::take_until(details, ' '));
+  if (!seconds || !rest_ms || *seconds > time_ms_max / 1000) return std::nullopt;
+  return *seconds * 1000 + *rest_ms;
 }
 
 std::optional<std::string> next_label_name(const AuditEntry& entry, const Label& label,

@@ -56,6 +56,9 @@ std::optional<ObjectId> restored_id(const AuditEntry& entry);
 // An import marks its updates from command version 6 on, and its creations from version 7 on.
 bool is_marked_as_imported(const AuditEntry& entry);
 
+// Reads the details of a clock_advanced or clock_set_back entry.
+std::optional<TimeMs> size_of_clock_change(std::string_view details);
+
 // Returns the next name of a label that is called `name`, if the entry renames or merges it.
 std::optional<std::string> next_label_name(const AuditEntry& entry, const Label& label,
                                            std::string_view name);

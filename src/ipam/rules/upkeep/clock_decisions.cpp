@@ -6,8 +6,8 @@
 
 #include "base/coverage.hpp"
 #include "base/mutant.hpp"
-#include "base/text.hpp"
 #include "ipam/gap.hpp"
+#include "ipam/model/released_text.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/upkeep/age_limit.hpp"
@@ -130,19 +130,12 @@ void extend_after_outage(Decision& decision, const ExpireLeases& command) {
 
 }  // namespace
 
-// Both texts give the size as "by SECONDS.MILLISECONDS s". They are part of frozen decisions.
 void AgeLimit::pass(std::string_view action, std::string_view details) {
   const bool is_forward = action == "clock_advanced";
   if (!is_forward && action != "clock_set_back") return;
-  details.remove_prefix(std::min(details.find_first_of("0123456789"), details.size()));
-  const auto seconds = base::parse_integer<TimeMs>(base::take_until(details, '.'));
-  const auto rest_ms = base::parse_integer<std::uint16_t>(base::take_until(details, ' '));
-  if (!seconds || !rest_ms || *seconds > time_ms_max / 1000) {
-    jumped_ms_ = time_ms_max;  // The size is unknown, so nothing earlier counts as old.
-    return;
-  }
-  const TimeMs size_ms = *seconds * 1000 + *rest_ms;
-  jumped_ms_ = moved_by(jumped_ms_, is_forward ? size_ms : -size_ms);
+  const std::optional<TimeMs> size_ms = size_of_clock_change(details);
+  // If the size is unknown, nothing earlier counts as old.
+  jumped_ms_ = size_ms ? moved_by(jumped_ms_, is_forward ? *size_ms : -*size_ms) : time_ms_max;
 }
 
 Due find_due(const AddressPlan& plan, const ExpiryClock& clock, std::size_t limit) {
