@@ -19,6 +19,7 @@ ipam_sources = files(
   'rules/access/footprint.cpp', 'rules/access/grant_check.cpp', 'rules/access/grant_decisions.cpp',
   'rules/access/person_decisions.cpp', 'rules/access/vlan_access.cpp',
   'rules/addresses/freeing.cpp', 'rules/addresses/moved_observations.cpp',
+  'rules/addresses/earlier_moves.cpp', 'rules/addresses/host_moves.cpp',
   'rules/addresses/gateways.cpp', 'rules/addresses/pool_warnings.cpp',
   'rules/addresses/taking.cpp', 'rules/addresses/allocation_decisions.cpp',
   'rules/catalog/vlan_naming.cpp',

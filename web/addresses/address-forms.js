@@ -40,10 +40,11 @@ export const hostOf = (text) => (/^[A-Za-z0-9._-]*$/.test(text) ||
   requiredBuiltIns('allocation').includes('hostname') ? {hostname: text} : {name: text});
 
 /**
- * Returns the request fields `force` and `unique_hostname`. They depend on which warnings the user
- * has chosen to override (`accepted`).
+ * Returns the request fields `adopt`, `force` and `unique_hostname`. The last two depend on which
+ * warnings the user has chosen to override (`accepted`).
  */
 export const overridesOf = (/** @type {Values} */ body, /** @type {Set<string>} */ accepted) => ({
+  ...(body.ip && {adopt: false}),
   ...(accepted.has('force') && body.ip && {force: true}),
   ...(body.hostname && !accepted.has('hostname') && {unique_hostname: true})});
 

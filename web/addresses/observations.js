@@ -269,7 +269,7 @@ async function operationsFor(network, observations) {
     (one.status === 'conflict' && (one.ip === network.gateway || isIn(reservations, one.ip)));
   return observations.filter((one) =>
     !isReserved(one) || (one.ip !== network.gateway && isIn(pools, one.ip)))
-      .map((one) => ({op: 'allocation.create', network_id: network.id, ip: one.ip,
+      .map((one) => ({op: 'allocation.create', network_id: network.id, ip: one.ip, adopt: true,
         ...(one.mac && {mac: one.mac}), ...(one.hostname && {hostname: one.hostname}),
         ...(isReserved(one) && {force: true})}));
 }

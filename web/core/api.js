@@ -429,7 +429,7 @@ export async function write(method, path, body, {key, etag, again, applied, mess
   if (message) headers['X-Ipam-Message'] = encodeURIComponent(message);
   const isFile = body instanceof Blob;
   if (body) headers['Content-Type'] = isFile ? 'application/octet-stream' : 'application/json';
-  const content = isFile ? body : JSON.stringify(body);
+  let content = isFile ? body : JSON.stringify(body);
   const end = Date.now() + retrySeconds * 1000;
   for (let pause = 200; ; pause = Math.min(2 * pause, 3000)) {
     try {
@@ -437,6 +437,14 @@ export async function write(method, path, body, {key, etag, again, applied, mess
       applied?.(answer);
       return answer;
     } catch (error) {
+      // During a rolling upgrade, a node before 1.5.0 refuses `adopt`.
+      const older = !isFile && error instanceof Refusal && error.reason === 'UNKNOWN_FIELD' &&
+        JSON.stringify(body, (name, value) =>
+          (name === 'adopt' && typeof value === 'boolean' ? undefined : value));
+      if (older && older !== content) {
+        content = older;
+        continue;
+      }
       const isUnknown = error instanceof Refusal && [0, 502, 503, 504].includes(error.status);
       if (!key || !isUnknown || Date.now() > end) throw error;
     }

@@ -147,6 +147,9 @@ constexpr FieldText fields[] = {
     {"reuse", flag_schema,
      "If an allocation has this hostname, or a subnet has this description and size, return it "
      "with status 200 and reused: true instead of creating another", "false"},
+    {"adopt", flag_schema,
+     "Whether the host is the device that was observed at ip. An adopted host needs no values for "
+     "required fields", "false"},
     {"unique_hostname", flag_schema,
      "Fail if another allocation in the network has this hostname, ignoring case", "false"},
     {"dry_run", flag_schema,

@@ -261,6 +261,7 @@ std::optional<http::Response> read_bulk_operation(Fields& fields, const std::str
 // keep their order. Returns an error response if a host cannot be moved.
 std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove& move,
                                              const ipam::StateMachine& state,
+                                             ipam::CommandVersion version,
                                              ipam::Transaction& transaction) {
   if (move.ip && transaction.operations.size() > 1)
     return problem(Problem::invalid_field,
@@ -284,6 +285,8 @@ std::optional<http::Response> add_host_moves(BulkChange& change, const HostMove&
                      "transaction. Nothing was moved. Move fewer hosts at a time");
     transaction.operations.push_back({*std::move(allocate), {}});
     transaction.operations.push_back(bulk_operation(change, host));
+    std::get<ipam::Release>(transaction.operations.back().body).is_move =
+        ipam::rules_of(version).moves_are_paired;
     change.matched.push_back(bulk_summary(host));
   }
   for (std::string& warning : move.warnings_for(state, hosts))
@@ -408,7 +411,8 @@ std::optional<http::Response> prepare_bulk(BulkChange& change, const BulkType& t
                         "count", count);
   if (count == 0) return bulk_report(change, {}, dry_run);
   if (change.move)
-    if (auto refusal = add_host_moves(change, *change.move, state, transaction)) return refusal;
+    if (auto refusal = add_host_moves(change, *change.move, state, version, transaction))
+      return refusal;
   if (!change.move && std::holds_alternative<ipam::Release>(change.operation.body))
     warn_of_partial_scans(change, state, transaction);
   transaction.omits_results = !change.move && ipam::rules_of(version).has_omitted_results;

@@ -50,6 +50,7 @@ boost::json::object adoption_of(const boost::json::object& seen, const std::stri
   const Arguments& arguments = context.arguments;
   boost::json::object body;
   body["network_id"] = network_id;
+  body["adopt"] = true;
   for (const char* key : {"ip", "mac", "hostname"})
     if (const std::string text = text_of(seen, key); !text.empty()) body[key] = text;
   if (const auto host = arguments.get("hostname")) put_host(context.client, *host, body);
@@ -174,7 +175,7 @@ CommandResult adopt_one(Context& context) {
   if (is_in_dhcp_pool(address)) body["override"] = boost::json::array{"reservation"};
   if (arguments.has("dry-run")) body["dry_run"] = true;
   TRY(const auto leases, read_pool_leases(context, network_id));
-  const auto created = context.client.post("/allocations", body);
+  const auto created = post_allocations(context, "/allocations", body);
   if (created) warn_of_pool_lease(context, leases, body);
   if (!created && created.error().can_force)
     return base::fail(failed(fmt::format("{} (`ipam allocate {} --ip {} --force`)",
@@ -189,7 +190,7 @@ ResponseBody post_adoptions(Context& context, Adoptions operations, bool is_dry_
   boost::json::object body;
   body["operations"] = boost::json::array(operations.begin(), operations.end());
   if (is_dry_run) body["dry_run"] = true;
-  return context.client.post("/transactions", body);
+  return post_allocations(context, "/transactions", body);
 }
 
 // Appends the operations that the server accepts to `accepted`, and reports the others. It finds
@@ -209,7 +210,7 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
     boost::json::object body = operations.front().as_object();
     body.erase("op");
     body["dry_run"] = true;
-    const auto alone = context.client.post("/allocations", body);
+    const auto alone = post_allocations(context, "/allocations", body);
     context.io.err << fmt::format("{} was not adopted: {}\n", printable(text_of(body, "ip")),
                                   (alone ? tried : alone).error().message);
     return base::Ok{};

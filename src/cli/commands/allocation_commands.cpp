@@ -93,6 +93,7 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
   for (const char* option : {"description", "ip", "strategy"}) {
     if (const auto text = arguments.get(option)) body[option] = *text;
   }
+  if (body.contains("ip")) body["adopt"] = false;
   put_attributes(arguments, body);
   if (const auto first = arguments.get("range-start")) body["range_start"] = *first;
   if (const auto last = arguments.get("range-end")) body["range_end"] = *last;
@@ -131,7 +132,7 @@ CommandResult print_scattered(Context& context, const std::string& answer) {
 CommandResult allocate(Context& context) {
   auto body = allocation_body(context);
   if (!body) return base::fail(body.error());
-  auto answer = context.client.post("/allocations", with_dry_run(context.arguments, *body));
+  auto answer = post_allocations(context, "/allocations", with_dry_run(context.arguments, *body));
   if (!answer) return base::fail(answer.error());
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);

@@ -8,6 +8,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/support/records.hpp"
 
 namespace cli {
 
@@ -25,6 +26,9 @@ std::vector<OptionSpec> with_attribute_options(std::vector<OptionSpec> options,
                                                std::string_view prefix = "");
 // Copies these options into the body. Returns true if that adds a field.
 bool put_attributes(const Arguments& arguments, boost::json::object& body);
+// Sends an allocation, or a transaction of allocations. A server before 1.5.0 refuses `adopt`, so
+// it gets the request again without that field.
+ResponseBody post_allocations(Context& context, const std::string& path, boost::json::object body);
 // Prints one allocation in the format that was asked for, as a table field by field.
 CommandResult print_allocation(Context& context, const std::string& answer);
 

@@ -360,7 +360,7 @@ void AddressPlan::remove_network(NetworkId id) {
 }
 
 PackedAllocation AddressPlan::hostname_holder(NetworkId id, std::string_view hostname,
-                                              AllocationId except) {
+                                              AllocationId except, AllocationId from) {
   NetworkState& state = networks_.at(id);
   if (!state.hostnames) {
     std::vector<HostnameIndex::value_type> entries;
@@ -373,7 +373,7 @@ PackedAllocation AddressPlan::hostname_holder(NetworkId id, std::string_view hos
     state.hostnames = std::make_unique<HostnameIndex>(entries.begin(), entries.end());
   }
   const std::uint64_t hash = hash_of(hostname);
-  for (auto it = state.hostnames->lower_bound({hash, AllocationId()});
+  for (auto it = state.hostnames->lower_bound({hash, from});
        it != state.hostnames->end() && it->first == hash; ++it) {
     const PackedAllocation holder = allocation(it->second);
     if (it->second != except && base::equal_ignoring_case(holder.hostname(), hostname))

@@ -176,9 +176,10 @@ class AddressPlan {
 
   // The allocation of the network, other than `except`, that has this hostname, in whatever case;
   // the oldest of several. The first call for a network makes its index, in O(n log n) of its
-  // allocations.
+  // allocations. Holders that are older than `from` are skipped.
   PackedAllocation hostname_holder(NetworkId id, std::string_view hostname,
-                                   AllocationId except = AllocationId());
+                                   AllocationId except = AllocationId(),
+                                   AllocationId from = AllocationId());
 
   // REQUIRES: the id is new, the network exists and all the addresses are available in it.
   void add_allocation(const Allocation& allocation);

@@ -150,6 +150,9 @@ struct Rules {
   bool imports_have_one_rule = version >= 7;
   bool selection_names_unmatched_subnets = version >= 7;
   bool access_follows_directory = version >= 7;
+  bool moves_are_paired = version >= 7;  // See rules/addresses/host_moves.hpp.
+  bool adoptions_are_stated = version >= 7;
+  bool reuse_compares_values = version >= 7;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

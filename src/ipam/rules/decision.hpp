@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/result.hpp"
 #include "ipam/index/access/permissions.hpp"
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/change.hpp"
@@ -27,6 +28,7 @@ inline constexpr std::size_t changes_per_operation = 2;
 // An idempotency key adds its own record, and usually displaces one.
 inline constexpr std::size_t changes_per_key = 2;
 
+struct HostMoves;
 class Vacated;
 
 struct Decision {
@@ -49,6 +51,9 @@ struct Decision {
   bool matches_rows = false;  // The import skips or updates the objects that already exist.
   EarlierChoices* earlier_choices = nullptr;  // Only a transaction has them.
   Vacated* vacated = nullptr;                 // The same holds here (live_hosts.hpp).
+  HostMoves* host_moves = nullptr;            // The same holds here (host_moves.hpp).
+  // The metadata that the client sent. It is set only if the custom fields have corrected it.
+  const Metadata* stated_metadata = nullptr;
   // The network through which the caller was last allowed into a VLAN or a VLAN group. It is tried
   // first, so that the operations of a transaction do not all repeat the search.
   NetworkId vlan_witness = {};
@@ -210,6 +215,9 @@ bool is_grouped_by_site(const AddressPlan& plan, const Vlan& vlan);
 // Links a network's metadata to the VLAN, unless the id is 0.
 std::optional<Error> link_to_vlan(const Decision& decision, VrfId vrf, VlanId id,
                                   Metadata& metadata);
+// Returns the metadata of a subnet that the command creates in `parent`.
+base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
+                                              const CarveNetworks& command);
 MetadataPatch replacing_with(const Metadata& metadata);
 // Of an imported row that names its network.
 Error named_network_not_found(const Prefix& network, const Address& address);

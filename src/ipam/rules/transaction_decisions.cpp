@@ -5,11 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "ipam/model/addresses/dhcp_pool.hpp"
-#include "ipam/rules/addresses/freeing.hpp"
+#include "ipam/rules/addresses/earlier_moves.hpp"
+#include "ipam/rules/addresses/host_moves.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
-#include "ipam/rules/addresses/moved_observations.hpp"
-#include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/limits.hpp"
@@ -20,20 +18,6 @@ namespace ipam {
 namespace {
 
 using Value = PlanKinds::Variant<IdOfRecord, Prefix, Address>;
-
-// Puts back the observations that the release of a moving host has deleted.
-void keep_observations_of_move(Decision& decision, const std::vector<Observation>& seen) {
-  const VrfId vrf = seen.front().vrf;
-  put_observations(decision, vrf, seen);
-  const NetworkState& home = *decision.plan.network_of(vrf, seen.front().address);
-  for (const Observation& one : seen) {
-    const Reservation* const pool = home.first_reservation_in(one.address.value, one.address.value);
-    if (pool == nullptr || !is_dhcp_pool(*pool)) continue;
-    Reservation part = *pool;
-    part.first = part.last = one.address;
-    warn_of_hosts_in_pool(decision, part, nullptr);
-  }
-}
 
 // Of one field of an outcome; nullopt where it has no such field.
 struct ValueOf {
@@ -272,15 +256,17 @@ Outcome Decision::decide(const Transaction& command) {
   };
   if (rules.choices_avoid_live_hosts && std::ranges::any_of(command.operations, may_choose))
     vacated = &released;
-  std::vector<Observation> left_behind;
-  const std::vector<bool> host_moves = find_host_moves(plan, command);
+  HostMoves moved = moves_of(*this, command);
+  host_moves = &moved;
   for (const Operation& operation : command.operations) {
     if (!keeps_earlier_choices(operation.body)) choices.clear();
     if (const std::size_t next = outcomes.of_operations.size() + 1;
-        next < command.operations.size() && left_behind.empty())
-      left_behind = observations_of_move(*this, operation.body, command.operations[next].body);
+        !rules.moves_are_paired && next < command.operations.size() &&
+        moved.until_next.seen.empty())
+      moved.until_next =
+          traces_of_adjacent_move(*this, operation.body, command.operations[next].body);
     auto too_much = check_cost();
-    const bool is_move = host_moves[outcomes.of_operations.size()];
+    const bool is_move = moved.copies[outcomes.of_operations.size()];
     Outcome outcome = too_much
                           ? Outcome(*std::move(too_much))
                           : decide_operation(*this, operation, outcomes.of_operations, is_move);
@@ -292,16 +278,20 @@ Outcome Decision::decide(const Transaction& command) {
       error->operation = static_cast<std::uint32_t>(outcomes.of_operations.size());
       earlier_choices = nullptr;
       vacated = nullptr;
+      host_moves = nullptr;
       attempt.undo();
       return outcome;
     }
-    if (!left_behind.empty() && std::holds_alternative<Allocate>(operation.body))
-      keep_observations_of_move(*this, std::exchange(left_behind, {}));
+    if (!moved.until_next.seen.empty() && std::holds_alternative<Allocate>(operation.body))
+      restore_traces(*this, std::exchange(moved.until_next, {}));
+    if (&operation == &command.operations.back())
+      for (const HostTraces& traces : moved.until_last) restore_traces(*this, traces);
     finish_operation();
     outcomes.of_operations.push_back(std::move(outcome));
   }
   earlier_choices = nullptr;
   vacated = nullptr;
+  host_moves = nullptr;
   attempt.keep();
   if (command.omits_results)
     for (Outcome& outcome : outcomes.of_operations) outcome = std::monostate();

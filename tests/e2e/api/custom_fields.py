@@ -155,7 +155,10 @@ def field_rules_leave_old_objects_usable(env):
     refused(client, 'POST', '/allocations', {'cidr': '10.0.9.0/24', 'ip': '10.0.9.7'})
     Client(client.port, root='/api/ipam').post('/ip-addresses/', {'address': '10.0.9.8/24'}, 400)
     complains(ipam(env, 'adopt 10.0.9.7 --metadata stage=live', expect=None), 1, 'not "live"')
-    says(ipam(env, 'adopt 10.0.9.0/24 --all'), 'Adopted 2 hosts')
+    complains(ipam(env, 'allocate 10.0.9.8 -H srv', expect=None), 1, 'is required')
+    adopted = ipam(env, 'adopt 10.0.9.0/24 --all')
+    says(adopted, 'Adopted 2 hosts')
+    check_equal(adopted.stderr, '', 'the warnings of a stated adoption')
     Runtime(env, [client.port], ['10.0.9.0/24']).add('pod')
     check_equal(client.get('/custom-fields/field-1/invalid').json()['counts'],
                 {'network': 2, 'allocation': 5, 'reservation': 0, 'vlan': 0}, 'the counts')

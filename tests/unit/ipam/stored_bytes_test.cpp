@@ -393,6 +393,22 @@ TEST_CASE("updates from the directory begin with version 7") {
   CHECK(encode(command, 7) == "\7\0\x31\0\0\1i\5\1\1p\2\1n\1\1g\1\4\1s\3\1\6\1\1G"s);
 }
 
+TEST_CASE("version 7 states moves and adoptions, and version 6 omits the adoption") {
+  const Command release{"", Release{AllocationId(1), std::nullopt, true}};
+  CHECK_FALSE(encode(release, 6));
+  CHECK(hex_of(encode(release, 7).value()) == "0700040000010001");
+  AllocateOptions named;
+  named.ip = v4;
+  Allocate allocate;
+  allocate.options = named;
+  const Command plain{"", allocate};
+  named.adopts = false;
+  allocate.options = named;
+  const Command stated{"", allocate};
+  CHECK(encode(stated, 6).value() == encode(plain, 6).value());
+  CHECK(decode_command(encode(stated, 7).value()) == VersionedCommand{stated, 7});
+}
+
 TEST_CASE("the destination of a reservation begins with version 5") {
   const Command command{"", UpdateReservation{.id = {}, .destination = NetworkId(7)}};
   CHECK_FALSE(encode(command, 4));

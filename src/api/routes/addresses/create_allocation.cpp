@@ -163,6 +163,7 @@ ipam::AllocateOptions read_options(Fields& fields, std::uint64_t count) {
   options.strategy = read_strategy(fields);
   options.unique_hostname = fields.boolean("unique_hostname").value_or(false);
   options.reuses = fields.boolean("reuse").value_or(false);
+  if (const auto adopts = fields.boolean("adopt"); options.ip) options.adopts = adopts;
   options.metadata = fields.metadata("metadata");
   read_mac(fields, options.metadata);
   for (const ipam::Attribute& one : ipam::attributes)
@@ -228,7 +229,8 @@ Routes allocation_creation_routes() {
                                       "expires_at",
                                       "where",
                                       "override",
-                                      "reservation_id"}),
+                                      "reservation_id",
+                                      "adopt"}),
        .operation = {"allocation.create"},
        .networks = {.in_field = "network_id"},
        .group = "allocations",

@@ -34,6 +34,7 @@ struct AllocateOptions : AllocationExtras {
   // The address is chosen from this reservation of the network, and not from the free addresses.
   ReservationId reservation = {};
   bool reuses = false;  // returns the allocation that has the hostname, if there is one
+  std::optional<bool> adopts = {};  // Whether the host is the observed device, if the client says.
 
   static void fields(auto& it, auto visit) {
     visit(it.ip, it.force, it.range_start, it.range_end, it.exclude, it.align, it.scattered,
@@ -41,6 +42,7 @@ struct AllocateOptions : AllocationExtras {
     AllocationExtras::fields(it, visit);
     visit(base::since(2, it.expires_at));
     visit(base::since(4, it.overrides), base::since(4, it.reservation), base::since(6, it.reuses));
+    visit(base::hint_since(7, it.adopts));
   }
   friend bool operator==(const AllocateOptions&, const AllocateOptions&) = default;
 };
@@ -71,8 +73,9 @@ struct Release {
                                         .in_transaction = true, .cost = CommandCost::one_record};
   AllocationId id;
   std::optional<std::uint64_t> fence = std::nullopt;  // must be the allocation's fencing token
+  bool is_move = false;  // The previous operation of the transaction allocates the new address.
 
-  static void fields(auto& it, auto visit) { visit(it.id, it.fence); }
+  static void fields(auto& it, auto visit) { visit(it.id, it.fence, base::since(7, it.is_move)); }
   friend bool operator==(const Release&, const Release&) = default;
 };
 

@@ -8,7 +8,9 @@
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/aging.hpp"
+#include "ipam/rules/addresses/earlier_moves.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
+#include "ipam/rules/addresses/host_moves.hpp"
 #include "ipam/rules/addresses/live_hosts.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 
@@ -39,20 +41,19 @@ void remember_owner(Decision& decision, const Allocation& ended) {
   decision.changes.emplace_back(LastHeldForgotten{oldest.network_id, oldest.owner});
 }
 
-// Returns true if the same write has just given the host another address. allocation.move does
-// that, and so does a client that moves a host with a transaction of its own.
-bool has_just_moved(const Decision& decision, const Allocation& ended) {
-  const PackedAllocation packed =
-      decision.plan.allocation(AllocationId(decision.counters.next_allocation - 1));
-  if (!packed) return false;
-  const Allocation newest = packed.unpacked();
-  return newest.revision == decision.revision && newest.hostname == ended.hostname &&
-         planned_mac_of(newest) == planned_mac_of(ended);
+// Returns nullopt unless the write moves the host to another address.
+std::optional<ProtectedFrom> protection_of_move(const Decision& decision, const Allocation& ended) {
+  if (decision.host_moves == nullptr) return std::nullopt;
+  if (!decision.rules.moves_are_paired)
+    return has_just_moved(decision, ended) ? std::optional(ProtectedFrom::release) : std::nullopt;
+  const auto found = decision.host_moves->hosts.find(ended.id);
+  return found != decision.host_moves->hosts.end() ? std::optional(found->second) : std::nullopt;
 }
 
 // Deletes the observations of a host that is gone. Outdated observations are deleted too, because
 // they would make the next holder look stale.
-void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, Ending ending) {
+void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, Ending ending,
+                       std::optional<ProtectedFrom> move) {
   if (ending == Ending::undo) return note_remaining_host(decision, vrf, ended);
   if (!decision.rules.releases_keep_other_devices) {
     if (ending == Ending::release || !decision.rules.expiry_keeps_observations)
@@ -62,10 +63,14 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
   const auto& observations = decision.plan.observations();
   const MacNumber mac = planned_mac_of(ended);
   if (mac == 0 && observations.size() == 0) return;
-  const bool is_gone = ending == Ending::release && !has_just_moved(decision, ended);
+  const bool is_gone = ending == Ending::release && move != ProtectedFrom::release;
   const NetworkState& state = *decision.plan.network(ended.network_id);
-  if (!is_gone && ending == Ending::release)
+  if (move == ProtectedFrom::release)
     note_remaining_host(decision, vrf, ended);
+  else if (move == ProtectedFrom::next_operation)
+    decision.host_moves->until_next = traces_of(decision.plan, ended);
+  else if (move == ProtectedFrom::last_operation)
+    decision.host_moves->until_last.push_back(traces_of(decision.plan, ended));
   else if (decision.rules.departures_are_recorded)
     note_departure(decision, state.network, ended);
   const Day today = day_of(decision.counters.now);
@@ -137,33 +142,14 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending) {
   std::string details = sentence(expires ? "Expired" : "Released", ended, state.network);
   const AddressRange range{ended.first, ended.last};
   remember_owner(decision, ended);
+  const std::optional<ProtectedFrom> move = protection_of_move(decision, ended);
   if (decision.vacated != nullptr)
-    decision.vacated->add(state.network.vrf, range, has_just_moved(decision, ended));
-  forget_ended_host(decision, state.network.vrf, ended, ending);
+    decision.vacated->add(state.network.vrf, range, move == ProtectedFrom::release);
+  forget_ended_host(decision, state.network.vrf, ended, ending, move);
   decision.changes.emplace_back(AllocationPut{std::move(ended)});
   free_addresses(decision, state.network, range, id);
   decision.audit(expires ? "ip_expired" : "ip_released", to_string(id), std::move(details));
   decision.note_threshold(state, was_reached);
-}
-
-std::vector<Observation> observations_of_move(const Decision& decision, const CommandBody& first,
-                                              const CommandBody& second) {
-  const auto* const release = std::get_if<Release>(&first);
-  const auto* const allocate = std::get_if<Allocate>(&second);
-  const AddressPlan& plan = decision.plan;
-  if (release == nullptr || allocate == nullptr || allocate->hostname.empty() ||
-      !decision.rules.releases_keep_other_devices || plan.observations().size() == 0)
-    return {};
-  const PackedAllocation host = plan.allocation(release->id);
-  if (!host || host.unpacked().hostname != allocate->hostname) return {};
-  const VrfId vrf = plan.network(host.network_id())->network.vrf;
-  std::vector<Observation> recent;
-  plan.observations().visit(vrf, host.first(), host.last().value, [&](PackedObservation one) {
-    if (is_recent(one.last_seen(), plan.today()))
-      recent.emplace_back(one.unpacked(vrf)).released_on = 0;
-    return true;
-  });
-  return recent;
 }
 
 void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after) {

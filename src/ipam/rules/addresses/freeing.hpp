@@ -16,11 +16,6 @@ enum class Ending : std::uint8_t { release, expiry, undo };
 // Ends an active allocation, and records the change and its audit entry.
 void end_allocation(Decision& decision, AllocationId id, Ending ending);
 
-// If `first` releases a host and `second` allocates an address for its hostname, the two are a
-// move. This returns the recent observations that must be put back after them.
-std::vector<Observation> observations_of_move(const Decision& decision, const CommandBody& first,
-                                              const CommandBody& second);
-
 // Puts the addresses that have left a DHCP pool into quarantine. Call it after removing or changing
 // a reservation. `before` is the old reservation, and `after` is the new reservation or nullptr.
 void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reservation* after);

@@ -1,12 +1,15 @@
 #include "ipam/rules/addresses/reuse.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
+#include "base/ascii.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 #include "ipam/rules/addresses/selection.hpp"
@@ -21,6 +24,45 @@ std::vector<const NetworkState*> searched_networks(Decision& decision,
   if (named == nullptr) return {};
   return {named};
 }
+
+// The names of the values that a request gives and that its match does not have.
+using Differences = std::vector<std::string>;
+
+std::string_view value_or_empty(const Metadata& metadata, std::string_view key) {
+  const std::string* const value = find_value(metadata, key);
+  return value != nullptr ? *value : std::string_view();
+}
+
+// A default or an inherited value is not part of the request.
+bool is_stated(const Decision& decision, const Metadata& given, std::string_view key) {
+  return find_value(decision.stated_metadata != nullptr ? *decision.stated_metadata : given, key) !=
+         nullptr;
+}
+
+template <class Object, class Body>
+Differences differences_from(const Decision& decision, const Object& match, const Body& command,
+                             const Metadata& given,
+                             std::initializer_list<std::string_view> skipped_keys) {
+  Differences names;
+  if (!command.description.empty() && command.description != match.description)
+    names.emplace_back("description");
+  const auto lacks = [&](const auto& tag) { return std::ranges::count(match.tags, tag) == 0; };
+  if (std::ranges::any_of(command.tags, lacks)) names.emplace_back("tags");
+  for (const auto& [key, value] : given)
+    if (std::ranges::count(skipped_keys, key) == 0 && is_stated(decision, given, key) &&
+        value != value_or_empty(metadata_of(match), key))
+      names.push_back(key);
+  return names;
+}
+
+void warn_of_differences(Decision& decision, std::string_view match, const Differences& names) {
+  if (names.empty()) return;
+  decision.warn(fmt::format("{} was reused, but these values differ from the request and were not "
+                            "changed: {}. Edit it, or correct the request.",
+                            match, fmt::join(names, ", ")));
+}
+
+// ---- allocations ----
 
 const NetworkState* network_named_by(const AddressPlan& plan, const Allocate& command) {
   if (const auto* const id = std::get_if<NetworkId>(&command.network)) return plan.network(*id);
@@ -71,20 +113,123 @@ Outcome with_extended_lease(Decision& decision, const Allocation& held, const Al
   return decision.decide(update);
 }
 
-}  // namespace
-
-std::optional<Outcome> reuse_allocation(Decision& decision, const Allocate& command) {
+// Returns the allocations that have the hostname, or only the one of them that fits the request.
+std::vector<PackedAllocation> hosts_matching(Decision& decision, const Allocate& command) {
   AddressPlan& plan = decision.plan;
-  std::vector<PackedAllocation> matches;
+  std::vector<PackedAllocation> all;
   for (const NetworkState* const state :
        searched_networks(decision, command.where, network_named_by(plan, command))) {
     if (state->allocations.empty()) continue;
-    const PackedAllocation first = plan.hostname_holder(state->network.id, command.hostname);
-    if (!first) continue;
-    matches.push_back(first);
-    if (const auto second = plan.hostname_holder(state->network.id, command.hostname, first.id()))
-      matches.push_back(second);
+    const NetworkId id = state->network.id;
+    for (auto one = plan.hostname_holder(id, command.hostname); one;
+         one = plan.hostname_holder(id, command.hostname, one.id(), one.id()))
+      all.push_back(one);
   }
+  if (all.size() < 2 || !decision.rules.reuse_compares_values) return all;
+  plan.note_steps(all.size());
+  std::vector<PackedAllocation> fitting;
+  for (const PackedAllocation one : all)
+    if (mismatch_of(plan, one.unpacked(), command).empty()) fitting.push_back(one);
+  return fitting.size() == 1 ? fitting : all;
+}
+
+void warn_of_reused_host(Decision& decision, PackedAllocation match, const Allocate& command) {
+  const AllocateOptions& options = *command.options;
+  const Allocation held = match.unpacked();
+  Differences names = differences_from(decision, held, command, options.metadata, {mac_key});
+  const AllocationExtras extras = held.extras.value_or_default();
+  for (const Attribute& one : attributes)
+    if (!(options.*one.member).empty() && options.*one.member != extras.*one.member)
+      names.emplace_back(one.name);
+  warn_of_differences(decision, held_range(match), names);
+  const bool wants_lease = command.ttl_seconds || options.expires_at;
+  if (held.expires_at && !wants_lease)
+    decision.warn(fmt::format("The request has no TTL, but {} is a lease that expires at {}. Renew "
+                              "it in time, or make it permanent.",
+                              held_range(match), to_rfc3339(*held.expires_at)));
+  if (!held.expires_at && wants_lease)
+    decision.warn(fmt::format("The request asks for a lease, but {} stays permanent. Release it "
+                              "when its host is gone.", held_range(match)));
+}
+
+// ---- subnets ----
+
+struct SubnetMatch {
+  const Network* network = nullptr;
+  Differences differences = {};
+  std::size_t missing_labels = 0;  // of the site and the tenant
+  bool has_unrequested_values = false;
+
+  auto distance() const {
+    return std::tuple(missing_labels, differences.size(), has_unrequested_values);
+  }
+};
+
+bool has_requested_vlan(const Catalog& catalog, const Metadata& own, const CarveNetworks& command) {
+  const std::optional<VlanPlace> place = vlan_place_of(own);
+  if (command.vlan) {
+    const Vlan* const vlan = catalog.vlan(command.vlan);
+    return vlan != nullptr && place == vlan->place();
+  }
+  const std::string* const vid = find_value(command.metadata, vlan_key);
+  const std::string* const group = find_value(command.metadata, vlan_group_key);
+  if (!place) return vid == nullptr || *vid == value_or_empty(own, vlan_key);
+  return (vid == nullptr || parse_vid(*vid) == place->vid) &&
+         (group == nullptr || *group == place->group);
+}
+
+// Returns nullopt if the subnet belongs to another site or tenant than the request names.
+std::optional<SubnetMatch> compare_subnet(const Decision& decision, const Network& subnet,
+                                          const CarveNetworks& command) {
+  SubnetMatch match{&subnet};
+  if (!decision.rules.reuse_compares_values) return match;
+  const Network& parent = decision.plan.parent_of(subnet.vrf, subnet.prefix)->network;
+  const auto of_new_subnet = subnet_metadata(decision, parent, command);
+  const Metadata& expected = of_new_subnet ? *of_new_subnet : command.metadata;
+  const Metadata& own = metadata_of(subnet);
+  match.differences =
+      differences_from(decision, subnet, command, command.metadata,
+                       {site_key, tenant_key, vlan_key, vlan_group_key, vlan_name_key});
+  for (const std::string_view key : {site_key, tenant_key}) {
+    const std::string_view wanted = value_or_empty(expected, key);
+    const std::string_view held = value_or_empty(own, key);
+    if (wanted == held) continue;
+    const bool is_of_vlan =
+        key == site_key && command.vlan && wanted != value_or_empty(metadata_of(parent), key);
+    const bool is_requested = is_of_vlan || is_stated(decision, command.metadata, key);
+    if (is_requested && !held.empty() && !base::equal_ignoring_case(wanted, held))
+      return std::nullopt;
+    if (is_requested || (!wanted.empty() && !held.empty())) match.differences.emplace_back(key);
+    if (is_requested) ++match.missing_labels;
+    else match.has_unrequested_values = true;
+  }
+  if (!has_requested_vlan(decision.plan.catalog(), own, command))
+    match.differences.emplace_back("VLAN");
+  else if (vlan_place_of(own) && !vlan_place_of(expected))
+    match.has_unrequested_values = true;
+  const auto usable = usable_range(subnet.prefix);
+  if (command.gateway &&
+      subnet.gateway() != (command.gateway == GatewayPosition::first ? usable.first : usable.last))
+    match.differences.emplace_back("gateway");
+  return match;
+}
+
+// Keeps the `count` closest matches, and those that are as close as one of them.
+void keep_closest(std::map<NetworkId, SubnetMatch>& matches, std::size_t count) {
+  if (matches.size() <= count) return;
+  std::vector<decltype(SubnetMatch().distance())> distances;
+  distances.reserve(matches.size());
+  for (const auto& entry : matches) distances.push_back(entry.second.distance());
+  std::ranges::sort(distances);
+  std::erase_if(matches,
+                [&](const auto& entry) { return entry.second.distance() > distances[count - 1]; });
+}
+
+}  // namespace
+
+std::optional<Outcome> reuse_allocation(Decision& decision, const Allocate& command) {
+  const AddressPlan& plan = decision.plan;
+  const std::vector<PackedAllocation> matches = hosts_matching(decision, command);
   if (matches.empty()) return std::nullopt;
   const Allocation held = matches.front().unpacked();
   if (auto error = decision.check_access(UpdateAllocation{.id = held.id})) return *std::move(error);
@@ -98,12 +243,13 @@ std::optional<Outcome> reuse_allocation(Decision& decision, const Allocate& comm
                  fmt::format("nothing was allocated, because {} ({}) has the hostname {} but a "
                              "different {}: correct the request, or release that allocation",
                              held_range(matches[0]), to_string(held.id), command.hostname, other)};
+  if (decision.rules.reuse_compares_values) warn_of_reused_host(decision, matches[0], command);
   return ReusedAllocation{std::get<Allocation>(with_extended_lease(decision, held, command))};
 }
 
 std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& command) {
   AddressPlan& plan = decision.plan;
-  std::map<NetworkId, const Network*> matches;  // Selected networks can contain each other.
+  std::map<NetworkId, SubnetMatch> matches;  // Selected networks can contain each other.
   for (const NetworkState* const parent :
        searched_networks(decision, command.where, plan.network(command.parent))) {
     const Network& whole = parent->network;
@@ -112,21 +258,27 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
       const Network& one = state.network;
       plan.note_steps(1);
       if (one.prefix.length == command.prefix_length && one.description == command.description)
-        matches.emplace(one.id, &one);
+        if (auto match = compare_subnet(decision, one, command))
+          matches.emplace(one.id, *std::move(match));
     });
   }
   if (matches.empty()) return std::nullopt;
+  keep_closest(matches, command.count);
   if (matches.size() != command.count)
     return Error{ErrorCode::network_exists,
                  fmt::format("no subnet was created, because the request is for {} but this "
                              "description and size match {}, beginning with {}: correct the "
                              "count, or choose another description",
-                             command.count, matches.size(), name_of(*matches.begin()->second))};
+                             command.count, matches.size(),
+                             name_of(*matches.begin()->second.network))};
   std::vector<NetworkView> found;
-  for (const auto& [id, network] : matches) {
-    if (auto error = check_role_in(decision, Role::editor, *network)) return *std::move(error);
-    found.push_back({*network, plan.context(*network), 0, true});
+  for (const auto& [id, match] : matches) {
+    const Network& subnet = *match.network;
+    if (auto error = check_role_in(decision, Role::editor, subnet)) return *std::move(error);
+    found.push_back({subnet, plan.context(subnet), 0, true});
   }
+  for (const auto& [id, match] : matches)
+    warn_of_differences(decision, to_string(match.network->prefix), match.differences);
   return Outcome(std::move(found));
 }
 

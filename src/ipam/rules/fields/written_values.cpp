@@ -132,6 +132,10 @@ ValueReview review_values(const Catalog& catalog, const GivenValues& given,
   return review;
 }
 
+void warn_once(Decision& decision, std::string text) {
+  if (std::ranges::count(decision.notes.warnings, text) == 0) decision.warn(std::move(text));
+}
+
 // A host's own value hides an inherited one, even if the field does not check that kind of host.
 void warn_of_invalid_overrides(Decision& decision, const GivenValues& given) {
   const ObjectKind kind = given.id.kind;
@@ -140,9 +144,8 @@ void warn_of_invalid_overrides(Decision& decision, const GivenValues& given) {
     if (!field->is_inherited || applies_to(*field, kind)) continue;
     const std::string* const value = given.find(field->key);
     if (value == nullptr || normalized_value(*field, *value)) continue;
-    std::string text = fmt::format("{}={} hides the network's value, and should be {}.", field->key,
-                                   *value, allowed_values(*field));
-    if (std::ranges::count(decision.notes.warnings, text) == 0) decision.warn(std::move(text));
+    warn_once(decision, fmt::format("{}={} hides the network's value, and should be {}.",
+                                    field->key, *value, allowed_values(*field)));
   }
 }
 
@@ -172,32 +175,47 @@ std::string name_in_request(const CustomField& field, ObjectKind kind) {
 
 // Clients adopt a host by allocating its observed address with its observed MAC address. They send
 // no owner or expiry, and unlike the NetBox API, they do not override the observation.
-bool is_adoption(const AddressPlan& plan, const CommandBody& body, const Allocation& host) {
+bool is_adoption(const Decision& decision, const CommandBody& body, const Allocation& host) {
+  const AddressPlan& plan = decision.plan;
   const auto* const command = std::get_if<Allocate>(&body);
   if (command == nullptr || !command->options || !command->options->ip || command->count != 1)
     return false;
   const AllocateOptions& options = *command->options;
+  if (decision.rules.adoptions_are_stated && !options.adopts.value_or(true)) return false;
   if (options.overrides.observation || !options.owner.empty() || host.expires_at) return false;
   const VrfId vrf = plan.network(host.network_id)->network.vrf;
   const PackedObservation seen = plan.observations().find(vrf, host.first);
   return seen && seen.unpacked(vrf).mac == planned_mac_of(host);
 }
 
+void warn_of_guessed_adoption(Decision& decision, const Allocate& command,
+                              const CustomField& field) {
+  if (!decision.rules.adoptions_are_stated || command.options->adopts.has_value()) return;
+  warn_once(decision,
+            fmt::format(R"(The required field "{}" has no value, because an observed address )"
+                        "counts as an adopted host. Give it a value, or set adopt to true or "
+                        "false.", field.key));
+}
+
 // Checks the outcome of a command. A reused object was not written, and all objects of a list have
 // the same values.
 struct WrittenObjectCheck {
-  const AddressPlan& plan;
+  Decision& decision;
   const CommandBody& body;
   const std::optional<PlanObject>& held;
 
   template <class Object>
   std::optional<Error> operator()([[maybe_unused]] const Object& written) const {
     if constexpr (HasCustomFields<Object>) {
+      const AddressPlan& plan = decision.plan;
       for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>())) {
         const std::string broken = broken_rule(plan, *field, held, written);
         if (broken.empty()) continue;
         if constexpr (base::OneOf<Object, Allocation>)
-          if (value_of_field(*field, written).empty() && is_adoption(plan, body, written)) continue;
+          if (value_of_field(*field, written).empty() && is_adoption(decision, body, written)) {
+            warn_of_guessed_adoption(decision, std::get<Allocate>(body), *field);
+            continue;
+          }
         // An old invalid value does not keep its network from getting subnets.
         if constexpr (base::OneOf<Object, Network>)
           if (!held && has_value_of_parent(plan, *field, written)) continue;
@@ -221,31 +239,13 @@ Outcome decide_and_check(Decision& decision, const CommandBody& body,
                          const std::optional<PlanObject>& held) {
   Attempt attempt(decision);
   Outcome outcome = decision.decide_any(body);
-  if (auto error = std::visit(WrittenObjectCheck{decision.plan, body, held}, outcome)) {
+  if (auto error = std::visit(WrittenObjectCheck{decision, body, held}, outcome)) {
     attempt.undo();
     outcome = *std::move(error);
   } else {
     attempt.keep();
   }
   return outcome;
-}
-
-bool copies_released_host(const AddressPlan& plan, const Allocate& copy, const Operation& other) {
-  const auto* const release = std::get_if<Release>(&other.body);
-  if (release == nullptr || !other.references.empty() || !plan.allocation(release->id))
-    return false;
-  if (copy.options && copy.options->scattered) return false;
-  const Allocation host = plan.allocation(release->id).unpacked();
-  Allocation moved;
-  moved.hostname = copy.hostname;
-  moved.description = copy.description;
-  if (copy.options) moved.extras.set(*copy.options);
-  for (const CustomField* const field : plan.catalog().custom_fields(ObjectKind::allocation))
-    if (value_of_field(*field, host) != value_of_field(*field, moved)) return false;
-  return host.last.value - host.first.value == copy.count - 1 && host.hostname == copy.hostname &&
-         host.description == copy.description && host.tags == copy.tags &&
-         host.extras.value_or_default().owner == moved.extras.value_or_default().owner &&
-         planned_mac_of(host) == planned_mac_of(moved);
 }
 
 }  // namespace
@@ -269,7 +269,9 @@ Outcome decide_with_fields(Decision& decision, const CommandBody& body) {
     return review.is_doubtful ? decide_and_check(decision, one, held) : decision.decide_any(one);
   };
   if (review.corrections.entries.empty()) return decide(body);
+  decision.stated_metadata = &own;
   Outcome outcome = decide(with_corrections(body, review.corrections));
+  decision.stated_metadata = nullptr;
   if (inherits) warn_of_contradicting_defaults(decision, given.id.kind, own, outcome);
   return outcome;
 }
@@ -284,21 +286,6 @@ std::optional<CommandBody> with_values_of_parent(Decision& decision, const Comma
                  given.entries_max, copies);
   if (copies.entries.empty()) return std::nullopt;
   return with_corrections(row, copies);
-}
-
-std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& transaction) {
-  const std::vector<Operation>& all = transaction.operations;
-  std::vector<bool> moves(all.size());
-  if (plan.catalog().custom_fields(ObjectKind::allocation).empty()) return moves;
-  for (std::size_t first = 0; first + 1 < all.size(); ++first) {
-    const bool allocates_first = std::holds_alternative<Allocate>(all[first].body);
-    const std::size_t at = allocates_first ? first : first + 1;
-    const auto* const copy = std::get_if<Allocate>(&all[at].body);
-    moves[at] = copy != nullptr &&
-                copies_released_host(plan, *copy, all[allocates_first ? first + 1 : first]);
-    if (moves[at]) ++first;  // A release belongs to only one move.
-  }
-  return moves;
 }
 
 std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandBody& row,

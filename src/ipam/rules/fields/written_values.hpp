@@ -19,10 +19,6 @@ Outcome decide_with_fields(Decision& decision, const CommandBody& body);
 // Returns a copy of an imported row with the values that its new subnet inherits, if there are any.
 std::optional<CommandBody> with_values_of_parent(Decision& decision, const CommandBody& row);
 
-// Marks each Allocate that copies the host which the operation before or after it releases. Such a
-// move is not checked. Call this before the first operation.
-std::vector<bool> find_host_moves(const AddressPlan& plan, const Transaction& transaction);
-
 // Returns a copy of an imported row with normalized values, or nullopt if it needs none. `held` is
 // the row's object before the import, if it exists.
 std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandBody& row,

@@ -428,6 +428,8 @@ base::Result<const NetworkState*, Error> parent_for(Decision& decision,
                         fmt::format("{} x /{}", command.count, command.prefix_length), has_room);
 }
 
+}  // namespace
+
 base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Network& parent,
                                               const CarveNetworks& command) {
   Metadata metadata = command.metadata;
@@ -444,8 +446,6 @@ base::Result<Metadata, Error> subnet_metadata(const Decision& decision, const Ne
   if (auto error = patch_metadata(metadata, {})) return base::fail(*std::move(error));
   return metadata;
 }
-
-}  // namespace
 
 Outcome Decision::decide(const CarveNetworks& command) {
   if (command.reuses)
