@@ -364,7 +364,8 @@ TEST_CASE("allocate says where, and whose it is") {
           "a=1,b=x=y", "--unique-hostname", "-H", "h", "--output", "json"},
          {{201, allocation}},
          {R"(POST /api/v1/allocations {"network_id":"net-1","hostname":"h","ip":"10.0.0.5",)"
-          R"("owner":"o","unique_hostname":true,"force":true,"metadata":{"a":"1","b":"x=y"}})"},
+          R"("adopt":false,"owner":"o","unique_hostname":true,"force":true,)"
+          R"("metadata":{"a":"1","b":"x=y"}})"},
          allocation + "\n"});
   check({{"allocate", "-n", "net-1", "--range-start", "10.0.0.5", "--range-end", "10.0.0.9",
           "--exclude", "10.0.0.6, 10.0.0.8/31", "--align", "2", "--strategy", "last", "--output",

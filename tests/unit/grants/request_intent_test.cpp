@@ -67,7 +67,7 @@ struct MovingWorld : GuardedWorld {
     succeed(*this,
             post("custom-fields", R"({"key":"stage","kinds":["allocation"],"required":true})"));
   }
-  bool protects_old_addresses() { return reason(*this, allocation_in("net-1")) == "NETWORK_FULL"; }
+  bool protects_old_addresses() { return perform(allocation_in("net-1")).status == 409; }
 };
 
 bool has_warning_about(const http::Response& response, std::string_view text) {
@@ -148,6 +148,15 @@ TEST_CASE("a move can release and delete the old network") {
   }
 }
 
+TEST_CASE("a host moves under the name that its transaction has given it") {
+  MovingWorld world(HostNames{true, false});
+  succeed(world, post("transactions", R"({"operations":[
+      {"op":"allocation.update","id":"alloc-1","hostname":"new"},
+      {"op":"allocation.create","network_id":"net-2","hostname":"new"},
+      {"op":"allocation.release","id":"alloc-1"}]})"));
+  CHECK(world.protects_old_addresses());
+}
+
 TEST_CASE("a stated move of nameless hosts takes no address that one of them leaves") {
   MovingWorld world(HostNames{});
   succeed(world, patch("networks/net-1", R"({"cidr":"10.0.1.0/29"})"));
@@ -207,6 +216,17 @@ TEST_CASE("the site of a requested VLAN decides which subnet is reused") {
       CHECK(response.status == status);
       CHECK_FALSE(has_warning_about(response, "differ"));
     }
+}
+
+TEST_CASE("the site of a filter is requested, and that of the parent is preferred") {
+  World world;
+  succeed(world, post("networks", R"({"cidr":"10.8.0.0/16","metadata":{"site":"London"}})"));
+  carve_servers(world, R"("site":"Leeds")", "");
+  CHECK(has_warning_about(carve_servers(world, "", R"(,"reuse":true)"), "site"));
+  CHECK(world.perform(post("networks/subnets", R"({"where":{"site":"London"},"prefix_length":24,
+                                               "description":"Servers","reuse":true})"))
+            .status == 201);
+  CHECK(parsed(carve_servers(world, "", R"(,"reuse":true)")).at(0).at("id") == "net-3");
 }
 
 TEST_CASE("a reused host gets a warning for a lease or a value that was not requested") {

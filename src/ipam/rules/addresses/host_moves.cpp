@@ -61,13 +61,13 @@ class MovePairing {
         newest_ = requested_host(*command);
         is_newest_certain_ = !command->options || !command->options->reuses;
       } else if (const auto* const edit = std::get_if<UpdateAllocation>(&body)) {
-        edited_.insert(edit->id);
+        edited_[edit->id] |= gives_allocated_name(*edit);
         is_newest_certain_ = is_newest_certain_ && is_resolved;
       } else if (release != nullptr && is_resolved && plan_.allocation(release->id)) {
         pair_release(at, *release);
       } else if (release != nullptr || whole != nullptr) {
         is_newest_certain_ = false;
-        if (whole != nullptr && is_resolved) pair_network(whole->id);
+        if (whole != nullptr && is_resolved) pair_network(at, whole->id);
       }
     }
   }
@@ -85,28 +85,35 @@ class MovePairing {
       unclaimed_.emplace(details_of_host(plan_.catalog(), host), at);
   }
 
+  bool gives_allocated_name(const UpdateAllocation& edit) const {
+    if (edit.hostname && hostnames_.contains(base::lower_case(*edit.hostname))) return true;
+    const Metadata values = edit.metadata ? patched(Metadata(), *edit.metadata) : Metadata();
+    const std::string* const mac = find_value(values, mac_key);
+    return mac != nullptr && macs_.contains(parse_mac_number(*mac).value_or(0));
+  }
+
   void pair_release(std::size_t at, const Release& release) {
     if (!release.is_move || at == 0 || allocation_at(at - 1) == nullptr)
-      return guess(plan_.allocation(release.id).unpacked(), allocation_at(at + 1));
+      return guess(at, plan_.allocation(release.id).unpacked(), allocation_at(at + 1));
     moves_.hosts[release.id] = ProtectedFrom::release;
     moves_.copies[at - 1] = true;
   }
 
   // A transaction that releases more than moves_max hosts in this way is refused.
-  void pair_network(NetworkId id) {
+  void pair_network(std::size_t at, NetworkId id) {
     const NetworkState* const state = plan_.network(id);
     if (state == nullptr) return;
     std::size_t count = 0;
     for (const PackedAllocation host : state->allocations) {
       if (++count > releases_max || ++network_hosts_ > moves_max) return;
-      guess(host.unpacked(), nullptr);
+      guess(at, host.unpacked(), nullptr);
     }
   }
 
   // `next` is the allocation that directly follows the host's release, or nullptr.
-  void guess(const Allocation& host, const Allocate* next) {
+  void guess(std::size_t at, const Allocation& host, const Allocate* next) {
     if (!guessed_.insert(host.id).second) return;
-    claim_copy(host);
+    claim_copy(at, host);
     const MacNumber mac = planned_mac_of(host);
     const bool is_named = mac != 0 || !host.hostname.empty();
     const bool is_unedited = !edited_.contains(host.id);
@@ -117,16 +124,18 @@ class MovePairing {
     else if (next != nullptr && is_unedited && !host.hostname.empty() &&
              next->hostname == host.hostname)
       moves_.hosts[host.id] = ProtectedFrom::next_operation;
-    else if (follows_namesake || macs_.contains(mac) ||
+    else if (follows_namesake || macs_.contains(mac) || (!is_unedited && edited_.at(host.id)) ||
              hostnames_.contains(base::lower_case(host.hostname)))
       moves_.hosts[host.id] = ProtectedFrom::last_operation;
   }
 
-  // Each released host exempts only one allocation.
-  void claim_copy(const Allocation& host) {
+  // Each released host exempts only one allocation, and prefers a neighbor.
+  void claim_copy(std::size_t at, const Allocation& host) {
     if (unclaimed_.empty()) return;
     const HostDetails details = details_of_host(plan_.catalog(), host);
-    const auto copy = unclaimed_.lower_bound(details);
+    auto copy = unclaimed_.find({details, at - 1});
+    if (copy == unclaimed_.end()) copy = unclaimed_.find({details, at + 1});
+    if (copy == unclaimed_.end()) copy = unclaimed_.lower_bound({details, 0});
     if (copy == unclaimed_.end() || copy->first != details) return;
     moves_.copies[copy->second] = true;
     unclaimed_.erase(copy);
@@ -139,12 +148,12 @@ class MovePairing {
   // These describe all allocations of the transaction.
   std::set<std::string> hostnames_;
   std::set<MacNumber> macs_;
-  std::multimap<HostDetails, std::size_t> unclaimed_;
+  std::set<std::pair<HostDetails, std::size_t>> unclaimed_;
 
   // These describe the operations before the current one.
   std::optional<Allocation> newest_;
   bool is_newest_certain_ = false;  // It was created, and cannot have changed or ended since.
-  std::set<AllocationId> edited_;
+  std::map<AllocationId, bool> edited_;  // The value is that of gives_allocated_name().
   std::set<AllocationId> guessed_;
   std::size_t network_hosts_ = 0;
 };

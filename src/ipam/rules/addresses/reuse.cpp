@@ -180,10 +180,9 @@ bool has_requested_vlan(const Catalog& catalog, const Metadata& own, const Carve
 
 // Returns nullopt if the subnet belongs to another site or tenant than the request names.
 std::optional<SubnetMatch> compare_subnet(const Decision& decision, const Network& subnet,
-                                          const CarveNetworks& command) {
+                                          const Network& parent, const CarveNetworks& command) {
   SubnetMatch match{&subnet};
   if (!decision.rules.reuse_compares_values) return match;
-  const Network& parent = decision.plan.parent_of(subnet.vrf, subnet.prefix)->network;
   const auto of_new_subnet = subnet_metadata(decision, parent, command);
   const Metadata& expected = of_new_subnet ? *of_new_subnet : command.metadata;
   const Metadata& own = metadata_of(subnet);
@@ -196,10 +195,13 @@ std::optional<SubnetMatch> compare_subnet(const Decision& decision, const Networ
     if (wanted == held) continue;
     const bool is_of_vlan =
         key == site_key && command.vlan && wanted != value_or_empty(metadata_of(parent), key);
-    const bool is_requested = is_of_vlan || is_stated(decision, command.metadata, key);
-    if (is_requested && !held.empty() && !base::equal_ignoring_case(wanted, held))
+    const bool is_of_filter = command.where && find_value(command.where->metadata, key) != nullptr;
+    const bool is_requested =
+        is_of_vlan || is_of_filter || is_stated(decision, command.metadata, key);
+    const bool contradicts = !wanted.empty() && !held.empty();
+    if (is_requested && contradicts && !base::equal_ignoring_case(wanted, held))
       return std::nullopt;
-    if (is_requested || (!wanted.empty() && !held.empty())) match.differences.emplace_back(key);
+    if (is_requested || contradicts) match.differences.emplace_back(key);
     if (is_requested) ++match.missing_labels;
     else match.has_unrequested_values = true;
   }
@@ -258,7 +260,7 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
       const Network& one = state.network;
       plan.note_steps(1);
       if (one.prefix.length == command.prefix_length && one.description == command.description)
-        if (auto match = compare_subnet(decision, one, command))
+        if (auto match = compare_subnet(decision, one, whole, command))
           matches.emplace(one.id, *std::move(match));
     });
   }
