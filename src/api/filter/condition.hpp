@@ -131,7 +131,7 @@ struct VrfName {
 };
 struct LabelReference {
   ipam::LabelKind kind = ipam::LabelKind::site;
-  std::variant<ipam::LabelId, std::string> id_or_slug;
+  std::variant<std::uint64_t, std::string> id_or_slug;  // The ID is that of the NetBox API.
 };
 // A function that tests a whole object. A condition without a field uses it, for example to search
 // in several fields.

@@ -17,8 +17,9 @@ FilterValue name_of_label(const ipam::LabelTable& labels, const LabelReference& 
     const auto label = labels.find_slug(reference.kind, *slug);
     return label ? label->name : *slug;
   }
-  const auto label = labels.find(std::get<ipam::LabelId>(reference.id_or_slug));
-  if (!label || label->kind != reference.kind) return Nothing();
+  const auto label =
+      labels.find_in_netbox_api(reference.kind, std::get<std::uint64_t>(reference.id_or_slug));
+  if (!label) return Nothing();
   return label->name;
 }
 

@@ -264,7 +264,10 @@ struct Describe {
     compare.text("description", held.description, given.description);
     compare.flag("column", held.has_column, given.has_column);
     compare.flag("inherited", held.is_inherited, given.is_inherited);
-    return stored != nullptr;
+    if (stored != nullptr) return true;
+    compare.flag("loose", false, given.is_loose);
+    compare.flag("multiple", false, given.is_multiple);
+    return false;
   }
 };
 
@@ -468,7 +471,16 @@ void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& sta
   std::erase_if(plan.rows, [&](const transfer::Row& row) {
     if (const auto* vlan = std::get_if<VlanRow>(&row.object)) return is_redundant(*vlan);
     const auto* const label = std::get_if<LabelRow>(&row.object);
-    return label != nullptr && is_redundant(*label);
+    if (label == nullptr || !is_redundant(*label)) return false;
+    const std::uint64_t id = row.netbox_id ? row.netbox_id->number : 0;
+    const auto held = explicit_record(state, *label);
+    if (held && id != 0 && held->id_in_netbox_api() != id)
+      plan.warnings.push_back(
+          {row.position,
+           fmt::format("{} already has the ID {} here: update the clients that use its NetBox ID "
+                       "{}", row_title(*label), held->id_in_netbox_api(), id),
+           row.source});
+    return !held || !ipam::is_completed_by(*held, *label, id);
   });
   for (transfer::Row& row : plan.rows) {
     auto* const label = std::get_if<LabelRow>(&row.object);
@@ -642,8 +654,14 @@ ipam::Import command_of(const ImportPlan& plan, ipam::OnConflict on_conflict,
                         std::vector<ipam::RowTerms> terms) {
   ipam::Import import{{}, on_conflict, std::move(terms)};
   import.rows.reserve(plan.rows.size());
-  for (const transfer::Row& row : plan.rows)
+  for (const transfer::Row& row : plan.rows) {
     import.rows.push_back({import_command_of(row.object), {}});
+    auto* const network = std::get_if<ipam::CreateNetwork>(&import.rows.back().body);
+    if (network == nullptr || !ipam::has_field(row.derived, ipam::only_prefix_mark)) continue;
+    ipam::NetworkExtras extras = network->extras.value_or_default();
+    extras.is_only_prefix = true;
+    network->extras.set(std::move(extras));
+  }
   return import;
 }
 

@@ -160,7 +160,7 @@ struct CommandOf {
     return ipam::CreateCustomField{field.key,     field.kinds,       field.type,
                                    field.choices, field.is_required, field.default_value,
                                    field.label,   field.description, field.has_column,
-                                   field.is_inherited};
+                                   field.is_inherited, field.is_loose, field.is_multiple};
   }
 };
 

@@ -31,6 +31,17 @@ void ignore_definitions(ImportPlan& plan) {
   if (count > 0) plan.ignored.push_back({"custom field, until all nodes are upgraded", count});
 }
 
+void ignore_netbox_field_flags(ImportPlan& plan) {
+  std::uint64_t count = 0;
+  for (transfer::Row& row : plan.rows)
+    if (auto* const one = std::get_if<transfer::FieldRow>(&row.object)) {
+      if (one->field.is_loose || one->field.is_multiple) ++count;
+      one->field.is_loose = one->field.is_multiple = false;
+    }
+  if (count > 0)
+    plan.ignored.push_back({"flag loose or multiple, until all nodes are upgraded", count});
+}
+
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.
 std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
                                              const Caller& caller, ipam::CommandVersion version,
@@ -43,6 +54,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   withhold_netbox_ids(file.plan, version, caller);
   withhold_catalog_rows(file.plan, version, caller, on_conflict);
   if (!ipam::rules_of(version).has_custom_fields) ignore_definitions(file.plan);
+  if (!ipam::rules_of(version).has_netbox_field_flags) ignore_netbox_field_flags(file.plan);
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   if (!ipam::rules_of(version).addresses_fill_gateways) ignore_gateway_marks(file.plan);
   drop_known(file.plan, state, caller);

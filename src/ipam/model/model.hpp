@@ -193,10 +193,13 @@ struct NetworkExtras {
   Metadata metadata;
   bool is_pool = false;  // hands out all of its addresses: the first and the last one, too
   std::string comments;
+  // In NetBox, another aggregate had this prefix's ID, so the NetBox API does not show it as one.
+  bool is_only_prefix = false;
 
   static void fields(auto& it, auto visit) {
     visit(it.status, it.strategy, it.gateway, it.threshold_percent, it.metadata,
-          base::since(2, it.is_pool), base::since(2, it.comments));
+          base::since(2, it.is_pool), base::since(2, it.comments),
+          base::since(7, it.is_only_prefix));
   }
   friend bool operator==(const NetworkExtras&, const NetworkExtras&) = default;
 };

@@ -150,6 +150,9 @@ struct Rules {
   bool imports_have_one_rule = version >= 7;
   bool selection_names_unmatched_subnets = version >= 7;
   bool access_follows_directory = version >= 7;
+  // NetworkExtras::is_only_prefix came with it, and so did a warning for each ID that changes.
+  bool labels_keep_netbox_ids = version >= 7;
+  bool has_netbox_field_flags = version >= 7;
   bool moves_are_paired = version >= 7;  // See rules/addresses/host_moves.hpp.
   bool adoptions_are_stated = version >= 7;
   bool reuse_compares_values = version >= 7;

@@ -245,6 +245,11 @@ bool Undoing::make_room_for_record(Label& label) {
   if (!other && label.is_implicit && labels.find_slug(label.kind, label.slug))
     label.slug = decision_.implied.free_slug(label.kind, label.name, label.id);
   if (!other) other = labels.find_slug(label.kind, label.slug);
+  if (!other && labels.find_in_netbox_api(label.kind, label.netbox_id)) {
+    warn(label, fmt::format("gets a new ID in the NetBox API, because another {} has the ID {}",
+                            noun_of(label.kind), label.netbox_id));
+    label.netbox_id = 0;
+  }
   if (other)
     conflict(label, "cannot have its name and slug back, because of " + to_string(other->id));
   return !other;

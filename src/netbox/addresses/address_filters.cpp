@@ -217,6 +217,7 @@ constexpr FilterRow aggregate_filters[] = {
 constexpr FilterRow address_filters[] = {
     {"address", FilterType::interface, first_address_field},
     parent_filter,
+    {"prefix_id", FilterType::prefix_id, api::object_fields::network_id},
     family_filter,
     mask_length_filter,
     vrf_id_filter,

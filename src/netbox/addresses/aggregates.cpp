@@ -1,14 +1,10 @@
 #include "netbox/addresses/aggregates.hpp"
 
+#include "ipam/model/imports/netbox_id.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/objects.hpp"
 
 namespace netbox {
-
-bool is_aggregate(const ipam::Network& network, const ipam::NetworkContext& context) {
-  return network.vrf == ipam::vrf_default && network.status() == ipam::NetworkStatus::container &&
-         !context.parent_id;
-}
 
 json::object Display::aggregate(const ipam::StateMachine& state,
                                 const ipam::Network& network) const {
@@ -39,7 +35,7 @@ api::Body get_aggregate(const api::Call& call) {
   auto render = [id = id_of(call), caller = call.caller,
                  display = Display(call)](const ipam::StateMachine& state) {
     const ipam::Network* const network = caller.network(state, ipam::NetworkId(id));
-    if (network == nullptr || !is_aggregate(*network, state.context(*network)))
+    if (network == nullptr || !ipam::is_netbox_aggregate(*network, state.context(*network)))
       return not_found("aggregate", id);
     return answer(200, display.aggregate(state, *network));
   };

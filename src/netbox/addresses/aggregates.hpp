@@ -8,6 +8,4 @@ namespace netbox {
 
 api::Handler get_aggregate;
 
-bool is_aggregate(const ipam::Network& network, const ipam::NetworkContext& context);
-
 }  // namespace netbox

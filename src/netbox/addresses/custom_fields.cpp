@@ -32,8 +32,9 @@ constexpr FieldModel field_models[] = {{ipam::ObjectKind::allocation, "ipam.ipad
                                        {ipam::ObjectKind::network, "ipam.prefix"},
                                        {ipam::ObjectKind::vlan, "ipam.vlan"}};
 
-Choice netbox_type_of(ipam::FieldType type) {
-  switch (type) {
+Choice netbox_type_of(const ipam::CustomField& field) {
+  if (holds_list(&field)) return {"multiselect", "Multiple selection"};
+  switch (field.type) {
     case ipam::FieldType::integer: return {"integer", "Integer"};
     case ipam::FieldType::boolean: return {"boolean", "Boolean (true/false)"};
     case ipam::FieldType::date: return {"date", "Date"};
@@ -158,14 +159,16 @@ json::object Display::custom_field(std::uint64_t id, const std::string& name,
     if (own->type == field->type) models.emplace_back(model.name);
   }
   if (models.empty()) models = json::array{"ipam.ipaddress", "ipam.iprange", "ipam.prefix"};
-  const Choice type = netbox_type_of(field->type);
+  const Choice type = netbox_type_of(*field);
   json::object object =
       head("extras/custom-fields", id, field->label.empty() ? name : field->label);
   object["name"] = name;
   object["object_types"] = std::move(models);
   object["type"] = shown(&type);
   object["data_type"] = type.value == "integer" || type.value == "boolean" ? type.value : "string";
-  object["filter_logic"] = json::object{{"value", "exact"}, {"label", "Exact"}};
+  if (holds_list(field)) object["data_type"] = "array";
+  const Choice logic = matches_loosely(field) ? Choice{"loose", "Loose"} : Choice{"exact", "Exact"};
+  object["filter_logic"] = shown(&logic);
   object["required"] = field->is_required;
   object["label"] = field->label;
   object["description"] = field->description;

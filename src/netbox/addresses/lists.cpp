@@ -8,8 +8,8 @@
 #include "api/catalog/few_records.hpp"
 #include "api/filter/candidates.hpp"
 #include "api/filter/sparse_hosts.hpp"
+#include "ipam/model/imports/netbox_id.hpp"
 #include "netbox/addresses/address_filters.hpp"
-#include "netbox/addresses/aggregates.hpp"
 #include "netbox/core/counted_walk.hpp"
 #include "netbox/core/handlers.hpp"
 
@@ -259,7 +259,8 @@ class List : public CountedWalk {
     if (!admits(network, network)) return;
     if (listed_ == Listed::prefixes) {
       if (counts(network.id.value())) show(display_.prefix(plan(), network));
-    } else if (is_aggregate(network, plan().context(network)) && counts(network.id.value())) {
+    } else if (ipam::is_netbox_aggregate(network, plan().context(network)) &&
+               counts(network.id.value())) {
       show(display_.aggregate(plan().current(), network));
     }
   }

@@ -41,7 +41,7 @@ void check_range_end(Item& item, const ipam::Network& network, const ipam::Addre
 ipam::UpdateReservation read_range_fields(Item& item, const ipam::Reservation& before,
                                           const ipam::Network& network, std::optional<int> length) {
   Form& form = item.form;
-  ipam::MetadataPatch patch = form.custom_fields();
+  ipam::MetadataPatch patch = form.custom_fields(item.state, ipam::ObjectKind::reservation);
   const RangeFields had(before);
   // Stores a NetBox field in the metadata. An empty value is skipped unless the field was set
   // before, so that it cannot remove a custom field with the same name.

@@ -24,7 +24,7 @@ ipam::UpdateVrf read_vrf_fields(Item& item) {
   for (const char* name : {"rd", "tenant", "tags", "import_targets", "export_targets"})
     if (form.has_value(name)) form.reject(name, unsupported);
   if (!form.text("comments").value_or("").empty()) form.reject("comments", unsupported);
-  if (std::ranges::any_of(form.custom_fields().entries,
+  if (std::ranges::any_of(form.custom_fields(item.state, ipam::ObjectKind::vrf).entries,
                           [](const auto& entry) { return entry.second.has_value(); }))
     form.reject("custom_fields", unsupported);
   form.pass_over({"prefix_count", "ipaddress_count"});

@@ -65,7 +65,7 @@ ipam::UpdateNetwork read_prefix_fields(Item& item, const ipam::Network& before) 
   fields.tags = item.tags(before.tags, before.revision);
   fields.status = ipam::parse_network_status(form.choice("status", prefix_statuses).value_or(""));
   fields.is_pool = form.boolean("is_pool");
-  fields.metadata = form.custom_fields();
+  fields.metadata = form.custom_fields(item.state, ipam::ObjectKind::network);
   if (const auto is_marked = form.boolean("mark_utilized"))
     item.keep(*fields.metadata, "mark_utilized", *is_marked ? "true" : "");
   for (const ipam::LabelKind kind : {ipam::LabelKind::tenant, ipam::LabelKind::role})
@@ -194,7 +194,8 @@ ipam::UpdateAllocation read_address_fields(Item& item, const ipam::Allocation& b
   fields.attributes[&ipam::AllocationExtras::comments] =
       form.text("comments", ipam::comments_bytes_max);
   fields.tags = item.tags(before.tags, before.revision);
-  fields.metadata = form.custom_fields();
+  fields.metadata = form.custom_fields(item.state, ipam::ObjectKind::allocation);
+  form.pass_over({"nat_outside", "assigned_object"});  // They are read-only in NetBox.
   const AddressFields had(before);
   // Stores a NetBox field in the metadata, but never removes or overwrites a user's custom field
   // with the same key.
@@ -364,6 +365,7 @@ class Submission {
     std::vector<ipam::Operation> operations;
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       Form form(std::move(objects_[i].get_object()));
+      if (method_ == http::Method::post) form.pass_over({"id"});
       const auto id = id_ ? id_ : form.number("id");
       if (!id && method_ != http::Method::post) return refused(i, {"id", "is required"});
       Item item{state, version, caller_, operations, std::move(form), id.value_or(0),

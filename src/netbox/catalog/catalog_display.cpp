@@ -59,7 +59,7 @@ CatalogDisplay::CatalogDisplay(const api::Call& call, const CatalogModel& model)
 
 json::object CatalogDisplay::object(const ipam::StateMachine& state, const ipam::Label& label,
                                     std::size_t* visits) const {
-  json::object object = head(label.id.value(), label.name);
+  json::object object = head(label.id_in_netbox_api(), label.name);
   object["name"] = label.name;
   object["slug"] = label.slug;
   object["description"] = label.description;

@@ -27,6 +27,10 @@ std::string_view stored_text(const ipam::Label& label, const std::string& key) {
   return status != nullptr ? status->value : std::string_view(*value);
 }
 
+api::FieldValue label_id_field(const api::Subject& subject, const std::string&) {
+  return subject.as<ipam::Label>()->id_in_netbox_api();
+}
+
 api::FieldValue stored_field(const api::Subject& subject, const std::string& key) {
   return stored_text(*subject.as<ipam::Label>(), key);
 }
@@ -79,6 +83,7 @@ api::Predicate group_contains_vid(const std::string& text) {
   };
 }
 
+constexpr FilterRow label_id_filter{"id", FilterType::number, label_id_field};
 constexpr FilterRow slug_filter{"slug", FilterType::text, api::object_fields::slug};
 constexpr FilterRow label_search_filter = search_filter(search_labels, FilterType::catalog_search);
 constexpr FilterRow label_tag_filter =
@@ -87,7 +92,7 @@ constexpr FilterRow label_tag_id_filter =
     label_filter("tag_id", FilterType::label_id, ipam::LabelKind::tag, label_tags_field);
 
 constexpr FilterRow site_filters[] = {
-    id_filter,
+    label_id_filter,
     created_filter,
     last_updated_filter,
     name_filter,
@@ -103,7 +108,7 @@ constexpr FilterRow site_filters[] = {
 };
 
 constexpr FilterRow tenant_filters[] = {
-    id_filter,
+    label_id_filter,
     created_filter,
     last_updated_filter,
     name_filter,
@@ -115,7 +120,7 @@ constexpr FilterRow tenant_filters[] = {
 };
 
 constexpr FilterRow role_filters[] = {
-    id_filter,
+    label_id_filter,
     created_filter,
     last_updated_filter,
     name_filter,
@@ -130,7 +135,7 @@ constexpr FilterRow role_filters[] = {
 // The filters for VLAN groups. The `site` filter also accepts an id, because NetBox expects a site
 // id in that parameter.
 constexpr FilterRow vlan_group_filters[] = {
-    id_filter,
+    label_id_filter,
     created_filter,
     last_updated_filter,
     name_filter,
@@ -152,7 +157,7 @@ constexpr FilterRow vlan_group_filters[] = {
 };
 
 constexpr FilterRow tag_filters[] = {
-    id_filter,
+    label_id_filter,
     created_filter,
     last_updated_filter,
     name_filter,

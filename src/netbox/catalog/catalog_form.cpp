@@ -54,7 +54,8 @@ CatalogForm::CatalogForm(CatalogRequest& request, const json::object& object)
     : request_(request), object_(object), form_(object) {
   form_.pass_over({"prefix_count", "vlan_count", "ipaddress_count", "site_count", "tagged_items",
                    "utilization", "vrf_count", "asn_count", "circuit_count", "cluster_count",
-                   "device_count", "rack_count", "virtualmachine_count"});
+                   "device_count", "rack_count", "virtualmachine_count", "total_vlan_ids",
+                   "l2vpn_termination"});
 }
 
 std::optional<std::string> CatalogForm::read_name(std::size_t bytes_max) {
@@ -134,7 +135,8 @@ std::optional<std::string> CatalogForm::read_stored(const StoredField& field) {
 }
 
 ipam::MetadataPatch CatalogForm::read_metadata() {
-  ipam::MetadataPatch patch = form_.custom_fields();
+  ipam::MetadataPatch patch = form_.custom_fields(
+      request_.state, request_.model.kind ? ipam::ObjectKind::label : ipam::ObjectKind::vlan);
   for (const StoredField& field : request_.model.fields) {
     const std::string key(field.name);
     if (patch.entries.contains(key))
@@ -293,9 +295,10 @@ void CatalogForm::create_vlan(const ipam::Label* from_group) {
 }
 
 void CatalogForm::take_vlan(std::uint64_t group_id) {
-  const auto group = request_.state.catalog().labels().find(ipam::LabelId(group_id));
+  const auto group =
+      request_.state.catalog().labels().find_in_netbox_api(ipam::LabelKind::vlan_group, group_id);
   form_.pass_over({"vid", "group"});
-  if (group && group->kind == ipam::LabelKind::vlan_group)
+  if (group)
     create_vlan(&*group);
   else
     refusal_ = not_found("VLAN group", group_id);
@@ -313,8 +316,8 @@ void CatalogForm::create() {
 void CatalogForm::change(std::uint64_t id) {
   const ipam::Catalog& catalog = request_.state.catalog();
   if (request_.model.kind) {
-    const auto label = catalog.labels().find(ipam::LabelId(id));
-    if (label && label->kind == request_.model.kind) return change_label(*label);
+    const auto label = catalog.labels().find_in_netbox_api(*request_.model.kind, id);
+    if (label) return change_label(*label);
   } else if (const ipam::Vlan* const vlan = catalog.vlan(ipam::VlanId(id))) {
     if (request_.method == http::Method::delete_) return add(ipam::DeleteVlan{vlan->id});
     return add(read_vlan(vlan_seen_by(request_.state, request_.caller, *vlan).value_or(*vlan)));

@@ -22,13 +22,6 @@ constexpr std::size_t visits_per_catalog_record = 32;
 constexpr std::uint64_t unstored_tag_id = INT32_MAX;
 
 std::optional<json::object> show_record(const ipam::StateMachine& state,
-                                        const CatalogDisplay& display, const ipam::Label& label) {
-  if (label.kind != display.model().kind || !may_see(state, display.caller(), label))
-    return std::nullopt;
-  return display.object(state, label);
-}
-
-std::optional<json::object> show_record(const ipam::StateMachine& state,
                                         const CatalogDisplay& display, const ipam::Vlan& vlan) {
   const auto seen = vlan_seen_by(state, display.caller(), vlan);
   if (!seen) return std::nullopt;
@@ -49,8 +42,10 @@ class CatalogList : public CountedWalk {
 
   void begin() override {
     last_label_ = plan().current().catalog().labels().last_id();
-    if (!display_.model().kind)
+    if (const auto kind = display_.model().kind; !kind)
       few_vlans_ = api::few_vlans(plan().current(), display_.caller(), filter(), vlan_group_field);
+    else if (!is_lookup())
+      imported_ = plan().current().catalog().labels().netbox_ids(*kind);
   }
 
   void find_affected(const ipam::ChangedPlace& change, const Outdate& outdate) const override {
@@ -61,6 +56,9 @@ class CatalogList : public CountedWalk {
     } else if (change.kind == Kind::label) {
       if (reads_tags_ || is_lookup()) return outdate({}, list_end);
       outdate({change.id}, {change.id});
+      // The change does not say whether the label had a NetBox ID.
+      if (const auto last = plan().current().catalog().labels().highest_netbox_id(); last != 0)
+        outdate({}, {last});
     } else if (change.kind == Kind::network || change.kind == Kind::allocation) {
       // A VRF-limited caller sees the labels that the objects in its VRFs use, so any change in
       // those VRFs can affect the whole list.
@@ -70,13 +68,7 @@ class CatalogList : public CountedWalk {
 
   void walk_from(const ListPosition& from) override {
     const auto kind = display_.model().kind;
-    const auto visit = [this](const auto& record) {
-      if (!reaches({record.id.value()})) return false;
-      // For a VRF-limited caller, one record can require a search of many objects.
-      if (display_.caller().is_limited()) charge(visits_per_catalog_record);
-      offer(record);
-      return true;
-    };
+    const auto visit = [this](const ipam::Vlan& vlan) { return visit_record(vlan); };
     if (few_vlans_) {
       for (auto it = few_vlans_->lower_bound(ipam::VlanId(from.id)); it != few_vlans_->end(); ++it)
         if (const ipam::Vlan* const vlan = plan().vlan(*it); vlan != nullptr && !visit(*vlan))
@@ -84,10 +76,36 @@ class CatalogList : public CountedWalk {
     } else if (!kind) {
       plan().visit_vlans(ipam::VlanId(from.id), visit);
     } else if (is_lookup()) {
-      look_up(*kind, ipam::LabelId(from.id));
+      look_up(*kind, from.id);
     } else {
-      visit_labels(*kind, ipam::LabelId(from.id), visit);
+      walk_labels(*kind, from.id);
     }
+  }
+
+  static std::uint64_t shown_id(const ipam::Label& label) { return label.id_in_netbox_api(); }
+  static std::uint64_t shown_id(const ipam::Vlan& vlan) { return vlan.id.value(); }
+
+  bool visit_record(const auto& record) {
+    if (!reaches({shown_id(record)})) return false;
+    // For a VRF-limited caller, one record can require a search of many objects.
+    if (display_.caller().is_limited()) charge(visits_per_catalog_record);
+    offer(record);
+    return true;
+  }
+
+  // Merges the labels that have a NetBox ID into the others. That ID is below the label's own id,
+  // so none is left at the end.
+  void walk_labels(ipam::LabelKind kind, std::uint64_t from) {
+    auto next = std::ranges::lower_bound(imported_, std::pair(from, ipam::LabelId()));
+    const auto visit_first = [this](const ipam::Label& imported) {
+      visit_record(imported);
+      return false;
+    };
+    visit_labels(kind, ipam::LabelId(from), [&](const ipam::Label& label) {
+      for (; next != imported_.end() && next->first <= label.id.value() && !has_stopped(); ++next)
+        plan().visit_labels(next->second, visit_first);
+      return label.netbox_id != 0 ? reaches({label.id.value()}) : visit_record(label);
+    });
   }
 
   // Visits the labels of one kind as the pinned view sees them. The index by kind is used only if
@@ -105,21 +123,21 @@ class CatalogList : public CountedWalk {
 
   // Finds labels by name or slug in the index. A scan would be too slow, because there may be a tag
   // for every address.
-  void look_up(ipam::LabelKind kind, ipam::LabelId from) {
+  void look_up(ipam::LabelKind kind, std::uint64_t from) {
     const ipam::StateMachine& state = plan().current();
     const ipam::LabelTable& labels = state.catalog().labels();
     const bool is_by_name = !names_.empty();
     const std::vector<std::string>& texts = is_by_name ? names_ : slugs_;
-    std::map<ipam::LabelId, ipam::Label> stored;
+    std::map<std::uint64_t, ipam::Label> stored;
     std::vector<ipam::Label> unstored;
     for (const std::string& text : std::set(texts.begin(), texts.end())) {
       const auto label = is_by_name ? labels.find_name(kind, text) : labels.find_slug(kind, text);
       if (label && may_see(state, display_.caller(), *label))
-        stored.emplace(label->id, *label);
+        stored.emplace(shown_id(*label), *label);
       else if (auto tag = unstored_tag(text, is_by_name))
         unstored.push_back(*std::move(tag));
     }
-    for (auto it = stored.lower_bound(from); it != stored.end() && reaches({it->first.value()});)
+    for (auto it = stored.lower_bound(from); it != stored.end() && reaches({it->first});)
       offer((it++)->second);
     if (!reaches({ipam::number_max})) return;
     for (const ipam::Label& tag : unstored) {
@@ -161,7 +179,7 @@ class CatalogList : public CountedWalk {
   // Counts the record if it matches the filter, and returns whether it belongs on the requested
   // page.
   bool is_on_page(const auto& record) {
-    return filter().admits(api::Subject{&record, nullptr, &plan()}) && counts(record.id.value());
+    return filter().admits(api::Subject{&record, nullptr, &plan()}) && counts(shown_id(record));
   }
   void show(json::object object) {
     charge(visits_per_catalog_record);
@@ -175,6 +193,7 @@ class CatalogList : public CountedWalk {
   const bool reads_tags_;
   // The highest label id when the list began. Labels with higher ids are skipped.
   ipam::LabelId last_label_;
+  ipam::LabelTable::NetboxIds imported_;  // as they were when the list began
   std::optional<std::set<ipam::VlanId>> few_vlans_;
 };
 
@@ -196,11 +215,11 @@ api::Body get_from_catalog(const api::Call& call) {
   auto render = [id = id_of(call), display = CatalogDisplay(call, catalog_model_of(call))](
                     const ipam::StateMachine& state) {
     std::optional<json::object> object;
-    if (!display.model().kind) {
-      if (const ipam::Vlan* vlan = state.catalog().vlan(ipam::VlanId(id)))
-        object = show_record(state, display, *vlan);
-    } else if (const auto label = state.catalog().labels().find(ipam::LabelId(id))) {
-      object = show_record(state, display, *label);
+    if (const auto kind = display.model().kind) {
+      if (const auto label = find_label(state, display.caller(), *kind, id))
+        object = display.object(state, *label);
+    } else if (const ipam::Vlan* vlan = state.catalog().vlan(ipam::VlanId(id))) {
+      object = show_record(state, display, *vlan);
     }
     if (!object) return not_found(display.model().noun(), id);
     return answer(200, display.selected(*std::move(object)));

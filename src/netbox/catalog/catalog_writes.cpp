@@ -61,6 +61,7 @@ class CatalogSubmission {
     CatalogRequest request{state, display_.caller(), display_.model(), method_, version};
     for (std::size_t i = 0; i < objects_.size(); ++i) {
       CatalogForm item(request, objects_[i].get_object());
+      if (method_ == http::Method::post) item.form().pass_over({"id"});
       const auto id = id_.empty() ? item.form().number("id") : api::parse_whole_number(id_);
       if (method_ == http::Method::post && id_.empty())
         item.create();

@@ -98,7 +98,8 @@ std::uint64_t LabelCounter::sites_with(ipam::Term term) {
   std::uint64_t count = 0;
   state_.catalog().label_references().visit(term, 0, [&](std::uint64_t id) {
     ++visits_;
-    if (find_label(state_, caller_, ipam::LabelKind::site, id)) ++count;
+    const auto user = state_.catalog().labels().find(ipam::LabelId(id));
+    if (user && user->kind == ipam::LabelKind::site && may_see(state_, caller_, *user)) ++count;
     return true;
   });
   return count;

@@ -32,6 +32,8 @@ void append_resolved_values(std::string& key, const api::Filter& filter) {
       if (const auto* const text = std::get_if<std::string>(&value)) append_to_key(key, *text);
       if (const auto* const number = std::get_if<std::uint64_t>(&value))
         append_to_key(key, std::to_string(*number));
+      if (const auto* const block = std::get_if<api::WantedAddresses>(&value))
+        append_to_key(key, ipam::to_string(block->prefix));
       if (const auto* const place = std::get_if<ipam::VlanPlace>(&value))
         append_to_key(key, fmt::format("{} {}", place->vid, place->group));
     }
@@ -84,6 +86,7 @@ api::Task<http::Response> CountedWalk::read(api::Steps& steps, Bookmarks* cache)
     auto refusal = refuse_unknown_names(filter_, steps.state(), caller_);
     if (refusal) co_return *std::move(refusal);
   }
+  resolve_prefix_ids(filter_, steps.state(), caller_);
   filter_.resolve(steps.state());
   std::optional<api::PinnedPlan> pinned;
   plan_ = &pinned.emplace(steps);

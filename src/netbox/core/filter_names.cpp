@@ -50,9 +50,9 @@ std::string missing_catalog_record(const api::FilterValue& value, const ipam::St
       return fmt::format("no VLAN has the ID {}", id->value());
   const auto* const label = std::get_if<api::LabelReference>(&value);
   if (label == nullptr) return {};
-  if (const auto* const id = std::get_if<ipam::LabelId>(&label->id_or_slug)) {
-    if (find_label(state, caller, label->kind, id->value())) return {};
-    return fmt::format("no {} has the ID {}", ipam::noun_of(label->kind), id->value());
+  if (const auto* const id = std::get_if<std::uint64_t>(&label->id_or_slug)) {
+    if (find_label(state, caller, label->kind, *id)) return {};
+    return fmt::format("no {} has the ID {}", ipam::noun_of(label->kind), *id);
   }
   const auto& slug = std::get<std::string>(label->id_or_slug);
   const ipam::LabelTable& labels = state.catalog().labels();
@@ -91,6 +91,30 @@ void resolve_distinguishers(api::Filter& filter, const ipam::StateMachine& state
   filter = std::move(resolved);
 }
 
+void resolve_prefix_ids(api::Filter& filter, const ipam::StateMachine& state,
+                        const api::Caller& caller) {
+  const std::vector<ipam::NetworkId> ids = filter.network_ids();
+  if (ids.empty()) return;
+  // The first two conditions narrow the walk, and the third pairs each prefix with its own VRF.
+  api::Condition vrfs{.field = api::object_fields::vrf_id};
+  api::Condition blocks{api::object_fields::addresses, {}, api::Comparison::within};
+  api::Condition pairs;
+  for (const ipam::NetworkId id : ids) {
+    const ipam::Network* const network = caller.network(state, id);
+    if (network == nullptr) continue;
+    vrfs.any_of.emplace_back(network->vrf.value());
+    blocks.any_of.emplace_back(api::WantedAddresses(network->prefix));
+    pairs.any_of.emplace_back(
+        api::Predicate([vrf = network->vrf, prefix = network->prefix](const api::Subject& one) {
+          return one.network->vrf == vrf && prefix.contains(one.network->prefix);
+        }));
+  }
+  if (vrfs.any_of.empty()) vrfs.any_of.emplace_back(api::Nothing());
+  filter = filter.without(api::object_fields::network_id);
+  for (const api::Condition* const one : {&vrfs, &blocks, &pairs})
+    if (!one->any_of.empty()) filter.add(*one);
+}
+
 std::optional<http::Response> refuse_unknown_names(const api::Filter& filter,
                                                    const ipam::StateMachine& state,
                                                    const api::Caller& caller) {
@@ -100,6 +124,10 @@ std::optional<http::Response> refuse_unknown_names(const api::Filter& filter,
       if (missing.empty()) missing = missing_catalog_record(value, state, caller);
       if (!missing.empty()) return api::invalid_parameter(missing + ": correct the filter");
     }
+  for (const ipam::NetworkId id : filter.network_ids())
+    if (caller.network(state, id) == nullptr)
+      return api::invalid_parameter(
+          fmt::format("no prefix has the ID {}: correct the filter", id.value()));
   return std::nullopt;
 }
 

@@ -20,4 +20,9 @@ std::optional<http::Response> refuse_unknown_names(const api::Filter& filter,
                                                    const ipam::StateMachine& state,
                                                    const api::Caller& caller);
 
+// Replaces the filter `prefix_id` with conditions that match the addresses inside those prefixes
+// and their subnets. An unknown ID matches nothing.
+void resolve_prefix_ids(api::Filter& filter, const ipam::StateMachine& state,
+                        const api::Caller& caller);
+
 }  // namespace netbox

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "base/try.hpp"
 #include "base/unicode.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/pinned_view.hpp"
 #include "netbox/core/page.hpp"
@@ -56,7 +58,7 @@ bool is_nullable(FilterType type) {
 }
 bool can_be_negated(FilterType type) {
   return type != FilterType::block && type != FilterType::host && type != FilterType::interface &&
-         type != FilterType::search;
+         type != FilterType::search && type != FilterType::prefix_id;
 }
 bool takes_lookup(FilterType type, const Lookup& lookup) {
   if (type == FilterType::catalog_search) return lookup.operand == FilterType::text;
@@ -105,8 +107,7 @@ ParsedFilterValue parse_filter_number(const FilterRow& row, const std::string& t
   if (!number && row.type == FilterType::label_id_or_slug)
     return FilterValue(api::LabelReference{row.kind, text});
   if (!number) return breaks_rule("must be a whole number", text);
-  if (refers_to_label(row.type))
-    return FilterValue(api::LabelReference{row.kind, ipam::LabelId(*number)});
+  if (refers_to_label(row.type)) return FilterValue(api::LabelReference{row.kind, *number});
   if (row.type == FilterType::vrf_id && *number == ipam::vrf_default.value())
     return FilterValue(
         api::VrfName{.name = std::string(ipam::vrf_default_name), .is_netbox_vrf_1 = true});
@@ -148,12 +149,28 @@ ParsedFilterValue parse_filter_value(const FilterRow& row, const std::string& te
   }
 }
 
+// Parses the bound of a lookup such as `__lt` on a string, which may hold a decimal of NetBox.
+ParsedFilterValue parse_decimal_bound(Comparison comparison, const std::string& text) {
+  // A double cannot distinguish larger whole numbers from their neighbors.
+  if (const auto whole = base::parse_integer<std::uint64_t>(text); whole && *whole >= 1ULL << 53U)
+    return FilterValue(*whole);
+  const auto bound = api::parse_filter_decimal(text);
+  if (!bound) return breaks_rule("must be a number", text);
+  const bool is_upper = comparison == Comparison::less || comparison == Comparison::at_most;
+  const bool is_open = comparison == Comparison::less || comparison == Comparison::greater;
+  const double far = is_upper ? -HUGE_VAL : HUGE_VAL;
+  const double near = is_open ? std::nextafter(*bound, far) : *bound;
+  return FilterValue(api::NumberRange{std::min(near, far), std::max(near, far)});
+}
+
 // Parses the value of a filter that has a lookup suffix. For a string lookup, the value must also
 // be valid for the same filter without a suffix.
 ParsedFilterValue parse_lookup_value(const FilterRow& row, const Lookup& lookup,
                                      const std::string& text) {
   if (row.type == FilterType::time && lookup.operand == FilterType::number)
     return parse_filter_time(text);
+  if (row.type == FilterType::custom && lookup.operand == FilterType::number)
+    return parse_decimal_bound(lookup.comparison, text);
   if (lookup.operand != FilterType::text)
     return parse_filter_value({.name = row.name, .type = lookup.operand}, text);
   if (auto plain = parse_filter_value(row, text); !plain) return plain;
@@ -170,7 +187,7 @@ api::Predicate label_lookup(const FilterRow& row, api::Condition names) {
       const auto label = subject.plan->current().catalog().labels().find_name(kind, name);
       if (!label) return kind == ipam::LabelKind::tag && is_slug && names.admits_value(name);
       return is_slug ? names.admits_value(std::string_view(label->slug))
-                     : names.admits_value(label->id.value());
+                     : names.admits_value(label->id_in_netbox_api());
     };
     const api::FieldValue own = names.field(subject, names.key);
     if (const auto* const name = std::get_if<std::string_view>(&own)) return matches(*name);
@@ -198,6 +215,32 @@ base::Result<api::Condition, std::string> typed_bound(const ipam::CustomField& f
     condition.alternatives.back().field = condition.field;  // In NetBox, nothing is inherited.
   }
   return condition;
+}
+
+api::FieldValue selection_field(const api::Subject& subject, const std::string& key) {
+  subject.texts =
+      selected_values(std::get<std::string_view>(api::object_fields::metadata(subject, key)));
+  return std::span<const std::string>(subject.texts);
+}
+
+// Makes an exact comparison of strings match their parts. "null" still finds the unset values.
+void loosen(api::Condition& condition) {
+  condition.comparison = Comparison::contains_folded;
+  for (FilterValue& value : condition.any_of) {
+    const std::string text = base::fold_case(std::get<std::string>(value));
+    if (text.empty())
+      condition.alternatives.push_back({condition.field, condition.key, Comparison::equal, {text}});
+    value = text.empty() ? FilterValue(api::Nothing()) : FilterValue(text);
+  }
+}
+
+// The built-in key `mac` cannot be defined as loose, so its filter accepts every notation.
+void ignore_mac_notation(api::Condition& condition) {
+  for (FilterValue& value : condition.any_of)
+    if (const auto mac = ipam::parse_mac(std::get<std::string>(value))) {
+      value = *mac;
+      condition.comparison = Comparison::same_mac;
+    }
 }
 
 std::string unsupported_lookup(const FilterRow& row) {
@@ -252,6 +295,9 @@ base::Result<api::Condition, std::string> read_condition(const FilterRow& row,
     const std::string normal = ipam::normalized_value(*row.definition, text).value_or("");
     if (!normal.empty() && normal != text) condition.any_of.emplace_back(normal);
   }
+  if (holds_list(row.definition)) condition.field = selection_field;
+  if (lookup == nullptr && matches_loosely(row.definition)) loosen(condition);
+  if (lookup == nullptr && row.key == ipam::mac_key) ignore_mac_notation(condition);
   if (lookup != nullptr && lookup->comparison != Comparison::is_empty && refers_to_label(row.type))
     condition = api::Condition{.any_of = {label_lookup(row, std::move(condition))}};
   condition.is_negated = is_negated;

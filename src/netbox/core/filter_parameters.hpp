@@ -34,6 +34,7 @@ enum class FilterType : std::uint8_t {
   label_id,
   label_id_or_slug,
   vlan_id,
+  prefix_id,  // resolve_prefix_ids() replaces it with the addresses and the VRF of the prefix.
   block,      // 10.0.0.5/24 means 10.0.0.0/24.
   host,       // 10.0.0.5/24 means 10.0.0.5.
   interface,  // 10.0.0.5/24 means 10.0.0.5 with that prefix length.

@@ -11,7 +11,9 @@
 #include "api/core/render.hpp"
 #include "base/text.hpp"
 #include "netbox/core/changelog_message.hpp"
+#include "netbox/core/typed_values.hpp"
 #include "netbox/core/vrf_fields.hpp"
+#include "transfer/rows/tag_lists.hpp"
 
 namespace netbox {
 namespace {
@@ -152,6 +154,17 @@ std::string name_of_tag(const json::value& tag, const ipam::StateMachine& state,
   return id != nullptr && id->is_string() ? text_of(*id) : "";
 }
 
+// Returns the stored form of a multiple selection, or nullopt if the value is no list of choices.
+std::optional<std::string> joined_selection(const json::value& value) {
+  if (!value.is_array()) return std::nullopt;
+  std::vector<std::string> choices;
+  for (const json::value& choice : value.get_array()) {
+    if (choice.is_structured() || is_empty(choice)) return std::nullopt;
+    choices.push_back(text_of(choice));
+  }
+  return transfer::join_tags(choices);
+}
+
 }  // namespace
 
 bool Form::has_value(std::string_view name) const {
@@ -221,6 +234,7 @@ std::optional<std::string> Form::label(std::string_view field, ipam::LabelKind k
   if (!value) return std::nullopt;
   if (is_null_reference(*value)) return "";
   if (const auto found = referenced_label(*value, kind, state, caller)) return found->name;
+  if (field == "scope") return std::nullopt;  // It is read-only in NetBox, so no value is an error.
   reject(field, fmt::format("no {} matches {}: give null, an id, or an object with id, name or "
                             "slug", ipam::noun_of(kind), api::quoted(text_of(*value))));
   return std::nullopt;
@@ -261,7 +275,7 @@ std::optional<std::vector<std::string>> Form::tags(const ipam::StateMachine& sta
   return all;
 }
 
-ipam::MetadataPatch Form::custom_fields() {
+ipam::MetadataPatch Form::custom_fields(const ipam::StateMachine& state, ipam::ObjectKind kind) {
   constexpr std::string_view name = "custom_fields";
   const auto value = take(name);
   ipam::MetadataPatch patch;
@@ -280,11 +294,14 @@ ipam::MetadataPatch Form::custom_fields() {
     const std::string key(field.key());
     reject(name, api::check_text("the name of a field", key, ipam::metadata_key_bytes_max));
     reject(name, api::check_tag("the name of a field", key));
-    if (field.value().is_structured())
-      reject(name, api::quoted(key) + " must be a string, a number, a boolean or null");
+    const bool is_list = holds_list(state.catalog().custom_field(kind, key));
+    const auto selection = is_list ? joined_selection(field.value()) : std::nullopt;
+    if (field.value().is_structured() && !selection)
+      reject(name, api::quoted(key) + (is_list ? " must be an array of nonempty strings, or null"
+                                               : " must be a string, a number, a boolean or null"));
     std::optional<std::string>& entry = patch.entries[key];
-    if (field.value().is_null()) continue;
-    entry = text_of(field.value());
+    if (field.value().is_null() || selection == "") continue;
+    entry = selection ? *selection : text_of(field.value());
     reject(name, api::check_text(api::quoted(key), *entry, ipam::metadata_value_bytes_max));
   }
   return patch;

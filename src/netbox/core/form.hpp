@@ -45,7 +45,7 @@ class Form {
                                                std::string_view field = "tags");
   // Returns true if the field has a value other than null, "" or []. It does not consume the field.
   bool has_value(std::string_view name) const;
-  ipam::MetadataPatch custom_fields();
+  ipam::MetadataPatch custom_fields(const ipam::StateMachine& state, ipam::ObjectKind kind);
   void pass_over(std::initializer_list<std::string_view> names);
 
   void reject(std::string_view name, const api::Complaint& complaint);

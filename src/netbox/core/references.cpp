@@ -66,9 +66,7 @@ bool may_see(const ipam::StateMachine& state, const api::Caller& caller, const i
 
 std::optional<ipam::Label> find_label(const ipam::StateMachine& state, const api::Caller& caller,
                                       ipam::LabelKind kind, std::uint64_t id) {
-  auto label = state.catalog().labels().find(ipam::LabelId(id));
-  if (!label || label->kind != kind) return std::nullopt;
-  return label_if_visible(state, caller, std::move(label));
+  return label_if_visible(state, caller, state.catalog().labels().find_in_netbox_api(kind, id));
 }
 
 std::optional<ipam::Label> find_label(const ipam::StateMachine& state, const api::Caller& caller,
@@ -94,7 +92,7 @@ json::value nested_label(const ipam::StateMachine& state, std::string_view base_
   auto label = state.catalog().labels().find_name(kind, name);
   if (!label && is_tag) label = ipam::Label{.id = {}, .kind = kind, .slug = ipam::slug_of(name)};
   if (!label) return nullptr;
-  const std::uint64_t id = label->id.value();
+  const std::uint64_t id = label->id_in_netbox_api();
   json::object object{{"id", id},
                       {"url", fmt::format("{}/api/{}/{}/", base_url, nested_label_path(kind), id)},
                       {"display", name},

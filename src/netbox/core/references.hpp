@@ -1,5 +1,5 @@
 // Finds the labels and VLANs that NetBox objects refer to, and renders them as nested objects. The
-// NetBox id of a label or VLAN is the number in its ipam id. This code does no I/O.
+// id of a label is its id_in_netbox_api(). This code does no I/O.
 #pragma once
 
 #include <boost/json/value.hpp>

@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/field_values.hpp"
+#include "transfer/text/json_text.hpp"
 
 namespace netbox {
 namespace {
@@ -26,8 +27,31 @@ bool is_shown_as_custom(const ipam::CustomField& field, ipam::ObjectKind kind) {
   return !ipam::is_built_in_key(field.key);
 }
 
+bool holds_list(const ipam::CustomField* field) {
+  return field != nullptr && field->type == ipam::FieldType::text && field->is_multiple;
+}
+
+bool matches_loosely(const ipam::CustomField* field) {
+  return field != nullptr && field->type == ipam::FieldType::text && field->is_loose;
+}
+
+std::vector<std::string> selected_values(std::string_view text) {
+  std::vector<std::string> values;
+  if (text.starts_with('['))
+    if (const auto list = transfer::parse_document(text); list && list->is_array()) {
+      for (const json::value& one : list->get_array()) values.push_back(transfer::text_of(one));
+      return values;
+    }
+  for (const std::string_view one : base::split_list(text, ",;")) values.emplace_back(one);
+  return values;
+}
+
 boost::json::value typed_value(const ipam::CustomField& field, const std::string& text) {
   if (text.empty()) return nullptr;
+  if (holds_list(&field)) {
+    const std::vector<std::string> values = selected_values(text);
+    return json::array(values.begin(), values.end());
+  }
   if (field.type == ipam::FieldType::boolean && ipam::is_normal_value(field, text))
     return text == "true";
   if (field.type == ipam::FieldType::integer && ipam::is_normal_value(field, text))

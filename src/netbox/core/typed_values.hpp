@@ -14,6 +14,12 @@ namespace netbox {
 // Returns false if the key holds a regular NetBox field of this kind of object.
 bool is_shown_as_custom(const ipam::CustomField& field, ipam::ObjectKind kind);
 
+// These two return false for nullptr, which stands for an undefined field.
+bool holds_list(const ipam::CustomField* field);
+bool matches_loosely(const ipam::CustomField* field);
+// Reverses transfer::join_tags(). Unlike split_tags(), it has no limit on the number of values.
+std::vector<std::string> selected_values(std::string_view text);
+
 // An empty value is null, and an invalid one stays a string.
 boost::json::value typed_value(const ipam::CustomField& field, const std::string& text);
 

@@ -4,8 +4,9 @@
 // Tags and metadata are stored as JSON in TEXT columns. The schemas are in migrations.cpp.
 //
 // A released table cannot get another column, so a field that is marked with base::since() has no
-// column. The two timestamps of a VLAN or a label are stored next to its metadata (Extended in
-// tags.hpp). The later flags of a custom field are the higher bits of its column has_column.
+// column. The timestamps of a VLAN or a label, and a label's NetBox ID, are stored next to its
+// metadata (Extended in tags.hpp). The later flags of a custom field are the higher bits of its
+// column has_column.
 #pragma once
 
 #include <fmt/format.h>
@@ -16,6 +17,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "base/text.hpp"
 #include "ipam/model/records/kinds.hpp"
 #include "sqlite/sqlite.hpp"
 #include "state/tables/row.hpp"
@@ -32,6 +34,7 @@ std::tuple<Value&> as_columns(Value& value) {
 template <class Value>
 std::tuple<> as_columns(base::Since<Value>&) {
   static_assert(std::is_same_v<const Value, const ipam::TimeMs> ||
+                std::is_same_v<const Value, const std::uint64_t> ||
                 std::is_same_v<const Value, const bool>);
   return {};
 }
@@ -40,7 +43,8 @@ std::tuple<> as_columns(base::Since<Value>&) {
 template <class Record, class Bool>
 std::vector<Bool*> flags_in_column([[maybe_unused]] Record& record, Bool& first) {
   if constexpr (std::is_same_v<const Record, const ipam::CustomField>)
-    if (&first == &record.has_column) return {&first, &record.is_inherited};
+    if (&first == &record.has_column)
+      return {&first, &record.is_inherited, &record.is_loose, &record.is_multiple};
   return {&first};
 }
 
@@ -65,6 +69,8 @@ std::string metadata_with_times(const Record& record) {
   ExtendedWriter extended;
   extended.add_time("created_at", record.created_at);
   extended.add_time("updated_at", record.updated_at);
+  if constexpr (std::is_same_v<Record, ipam::Label>)
+    if (record.netbox_id != 0) extended.add("netbox_id", std::to_string(record.netbox_id));
   return extended.json(record.metadata).value_or("{}");
 }
 
@@ -77,6 +83,11 @@ bool read_metadata_with_times(std::string_view text, Record& record) {
   record.metadata = std::move(extended->metadata);
   record.created_at = created_at.value_or(0);
   record.updated_at = updated_at.value_or(0);
+  if constexpr (std::is_same_v<Record, ipam::Label>)
+    if (const auto id = extended->fields.find("netbox_id"); id != extended->fields.end()) {
+      record.netbox_id = base::parse_integer<std::uint64_t>(id->second).value_or(0);
+      if (record.netbox_id == 0) return false;
+    }
   return created_at && updated_at;
 }
 

@@ -73,6 +73,7 @@ ipam::NetworkExtras read_network_extras(const Row& row) {
   Extended extended = read_extended("networks", row, 13);
   extras.metadata = std::move(extended.metadata);
   extras.is_pool = extended.fields.contains("pool");
+  extras.is_only_prefix = extended.fields.contains("only_prefix");
   extras.comments = std::move(extended.fields["comments"]);
   return extras;
 }
@@ -93,6 +94,7 @@ void put_network(Target& target, const ipam::Network& network) {
   ExtendedWriter extended;
   extended.add("comments", extras.comments);
   if (extras.is_pool) extended.add("pool", "true");
+  if (extras.is_only_prefix) extended.add("only_prefix", "true");
   const std::optional<std::string> metadata = extended.json(extras.metadata);
   put_row(target, "networks", network.id.value(), ipam::to_string(network.prefix),
           network.description, to_json(network.tags), network.created_at, network.updated_at,

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "base/text.hpp"
+#include "ipam/model/catalog/label_references.hpp"
 #include "transfer/documents/netbox_records.hpp"
 #include "transfer/documents/netbox_values.hpp"
 #include "transfer/rows/row_values.hpp"
@@ -197,6 +198,12 @@ class Converter {
         overflow_.add("aggregate tags", join_tags(aggregate.tags));
     }
     place_overflow(&prefix.comments);
+    if (!record_.number) return;
+    findings_.add_warning(
+        {record_.position,
+         fmt::format("the aggregate {} (NetBox ID {}) is merged into the equal prefix, which keeps "
+                     "its own ID and gains the aggregate's values",
+                     ipam::to_string(prefix.prefix), *record_.number)});
   }
 
   Object allocation() {
@@ -213,6 +220,7 @@ class Converter {
       row.hostname = *std::move(hostname);
     else
       row.name = name;
+    if (row.hostname + "." == name) keep("dns_name_final_dot", "true", row.metadata);
     row.description = description();
     row.comments = comments();
     row.tags = records_.tags_of(record_);
@@ -233,9 +241,9 @@ class Converter {
     const Range range = checked(read_range(text("start_address"), text("end_address")));
     row.first = range.first;
     row.last = range.last;
-    row.reason = description_and_comments();
     row.tags = records_.tags_of(record_);
     row.metadata = metadata();
+    row.reason = description_beside(row.metadata);
     add_mask(text("start_address"), row.metadata);
     drop_active(row.metadata);
     recognize_dhcp_tag(row);
@@ -250,9 +258,9 @@ class Converter {
     if (!vid) return std::nullopt;
     VlanRow row{.group = tidy("group", records_.group_of(fields_)), .vid = *vid};
     row.name = tidy_text("name");
-    row.description = description_and_comments();
     row.tags = records_.tags_of(record_);
     row.metadata = metadata();
+    row.description = description_beside(row.metadata);
     // A status that an installation has defined for itself stays in the metadata.
     row.status = ipam::parse_vlan_status(word_of(text("status")));
     if (row.status) row.metadata.erase("status");
@@ -369,6 +377,14 @@ class Converter {
     if (both.size() > room) overflow_.add(more.empty() ? "description" : "comments", both);
     return std::string(beginning_within(both, room));
   }
+  // The NetBox API reads the comments of a VLAN or a range from its metadata, if they fit there.
+  std::string description_beside(ipam::Metadata& metadata) {
+    if (comments().size() > ipam::metadata_value_bytes_max ||
+        find(custom_values_of(record_), "comments") != nullptr)
+      return description_and_comments();
+    keep("comments", comments(), metadata);
+    return description();
+  }
 
   ipam::Metadata metadata() {
     ipam::Metadata metadata;
@@ -404,8 +420,8 @@ class Converter {
       else if (held != nullptr)
         warn(name, "goes into the comments if the built-in field of that name has a value");
       if (!is_json && given.is_array() && given.get_array().size() > 1)
-        warn(name, fmt::format("has several values, which become one string. To find one of them "
-                               "in the NetBox API, use the filter cf_{}__ic", key));
+        warn(name, "has several values, which are stored as one string. The NetBox API separates "
+                   "them only in a field that is defined as a multiple selection");
       keep(key, value, metadata);
     }
   }
@@ -505,6 +521,11 @@ using LabelNames = std::set<std::pair<ipam::LabelKind, std::string>>;
 LabelNames labels_used_by(const std::vector<Row>& rows) {
   LabelNames names;
   const auto add = [&names]<class Any>(const Any& row) {
+    if constexpr (std::is_same_v<Any, VlanRow>)
+      if (!row.group.empty()) names.emplace(ipam::LabelKind::vlan_group, row.group);
+    if constexpr (std::is_same_v<Any, LabelRow>)
+      for (const auto& one : ipam::references_of({{}, row.kind, row.name, {}, {}, row.metadata}))
+        names.emplace(one.kind, one.name);
     if constexpr (requires { row.tags; }) {
       for (const std::string& tag : row.tags) names.emplace(ipam::LabelKind::tag, tag);
       for (const auto& [key, value] : row.metadata) {
@@ -518,8 +539,7 @@ LabelNames labels_used_by(const std::vector<Row>& rows) {
   return names;
 }
 
-// Appends the labels that occur only nested in other records and have a slug of their own, because
-// NetBox clients find labels by their slugs.
+// Appends the labels that occur only nested in other records, if they have an ID or a slug to keep.
 void add_nested_labels(const NetboxRecords& records, std::vector<Row>& rows) {
   LabelNames missing = labels_used_by(rows);
   for (const Row& row : rows)
@@ -527,14 +547,19 @@ void add_nested_labels(const NetboxRecords& records, std::vector<Row>& rows) {
       missing.erase({label->kind, label->name});
   const auto add = [&](const NetboxRecord& record, ipam::LabelKind kind, const json::value* value) {
     if (value == nullptr || !value->is_object()) return;
+    LabelRow label{.kind = kind, .is_implied = true};
+    label.name = kind == ipam::LabelKind::vlan_group
+                     ? records.group_of(*record.fields)
+                     : records.name_of(*value, model_of(ipam::to_string(kind)));
+    if (!missing.contains({kind, label.name})) return;
     const json::value* const slug = find(value->get_object(), "slug");
-    if (slug == nullptr || !ipam::is_slug(text_of(*slug))) return;
-    const std::string name = records.name_of(*value, model_of(ipam::to_string(kind)));
-    if (missing.erase({kind, name}) == 0 || text_of(*slug) == ipam::slug_of(name)) return;
-    rows.push_back({record.position, LabelRow{.kind = kind,
-                                              .name = name,
-                                              .slug = text_of(*slug),
-                                              .is_implied = true}});
+    if (slug != nullptr && ipam::is_slug(text_of(*slug))) label.slug = text_of(*slug);
+    const json::value* const id = find(value->get_object(), "id");
+    const auto number = base::parse_integer<std::uint64_t>(id && record.number ? text_of(*id) : "");
+    if (!number && (label.slug.empty() || label.slug == ipam::slug_of(label.name))) return;
+    missing.erase({kind, label.name});
+    rows.push_back({record.position, std::move(label)});
+    if (record.number) rows.back().netbox_id = ipam::NetboxId{number.value_or(0)};
   };
   for (const NetboxRecord& record : records.all()) {
     const json::object& fields = *record.fields;
@@ -544,10 +569,12 @@ void add_nested_labels(const NetboxRecords& records, std::vector<Row>& rows) {
       add(record, kind, find(fields, ipam::to_string(kind)));
     if (const json::value* type = find(fields, "scope_type"); type && text_of(*type) == "dcim.site")
       add(record, ipam::LabelKind::site, find(fields, "scope"));
+    if (record.model == "ipam.vlan")
+      add(record, ipam::LabelKind::vlan_group, find(fields, "group"));
   }
 }
 
-// Appends the VLANs, and the labels that differ from those which the other rows imply.
+// Appends the VLANs, and the labels that have an ID or differ from those which other rows imply.
 void add_catalog_rows(const NetboxRecords& records, std::vector<Row>& rows, Findings& findings) {
   const bool has_other_rows = !rows.empty();
   for (const NetboxRecord& record : records.all()) {
@@ -572,7 +599,7 @@ void add_catalog_rows(const NetboxRecords& records, std::vector<Row>& rows, Find
     if (!used) used = labels_used_by(rows);
     const bool is_plain = (label->slug.empty() || label->slug == ipam::slug_of(label->name)) &&
                           label->description.empty() && label->metadata.empty();
-    if (!is_plain || !used->contains({*kind, label->name}))
+    if (record.number || !is_plain || !used->contains({*kind, label->name}))
       rows.push_back({record.position, *std::move(label)});
   }
 }
@@ -641,49 +668,25 @@ void add_host_networks(const NetboxRecords& records, const std::vector<Row>& row
                                fmt::join(named, ", ")));
 }
 
-// A label has no ID to keep, because the five kinds of labels share their ids here.
 void add_netbox_ids(const NetboxRecords& records, std::vector<Row>& rows) {
-  for (Row& row : rows) {
-    const NetboxRecord& record = records.all().at(row.position - 1);
-    if (!record.number) continue;
-    row.netbox_id = std::holds_alternative<LabelRow>(row.object)
-                        ? ipam::NetboxId()
-                        : ipam::NetboxId{*record.number, record.model == "ipam.aggregate"};
-  }
+  for (Row& row : rows)
+    if (const NetboxRecord& record = records.all().at(row.position - 1); record.number)
+      row.netbox_id = ipam::NetboxId{*record.number, record.model == "ipam.aggregate"};
 }
 
-// The NetBox API also shows a container without a parent as an aggregate. Such a prefix must give
-// up its ID if another aggregate had the same one.
-void avoid_aggregate_ids(const NetboxRecords& records, std::vector<Row>& rows, Findings& findings) {
-  std::set<ipam::Prefix> prefixes;
-  for (const Row& row : rows)
-    if (const auto* network = std::get_if<NetworkRow>(&row.object))
-      if (network->vrf.empty()) prefixes.insert(network->prefix);
+// The NetBox API also shows a container as an aggregate, unless another aggregate had its ID.
+void avoid_aggregate_ids(const NetboxRecords& records, std::vector<Row>& rows) {
   std::map<std::uint64_t, ipam::Prefix> aggregates;
   for (const NetboxRecord& record : records.all())
     if (record.model == "ipam.aggregate" && record.number)
       if (const json::value* text = find(*record.fields, "prefix"))
         if (const auto prefix = read_network(text_of(*text))) aggregates[*record.number] = *prefix;
-  const auto has_parent = [&prefixes](ipam::Prefix prefix) {
-    while (prefix.length-- > 0) {
-      prefix.base.value &= prefix.mask();
-      if (prefixes.contains(prefix)) return true;
-    }
-    return false;
-  };
   for (Row& row : rows) {
     const auto* const network = std::get_if<NetworkRow>(&row.object);
-    if (network == nullptr || !row.netbox_id || !network->vrf.empty()) continue;
+    if (network == nullptr || !row.netbox_id || network->status != "container") continue;
     const auto other = aggregates.find(row.netbox_id->wanted());
-    if (other == aggregates.end() || other->second == network->prefix ||
-        network->status != "container" || has_parent(network->prefix))
-      continue;
-    findings.warn(row.position,
-                  fmt::format("{} does not keep its NetBox ID {}, because the aggregate {} had the "
-                              "same ID: update the clients that use the old ID",
-                              ipam::to_string(network->prefix), other->first,
-                              ipam::to_string(other->second)));
-    row.netbox_id.emplace();
+    if (other != aggregates.end() && other->second != network->prefix)
+      row.derived.emplace_back(ipam::only_prefix_mark);
   }
 }
 
@@ -761,13 +764,13 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
       rows.push_back({record.position, std::move(object)});
     }
   add_catalog_rows(records, rows, findings);
-  add_nested_labels(records, rows);
   add_netbox_ids(records, rows);
+  add_nested_labels(records, rows);
   add_host_networks(records, rows, findings);
   warn_of_unnamed("site", "dcim.site", rows, findings);
   warn_of_unnamed("interface", "contenttypes, dcim and virtualization", rows, findings);
-  avoid_aggregate_ids(records, rows, findings);
   std::vector<UsedBlock> blocks = compare_vrfs(records, rows);
+  avoid_aggregate_ids(records, rows);
   std::optional<ipam::NetboxId> spare_id;
   for (Row& row : rows) {
     if (row.netbox_id) spare_id.emplace();

@@ -76,6 +76,9 @@ SourceField netbox_field_of(const boost::json::object& record) {
   else if (type == "date") field.type = ipam::FieldType::date;
   else if (type == "select") field.type = ipam::FieldType::choice;
   else if (type != "text") source.other_type = type;
+  field.is_multiple = type == "multiselect";
+  field.is_loose = is_one_of(type, {"text", "longtext", "url"}) &&
+                   is_one_of(text_in_definition(record, "filter_logic"), {"", "loose"});
   field.is_required = text_in_definition(record, "required") == "true";
   field.default_value = text_in_definition(record, "default");
   field.label = text_in_definition(record, "label");

@@ -23,6 +23,8 @@ void visit_definition(auto& field, const auto& visit) {
   visit("description", field.description);
   visit("column", field.has_column);
   visit("inherited", field.is_inherited);
+  visit("loose", field.is_loose);
+  visit("multiple", field.is_multiple);
 }
 
 struct DefinitionWriter {

@@ -616,8 +616,6 @@ Reading object_of(std::vector<Field> fields) {
       (std::holds_alternative<AllocationRow>(*reading.object) ||
        std::holds_alternative<ReservationRow>(*reading.object)))
     reading.derived.push_back(std::string(stated_status_mark) + cleaned(base::trim(status)));
-  // The five kinds of labels share their ids, so none can keep that of NetBox.
-  if (reading.netbox_id && named == Type::label) reading.netbox_id.emplace();
   if (reading.object) set_revision(*reading.object, revision);
   return reading;
 }

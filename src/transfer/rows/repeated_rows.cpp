@@ -310,6 +310,12 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
                 findings);
   first.object = std::move(combined);
   first.column_values = std::move(column_values);
+  if (first.netbox_id && row.netbox_id && first.netbox_id != row.netbox_id)
+    if (const auto lost = std::min(first.netbox_id->wanted(), row.netbox_id->wanted()); lost != 0)
+      findings.add_warning({row.position,
+                            fmt::format("{}, so its NetBox ID {} is not kept: update the clients "
+                                        "that use it", repetition_text(first, row), lost),
+                            row.source});
   // The higher ID stays, because the server then never gives the lower one to another object.
   if (row.netbox_id && (!first.netbox_id || first.netbox_id->wanted() < row.netbox_id->wanted()))
     first.netbox_id = row.netbox_id;

@@ -25,8 +25,8 @@ TEST_CASE("a Django fixture: references by number, later ones too, become names"
 {"model":"ipam.rir","pk":1,"fields":{"name":"ARIN"}},
 {"model":"tenancy.tenant","pk":5,"fields":{"name":"Initech"}}])");
   REQUIRE(result.errors.empty());
-  REQUIRE(result.rows.size() == 8);
-  CHECK(std::get<ReservationRow>(result.rows[7].object).reason ==
+  REQUIRE(result.rows.size() == 10);
+  CHECK(std::get<ReservationRow>(result.rows[9].object).reason ==
         "Used by 10.0.0.0/24 in the VRF Blue");
   CHECK(result.rows[6].object == Object(VlanRow{.vid = 100, .name = "Data", .is_implied = true}));
   CHECK(result.rows[0].object == Object(VrfRow{"Blue", "rd 65000:1; tenant Initech"}));
@@ -65,7 +65,10 @@ TEST_CASE("answers of the REST API carry what they refer to") {
 {"results":[{"id":1,"address":"10.0.0.5/24","vrf":"Blue","status":{"value":"active"},
  "dns_name":"web"},{"id":9,"colour":"red"}]}])");
   REQUIRE(result.errors.empty());
-  REQUIRE(result.rows.size() == 2);
+  REQUIRE(result.rows.size() == 3);
+  CHECK(result.rows[2].object ==
+        Object(LabelRow{ipam::LabelKind::tag, "prod", "prod", "", {}, true}));
+  CHECK((result.rows[2].netbox_id == ipam::NetboxId{1}));
   CHECK(result.rows[0].object ==
         Object(NetworkRow{"Blue", *ipam::parse_prefix("10.0.0.0/24"), "", {"prod"}, "active",
                           {{"tenant", "Initech"}}}));
@@ -122,7 +125,9 @@ TEST_CASE("an aggregate that is a prefix, too, is one network; tags come by thei
  "object_id":7}},
 {"model":"ipam.prefix","pk":7,"fields":{"prefix":"198.51.100.0/24","status":"active",
  "description":"Public"}}])");
-  CHECK(result.only<NetworkRow>() ==
+  REQUIRE(result.rows.size() == 2);
+  CHECK(std::get<LabelRow>(result.rows[1].object).name == "web");
+  CHECK(std::get<NetworkRow>(result.rows[0].object) ==
         NetworkRow{"", *ipam::parse_prefix("198.51.100.0/24"), "Public", {"web"}, "active",
                    {{"rir", "RIPE"}}});
 }

@@ -98,7 +98,7 @@ TEST_CASE("NetBox's CSV exports give VLANs and link prefixes to them") {
   CHECK(network_metadata(prefixes, 0).at("vlan_group") == "Core");
 }
 
-TEST_CASE("NetBox's records give VLANs, and labels that the other rows do not imply") {
+TEST_CASE("NetBox's records give VLANs and labels") {
   const Read file = read(Format::netbox, R"json([
 {"model":"ipam.prefix","pk":1,"fields":{"prefix":"10.0.0.0/24","site":1,"vlan":1}},
 {"model":"ipam.prefix","pk":2,"fields":{"prefix":"10.0.1.0/24","site":1,"vlan":2}},
@@ -109,14 +109,14 @@ TEST_CASE("NetBox's records give VLANs, and labels that the other rows do not im
  "[\"{\\\"bounds\\\": \\\"[)\\\", \\\"lower\\\": \\\"100\\\", \\\"upper\\\": \\\"200\\\"}\"]"}},
 {"id":2,"url":"http://n/api/ipam/vlan-groups/2/","name":"Edge","slug":"edge","vlan_count":3,
  "vid_ranges":[[100,199],[300,399]]}])json");
-  REQUIRE(file.rows.size() == 6);
+  REQUIRE(file.rows.size() == 7);
   CHECK(network_metadata(file, 0).at("vlan_group") == "Core");
   CHECK(network_metadata(file, 1).at("vlan_group").empty());
   CHECK(std::get<VlanRow>(file.rows[2].object).group == "Core");
   constexpr auto group = ipam::LabelKind::vlan_group;
-  CHECK(file.rows[4].object ==
-        Object(LabelRow{group, "Core", "c", "", {{"vid_ranges", "100-199"}}, true}));
   CHECK(file.rows[5].object ==
+        Object(LabelRow{group, "Core", "c", "", {{"vid_ranges", "100-199"}}, true}));
+  CHECK(file.rows[6].object ==
         Object(LabelRow{group, "Edge", "edge", "", {{"vid_ranges", "100-199,300-399"}}, true}));
   CHECK(file.ignored.empty());
 }

@@ -143,13 +143,17 @@ SourceList FieldImport::report() {
     return list;
   }
   const bool would_arrive = has_rows_ && context_.arguments.has("dry-run");
-  std::vector<std::string> commands;
+  std::vector<std::string> commands, exact;
   for (const transfer::SourceField& source : fields_) {
     const auto* const held = arrived_field(*stored, source.field);
     if (held != nullptr && context_.arguments.has("custom-fields"))
       warn_of_misfits(held->first, source.field.key);
     if (source.is_status) continue;
     ++list.count;
+    const bool is_coming = held == nullptr && would_arrive && source.obstacle.empty();
+    const bool has_flag = held != nullptr && (held->second.is_loose || held->second.is_multiple);
+    if ((source.field.is_loose || source.field.is_multiple) && !is_coming && !has_flag)
+      exact.push_back(source.field.key);
     if (!source.obstacle.empty() || (held == nullptr && !would_arrive)) {
       ++list.left_out;
     } else if (held != nullptr && source.field.is_required && !held->second.is_required) {
@@ -160,6 +164,9 @@ SourceList FieldImport::report() {
           fmt::format("`ipam field edit {} --required`", shell_word(needs_id ? held->first : key)));
     }
   }
+  if (!exact.empty())
+    warn(fmt::format("unlike in NetBox, the filter cf_NAME matches only the complete value of "
+                     "{:?}. To find a part, use cf_NAME__ic", fmt::join(exact, ", ")));
   if (!commands.empty())
     warn(fmt::format("the source's required fields are optional here. When all clients supply "
                      "their values, run {}", fmt::join(commands, ", ")));

@@ -14,6 +14,13 @@ bool ImportSpool::add(const transfer::Row& row) {
   if (const auto& id = row.netbox_id) {
     line.json.insert(line.json.rfind('}'), R"(,"id":")" + transfer::netbox_id_text(*id) + '"');
     order.kind = std::holds_alternative<transfer::AllocationRow>(row.object) ? 2 : 1;
+    // A label that an earlier batch refers to would already exist, and so lose its ID.
+    using enum ipam::LabelKind;
+    if (const auto* const label = std::get_if<transfer::LabelRow>(&row.object))
+      for (const ipam::LabelKind kind : {tag, tenant, role, site, vlan_group}) {
+        ++order.kind;
+        if (kind == label->kind) break;
+      }
     order.id = id->wanted() != 0 ? id->wanted() : UINT64_MAX;
   }
   ++count_;

@@ -40,12 +40,6 @@ class NetboxDownload {
     }
     TRY_VOID(add_sites_of_locations());
     TRY_VOID(add_mac_addresses());
-    const auto is_label = [](std::string_view kind) {
-      return transfer::is_one_of(kind, {"sites", "tenants", "roles", "tags", "VLAN groups"});
-    };
-    if (std::ranges::any_of(kinds_, is_label))
-      findings_.warn(0, "sites, tenants, roles, tags and VLAN groups get new IDs: update the "
-                        "clients that use the old ones, as in the filter tenant_id");
     std::vector<transfer::SourceField> fields = read_fields();
     std::vector<std::string> json_fields;
     for (const transfer::SourceField& one : fields)

@@ -1,5 +1,6 @@
 #include "ipam/index/catalog/label_table.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <limits>
 #include <utility>
@@ -10,8 +11,8 @@ namespace ipam {
 namespace {
 
 // Each label is stored as one block of bytes, which holds the block's size, the encoded label and
-// the label's two timestamps. The slug is omitted if it equals the name. The timestamps are stored
-// as varints, which take less than half the space of their usual encoding.
+// its two timestamps and NetBox ID. The slug is omitted if it equals the name. The timestamps are
+// stored as varints, which take less than half the space of their usual encoding.
 using LabelBlockSize = std::uint16_t;
 constexpr unsigned label_encoding_without_times = 3;
 
@@ -26,10 +27,12 @@ const char* pack_label(Label label) {
   base::Encoder out(label_encoding_without_times);
   const TimeMs created_at = std::exchange(label.created_at, 0);
   const TimeMs updated_at = std::exchange(label.updated_at, 0);
+  const std::uint64_t netbox_id = std::exchange(label.netbox_id, 0);
   put(out, label);
   ASSERT(out.ok());
   out.varint(static_cast<std::uint64_t>(created_at));
   out.varint(static_cast<std::uint64_t>(updated_at));
+  out.varint(netbox_id);
   const base::BytesView bytes = out.view();
   ASSERT(bytes.size() <= std::numeric_limits<LabelBlockSize>::max());
   const auto size = static_cast<LabelBlockSize>(bytes.size());
@@ -45,6 +48,7 @@ Label unpack_label(const char* block) {
   get(in, label);
   label.created_at = static_cast<TimeMs>(in.varint());
   label.updated_at = static_cast<TimeMs>(in.varint());
+  label.netbox_id = in.varint();
   if (label.slug.empty()) label.slug = label.name;
   return label;
 }
@@ -89,6 +93,21 @@ std::optional<Label> LabelTable::find_slug(LabelKind kind, std::string_view slug
   return find(kind, slug, &Label::slug);
 }
 
+std::optional<Label> LabelTable::find_in_netbox_api(LabelKind kind, std::uint64_t id) const {
+  const auto imported = by_netbox_id_.find({kind, id});
+  auto label = find(imported != by_netbox_id_.end() ? imported->second : LabelId(id));
+  if (label && (label->kind != kind || label->id_in_netbox_api() != id)) label.reset();
+  return label;
+}
+
+LabelTable::NetboxIds LabelTable::netbox_ids(LabelKind kind) const {
+  NetboxIds ids;
+  for (auto it = by_netbox_id_.lower_bound({kind, 0});
+       it != by_netbox_id_.end() && it->first.first == kind; ++it)
+    ids.emplace_back(it->first.second, it->second);
+  return ids;
+}
+
 void LabelTable::visit(LabelId from, const std::function<bool(const Label&)>& visit) const {
   for (auto it = by_id_.lower_bound(from); it != by_id_.end(); ++it)
     if (!visit(unpack_label(*it))) return;
@@ -110,6 +129,8 @@ void LabelTable::add(const Label& label) {
   by_text_.add(Term::label(label.kind, label.name), label.id.value());
   by_text_.add(Term::label(label.kind, label.slug), label.id.value());
   by_text_.add(term_of_kind(label.kind), label.id.value());
+  if (label.netbox_id != 0) by_netbox_id_[{label.kind, label.netbox_id}] = label.id;
+  highest_netbox_id_ = std::max(highest_netbox_id_, label.netbox_id);
 }
 
 Label LabelTable::remove(LabelId id) {
@@ -119,6 +140,7 @@ Label LabelTable::remove(LabelId id) {
   by_text_.remove(Term::label(label.kind, label.name), id.value());
   by_text_.remove(Term::label(label.kind, label.slug), id.value());
   by_text_.remove(term_of_kind(label.kind), id.value());
+  by_netbox_id_.erase({label.kind, label.netbox_id});
   by_id_.erase(id);
   delete[] block;
   return label;

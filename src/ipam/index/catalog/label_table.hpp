@@ -3,8 +3,11 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "ipam/index/btree.hpp"
 #include "ipam/index/lookups/term_index.hpp"
@@ -22,6 +25,13 @@ class LabelTable {
   std::optional<Label> find(LabelId id) const;
   std::optional<Label> find_name(LabelKind kind, std::string_view name) const;
   std::optional<Label> find_slug(LabelKind kind, std::string_view slug) const;
+  // Finds a label by its id_in_netbox_api().
+  std::optional<Label> find_in_netbox_api(LabelKind kind, std::uint64_t id) const;
+  // Returns the labels of a kind that have a `netbox_id`, in the order of that ID.
+  using NetboxIds = std::vector<std::pair<std::uint64_t, LabelId>>;
+  NetboxIds netbox_ids(LabelKind kind) const;
+  // This includes the labels that were removed since the load, so no decision may depend on it.
+  std::uint64_t highest_netbox_id() const { return highest_netbox_id_; }
   // Visits the labels in id order, starting at `from`, until the callback returns false.
   void visit(LabelId from, const std::function<bool(const Label&)>& visit) const;
   // Like the function above, but visits only the labels of one kind.
@@ -44,6 +54,8 @@ class LabelTable {
   BTree<const char*, IdOf> by_id_;
   // Indexes the labels by name, by slug and by kind.
   TermIndex by_text_;
+  std::map<std::pair<LabelKind, std::uint64_t>, LabelId> by_netbox_id_;
+  std::uint64_t highest_netbox_id_ = 0;
 };
 
 }  // namespace ipam

@@ -36,11 +36,15 @@ struct CustomField {
   TimeMs updated_at = 0;  // 0 until the first edit
   // Allocations and reservations read their network's value, and a new subnet copies its parent's.
   bool is_inherited = false;
+  // These two affect only the NetBox API, and only if the type is text.
+  bool is_loose = false;     // A filter matches a part of the value, in any letter case.
+  bool is_multiple = false;  // The value is a list.
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.key, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
           it.description, it.has_column, it.revision, it.created_at, it.updated_at,
-          base::since(7, it.is_inherited));
+          base::since(7, it.is_inherited), base::since(7, it.is_loose),
+          base::since(7, it.is_multiple));
   }
   friend bool operator==(const CustomField&, const CustomField&) = default;
 };

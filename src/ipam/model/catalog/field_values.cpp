@@ -79,7 +79,8 @@ std::optional<Error> check_built_in_field(const CustomField& field) {
   for (const auto& [member, is_set] :
        {std::pair{"choices", !field.choices.empty()}, {"type", field.type != FieldType::text},
         {"default", !field.default_value.empty()}, {"label", !field.label.empty()},
-        {"column", field.has_column}, {"inherited", field.is_inherited}})
+        {"column", field.has_column}, {"inherited", field.is_inherited}, {"loose", field.is_loose},
+        {"multiple", field.is_multiple}})
     if (is_set)
       return invalid_definition(
           member, fmt::format("{} must be left out, because {} is built in and can only be made "

@@ -45,13 +45,30 @@ struct Label {
   // The creation time. It is 0 if the label was created before command version 4.
   TimeMs created_at = 0;
   TimeMs updated_at = 0;  // 0 until the first edit
+  // The ID that an imported label had in NetBox, or 0. NetBox numbers each kind separately, so it
+  // cannot be `id`. It is below `id`, so no later label gets it from the counter.
+  std::uint64_t netbox_id = 0;
+
+  // It is unique within the kind, and never changes.
+  std::uint64_t id_in_netbox_api() const { return netbox_id != 0 ? netbox_id : id.value(); }
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.kind, it.name, it.slug, it.description, it.metadata, it.revision,
-          it.is_implicit, base::since(4, it.created_at), base::since(4, it.updated_at));
+          it.is_implicit, base::since(4, it.created_at), base::since(4, it.updated_at),
+          base::since(7, it.netbox_id));
   }
   friend bool operator==(const Label&, const Label&) = default;
 };
+
+// A NetBox file that only refers to a label gives it a name, a slug and an ID. Returns true if a
+// later row with that ID brings the remaining values.
+bool is_completed_by(const Label& label, const auto& row, std::uint64_t netbox_id) {
+  const auto is_bare = [](const auto& it) {
+    return it.description.empty() && it.metadata.empty();
+  };
+  return netbox_id != 0 && label.netbox_id == netbox_id && label.updated_at == 0 &&
+         is_bare(label) && !is_bare(row);
+}
 
 // A slug has 1 to slug_bytes_max ASCII letters, digits, hyphens and underscores, as in NetBox.
 bool is_slug(std::string_view text);

@@ -130,10 +130,13 @@ struct CreateCustomField {
   std::string description = {};
   bool has_column = false;
   bool is_inherited = false;
+  bool is_loose = false;
+  bool is_multiple = false;
 
   static void fields(auto& it, auto visit) {
     visit(it.key, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
-          it.description, it.has_column, base::since(7, it.is_inherited));
+          it.description, it.has_column, base::since(7, it.is_inherited),
+          base::since(7, it.is_loose), base::since(7, it.is_multiple));
   }
   friend bool operator==(const CreateCustomField&, const CreateCustomField&) = default;
 };
@@ -153,10 +156,13 @@ struct UpdateCustomField {
   std::optional<std::string> description = {};
   std::optional<bool> has_column = {};
   std::optional<bool> is_inherited = {};
+  std::optional<bool> is_loose = {};
+  std::optional<bool> is_multiple = {};
 
   static void fields(auto& it, auto visit) {
     visit(it.id, it.kinds, it.type, it.choices, it.is_required, it.default_value, it.label,
-          it.description, it.has_column, base::since(7, it.is_inherited));
+          it.description, it.has_column, base::since(7, it.is_inherited),
+          base::since(7, it.is_loose), base::since(7, it.is_multiple));
   }
   friend bool operator==(const UpdateCustomField&, const UpdateCustomField&) = default;
 };

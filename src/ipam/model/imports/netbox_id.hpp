@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "ipam/model/model.hpp"
 
@@ -18,6 +19,15 @@ inline constexpr std::uint64_t spare_ids_step = 1'000'000;
 // stops accepting 1 for the global table.
 bool is_netbox_vrf_1_retired(const auto& plan) {
   return plan.vrf(VrfId(spare_ids_step)) != nullptr;
+}
+
+// This entry among the derived fields of a row sets NetworkExtras::is_only_prefix in a new network.
+inline constexpr std::string_view only_prefix_mark = "only_prefix";
+
+// Returns whether the NetBox API also shows the network as an aggregate.
+inline bool is_netbox_aggregate(const Network& network, const NetworkContext& context) {
+  return network.vrf == vrf_default && network.status() == NetworkStatus::container &&
+         !context.parent_id && !network.extras->is_only_prefix;
 }
 
 struct NetboxId {

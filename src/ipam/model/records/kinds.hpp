@@ -174,6 +174,10 @@ struct RecordKind<CustomField> {
                       "flag that gives the field a column in tables"});
     visit(RecordField{"inherited", &It::is_inherited, &Create::is_inherited, &Update::is_inherited,
                       "flag that passes a network's value on to its hosts and new subnets"});
+    visit(RecordField{"loose", &It::is_loose, &Create::is_loose, &Update::is_loose,
+                      "flag that makes the NetBox API match a part of a text field, in any case"});
+    visit(RecordField{"multiple", &It::is_multiple, &Create::is_multiple, &Update::is_multiple,
+                      "flag that makes the NetBox API treat a text field as a list"});
   }
 };
 

@@ -289,7 +289,12 @@ Outcome Decision::decide(const CreateLabel& command) {
     if (label.slug.empty()) label.slug = existing->slug;
   }
   if (auto error = check_unique(labels, label)) return *std::move(error);
-  if (!label.id) label.id = implied.next_id<Label>();
+  // An implicit label keeps the ID that clients have already seen.
+  if (!label.id) {
+    label.id = implied.next_id<Label>();
+    if (!labels.find_in_netbox_api(label.kind, netbox_id_of_label))
+      label.netbox_id = netbox_id_of_label;
+  }
   if (label.slug.empty()) label.slug = implied.free_slug(label.kind, label.name, label.id);
   label = put_record(*this, label);
   audit("label_created", to_string(label.id), "Created " + title_of(label));

@@ -369,11 +369,6 @@ std::optional<PlanObject> object_of_row(const Decision& decision, const CommandB
   return object_at(decision.plan, row);
 }
 
-std::uint64_t number_of_holder(const AddressPlan& plan, const CommandBody& row) {
-  const auto held = object_at(plan, row);
-  return held && !std::holds_alternative<Label>(*held) ? object_id_of(*held).number : 0;
-}
-
 // This runs before the first row, because a row can change the object of a later one.
 std::vector<RowAge> ages_of_rows(const Decision& decision, const Import& command) {
   std::vector<RowAge> ages(command.rows.size(), RowAge::stated);
@@ -409,6 +404,13 @@ bool fills_default_vrf(const AddressPlan& plan, const CommandBody& row) {
   const auto* const vrf = std::get_if<CreateVrf>(&row);
   return vrf != nullptr && vrf->name == vrf_default_name &&
          plan.vrf(vrf_default)->vrf.description.empty();
+}
+
+bool completes_label(const AddressPlan& plan, const CommandBody& body, const RowTerms& terms) {
+  const auto* const row = std::get_if<CreateLabel>(&body);
+  if (row == nullptr || !terms.netbox_id) return false;
+  const auto label = plan.catalog().labels().find_name(row->kind, row->name);
+  return label && is_completed_by(*label, *row, terms.netbox_id->number);
 }
 
 // Returns whether the row's address became a gateway. REQUIRES: the row was imported.
@@ -542,7 +544,8 @@ struct RowImport {
   // Applies the conflict mode to a row whose object could not be created.
   std::optional<Error> resolve(Error error) {
     const OnConflict mode = command.on_conflict;
-    const bool updates = mode == OnConflict::update || fills_default_vrf(decision.plan, body);
+    const bool updates = mode == OnConflict::update || fills_default_vrf(decision.plan, body) ||
+                         completes_label(decision.plan, body, terms);
     if (auto change = updates && is_conflict(error) ? update_of(decision, body, terms)
                                                     : std::nullopt) {
       std::optional<Error> refusal = update(*std::move(change));
@@ -644,7 +647,7 @@ Outcome Decision::decide(const Import& command) {
     report.refused.push_back(*std::move(error));
   }
   create_referenced_labels(*this, command);
-  numbering.finish(report, number_of_holder);
+  numbering.finish(report, object_at);
   if (command.is_strict && !report.is_clean()) {
     attempt.undo();
     plan.forget_notes();

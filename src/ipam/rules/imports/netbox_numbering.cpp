@@ -4,7 +4,10 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <utility>
+
+#include "ipam/model/addresses/dhcp_pool.hpp"
 
 namespace ipam {
 namespace {
@@ -24,16 +27,24 @@ std::uint64_t first_spare_id(ObjectKind kind, std::uint64_t highest) {
   return (2 * highest / step + 1) * step;
 }
 
-// Returns whether the NetBox API shows an object for this ID.
-bool is_netbox_id_in_use(const AddressPlan& plan, ObjectKind kind, const NetboxId& id) {
-  if (id.number > netbox_id_max) return false;
-  if (kind == ObjectKind::vrf && id.number == vrf_default.value())
-    return !is_netbox_vrf_1_retired(plan);
-  if (!id.is_aggregate) return plan.find({kind, id.number}).has_value();
-  const NetworkState* const state = plan.network(NetworkId(id.number));
-  return state != nullptr && state->network.vrf == vrf_default &&
-         state->network.status() == NetworkStatus::container &&
-         plan.parent_of(vrf_default, state->network.prefix) == nullptr;
+// Returns what the NetBox API shows for this ID in the list to which `object` belongs.
+std::optional<PlanObject> holder_of_netbox_id(const AddressPlan& plan, const PlanObject& object,
+                                              const NetboxId& id) {
+  if (id.number > netbox_id_max) return std::nullopt;
+  if (const auto* const label = std::get_if<Label>(&object)) {
+    const auto holder = plan.catalog().labels().find_in_netbox_api(label->kind, id.number);
+    return holder ? std::optional(PlanObject(*holder)) : std::nullopt;
+  }
+  const ObjectKind kind = object_id_of(object).kind;
+  if (kind == ObjectKind::vrf && id.number == vrf_default.value()) {
+    if (is_netbox_vrf_1_retired(plan)) return std::nullopt;
+  } else if (id.is_aggregate) {
+    const NetworkState* const state = plan.network(NetworkId(id.number));
+    if (state == nullptr || !is_netbox_aggregate(state->network, plan.context(state->network)))
+      return std::nullopt;
+    return PlanObject(state->network);
+  }
+  return plan.find({kind, id.number});
 }
 
 }  // namespace
@@ -86,11 +97,13 @@ void NetboxNumbering::begin_row(std::size_t row) {
   note_used_ids();
   for (auto& [kind, sequence] : sequences_) {
     if (kind == ObjectKind::custom_field) continue;  // The NetBox API does not show these ids.
-    const std::uint64_t wanted = id_of(row).wanted();
-    const bool keeps_id =
-        kind == kind_created_by(command_.rows[row].body) && wanted >= sequence.next;
-    sequence.offered =
-        keeps_id ? wanted : std::max(sequence.next, first_spare_id(kind, sequence.highest));
+    std::uint64_t wanted =
+        kind == kind_created_by(command_.rows[row].body) ? id_of(row).wanted() : 0;
+    if (kind == ObjectKind::label && decision_.rules.labels_keep_netbox_ids)
+      decision_.netbox_id_of_label = std::exchange(wanted, 0);
+    sequence.offered = wanted >= sequence.next
+                           ? wanted
+                           : std::max(sequence.next, first_spare_id(kind, sequence.highest));
     *sequence.counter = sequence.offered;
   }
 }
@@ -110,24 +123,32 @@ void NetboxNumbering::warn(ImportReport& report, ObjectOf* object_of) const {
     std::size_t count = 0;
   };
   std::map<std::pair<ObjectKind, bool>, Example> examples;
-  const AddressPlan& plan = decision_.plan;
+  const bool names_all = decision_.rules.labels_keep_netbox_ids;
   for (std::size_t row = 0; row < command_.rows.size(); ++row) {
     const NetboxId id = id_of(row);
-    const CommandBody& body = command_.rows[row].body;
-    const ObjectId now{kind_created_by(body), object_of(plan, body)};
-    if (id.number == 0 || now.number == 0 || now.number == id.number) continue;
-    const bool is_in_use = is_netbox_id_in_use(plan, now.kind, id);
-    if (!is_in_use && (id.is_aggregate || now.number < sequences_.at(now.kind).first)) continue;
-    Example& example = examples[{now.kind, is_in_use}];
-    if (example.count++ > 0) continue;
-    const auto other = is_in_use ? plan.find({now.kind, id.number}) : std::nullopt;
-    example.warning = {
+    const auto object = object_of(decision_.plan, command_.rows[row].body);
+    if (id.number == 0 || !object) continue;
+    ObjectId now = object_id_of(*object);
+    if (const auto* const label = std::get_if<Label>(&*object)) {
+      if (!names_all) continue;
+      now.number = label->id_in_netbox_api();
+    }
+    if (now.number == id.number) continue;
+    const auto other = holder_of_netbox_id(decision_.plan, *object, id);
+    RowWarning warning{
         static_cast<std::uint32_t>(row),
         fmt::format("{} has the ID {} here, and its NetBox ID {} names {}: update the clients that "
                     "use the old ID",
-                    display_name(plan.find(now).value()), now.number, id.number,
+                    display_name(*object), now.number, id.number,
                     other ? "another object, " + display_name(*other) : "nothing")};
+    if (names_all) {
+      report.warnings.push_back(std::move(warning));
+    } else if (other || (!id.is_aggregate && now.number >= sequences_.at(now.kind).first)) {
+      Example& example = examples[{now.kind, other.has_value()}];
+      if (example.count++ == 0) example.warning = std::move(warning);
+    }
   }
+  if (names_all && !warn_of_unnumbered_labels(report, object_of)) return;
   for (auto& [key, example] : examples) {
     if (example.count > 1)
       example.warning.detail += fmt::format(". This applies to {} rows", example.count);
@@ -140,6 +161,30 @@ void NetboxNumbering::warn(ImportReport& report, ObjectOf* object_of) const {
                         "another site, tenant, role, VLAN group or tag: update the clients that "
                         "use these IDs",
                         labels.first)});
+}
+
+// A CSV export names its labels without their IDs.
+bool NetboxNumbering::warn_of_unnumbered_labels(ImportReport& report, ObjectOf* object_of) const {
+  std::set<std::uint64_t> numbered;
+  for (std::size_t row = 0; row < command_.rows.size(); ++row)
+    if (id_of(row).number != 0 && std::holds_alternative<CreateLabel>(command_.rows[row].body))
+      if (const auto label = object_of(decision_.plan, command_.rows[row].body))
+        numbered.insert(object_id_of(*label).number);
+  const LabelTable& labels = decision_.plan.catalog().labels();
+  std::string names;
+  labels.visit(LabelId(sequences_.at(ObjectKind::label).first), [&](const Label& label) {
+    // The import itself adds the tag of pools, and a group that links a prefix to a site's VLAN.
+    const bool is_ours =
+        (label.kind == LabelKind::tag && label.name == dhcp_pool_tag) ||
+        (label.kind == LabelKind::vlan_group && labels.find_name(LabelKind::site, label.name));
+    if (!is_ours && !numbered.contains(label.id.value()))
+      names += (names.empty() ? "" : ", ") + display_name(label);
+    return true;
+  });
+  if (!names.empty())
+    report.warnings.push_back(
+        {0, "these labels get new IDs, because the file lacks those of NetBox: " + names});
+  return !names.empty();
 }
 
 }  // namespace ipam

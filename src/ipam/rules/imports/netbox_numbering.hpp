@@ -3,11 +3,13 @@
 // A counter only rises, because storage, history and pinned views take an id below it for an old
 // object. The rows of each kind are therefore decided in the order of their IDs. Everything else
 // that the import creates gets a spare id, far above those of NetBox. A table from old IDs to new
-// ones was rejected, because each object would permanently have two numbers.
+// ones was rejected, because each object would permanently have two numbers. Only labels have two
+// (Label::netbox_id), because their five kinds share one counter.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "ipam/rules/decision.hpp"
@@ -25,8 +27,8 @@ class NetboxNumbering {
   // REQUIRES: the operation of the previous row is finished.
   void begin_row(std::size_t row);
   // Retires the IDs of the rows that created nothing, and adds the warnings. `object_of` returns
-  // the id of a row's object, or 0 if it does not exist.
-  using ObjectOf = std::uint64_t(const AddressPlan& plan, const CommandBody& row);
+  // a row's object if it exists.
+  using ObjectOf = std::optional<PlanObject>(const AddressPlan& plan, const CommandBody& row);
   void finish(ImportReport& report, ObjectOf* object_of);
 
  private:
@@ -41,6 +43,8 @@ class NetboxNumbering {
   NetboxId id_of(std::size_t row) const;
   void note_used_ids();
   void warn(ImportReport& report, ObjectOf* object_of) const;
+  // Returns false if there are none.
+  bool warn_of_unnumbered_labels(ImportReport& report, ObjectOf* object_of) const;
 
   Decision& decision_;
   const Import& command_;
