@@ -116,11 +116,3 @@ TEST_CASE("ipam map asks for as many cells as fit, and draws them") {
   world.answer(200, R"({"something":"else"})");
   CHECK(world.run({"map", "10.0.0.0/8"}) == 1);
 }
-
-TEST_CASE("allocate repeats its request without adopt for an older server") {
-  const std::string request = R"(POST /api/v1/allocations {"network_id":"net-1","ip":"10.0.0.5")";
-  command_rows::check({{"allocate", "-n", "net-1", "--ip", "10.0.0.5", "--output", "json"},
-                       {{400, R"({"error":"adopt","reason":"UNKNOWN_FIELD"})"}, {201, "{}"}},
-                       {request + R"(,"adopt":false})", request + "}"},
-                       "{}\n"});
-}

@@ -4,6 +4,7 @@
 #include "cli/target.hpp"
 #include "client/failover_connection.hpp"
 #include "client/resend.hpp"
+#include "command_rows.hpp"
 #include "world.hpp"
 
 namespace {
@@ -222,4 +223,12 @@ TEST_CASE("a command that needs a server never opens the database") {
   REQUIRE_FALSE(target.ok());
   CHECK(target.error().code == cli::ExitCode::not_reachable);
   CHECK(target.error().message.find("start one with `ipam server`") != std::string::npos);
+}
+
+TEST_CASE("allocate repeats its request without adopt for an older server") {
+  const std::string request = R"(POST /api/v1/allocations {"network_id":"net-1","ip":"10.0.0.5")";
+  command_rows::check({{"allocate", "-n", "net-1", "--ip", "10.0.0.5", "--output", "json"},
+                       {{400, R"({"error":"adopt","reason":"UNKNOWN_FIELD"})"}, {201, "{}"}},
+                       {request + R"(,"adopt":false})", request + "}"},
+                       "{}\n"});
 }
