@@ -34,11 +34,15 @@ def ansible_reads_the_exported_inventory(env):
             (3, {'hostname': 'block', 'count': 4})):
         revision = client.post('/allocations', {'network_id': f'net-{network}', **host}).json()[
             'revision']
+    new_york = {'ipam_prefix_length': 24, 'ipam_site': 'New York'}
     expected = ({'site_new_york': ['db.example.com', 'web'], 'role_servers': ['web'],
                  'role_data': ['db.example.com'], 'tenant_a_b': ['db.example.com'],
                  'tag_prod': ['web'], 'tag_1_1_vars': ['web'], 'ungrouped': ['six']},
-                {'web': {'ansible_host': '10.0.0.1'}, 'six': {'ansible_host': '2001:db8::2'},
-                 'db.example.com': {'ansible_host': '10.0.0.2'}})
+                {'web': {'ansible_host': '10.0.0.1', **new_york, 'ipam_role': 'servers',
+                         'ipam_gateway': None, 'ipam_tenant': None},
+                 'six': {'ansible_host': '2001:db8::2', 'ipam_prefix_length': 64},
+                 'db.example.com': {'ansible_host': '10.0.0.2', **new_york, 'ipam_role': 'data',
+                                    'ipam_tenant': 'A&B'}})
     check_equal(read_inventory(env), expected, 'inventory')
     check_equal(list(read_inventory(env, '--vrf', 'lab')[1]), ['hidden'], 'another VRF')
     check_equal(read_inventory(env, '--where', 'role=data')[0]['site_new_york'], ['db.example.com'],
@@ -49,5 +53,9 @@ def ansible_reads_the_exported_inventory(env):
     client.post('/transactions', {'operations': [
         {'op': 'allocation.create', 'network_id': 'net-4', 'hostname': name} for name in names]},
         200)
-    check_equal(read_inventory(env)[0]['site_zürich_süd'], names, 'hosts of a large group')
+    with open(env.path('large.ini'), 'w', encoding='utf-8') as file:
+        file.write(env.ipam('export', '--format', 'ansible').stdout)
+    listed = env.run(['ansible', '-i', 'large.ini', '--list-hosts', 'site_zürich_süd'])
+    check_equal((sorted(listed.stdout.split()[2:]), listed.stderr), (names, ''),
+                'hosts of a large group, and warnings')
     check_equal(read_inventory(env, '--at', str(revision)), expected, 'earlier inventory')

@@ -75,6 +75,8 @@ def debian_package(env):
     wanted |= {'usr/bin/ipam', 'etc/ipam/ipam.env', 'usr/share/doc/ipam/copyright',
                'usr/share/doc/ipam/changelog.gz', 'usr/share/doc/ipam/docs/start/tutorial.md',
                'usr/share/doc/ipam/README.md',
+               'usr/share/doc/ipam/examples/ansible/tasks/present.yml',
+               'usr/share/doc/ipam/examples/terraform/main.tf',
                'usr/share/doc/ipam/examples/haproxy/haproxy.cfg',
                'usr/share/doc/ipam/examples/discovery/scan.env',
                'usr/share/doc/ipam/examples/discovery/snmp.conf',
