@@ -13,8 +13,11 @@ ipam::HistoryAnswer piece(const unit::ObjectHistory<Object>& history,
   if (query.to.value() - query.from.value() > query.visits_max)
     query.to = query.from + query.visits_max;
   ipam::AtQuery<Object> rest{.at = query.at, .from = query.to, .to = wanted};
-  const bool is_last = query.to < wanted && history.at(rest).empty();
-  return ipam::PieceAt<Object>{history.at(query), is_last ? wanted : query.to};
+  // Like state.db, this skips the ids that a restore has left out.
+  auto next = wanted;
+  if (query.to < wanted)
+    for (const Object& object : history.at(rest)) next = std::min(next, object.id);
+  return ipam::PieceAt<Object>{history.at(query), next};
 }
 
 }  // namespace

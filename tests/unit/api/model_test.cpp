@@ -657,9 +657,11 @@ int run_undo_model(std::uint64_t seed) {
 TEST_CASE("random writes keep lists, statistics, history and watches consistent") {
   std::map<std::string, int> actions;
   std::uint64_t seeds = 0;
+  std::uint64_t last_seed = 0;
   for_each_seed(unit::is_short ? 2 : 10, [&](std::uint64_t seed) {
     run_model(seed, actions);
     ++seeds;
+    last_seed = seed;
   });
   if (seeds < 10) return;  // Fewer seeds do not reach each kind of change.
   for (const std::string action :
@@ -667,8 +669,15 @@ TEST_CASE("random writes keep lists, statistics, history and watches consistent"
         "network_merged", "network_deleted", "allocations_moved", "reservation_updated",
         "reservation_deleted", "ip_renewed", "ip_released", "ip_expired", "allocation_updated",
         "vlan_created", "vlan_updated", "vlan_deleted", "label_created", "label_updated",
-        "label_deleted", "custom_field_created", "custom_field_updated", "custom_field_deleted"})
+        "label_deleted", "custom_field_created", "custom_field_updated", "custom_field_deleted"}) {
+    // Ten new seeds can miss a rare change by chance.
+    while (actions[action] == 0 && ++seeds <= 30) {
+      ++last_seed;
+      INFO("replay with IPAM_TEST_SEED=", last_seed, " IPAM_TEST_SEEDS=1");
+      run_model(last_seed, actions);
+    }
     CHECK_MESSAGE(actions[action] > 0, action);
+  }
 }
 
 TEST_CASE("random writes followed by their undos give the earlier address plan") {

@@ -100,10 +100,16 @@ Claim claim_of_undo(const Step& step, const Lineage& lineage, const ipam::Alloca
     claim.overrides.gateway |= had.has_router;
     claim.overrides.reservation |= past.reservation_of(spot) != nullptr;
     const Spot later{step.after.vrf_of(allocation), spot.address};
-    // The server cannot tell whether a restored reservation existed at the release.
-    if (const ipam::Reservation* const range = step.after.reservation_of(later))
-      claim.overrides.reservation |= lineage.root(range->id) != ipam::to_string(range->id) &&
-                                     step.warnings.names(spot.address);
+    // The server cannot tell whether a restored reservation existed at the release. One that grew
+    // while the undo was in flight gives the same result as if it had grown afterwards.
+    if (const ipam::Reservation* const range = step.after.reservation_of(later)) {
+      const ipam::Reservation* const met = step.before.reservation_of(later);
+      const bool has_overtaken = met != nullptr && step.intent.overtaken_after &&
+                                 met->revision > *step.intent.overtaken_after;
+      claim.overrides.reservation |=
+          (lineage.root(range->id) != ipam::to_string(range->id) || has_overtaken) &&
+          step.warnings.names(spot.address);
+    }
     const auto* const seen = lookup(step.after.observations, later);
     if (seen != nullptr && shows_other_device(*seen, allocation, step.now) &&
         !std::ranges::includes(unrecorded_macs(had.seen, allocation, step.now),
@@ -132,9 +138,18 @@ void follow_moved_host(const Step& step, const ipam::Allocation& moved, Claim& c
       seen != nullptr && seen->mac != 0 && unrecorded_macs(seen, moved, step.now).empty();
 }
 
+std::string name_and_owner_of(const ipam::Allocation& host) {
+  return host.hostname.empty() ? "" : host.hostname + " " + host.extras.value_or_default().owner;
+}
+
 std::string identity_of(const ipam::Allocation& host) {
-  const std::string owner = host.extras.value_or_default().owner;
-  return ipam::mac_of(host).value_or(host.hostname.empty() ? "" : host.hostname + " " + owner);
+  return ipam::mac_of(host).value_or(name_and_owner_of(host));
+}
+
+// A host that had no MAC address may return with one.
+bool has_identity(const ipam::Allocation& host, const std::string& identity) {
+  return !identity.empty() &&
+         (identity == identity_of(host) || identity == name_and_owner_of(host));
 }
 
 // An import must name each host whose identity it replaces or whose lease it shortens.
@@ -294,8 +309,8 @@ void AddressOracle::check_waits(const Step& step, const Claim& claim, const std:
     // If a write replaced one host with another, its undo may return the address to the first host
     // despite the quarantine.
     const bool is_swapped_back = step.intent.undoes && is_held(step.before, spot, {});
-    const bool returns = step.intent.is_import && !wait->identity.empty() &&
-                         wait->identity == identity_of(*step.after.protection_of(spot).holder);
+    const bool returns = step.intent.is_import &&
+                         has_identity(*step.after.protection_of(spot).holder, wait->identity);
     const bool is_own = wait->host == host || is_swapped_back || returns ||
                         (!claim.owner.empty() && claim.owner == wait->owner &&
                          (is_sticky_in(step.before) || is_sticky_in(step.after)));

@@ -299,6 +299,7 @@ Driver::Result Driver::send(const Generator& generator, const api::Caller& calle
     last_operation_ = generator.route();
   };
   const bool waits = may_wait && random.chance(15);
+  if (waits) draw.intent.overtaken_after = server_.world().revision();
   return {exchange(request, caller, intent, waits ? std::function<void()>(others) : nullptr),
           intent.has_foreign_reference};
 }

@@ -142,7 +142,7 @@ TEST_CASE("an undo keeps a network in a site's VLAN after a group of that name w
 }
 
 TEST_CASE("moves between VRFs and undos respect the observations and reservations around them") {
-  for (const std::uint64_t seed : {1074U, 1304U, 1472U}) {
+  for (const std::uint64_t seed : {1074U, 1304U, 1472U, 35775260U}) {
     Driver driver(seed, ipam::command_version_latest);
     INFO(driver.trace());
     if (const auto violation = first_violation(driver)) FAIL_CHECK(std::string(violation->what()));

@@ -85,6 +85,8 @@ struct Intent {
   bool has_foreign_reference = false;
   // True if the request may succeed by skipping a foreign object, as a filter or an import does.
   bool skips_what_is_foreign = false;
+  // The revision at which the request was sent, if other writes may overtake it.
+  std::optional<ipam::Revision> overtaken_after = {};
 
   const Claim* claim_of(const ipam::Allocation& host) const {
     if (const Claim* const named = lookup(claims, host.hostname)) return named;
