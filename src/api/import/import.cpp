@@ -101,6 +101,7 @@ std::vector<transfer::Row> take_distinct_rows(transfer::Reader& reader, Imported
       piece.plan.refused.push_back(
           refused_row(conflict->row, conflicts.at(conflict->row.object.index()), conflict->text));
   }
+  rows.warn_of_lost_ids(reader.findings());
   return rows.take();
 }
 

@@ -103,6 +103,7 @@ class Importer {
     reader_.findings().warn_about_skipped();
     boost::json::array duplicates = combine_downloaded_rows();
     if (auto checked = report_errors(); !checked) return checked;
+    repeated_.warn_of_lost_ids(reader_.findings());
     std::vector<transfer::Row> rows = repeated_.take();
     FieldImport fields(context_, std::move(download->fields), reader_.findings());
     const auto definitions = fields.choose_rows();
@@ -181,6 +182,7 @@ class Importer {
     if (input.is_broken()) return base::fail(failed("cannot read the file: nothing was imported"));
     if (!has_too_many_errors()) reader_.finish();
     if (auto kept = keep_rows(); !kept) return kept;
+    repeated_.warn_of_lost_ids(reader_.findings());
     return spool_rows(repeated_.take());
   }
 

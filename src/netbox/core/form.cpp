@@ -234,7 +234,8 @@ std::optional<std::string> Form::label(std::string_view field, ipam::LabelKind k
   if (!value) return std::nullopt;
   if (is_null_reference(*value)) return "";
   if (const auto found = referenced_label(*value, kind, state, caller)) return found->name;
-  if (field == "scope") return std::nullopt;  // It is read-only in NetBox, so no value is an error.
+  // `scope` is read-only in NetBox. Here it can also name a site, so a mistyped name is refused.
+  if (field == "scope" && id_in_reference(*value) != nullptr) return std::nullopt;
   reject(field, fmt::format("no {} matches {}: give null, an id, or an object with id, name or "
                             "slug", ipam::noun_of(kind), api::quoted(text_of(*value))));
   return std::nullopt;

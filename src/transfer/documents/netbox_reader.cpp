@@ -198,12 +198,6 @@ class Converter {
         overflow_.add("aggregate tags", join_tags(aggregate.tags));
     }
     place_overflow(&prefix.comments);
-    if (!record_.number) return;
-    findings_.add_warning(
-        {record_.position,
-         fmt::format("the aggregate {} (NetBox ID {}) is merged into the equal prefix, which keeps "
-                     "its own ID and gains the aggregate's values",
-                     ipam::to_string(prefix.prefix), *record_.number)});
   }
 
   Object allocation() {
@@ -746,6 +740,7 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
   const NetboxRecords records(document, findings, json_fields_);
   std::vector<Row> rows;
   std::map<std::string, std::size_t> row_of_prefix;
+  std::vector<std::string> merged;
   for (const auto& [model, convert] : conversions)
     for (const NetboxRecord& record : records.all()) {
       if (record.model != model) continue;
@@ -758,11 +753,15 @@ void NetboxReader::document(const json::value& document, Findings& findings) {
             row_of_prefix.emplace(ipam::to_string(network->prefix), rows.size());
         if (!is_new && model == "ipam.aggregate") {
           converter.merge_aggregate(*network, std::get<NetworkRow>(rows[known->second].object));
+          if (record.number) merged.push_back(known->first);
           continue;
         }
       }
       rows.push_back({record.position, std::move(object)});
     }
+  if (!merged.empty())
+    findings.warn(0, fmt::format("these aggregates are merged into equal prefixes and take their "
+                                 "IDs, so look them up as prefixes: {}", fmt::join(merged, ", ")));
   add_catalog_rows(records, rows, findings);
   add_netbox_ids(records, rows);
   add_nested_labels(records, rows);

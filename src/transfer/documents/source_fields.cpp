@@ -61,9 +61,13 @@ SourceField netbox_field_of(const boost::json::object& record) {
   field.key = name;
   const boost::json::value* models = find(record, "object_types");
   if (models == nullptr) models = find(record, "content_types");  // before NetBox 4.0
+  bool is_served = false;
   if (models != nullptr && models->is_array())
     for (const boost::json::value& model : models->get_array()) {
       const std::string_view kind = kind_of_netbox_model(text_of(model));
+      is_served = is_served || !kind.empty() ||
+                  is_one_of(text_of(model),
+                            {"dcim.site", "tenancy.tenant", "ipam.role", "ipam.vlangroup"});
       if (kind.empty() || std::ranges::count(field.kinds, kind) > 0) continue;
       // If only some models use the prefix, the others have a key that cannot be defined.
       const std::string key = key_of_netbox_field(text_of(model), name);
@@ -76,8 +80,8 @@ SourceField netbox_field_of(const boost::json::object& record) {
   else if (type == "date") field.type = ipam::FieldType::date;
   else if (type == "select") field.type = ipam::FieldType::choice;
   else if (type != "text") source.other_type = type;
-  field.is_multiple = type == "multiselect";
-  field.is_loose = is_one_of(type, {"text", "longtext", "url"}) &&
+  field.is_multiple = is_served && type == "multiselect";
+  field.is_loose = is_served && is_one_of(type, {"text", "longtext", "url"}) &&
                    is_one_of(text_in_definition(record, "filter_logic"), {"", "loose"});
   field.is_required = text_in_definition(record, "required") == "true";
   field.default_value = text_in_definition(record, "default");

@@ -312,10 +312,10 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
   first.column_values = std::move(column_values);
   if (first.netbox_id && row.netbox_id && first.netbox_id != row.netbox_id)
     if (const auto lost = std::min(first.netbox_id->wanted(), row.netbox_id->wanted()); lost != 0)
-      findings.add_warning({row.position,
-                            fmt::format("{}, so its NetBox ID {} is not kept: update the clients "
-                                        "that use it", repetition_text(first, row), lost),
-                            row.source});
+      lost_ids_.push_back({row.position,
+                           fmt::format("{}, so its NetBox ID {} is not kept: update the clients "
+                                       "that use it", repetition_text(first, row), lost),
+                           row.source});
   // The higher ID stays, because the server then never gives the lower one to another object.
   if (row.netbox_id && (!first.netbox_id || first.netbox_id->wanted() < row.netbox_id->wanted()))
     first.netbox_id = row.netbox_id;
@@ -327,6 +327,10 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
     if (std::ranges::count(first.derived, name) == 0) first.derived.push_back(name);
   if (!is_implied) findings.ignore("repeated row");
   return std::nullopt;
+}
+
+void RepeatedRows::warn_of_lost_ids(Findings& findings) {
+  for (ReadError& warning : std::exchange(lost_ids_, {})) findings.add_warning(std::move(warning));
 }
 
 void RepeatedRows::hold(Row&& row) {

@@ -42,6 +42,9 @@ class RepeatedRows {
   // Like take(), but keeps the addresses with a shared role, because their other rows may follow.
   // To limit the memory, it keeps nothing if they are more than half of the rows.
   std::vector<Row> take_batch();
+  // Names each NetBox ID that a combined row has lost. Call it after the last add(), so that these
+  // warnings do not use up the limit of the others.
+  void warn_of_lost_ids(Findings& findings);
 
  private:
   // Identifies an object by its type, whether it is implied, its VRF, group or name, and its
@@ -53,6 +56,7 @@ class RepeatedRows {
 
   const bool refuses_conflicts_;
   std::vector<Row> rows_;
+  std::vector<ReadError> lost_ids_;
   std::map<Key, std::size_t> first_rows_;  // The index in rows_ of the first row for each object.
   std::size_t text_bytes_ = 0;
 };

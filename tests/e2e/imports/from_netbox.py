@@ -145,8 +145,7 @@ def expected_values(path, record):
                'dns_name': 'name' if '*' in values.get('dns_name', '') else 'hostname'}
     values = {renamed.get(key, key): value for key, value in values.items()}
     if path == 'ipam/ip-ranges':
-        values['reason'] = '; '.join(values.pop(key) for key in ('description', 'comments')
-                                     if key in values)
+        values['reason'] = values.pop('description')
     if path == 'ipam/vrfs':
         values = {'name': values['name'], 'description': values['description'] + ''.join(
             f'; {key} {values[key]}' for key in ('rd', 'tenant') if key in values)}
@@ -302,7 +301,7 @@ def from_netbox_accepts_the_token_as_netbox_shows_it(env):
     netbox = Netbox(env)
     for scheme in 'Bearer', 'Token':
         env.variables['IPAM_SOURCE_SECRET'] = f'{scheme} {TOKEN} '
-        check('VLAN groups get new IDs' in netbox.run().stdout, 'the warning about IDs is missing')
+        check('prefixes: 17 of 17' in netbox.run().stdout, 'the prefixes did not arrive')
     netbox.before_later_page[ADDRESSES] = lambda: (500, {'detail': f'bad {TOKEN}'}, {})
     netbox.run(expect=1)
 

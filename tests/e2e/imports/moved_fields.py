@@ -82,7 +82,7 @@ def moved_fields_arrive_from_netbox(env):
         count = f'custom fields: 17 of {len(source.fields)}'
         check_says(source.run(*db, '--dry-run').stdout, 'field mtu', f'{count} would arrive')
         text = source.run(*db).stdout
-        check_says(text, f'{count} arrived', '"cost" (decimal)', '"country"', 'cf_zones__ic',
+        check_says(text, f'{count} arrived', '"cost" (decimal)', '"country"', 'several values',
                    '"owner", "mac", "site", "vlan", because ipam reserves')
         fields = defined(env, *db)
         check_equal({one['key']: one['type'] for one in fields if one['type'] != 'text'},

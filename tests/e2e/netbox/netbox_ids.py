@@ -12,9 +12,9 @@ AGGREGATES = '/ipam/aggregates/'
 KEPT = {'ipam.prefix': (PREFIXES, 'prefix'), 'ipam.ipaddress': (ADDRESSES, 'address'),
         'ipam.iprange': ('/ipam/ip-ranges/', 'start_address'), 'ipam.vrf': (VRFS, 'name'),
         'ipam.vlan': ('/ipam/vlans/', 'name')}
-RENUMBERED = {'ipam.aggregate': AGGREGATES, 'dcim.site': '/dcim/sites/',
-              'tenancy.tenant': '/tenancy/tenants/', 'ipam.role': '/ipam/roles/',
-              'ipam.vlangroup': '/ipam/vlan-groups/', 'extras.tag': '/extras/tags/'}
+LABELS = {'dcim.site': '/dcim/sites/', 'tenancy.tenant': '/tenancy/tenants/',
+          'ipam.role': '/ipam/roles/', 'ipam.vlangroup': '/ipam/vlan-groups/',
+          'extras.tag': '/extras/tags/'}
 
 
 class Installation:
@@ -52,7 +52,8 @@ def prefix(number, **fields):
     return {'id': number, 'prefix': f'10.{number}.0.0/16', **fields}
 
 
-def check_recorded_ids(env, *names):
+def check_recorded_ids(env, *names, keeps_labels=True):
+    renumbered = {'ipam.aggregate': AGGREGATES, **({} if keeps_labels else LABELS)}
     site = Installation(env)
     output = ''.join(site.run('import', os.path.join(RECORDED, name)) for name in names)
     check('its NetBox ID 1 names nothing' in output and 'another object' not in output, output)
@@ -61,11 +62,13 @@ def check_recorded_ids(env, *names):
     box = site.box
     with open(os.path.join(RECORDED, 'dumpdata.json'), encoding='utf-8') as file:
         records = json.load(file)
-    check({*KEPT, *RENUMBERED} <= {one['model'] for one in records}, 'a model is missing')
+    check({*KEPT, *LABELS, *renumbered} <= {one['model'] for one in records}, 'a model is missing')
     for record in records:
         model, number = record['model'], record['pk']
-        if model in RENUMBERED or (model, number) == ('ipam.vrf', 1):
-            box(404, 'GET', f'{RENUMBERED.get(model, VRFS)}{number}/')
+        if model in renumbered or (model, number) == ('ipam.vrf', 1):
+            box(404, 'GET', f'{renumbered.get(model, VRFS)}{number}/')
+        elif model in LABELS:
+            has(box.get(f'{LABELS[model]}{number}/'), slug=record['fields']['slug'])
         elif model in KEPT:
             path, field = KEPT[model]
             has(box.get(f'{path}{number}/'), **{field: record['fields'][field]})
@@ -75,7 +78,7 @@ def check_recorded_ids(env, *names):
 
 @test()
 def netbox_ids_of_rest_responses_are_kept(env):
-    check_recorded_ids(env, 'rest.json')
+    check_recorded_ids(env, 'rest.json', 'rest-more-lists.json')
 
 
 @test()
@@ -86,7 +89,8 @@ def netbox_ids_of_a_fixture_are_kept(env):
 @test()
 def netbox_ids_of_csv_exports_are_kept(env):
     check_recorded_ids(env, *(f'csv-all/{name}.csv' for name in (
-        '1-vrfs', '3-vlans', '5-prefixes', '4-aggregates', '6-ip-ranges', '7-ip-addresses')))
+        '1-vrfs', '3-vlans', '5-prefixes', '4-aggregates', '6-ip-ranges', '7-ip-addresses')),
+        keeps_labels=False)
 
 
 @test()
@@ -127,9 +131,13 @@ def netbox_ids_of_aggregates_name_no_prefix(env):
     site = Installation(env)
     output = site.load([prefix(1, status='container'), prefix(2, status='container'),
                         {'id': 1, 'prefix': '192.0.2.0/24', 'rir': {'name': 'RIPE'}}])
-    check('10.1.0.0/16 does not keep its NetBox ID 1' in output, output)
+    check('192.0.2.0/24 has the ID 1000000 here, and its NetBox ID 1 names nothing' in output,
+          output)
     check('other VRFs' not in output, output)
+    has(site.box(200, 'PATCH', PREFIXES + '1/', {'description': 'x'}), prefix='10.1.0.0/16')
+    site.restart()
     site.box(404, 'GET', AGGREGATES + '1/')
+    check_equal(site.ids(AGGREGATES), {'10.2.0.0/16': 2, '192.0.2.0/24': 1_000_000}, 'aggregates')
     has(site.box.get(PREFIXES + '2/'), prefix='10.2.0.0/16')
 
 

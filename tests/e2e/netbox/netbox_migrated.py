@@ -83,15 +83,15 @@ def netbox_filters_find_imported_vrfs_and_refuse_unknown_names(env):
 
 
 @test()
-def netbox_strict_filters_refuse_old_ids(env):
+def netbox_strict_filters_refuse_unknown_ids(env):
     _, own = start_server(env, '--netbox-strict')
     env.ipam('import', str(RECORDING.parent / 'rest.json'))
     box = Netbox(own.port)
     tenant = box.all(TENANTS)[0]['id']
-    for query in ('tenant_id=1', 'site_id__n=1', 'role_id=1', 'tag_id=1', f'site_id={tenant}',
+    for query in ('tenant_id=3', 'site_id__n=99', 'role_id=3', 'tag_id=99', 'site_id=1000000',
                   'vrf_id=1', 'vrf_id=2&vrf_id=99', 'present_in_vrf_id=99', 'vlan_id=99'):
         box(400, 'GET', f'{PREFIXES}?{query}')
-    box(400, 'GET', VLANS + '?group_id=1')
+    box(400, 'GET', VLANS + '?group_id=3')
     for query in ('tenant_id=null', f'tenant_id={tenant}', 'vrf_id=null', 'vrf_id=2',
                   'vrf_id__lt=99', 'vlan_id=1', 'id=99'):
         box.get(f'{PREFIXES}?{query}')
