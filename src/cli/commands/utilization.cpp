@@ -215,7 +215,8 @@ std::vector<Command> utilization_commands() {
   return {{{"network fullest",
             "List the fullest networks. The list estimates when each will run out of addresses. A "
             "terminal shows the networks that run out first, and tells static addresses and DHCP "
-            "pools apart. Other output is ranked by the share of addresses that are not free.",
+            "pools apart. It omits unused networks, and those that are full by design, such as "
+            "links. Other output is ranked by the share of addresses that are not free.",
             {},
             {{"vrf", 0, "VRF", "list only networks in this VRF"},
              {"host-networks", 0, "",
