@@ -26,13 +26,15 @@ class CertificateDraft {
                    std::time_t not_after)
       : issuer_(issuer != nullptr ? issuer : certificate_.get()) {
     X509* const own = certificate_.get();
+    const std::unique_ptr<X509_NAME, void (*)(X509_NAME*)> subject(X509_NAME_new(), X509_NAME_free);
     std::uint64_t serial = 0;
-    is_intact_ = key_ && own != nullptr && X509_set_version(own, X509_VERSION_3) == 1 &&
+    is_intact_ = key_ && subject && own != nullptr && X509_set_version(own, X509_VERSION_3) == 1 &&
                  RAND_bytes(reinterpret_cast<unsigned char*>(&serial), sizeof serial) == 1 &&
                  ASN1_INTEGER_set_uint64(X509_get_serialNumber(own), serial | 1U) == 1 &&
                  X509_NAME_add_entry_by_NID(
-                     X509_get_subject_name(own), NID_commonName, MBSTRING_UTF8,
+                     subject.get(), NID_commonName, MBSTRING_UTF8,
                      reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1 &&
+                 X509_set_subject_name(own, subject.get()) == 1 &&
                  X509_set_issuer_name(own, X509_get_subject_name(issuer_)) == 1 &&
                  ASN1_TIME_set(X509_getm_notBefore(own), not_before) != nullptr &&
                  ASN1_TIME_set(X509_getm_notAfter(own), not_after) != nullptr &&

@@ -27,8 +27,8 @@ FLAGS = ['-std=c++20', '-fsyntax-only', '-Wall', '-Wextra', '-Werror', '-Wno-sub
          '-I.', '-Isrc', '-isystem', f'{PREFIX}/include',
          # This path has the headers of the C libraries that parse imported files.
          '-idirafter', '/usr/include']
-# This file is compiled only with fmt 9.
-LEFT_OUT = ('src/precompiled/fmt_library.cpp',)
+# The build compiles these files only with older versions of fmt, and with glibc 2.35 to 2.37.
+LEFT_OUT = ('src/precompiled/fmt_library.cpp', 'src/app/old_glibc.cpp')
 # This snippet must fail to compile, which proves that a current fmt is in use. fmt 12 declares
 # fmt::join only in <fmt/ranges.h>.
 CANARY = '#include <fmt/format.h>\nint list[] = {1};\nauto joined = fmt::join(list, ",");\n'
