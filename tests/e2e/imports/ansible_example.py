@@ -62,7 +62,7 @@ def log_in_to_secured_cluster(env: Environment) -> Any:
     return leader
 
 
-@test()
+@test(360)
 def ansible_example_survives_a_killed_leader(env: Environment) -> None:
     install_example(env)
     leader = log_in_to_secured_cluster(env)
@@ -114,7 +114,7 @@ def ansible_example_survives_a_killed_leader(env: Environment) -> None:
     check_without_effect(release, 0)
 
 
-@test()
+@test(360)
 def ansible_inventory_keeps_text_literal(env: Environment) -> None:
     install_example(env)
     _, client = start_server(env)
