@@ -165,7 +165,7 @@ def ranges_of_scopes_and_networks_are_reserved_around_exclusions(env):
             ('ID,Prefix,Start address,End address,Tenant,Role,Tags\n1,@0/24,,,,,\n'
              '2,,@10/24,@99/24,,,DHCP', '10-99 DHCP dhcp')):
         warnings, objects = imported_table(env, table.replace('@', '10.0.0.') + '\n')
-        check_warnings(warnings)
+        check_warnings(warnings, *(['labels get new IDs'] if table.startswith('ID,') else []))
         del objects['10.0.0.0/24']
         found = {' '.join([f'{row["start"]}-{row["end"]}', *row.get('tags', [])])
                  .replace('10.0.0.', '') for row in objects.values()}
