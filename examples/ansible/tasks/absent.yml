@@ -13,12 +13,12 @@
   ansible.builtin.set_fact:
     subnet_ids: >-
       {% for child in children.stdout | from_json
-         if child.description == subnet.name | string
-         and child.cidr.endswith('/' ~ subnet.prefix_length)
-         and subnet.fields.site | default('') | lower
-             in ['', child.metadata.site | default('') | lower]
-         and subnet.fields.tenant | default('') | lower
-             in ['', child.metadata.tenant | default('') | lower]
+        if child.description == subnet.name | string
+        and child.cidr.endswith('/' ~ subnet.prefix_length)
+        and subnet.fields.site | default('') | lower
+            in ['', child.metadata.site | default('') | lower]
+        and subnet.fields.tenant | default('') | lower
+            in ['', child.metadata.tenant | default('') | lower]
       %}{{ child.id }} {% else %}{{ '' }}{% endfor %}
 
 - name: Refuse an ambiguous name
@@ -41,9 +41,9 @@
       ansible.builtin.set_fact:
         address_ids: >-
           {% set names = addresses | map(attribute='hostname') | map('lower') | map('trim', '.')
-                         | list -%}
+                        | list -%}
           {% for host in listed.stdout | from_json
-             if host.hostname and host.hostname | lower in names
+            if host.hostname and host.hostname | lower in names
           %}{{ host.id }} {% else %}{{ '' }}{% endfor %}
 
     - name: Release the addresses

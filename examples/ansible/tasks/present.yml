@@ -36,7 +36,7 @@
     ipam_subnet: "{{ (carved.stdout | from_json)[0].cidr }}"
     ipam_addresses: >-
       {{ dict(addresses | map(attribute='hostname') | zip(
-         allocated.results | map(attribute='stdout') | map('from_json') | map(attribute='ip'))) }}
+        allocated.results | map(attribute='stdout') | map('from_json') | map(attribute='ip'))) }}
 
 - name: Show the results
   ansible.builtin.debug:

@@ -13,5 +13,7 @@ def check_file(path):
                 raise AssertionError(f'{path}:{number}: a tab, or an odd indent') from None
         return
     documents = list(yaml.safe_load_all(text))
+    if '/examples/ansible/' in str(path) and documents and isinstance(documents[0], list):
+        documents = documents[0]  # A playbook is a list of plays or tasks.
     if not documents or any(not isinstance(document, dict) for document in documents):
         raise AssertionError(f'{path}: a document that is no mapping')
