@@ -270,9 +270,11 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
     return Error{ErrorCode::network_exists,
                  fmt::format("no subnet was created, because the request is for {} but this "
                              "description and size match {}, beginning with {}: correct the "
-                             "count, or choose another description",
+                             "count, {}or choose another description",
                              command.count, matches.size(),
-                             name_of(*matches.begin()->second.network))};
+                             name_of(*matches.begin()->second.network),
+                             decision.rules.reuse_compares_values ? "give the site or tenant, "
+                                                                  : "")};
   std::vector<NetworkView> found;
   for (const auto& [id, match] : matches) {
     const Network& subnet = *match.network;
