@@ -1,6 +1,6 @@
 # The driver is pure; the simulator links it without the shell.
 raft_driver_sources = files('chunk_pacing.cpp',
-  'clock_watch.cpp', 'digests.cpp', 'driver.cpp', 'forwarded.cpp',
+  'clock_watch.cpp', 'digests.cpp', 'driver.cpp', 'driver_histories.cpp', 'forwarded.cpp',
   'histories.cpp', 'host_loop.cpp', 'member_changes.cpp', 'member_clocks.cpp', 'proposals.cpp',
   'recovery.cpp', 'removal_check.cpp', 'replicated_clock.cpp', 'role_text.cpp',
   'snapshot_transfer.cpp', 'storage_watch.cpp', 'timekeeping.cpp')
