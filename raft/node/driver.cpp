@@ -245,6 +245,7 @@ void Driver::receive(Message message) {
     return compare_logs(message, *evidence);
   if (abstains() && is_of_election(message.body)) return;
   if (histories_.is_outdated(message.from) && claims_leadership(message.body)) return;
+  if (awaits_comparison(message.from)) return;
   if (histories_.is_open(message.from, message.sender.run))
     handle_driver_message(message);
   else

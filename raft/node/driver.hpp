@@ -262,6 +262,7 @@ class Driver {
   void handle_driver_message(Message& message);
   void hear_history(const Message& message, const HistoryNews& news);
   void compare_logs(const Message& message, const LogEvidence& evidence);
+  bool awaits_comparison(NodeId peer) const;
   void follow_verdicts();
   void tell_history();
   void compact_for_outdated();

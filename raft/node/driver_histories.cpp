@@ -66,6 +66,14 @@ void Driver::compact_for_outdated() {
   if (state_durable_ >= outdated_up_to_) core_.compact(outdated_up_to_);
 }
 
+// A leader that lacks committed entries was either deposed, or was rolled back and leads a term for
+// the second time. Raft would take the entries of that term for the peer's, so the two exchange no
+// Raft messages until their records show which it is. A deposed leader steps down in any case,
+// because it has no quorum.
+bool Driver::awaits_comparison(NodeId peer) const {
+  return core_.is_leader() && histories_.is_ahead_of_uncompared(peer, core_.log().last());
+}
+
 void Driver::follow_verdicts() {
   // An outdated leader steps down. It does not campaign again while it lacks entries.
   if (core_.is_leader() && core_.lacks_entries() && histories_.is_outdated(core_.id()))
@@ -102,7 +110,8 @@ bool Driver::may_send(const Message& message) const {
     return false;
   return std::holds_alternative<HistoryNews>(message.body) ||
          std::holds_alternative<LogEvidence>(message.body) ||
-         std::holds_alternative<ForkEvidence>(message.body) || histories_.is_open(message.to);
+         std::holds_alternative<ForkEvidence>(message.body) ||
+         (histories_.is_open(message.to) && !awaits_comparison(message.to));
 }
 
 }  // namespace raft

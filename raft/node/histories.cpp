@@ -350,6 +350,13 @@ bool Histories::is_open(NodeId id) const {
   return is_open(id, other == others_.end() ? 0 : other->second.run);
 }
 
+bool Histories::is_ahead_of_uncompared(NodeId id, const LogPosition& last) const {
+  const auto other = others_.find(id);
+  if (other == others_.end() || latest_.number == 0) return false;
+  return !up_to_date(last, other->second.committed) &&
+         (applied_.index < last.index || other->second.same_up_to < latest_.number);
+}
+
 bool Histories::is_outdated(NodeId id) const {
   return std::ranges::any_of(others_, [&](const auto& entry) {
     const auto& [peer, other] = entry;

@@ -114,6 +114,9 @@ class Histories {
   // Like the overload above, for the latest known process of `other`. A node that has not reported
   // a history yet is treated as having `run` 0.
   bool is_open(NodeId other) const;
+  // Returns true if `other` has committed more than this node's log, which ends at `last`, and that
+  // log has entries whose records the two have not compared yet.
+  bool is_ahead_of_uncompared(NodeId other, const LogPosition& last) const;
   // Returns true if the node, which may be this one, is outdated (see above). Nobody may follow it
   // or vote for it.
   bool is_outdated(NodeId id) const;

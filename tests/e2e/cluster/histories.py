@@ -3,6 +3,7 @@ cluster's data or were rolled back to an old disk snapshot."""
 import json
 import os
 import shutil
+import signal
 
 from cluster.clocks import HOUR, set_clock
 from harness import Cluster, Node, check, check_equal, test, wait_until
@@ -113,7 +114,12 @@ def roll_back_first_node(env, restarts_others):
         set_clock(first, -HOUR)
     wait_until('another node leads', lambda: second.status()['leader_id'] in (2, 3))
     set_back(first)
-    first.start()
+    # A node that meets the others before it has led is caught up and has nothing to move aside.
+    for node in second, third:
+        node.process.popen.send_signal(signal.SIGSTOP)
+    first.start().wait_healthy()
+    for node in second, third:
+        node.process.popen.send_signal(signal.SIGCONT)
     wait_until('its data is set aside', lambda: 'diverged data aside' in first.process.log())
     check('this node was rolled back to an old disk snapshot' in first.process.log(), 'no reason')
     first.wait_healthy()

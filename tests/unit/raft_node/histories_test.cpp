@@ -393,6 +393,62 @@ TEST_CASE("a node that was set back to when it was alone is taken back by the ot
   }
 }
 
+TEST_CASE("a rolled-back node that leads a term again never mixes its log with the cluster's") {
+  // Its first writes are its vote, the empty entry of its term, and a command.
+  for (int writes = 0; writes <= 3; ++writes)
+    for (const bool others_restart : {false, true}) {
+      INFO("writes before it meets the others: ", writes, ", others restart: ", others_restart);
+      raft::test::TestCluster cluster{};
+      cluster.compares_histories = true;
+      raft::test::TestNode& first = cluster.add(1, raft::test::voters({1}));
+      cluster.elect(1);
+      cluster.write(1, 3, 1);
+      const auto copy = cluster.copy(1);
+      cluster.start_from(1, copy);
+      cluster.elect(1);
+      cluster.propose(1, "event");
+      for (const std::uint64_t id : {2, 3}) {
+        cluster.add(id, {});
+        first.driver->change_members(
+            id, {MemberAction::add, NodeId(id), "node" + std::to_string(id) + ":5000"});
+        cluster.tick(20);
+      }
+      cluster.write(1, 4, 1);
+      cluster.tick(40);
+      first.down = true;
+      if (others_restart)
+        for (const std::uint64_t id : {2, 3}) cluster.start_from(id, cluster.copy(id));
+      cluster.elect(2);
+
+      cluster.start_from(1, copy);
+      cluster.isolate(1);
+      first.disk_held = true;
+      cluster.tick();
+      for (int write = 0; write < writes; ++write) {
+        REQUIRE(std::exchange(first.writing, false));
+        first.driver->on_persisted();
+        cluster.run();
+        if (write == 0) cluster.propose(1, "event");
+        cluster.tick();
+      }
+      REQUIRE(first.driver->core().is_leader() == (writes > 0));
+      cluster.cut.clear();
+      cluster.tick(10);
+      cluster.release_disk(1);
+      cluster.tick(200);
+
+      const raft::test::TestNode& second = cluster.nodes.at(2);
+      CHECK(second.driver->core().is_leader());
+      CHECK(second.state.size() == 8);
+      if (writes == 0) {
+        CHECK(first.records == second.records);
+      } else {
+        CHECK(first.state.size() == 4);
+        CHECK(first.taken_back_by == NodeId(2));
+      }
+    }
+}
+
 TEST_CASE("different results of the same log suspend only the node that a majority contradicts") {
   for (const std::uint64_t damaged : {1, 3})
     for (const bool is_third_away : {false, true})
