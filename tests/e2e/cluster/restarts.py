@@ -61,10 +61,22 @@ def essence(answer):
     return answer.status, answer.body, answer.headers.get('location'), answer.headers.get('etag')
 
 
+def reserve_first_addresses(client, made):
+    """Random addresses seldom belong to a network, so random reservations are usually refused."""
+    for network in client.get('/networks').json()[:RESERVATIONS]:
+        path = f'/networks/{network["id"]}/reservations'
+        body = {'start': network['cidr'].split('/')[0], 'reason': 'kept', 'tags': ['a']}
+        made.note('POST', path, body, {}, client.request('POST', path, body))
+
+
 def make_random_things(env, node, made):
     """Random requests of the document through one node; every third write has a key."""
     with node.connected() as client:
         requests = Requests(client.get('/openapi.json').json(), env.seed)
+        # A random request may define a required field, which refuses all later objects of its kind.
+        body = {'cidr': '172.16.0.0/24'}
+        made.note('POST', '/networks', body, {}, client.post('/networks', body))
+        reserve_first_addresses(client, made)
         for number in range(REQUESTS_FULL if env.full else REQUESTS):
             method, path, pattern, body, headers, operation = requests.next()
             if pattern.startswith('/cluster'):
@@ -78,11 +90,7 @@ def make_random_things(env, node, made):
             answer = client.request(method, path, body, headers)
             requests.known.learn(pattern, answer)
             made.note(method, path, body, headers, answer)
-        # Random addresses are seldom those of a network; its first may be a child's.
-        for network in client.get('/networks').json()[:RESERVATIONS]:
-            path = f'/networks/{network["id"]}/reservations'
-            body = {'start': network['cidr'].split('/')[0], 'reason': 'kept', 'tags': ['a']}
-            made.note('POST', path, body, {}, client.request('POST', path, body))
+        reserve_first_addresses(client, made)
         return requests.document
 
 
