@@ -7,6 +7,7 @@
 #include "api/discovery/false_answers.hpp"
 #include "api/filter/finding.hpp"
 #include "base/stable_sort.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace api {
 namespace {

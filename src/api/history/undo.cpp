@@ -20,6 +20,7 @@
 #include "base/text.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/undo/edited_fields.hpp"
 

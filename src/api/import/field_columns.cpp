@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "api/import/import_rows.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/cells.hpp"
 
 namespace api {

@@ -13,6 +13,7 @@
 #include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/marked_gateways.hpp"
 #include "transfer/rows/plan.hpp"

@@ -12,6 +12,7 @@
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
 #include "api/query/first_outcome.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/row_review.hpp"
 

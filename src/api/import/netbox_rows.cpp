@@ -6,6 +6,7 @@
 #include <iterator>
 #include <map>
 
+#include "ipam/model/versions.hpp"
 #include "transfer/rows/used_blocks.hpp"
 
 namespace api {

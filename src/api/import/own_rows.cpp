@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/cells.hpp"
 
 namespace api {

@@ -10,6 +10,7 @@
 #include "base/ascii.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/released_text.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/row_review.hpp"
 
 namespace api {

@@ -24,6 +24,7 @@
 #include "api/review/review.hpp"
 #include "api/routes/bulk_move.hpp"
 #include "api/routes/transactions.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace api {
 namespace {

@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/outcome_codec.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace ipam {
 

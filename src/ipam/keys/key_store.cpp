@@ -5,6 +5,7 @@
 #include "base/mutant.hpp"
 #include "ipam/model/outcome_codec.hpp"
 #include "ipam/model/outcome_summary.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace ipam {
 namespace {

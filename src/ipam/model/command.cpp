@@ -3,6 +3,7 @@
 #include "base/codec.hpp"
 #include "ipam/model/binary.hpp"
 #include "ipam/model/command_header.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace ipam {
 

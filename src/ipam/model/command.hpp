@@ -13,6 +13,7 @@
 #include "base/bytes.hpp"
 #include "base/large_variant.hpp"
 #include "ipam/model/boot_guard.hpp"
+#include "ipam/model/command_version.hpp"
 #include "ipam/model/commands/addresses.hpp"
 #include "ipam/model/commands/catalog.hpp"
 #include "ipam/model/commands/grants.hpp"
@@ -23,7 +24,6 @@
 #include "ipam/model/commands/upkeep.hpp"
 #include "ipam/model/commands/vrfs.hpp"
 #include "ipam/model/imports/row_terms.hpp"
-#include "ipam/model/versions.hpp"
 
 namespace ipam {
 

@@ -1,17 +1,13 @@
-// The command versions, and the table of all differences in behavior between them. A log entry is
-// always decided by the rules of the version in which it was written (README.md). Only this table
-// and the codec compare versions. All other code names a rule.
+// The table of all differences in behavior between the command versions. A log entry is always
+// decided by the rules of the version in which it was written (README.md). Only this table and the
+// codec compare versions. All other code names a rule.
 #pragma once
 
 #include <array>
-#include <cstdint>
+
+#include "ipam/model/command_version.hpp"
 
 namespace ipam {
-
-using CommandVersion = std::uint8_t;
-inline constexpr CommandVersion command_version_first = 1;
-// All earlier versions are released, so their rules must not change.
-inline constexpr CommandVersion command_version_latest = 7;
 
 // A rule that begins with `has_` says that the version can encode a command or a field. Such a rule
 // exists only if the proposing node does something else without it.

@@ -13,6 +13,7 @@
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/command.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/addresses/earlier_choices.hpp"
 #include "ipam/rules/addresses/protection_notes.hpp"
 #include "ipam/rules/catalog/implied_records.hpp"

@@ -8,6 +8,7 @@
 #include "base/mutant.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/records/kinds.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/precondition.hpp"
 

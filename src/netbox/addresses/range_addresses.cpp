@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "api/core/problems.hpp"
+#include "ipam/model/versions.hpp"
 #include "netbox/addresses/ranges.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"

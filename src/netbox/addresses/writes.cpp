@@ -12,6 +12,7 @@
 #include "base/ascii.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/released_text.hpp"
+#include "ipam/model/versions.hpp"
 #include "netbox/core/handlers.hpp"
 #include "netbox/core/item.hpp"
 #include "netbox/core/page.hpp"

@@ -8,6 +8,7 @@
 
 #include "api/core/problems.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/versions.hpp"
 #include "netbox/catalog/catalog_display.hpp"
 #include "netbox/core/typed_values.hpp"
 #include "transfer/rows/tag_lists.hpp"

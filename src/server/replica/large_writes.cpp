@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/limits.hpp"
 #include "raft/node/envelope.hpp"
 

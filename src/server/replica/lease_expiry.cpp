@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "ipam/gap.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace server {
 namespace {

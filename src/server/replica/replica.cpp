@@ -12,6 +12,7 @@
 #include "ipam/index/access/grant_table.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/outcome_codec.hpp"
+#include "ipam/model/versions.hpp"
 #include "server/replica/storage_advice.hpp"
 
 namespace server {

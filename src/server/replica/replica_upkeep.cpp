@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ipam/index/usage/usage_index.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/upkeep/unsaved_records.hpp"
 #include "server/replica/replica.hpp"
 

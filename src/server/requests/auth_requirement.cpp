@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "ipam/model/versions.hpp"
 #include "server/datadir/directory_use.hpp"
 
 namespace server {

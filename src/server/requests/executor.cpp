@@ -12,6 +12,7 @@
 #include "api/core/route_table.hpp"
 #include "api/core/steps/write.hpp"
 #include "ipam/index/usage/usage_index.hpp"
+#include "ipam/model/versions.hpp"
 #include "server/config/secret.hpp"
 #include "server/requests/costs.hpp"
 #include "server/status/service_keeper.hpp"

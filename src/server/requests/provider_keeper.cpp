@@ -11,6 +11,7 @@
 #include "api/core/warnings.hpp"
 #include "cli/common/output.hpp"
 #include "ipam/index/access/grant_table.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace server {
 namespace {

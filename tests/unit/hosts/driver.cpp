@@ -7,6 +7,7 @@
 
 #include "api/auth/proxy_sign_in.hpp"
 #include "ipam/index/access/permissions.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace hosts {
 namespace {

@@ -11,6 +11,7 @@
 #include "api/core/route_table.hpp"
 #include "api/core/warnings.hpp"
 #include "base/text.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace api {

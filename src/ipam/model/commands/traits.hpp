@@ -4,7 +4,8 @@
 
 #include <cstdint>
 
-#include "ipam/model/versions.hpp"
+#include "ipam/model/command_version.hpp"
+
 
 namespace ipam {
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/access/covered_networks.hpp"
 #include "ipam/rules/access/grant_check.hpp"
 

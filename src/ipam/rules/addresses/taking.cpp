@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 
 namespace ipam {

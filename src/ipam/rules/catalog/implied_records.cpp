@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/model/versions.hpp"
 #include "ipam/rules/records/change_times.hpp"
 
 namespace ipam {

@@ -16,6 +16,7 @@
 #include "ipam/index/address_plan.hpp"
 #include "ipam/model/change.hpp"
 #include "ipam/model/command.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace ipam {
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "ipam/model/command.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace ipam {
 
