@@ -8,6 +8,7 @@ a process of its own, in namespaces within that one (jobs.py).
 import argparse
 import importlib
 import os
+import pathlib
 import re
 import signal
 import subprocess
@@ -19,65 +20,13 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import harness  # noqa: E402
 from harness import jobs, programs, selections  # noqa: E402
 
-MODULES = (
-    'api.bad_input', 'api.filters', 'api.garbage', 'api.grants', 'api.idempotency', 'api.libraries',
-    'api.openapi', 'api.security', 'api.sign_in', 'api.teams', 'api.tls', 'api.vlans', 'api.watch',
-    'api.history', 'api.messages', 'api.web', 'api.providers', 'api.secured_data', 'api.sessions',
-    'api.disconnects', 'api.reasons', 'api.directory', 'api.active_directory',
-    'api.directory_rounds',
-    'api.custom_fields',
-    'api.inherited_fields',
-    'cli.searches',
-    'cli.argument_kinds', 'cli.daily_tasks', 'cli.demo', 'cli.surprises',
-    'cli.failover', 'cli.unavailable_nodes', 'cli.help_texts', 'cli.login',
-    'cli.observation_commands', 'cli.pictures', 'cli.read_commands', 'cli.shells',
-    'cli.complete_output', 'cli.dry_runs', 'cli.standalone', 'cli.terminal',
-    'cluster.boot_clock', 'cluster.clocks', 'cluster.cluster', 'cluster.coming_back',
-    'cluster.conditions', 'cluster.contest', 'cluster.diagnosis', 'cluster.disks',
-    'cluster.grace_period', 'cluster.histories', 'cluster.large_writes', 'cluster.leases',
-    'cluster.membership', 'cluster.observations', 'cluster.own_revisions', 'cluster.peers',
-    'cluster.repairs', 'cluster.restarts', 'cluster.rolling', 'cluster.slow_disks',
-    'cluster.unfit_nodes',
-    'company.run',
-    'compat.created', 'compat.people', 'compat.promises', 'compat.rolling_update', 'compat.rules',
-    'harness.runner',
-    'imports.from_netbox', 'imports.first_import',
-    'imports.ansible_example', 'imports.ansible_export', 'imports.round_trips', 'imports.tables',
-    'imports.field_columns',
-    'imports.exporting', 'imports.import_reports', 'imports.importing', 'imports.workbooks',
-    'imports.recorded_exports', 'imports.repeating', 'imports.strictness',
-    'imports.from_phpipam',
-    'imports.moved_fields', 'netbox.netbox_fields',
-    'netbox.netbox', 'netbox.netbox_catalog', 'netbox.netbox_clients', 'netbox.netbox_lists',
-    'netbox.netbox_ids',
-    'netbox.netbox_move',
-    'netbox.netbox_objects', 'netbox.netbox_references', 'netbox.netbox_replays',
-    'netbox.netbox_migrated', 'netbox.netbox_recorded',
-    'netbox.netbox_terraform', 'netbox.terraform_example', 'netbox.netbox_times',
-    'network_services.cni', 'network_services.cni_gc', 'network_services.cni_podman',
-    'network_services.dhcp_settings',
-    'network_services.dhcp', 'network_services.dns_faults', 'network_services.dns_guide',
-    'network_services.dns_kerberos', 'network_services.dns_names',
-    'network_services.dns_sync', 'network_services.scanning', 'network_services.scan_routers',
-    'network_services.scan_evidence', 'network_services.scan_selection',
-    'network_services.service_status',
-    'network_services.notify_delivery', 'network_services.notify_failures',
-    'network_services.notify_guide',
-    'network_services.dhcp_guard', 'network_services.dhcp_kea', 'network_services.dhcp_random',
-    'network_services.dhcp_packaged', 'network_services.sync_costs',
-    'operations.addresses', 'operations.backups', 'operations.balancers',
-    'operations.cluster_script', 'operations.damage', 'operations.deployment',
-    'cluster.joining',
-    'operations.deployment_access', 'operations.deployment_domain', 'operations.deployment_tls',
-    'operations.deployment_upgrades', 'operations.settings',
-    'operations.documents', 'operations.drills', 'operations.guide', 'operations.guide_hosts',
-    'operations.installing', 'operations.monitoring', 'operations.packaging',
-    'operations.portability', 'operations.soak',
-    'operations.restored_settings',
-    'operations.retention', 'operations.scheduled_backups', 'operations.tutorial',
-    'performance.performance', 'performance.scale',
-    'reference',
-    'torture.run')
+
+def import_tests() -> None:
+    """Imports every module of the packages in this folder, which registers its tests."""
+    for package in sorted(pathlib.Path(__file__).parent.glob('*/__init__.py')):
+        for path in sorted(package.parent.glob('[!_]*.py')):
+            importlib.import_module(f'{path.parent.name}.{path.stem}')
+    importlib.import_module('reference')
 
 
 def enter_private_network():
@@ -173,7 +122,7 @@ def main():
     parser.add_argument('--times', action='store_true',
                         help='record the durations in times.txt, which sets the test order')
     parser.add_argument('--keep', action='store_true', help='keep the folders of passed tests too')
-    parser.add_argument('--seed', type=int, help='random seed, as printed by a failed test')
+    parser.add_argument('--seed', type=int, help='seed of the random tests (default 1)')
     parser.add_argument('--seconds', type=int,
                         help='duration of the torture test (default 60, or 600 with --full) or of '
                              'the soak test (default 4200)')
@@ -184,8 +133,7 @@ def main():
     arguments = parser.parse_args()
     arguments.binary = os.path.abspath(arguments.binary)
 
-    for module in MODULES:
-        importlib.import_module(module)
+    import_tests()
     tests = harness.TESTS
     if arguments.selection:
         tests = selections.select(tests, arguments.selection)
