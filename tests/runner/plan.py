@@ -166,6 +166,7 @@ PARTS = {
                         TSAN_BUILD)],
     'fuzz': [fuzzer(name) for name in FUZZERS],
     'seeds': [unit_tests('fresh unit', 'build', BUILD, f'IPAM_TEST_SEED={FRESH_SEED}'),
+              end_to_end('fresh e2e', f'--selection seeded --seed {FRESH_SEED}', SET_UP, BUILD),
               # The unit tests run the seeds below these.
               simulator('simulate core', 'simulate --seeds 301-500 --coverage'),
               simulator('simulate nodes', 'simulate --level node --seeds 21-80 --coverage'),
@@ -176,7 +177,8 @@ PARTS = {
                Check('triples of operations',
                      f"IPAM_TEST_SEED={FRESH_SEED} build/{HOSTS} --no-skip -tc='triples*'",
                      (build('build the model of hosts', f'build {HOSTS}'),))],
-    'upgrades': [end_to_end('upgrades', '--selection released', SERVER_BUILD, *RELEASE_BUILDS)],
+    'upgrades': [end_to_end('upgrades', f'--selection released --seed {FRESH_SEED}', SERVER_BUILD,
+                            *RELEASE_BUILDS)],
     'speed': [Check('speed guard', GUARD, (BENCH_BUILD,), is_alone=True),
               Check('speed canary', f'{GUARD} --burden 200', (BENCH_BUILD,), is_alone=True,
                     must_fail_with='ABOVE ITS BOUND.*ABOVE ITS BOUND'),

@@ -2,6 +2,7 @@
 import http.client
 import json
 import os
+import random
 import shutil
 import signal
 import socket
@@ -101,9 +102,10 @@ def tls_at_the_http_port_is_what_openssl_and_curl_expect(env):
     check(out.startswith('HTTP/1.1 400 ') and 'this port speaks https' in out, out)
 
     # Garbage, half a handshake and silence harm nobody else.
+    choice = random.Random(env.seed)
     opened = [socket.create_connection(('127.0.0.1', server.port)) for _ in range(30)]
     for number, one in enumerate(opened):
-        one.sendall((b'\x16\x03\x01\x02', os.urandom(500), b'')[number % 3])
+        one.sendall((b'\x16\x03\x01\x02', choice.randbytes(500), b'')[number % 3])
     server.get('/health')
     for one in opened:
         one.close()

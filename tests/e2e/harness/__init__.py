@@ -294,7 +294,7 @@ class Environment:
         # No process may use or replace the developer's `ipam login`, even if it is started
         # without these variables.
         self.variables['XDG_CONFIG_HOME'] = os.environ['XDG_CONFIG_HOME'] = self.path('.config')
-        self.seed = random.SystemRandom().randrange(1 << 32)
+        self.seed = 1
         self.notes = []  # shown on the line of a passed test
 
     def path(self, *parts):

@@ -66,6 +66,12 @@ def uses(test: Test, name: str) -> bool:
     return search(test.function)
 
 
+def is_seeded(test: Test) -> bool:
+    """The test's whole module counts, because uses() does not look into classes."""
+    module = inspect.getmodule(test.function) or test.function
+    return uses(test, 'seed') or 'env.seed' in inspect.getsource(module)
+
+
 SELECTIONS: dict[str, Callable[[Test], bool]] = {
     # Together, the first eight selections contain every test.
     'ci': lambda test: not any(SELECTIONS[name](test) for name in (
@@ -81,6 +87,7 @@ SELECTIONS: dict[str, Callable[[Test], bool]] = {
     # libfaketime crashes at its start, when the allocator of AddressSanitizer reads the clock.
     'sanitized': lambda test: test.name in SHORT and not uses(test, 'FAKETIME'),
     'package': lambda test: test.name in (*SHORT, 'debian_package', 'binary_needs_only_glibc_2_34'),
+    'seeded': lambda test: is_seeded(test) and (test.alone or SELECTIONS['ci'](test)),
     'timed': lambda test: uses(test, 'check_time'),
     'sized': lambda test: uses(test, 'full') and not SELECTIONS['released'](test),
 }

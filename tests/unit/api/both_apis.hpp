@@ -4,12 +4,12 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include <cstdlib>
 #include <span>
 
 #include "base/random.hpp"
 #include "harness.hpp"
 #include "netbox/route.hpp"
+#include "tests/unit/seed.hpp"
 
 namespace api_test {
 
@@ -44,12 +44,8 @@ T one_of(base::Random& random, std::initializer_list<T> choices) {
 // test.
 inline void for_each_seed(std::uint64_t count, const std::function<void(std::uint64_t)>& run,
                           const std::string& program = "build/tests/unit/api/test_api_model") {
-  const auto setting = [](const char* name, std::uint64_t otherwise) -> std::uint64_t {
-    const char* const text = std::getenv(name);
-    return text != nullptr ? std::stoull(text) : otherwise;
-  };
-  const std::uint64_t first = setting("IPAM_TEST_SEED", 1);
-  for (std::uint64_t seed = first; seed < first + setting("IPAM_TEST_SEEDS", count); ++seed) {
+  const std::uint64_t first = unit::first_seed();
+  for (std::uint64_t seed = first; seed < first + unit::seed_count(count); ++seed) {
     INFO("replay: IPAM_TEST_SEED=", seed, " IPAM_TEST_SEEDS=1 ", program);
     run(seed);
   }

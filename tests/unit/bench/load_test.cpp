@@ -15,6 +15,7 @@
 #include "bench/pgbench_log.hpp"
 #include "bench/random_keys.hpp"
 #include "bench/workloads.hpp"
+#include "tests/unit/seed.hpp"
 
 using namespace bench;
 using namespace std::chrono_literals;
@@ -41,8 +42,8 @@ http::Response answer(int status, std::string_view body) {
 }  // namespace
 
 TEST_CASE("a histogram's parts are at most 1.6 % above what a sorted list says") {
-  const auto seed = std::random_device{}();
-  CAPTURE(seed);
+  const auto seed = unit::first_seed();
+  INFO("replay with IPAM_TEST_SEED=", seed);
   std::mt19937_64 random(seed);
   Histogram histogram, first, second;
   std::vector<std::int64_t> values;

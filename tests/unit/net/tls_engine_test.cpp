@@ -9,6 +9,7 @@
 
 #include "certificates.hpp"
 #include "net/tls_engine.hpp"
+#include "tests/unit/seed.hpp"
 
 using net::TlsContext;
 using net::TlsEngine;
@@ -76,8 +77,8 @@ TEST_CASE("two engines agree on TLS 1.3, whatever the pieces in which the networ
 
 TEST_CASE("what one engine takes the other gives, however it is cut") {
   const Pki pki;
-  const auto seed = std::random_device{}();
-  INFO("seed ", seed);
+  const auto seed = unit::first_seed();
+  INFO("replay with IPAM_TEST_SEED=", seed);
   std::mt19937 random(seed);
   Pair pair(pki.server_context(), pki.client_context());
   pair.handshake();
@@ -319,8 +320,8 @@ TEST_CASE("what comes after the other side has closed is not looked at, before t
 TEST_CASE("garbage fails the handshake and does no more") {
   const Pki pki;
   const auto context = pki.server_context();
-  const auto seed = std::random_device{}();
-  INFO("seed ", seed);
+  const auto seed = unit::first_seed();
+  INFO("replay with IPAM_TEST_SEED=", seed);
   std::mt19937 random(seed);
   for (int round = 0; round < 300; ++round) {
     TlsEngine engine(context);

@@ -4,11 +4,11 @@
 // plan.
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <memory>
 
 #include "../rounds.hpp"
 #include "model.hpp"
+#include "tests/unit/seed.hpp"
 
 using namespace dns_model;
 
@@ -248,16 +248,11 @@ class Simulation {
   std::map<std::string, Backup> backups_;
 };
 
-std::uint64_t seed_setting(const char* name, std::uint64_t fallback) {
-  const char* const text = std::getenv(name);
-  return text != nullptr ? std::strtoull(text, nullptr, 10) : fallback;
-}
-
 }  // namespace
 
 TEST_CASE("zones converge to the plan under faults, and no foreign record changes") {
-  const std::uint64_t first = seed_setting("IPAM_TEST_SEED", 1);
-  const std::uint64_t count = seed_setting("IPAM_TEST_SEEDS", unit::rounds(200));
+  const std::uint64_t first = unit::first_seed();
+  const std::uint64_t count = unit::seed_count(unit::rounds(200));
   std::size_t split_deletions = 0;
   std::size_t lost_races = 0;
   std::size_t moved_aliases = 0;
