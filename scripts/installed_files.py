@@ -10,6 +10,7 @@ import shutil
 import subprocess
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+TOP_DOCUMENTS = ('README.md', 'CHANGELOG.md')
 COMPLETIONS = {
     'bash': 'share/bash-completion/completions/ipam',
     'zsh': 'share/zsh/site-functions/_ipam',
@@ -17,7 +18,6 @@ COMPLETIONS = {
 }
 # Building the examples creates these files, which must not be installed.
 BUILT = shutil.ignore_patterns('build*', 'ipam')
-
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
@@ -27,18 +27,15 @@ def arguments() -> argparse.Namespace:
     parser.add_argument('--depfile', help='write the list of input files here, for ninja')
     return parser.parse_args()
 
-
 def write(directory: str, name: str, text: str) -> None:
     path = os.path.join(directory, name)
     os.makedirs(os.path.dirname(path), exist_ok=True)
     with open(path, 'w', encoding='utf-8') as file:
         file.write(text)
 
-
 def read(path: str) -> str:
     with open(path, encoding='utf-8') as file:
         return file.read()
-
 
 def without_dead_links(path: str) -> str:
     """Replaces each link to a file that is not installed with the text of the link."""
@@ -49,10 +46,8 @@ def without_dead_links(path: str) -> str:
         return match[0] if there else match[1]
     return re.sub(r'\[([^]]*)\]\(([^)\s]+)\)', keep, read(path))
 
-
 def files_below(folder: str) -> list[str]:
     return [os.path.join(parent, name) for parent, _, names in os.walk(folder) for name in names]
-
 
 def lay_out(binary: str, directory: str, bindir: str) -> None:
     def ipam(*words: str) -> str:
@@ -74,11 +69,11 @@ def lay_out(binary: str, directory: str, bindir: str) -> None:
     documents = os.path.join(directory, 'share/doc/ipam')
     for folder in ('docs', 'examples'):
         shutil.copytree(os.path.join(ROOT, folder), os.path.join(documents, folder), ignore=BUILT)
-    shutil.copy(os.path.join(ROOT, 'README.md'), documents)
+    for name in TOP_DOCUMENTS:
+        shutil.copy(os.path.join(ROOT, name), documents)
     for path in files_below(documents):
         if path.endswith('.md'):
             write(documents, path, without_dead_links(path))
-
 
 def main() -> None:
     options = arguments()
@@ -86,10 +81,9 @@ def main() -> None:
     if options.depfile:
         folders = [os.path.join(ROOT, name) for name in ('docs', 'examples')]
         read_files = [path for folder in folders for path in files_below(folder)]
-        read_files.append(os.path.join(ROOT, 'README.md'))
+        read_files += [os.path.join(ROOT, name) for name in TOP_DOCUMENTS]
         with open(options.depfile, 'w', encoding='utf-8') as file:
             file.write(' '.join([os.path.join(options.directory, 'share') + ':', *read_files]))
-
 
 if __name__ == '__main__':
     main()

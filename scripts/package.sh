@@ -95,7 +95,7 @@ scripts/third-party-notices.sh | gzip -9n >"$doc/third-party-notices.txt.gz"
 cat >"$work/changelog" <<TEXT
 ipam ($version) unstable; urgency=medium
 
-  * Version $version; what changed is in the history of the repository.
+  * Version $version; what changed is in CHANGELOG.md.
 
  -- $maintainer  $(date -u -R -d "@$SOURCE_DATE_EPOCH")
 TEXT

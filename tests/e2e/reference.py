@@ -85,7 +85,7 @@ def command_line(data, settings):
 
 `ipam COMMAND --help` and `man ipam-COMMAND` show the same information. Server selection, exit codes
 and output formats are described [at the end of this page](#what-all-commands-share).
-Many commands also have [aliases](../use/command-line.md#find-a-command).
+Many commands also have [aliases](cli-rules.md#synonyms).
 
 """
     text += table(('command', 'description'),
@@ -134,7 +134,7 @@ node then responds with its local data, which may lack recent writes.
 applying it twice. This also holds for a single URL. If a response is lost or the server is
 temporarily unavailable, the command retries for 15 seconds. Creating tokens, reporting observations,
 `service forget` and the `cluster` commands are the exceptions, and use no key. See
-[retries of the CLI](../use/command-line.md#retries).
+[retries of the CLI](cli-rules.md#retries).
 
 **Exit codes.** Exit code 0 means success, and exit code 1 means failure. Exit code 2 means that the
 command line was invalid and no request was sent. Exit code 3 means that the command could not
