@@ -120,7 +120,7 @@ struct NotMember {
 // A proposal as its host made it, with the id under which the host waits for it.
 struct ProposalId {
   std::uint64_t origin = 0;    // drawn at random by each process when it starts
-  std::uint64_t sequence = 0;  // counts within the process
+  std::uint64_t sequence = 0;  // unique within the process, but not ordered
 
   static void fields(auto& it, auto visit) {
     visit(base::fixed(it.origin), base::fixed(it.sequence));

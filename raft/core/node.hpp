@@ -165,6 +165,8 @@ class RaftCore {
   // What became of this node's role since the last call, in order.
   std::deque<RoleChange> take_role_changes() { return std::exchange(role_changes_, {}); }
 
+  // The log is known to equal the leader's up to this index.
+  Index proven_index() const { return matched_ > commit_ ? matched_ : commit_; }
   // The leader has another entry there than the one that is committed here. 0: none has.
   Index contradiction() const { return contradiction_; }
 

@@ -287,8 +287,13 @@ void RaftCore::accept_entries(const AppendEntries& request) {
     contradiction_ = entry.index;
     return;
   }
+  const Index known = proven_index();
   for (const Entry& entry : request.entries) {
-    if (entry.index <= log_.compacted().index || log_.term_at(entry.index) == entry.term) continue;
+    if (entry.index <= log_.compacted().index) continue;
+    // The data differs within a term only if its leader was reverted to a snapshot with memory.
+    if (log_.term_at(entry.index) == entry.term &&
+        (entry.index <= known || *log_.at(entry.index).data == *entry.data))
+      continue;
     if (entry.index <= log_.last_index()) {
       ASSERT(mutants_built || entry.index > commit_);
       log_.truncate_from(entry.index);

@@ -126,6 +126,7 @@ bool Driver::propose(const ProposalId& id, base::SharedBytes command) {
 }
 
 void Driver::read(std::uint64_t read_id) {
+  next_read_context_ += read_id;  // A reverted process repeats its counters, but not this ID.
   reads_new_.push_back({read_id, now_ticks_ + options_.read_timeout_ticks});
 }
 
@@ -306,6 +307,7 @@ void Driver::handle_driver_message(Message& message) {
   } else {
     if (const auto* append = std::get_if<AppendEntries>(&message.body)) {
       if (host_behind_ && !append->entries.empty()) return;  // as if it were lost: it comes again
+      if (asks_for_own_entries(message, *append)) return;
       // Before anything else can be stamped here: a node may lead as soon as it holds an entry.
       if (message.term >= core_.term()) time_.hear(*append);
     }
@@ -480,6 +482,7 @@ Output Driver::take_output(const ClockReading& now) {
     leader_since_tick_ = now_ticks_;
   }
   was_leader_ = leads;
+  if (leads) led_term_ = core_.term();
   if (core_.leader()) has_had_leader_ = true;
   tell_role();
   for (auto& failed : proposals_.take_failed()) output_.failed_proposals.push_back(failed);

@@ -263,6 +263,7 @@ class Driver {
   void hear_history(const Message& message, const HistoryNews& news);
   void compare_logs(const Message& message, const LogEvidence& evidence);
   bool awaits_comparison(NodeId peer) const;
+  bool asks_for_own_entries(const Message& message, const AppendEntries& append);
   void follow_verdicts();
   void tell_history();
   void compact_for_outdated();
@@ -289,6 +290,7 @@ class Driver {
   std::uint64_t now_ticks_ = 0;
   bool is_stopping_ = false;
   bool was_leader_ = false;
+  Term led_term_;  // The latest term in which this process was the leader.
   bool has_had_leader_ = false;
   RecoveryReport recovery_report_ = RecoveryReport::none;
   std::uint64_t leader_since_tick_ = 0;

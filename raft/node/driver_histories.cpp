@@ -74,6 +74,20 @@ bool Driver::awaits_comparison(NodeId peer) const {
   return core_.is_leader() && histories_.is_ahead_of_uncompared(peer, core_.log().last());
 }
 
+// A leader that is reverted to a snapshot with memory fills the same indexes of its term a second
+// time. The position of its own uncommitted entry therefore proves nothing to a former leader. It
+// rejects such a message, so that its successor sends the entries and the core compares their data.
+bool Driver::asks_for_own_entries(const Message& message, const AppendEntries& append) {
+  const Index proven = core_.proven_index();
+  if (message.term < core_.term() || append.previous.term != led_term_ ||
+      append.previous.index <= proven)
+    return false;
+  const LogPosition hint{proven, core_.log().term_at(proven).value_or(Term())};
+  const AppendEntriesResponse rejection{append.progress_id, true, append.previous.index, hint};
+  output_.messages.push_back({core_.id(), message.from, message.term, rejection});
+  return true;
+}
+
 void Driver::follow_verdicts() {
   // An outdated leader steps down. It does not campaign again while it lacks entries.
   if (core_.is_leader() && core_.lacks_entries() && histories_.is_outdated(core_.id()))

@@ -36,14 +36,14 @@ void HostLoop::on_peer_disconnected(NodeId peer) {
 
 std::optional<ProposalId> HostLoop::propose(base::SharedBytes command) {
   if (failed_) return std::nullopt;
-  const ProposalId id{origin_, next_sequence_++};
+  const ProposalId id{origin_, new_request_id()};
   if (!driver_.propose(id, std::move(command))) return std::nullopt;
   shell_.schedule_turn();
   return id;
 }
 
 void HostLoop::read(base::UniqueFunction<void(bool)> done) {
-  const std::uint64_t id = next_request_++;
+  const std::uint64_t id = new_request_id();
   reads_.emplace(id, std::move(done));
   driver_.read(id);
   shell_.schedule_turn();
@@ -51,7 +51,7 @@ void HostLoop::read(base::UniqueFunction<void(bool)> done) {
 
 void HostLoop::change_members(const MemberChange& change,
                               std::function<void(MemberChangeReply)> done) {
-  const std::uint64_t id = next_request_++;
+  const std::uint64_t id = new_request_id();
   member_changes_.emplace(id, std::move(done));
   driver_.change_members(id, change);
   shell_.schedule_turn();
@@ -112,7 +112,7 @@ void HostLoop::follow_wall_clock(const ClockReading& now) {
   const auto step = driver_.wanted_time_step(now);
   base::SharedBytes command = step ? host_.time_step_command(*step) : nullptr;
   if (!command) return;
-  if (!driver_.step_time({{origin_, next_sequence_++}, std::move(command)}, step->by_ms, now))
+  if (!driver_.step_time({{origin_, new_request_id()}, std::move(command)}, step->by_ms, now))
     return;
   logger_.info("raft", "the {} set {} by {:.1f} s; new records use the new time",
                step->keeps_stamps ? "clocks of most nodes were" : "clock of this machine was",

@@ -8,6 +8,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "base/entropy.hpp"
 #include "base/log.hpp"
 #include "base/unique_function.hpp"
 #include "raft/node/host.hpp"
@@ -30,6 +31,9 @@ class HostLoop {
     // turn() is to be called soon: what comes in before shares its write and its messages.
     virtual void schedule_turn() = 0;
     virtual ClockReading clocks() = 0;
+    // Is mixed into the ID of each request, because a snapshot of a virtual machine rewinds
+    // counters and clocks. Only a simulation overrides it.
+    virtual std::uint64_t entropy() { return base::fresh_id(); }
     virtual void on_role_changed(const RoleChange&) {}
   };
 
@@ -87,6 +91,7 @@ class HostLoop {
   }
 
  private:
+  std::uint64_t new_request_id() { return ++request_count_ + shell_.entropy(); }
   void read_host_time();
   void follow_wall_clock(const ClockReading& now);
   void perform(Output output);
@@ -102,8 +107,7 @@ class HostLoop {
   const std::uint64_t tick_ms_;
   Driver driver_;
   bool failed_ = false;
-  std::uint64_t next_sequence_ = 1;
-  std::uint64_t next_request_ = 1;
+  std::uint64_t request_count_ = 0;
   std::unordered_map<std::uint64_t, base::UniqueFunction<void(bool)>> reads_;
   std::unordered_map<std::uint64_t, std::function<void(MemberChangeReply)>> member_changes_;
 };

@@ -6,10 +6,10 @@
 #include <asio/post.hpp>
 #include <exception>
 #include <memory>
-#include <random>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/entropy.hpp"
 #include "base/try.hpp"
 #include "raft/transport/address.hpp"
 
@@ -20,11 +20,6 @@ namespace {
 constexpr std::uint64_t unsaved_bytes_max = 64u << 20;
 // The first record distinguishes clusters, so the user need not choose an id.
 constexpr std::uint64_t replica_cluster_id = 1;
-
-std::uint64_t random_id() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>(1)(device);
-}
 
 NodeOptions node_options(const ReplicaOptions& options, const Identity& identity,
                          std::uint64_t origin) {
@@ -37,7 +32,7 @@ NodeOptions node_options(const ReplicaOptions& options, const Identity& identity
   node.driver.log_entries_kept = options.snapshot_interval_entries;
   CoreOptions& core = node.driver.core;
   core.id = identity.node_id;
-  core.seed = random_id();
+  core.seed = base::fresh_id();
   core.process.run = origin;
   core.founders_all_vote = true;
   core.heartbeat_ticks = 2;  // A tick is 50 ms.
@@ -105,12 +100,12 @@ MemoryHost::MemoryHost(asio::io_context& io, StateMachine& state, ReplicaOptions
     : io_(io),
       state_(state),
       options_(std::move(options)),
-      origin_(random_id()),
+      origin_(base::fresh_id()),
       logger_(options_.log_level, base::LogFormat::text),
       directory_(options_.directory) {}
 
 Status MemoryHost::start() try {
-  TRY(auto found, directory_.open({replica_cluster_id, NodeId(options_.id), random_id()}));
+  TRY(auto found, directory_.open({replica_cluster_id, NodeId(options_.id), base::fresh_id()}));
   if (found.snapshot) {
     state_.load(found.snapshot->state);
     applied_ = found.snapshot->header;

@@ -2,15 +2,17 @@
 
 #include <fmt/format.h>
 #include <netinet/tcp.h>
-#include <sys/random.h>
 #include <sys/socket.h>
 
 #include <array>
 #include <asio/redirect_error.hpp>
 #include <asio/use_awaitable.hpp>
 #include <cctype>
+#include <bit>
 #include <cerrno>
 #include <system_error>
+
+#include "base/entropy.hpp"
 
 namespace raft {
 namespace {
@@ -173,12 +175,6 @@ asio::awaitable<std::optional<PeerRefusal>> Connection::introduce(Introduction& 
   }
 }
 
-Nonce new_nonce() {
-  Nonce nonce;
-  // So few are never cut short (getrandom(2)).
-  if (::getrandom(nonce.data(), nonce.size(), 0) != static_cast<ssize_t>(nonce.size()))
-    throw std::system_error(errno, std::generic_category(), "getrandom");
-  return nonce;
-}
+Nonce new_nonce() { return std::bit_cast<Nonce>(base::fresh_secret()); }
 
 }  // namespace raft

@@ -1,11 +1,11 @@
 #include "oidc/provider.hpp"
 
 #include <fmt/format.h>
-#include <openssl/rand.h>
 
 #include <array>
 #include <stdexcept>
 
+#include "base/entropy.hpp"
 #include "base/try.hpp"
 #include "client/secret_file.hpp"
 #include "net/base64.hpp"
@@ -27,9 +27,7 @@ constexpr std::size_t verifier_bytes_max = 128;
 
 // Returns 256 random bits as 43 characters.
 std::string random_url_text() {
-  std::array<unsigned char, 32> bytes{};
-  if (RAND_bytes(bytes.data(), static_cast<int>(bytes.size())) != 1)
-    throw std::runtime_error("OpenSSL cannot generate random bytes");
+  const auto bytes = base::fresh_secret();
   return net::encode_base64url({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 

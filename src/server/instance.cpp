@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <asio/post.hpp>
-#include <random>
 #include <utility>
 
 #include "api/core/problems.hpp"
+#include "base/entropy.hpp"
 #include "server/config/shared_settings.hpp"
 #include "server/datadir/directory_use.hpp"
 #include "server/replica/set_aside.hpp"
@@ -23,11 +23,6 @@ constexpr std::chrono::seconds upkeep_interval{1};
 
 // To members that catch up while clients write, whatever the heartbeat is: some 50,000 allocations.
 constexpr std::size_t catch_up_bytes_per_second = 2560u << 10;
-
-std::uint64_t random_number() {
-  std::random_device device;
-  return (static_cast<std::uint64_t>(device()) << 32) | device();
-}
 
 // The note cannot change later, so a new member says nothing about a mode that it has yet to learn.
 std::string note_for_peers(const InstanceOptions& options, AuthMode auth) {
@@ -57,7 +52,7 @@ raft::NodeOptions node_options(const InstanceOptions& options, std::uint64_t ori
   out.driver.snapshot_resend_ticks = ticks(std::chrono::seconds(2));
   out.driver.snapshot_give_up_ticks = ticks(std::chrono::seconds(60));
   out.driver.core.id = raft::NodeId(options.node.node_id);
-  out.driver.core.seed = random_number();
+  out.driver.core.seed = base::fresh_id();
   out.driver.core.founders_all_vote = true;
   out.driver.core.heartbeat_ticks = ticks(options.heartbeat);
   out.driver.core.catch_up_bytes_per_tick =
@@ -87,7 +82,7 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   const auto failed = [self](const std::string& reason) {
     if (self->replica_) self->replica_->on_failure(reason);
   };
-  auto files = open_for_use(self->file_system_, options.node, random_number(), post, failed);
+  auto files = open_for_use(self->file_system_, options.node, base::fresh_id(), post, failed);
   if (!files.ok()) return base::fail(files.error());
   if (!files->may_start) {
     // `ipam restore` reads only state.db, so it recovers the remaining writes only if they are
@@ -99,7 +94,7 @@ base::Result<std::unique_ptr<Instance>, std::string> Instance::open(
   if (options.node.keeps_stored_version)
     options.node.command_version = stored_command_version(*files);
   const AuthMode auth = auth_mode_at_start(options.requires_auth, options.node, *files);
-  const std::uint64_t origin = random_number();
+  const std::uint64_t origin = base::fresh_id();
   instance->hub_ = std::make_unique<api::WatchHub>(
       files->last_audit_entry.value_or(ipam::AuditEntry()).revision);
   api::WatchHub& hub = *instance->hub_;

@@ -103,7 +103,8 @@ IMPURE = [
                           r'#\s*include\s*<(?:filesystem|cstdio|stdio\.h|fcntl\.h|unistd\.h)>|'
                           r'#\s*include\s*[<"](?:src/)?base/file(?:_descriptor)?\.hpp|' + CALL +
                           r'fopen\s*\(|(?<!\w)::(?:open|openat|creat)\s*\(')),
-    ('randomness', re.compile(CALL + r's?rand\s*\(|\brandom_device\b|\bmt19937|\bgetrandom\b')),
+    ('randomness', re.compile(CALL + r's?rand\s*\(|\brandom_device\b|\bmt19937|\bgetrandom\b|'
+                              r'\bbase::fresh_')),
 ]
 TEST_SLEEP = re.compile(r'\bsleep_(?:for|until)\b|' + CALL + r'(?:usleep|sleep|nanosleep)\s*\(')
 # After a fork, a lock of the allocator that another thread held stays locked in the child.

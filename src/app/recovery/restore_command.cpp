@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <limits>
 #include <optional>
-#include <random>
 
 #include "app/cluster_commands.hpp"
 #include "app/node_directory.hpp"
@@ -16,6 +15,7 @@
 #include "app/recovery/restored_access.hpp"
 #include "app/recovery/restored_settings.hpp"
 #include "app/recovery/start_advice.hpp"
+#include "base/entropy.hpp"
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
 #include "cli/commands.hpp"
@@ -180,8 +180,7 @@ base::Result<FilledDirectory, std::string> fill_directory(
   TRY(auto provenance, take_provenance(files, source, draft));
   // This comes first, so that an interruption leaves no data without its retention.
   TRY(auto note, inherit_retention(provenance, cluster, spec.data_dir));
-  std::random_device random;
-  const std::uint64_t incarnation = std::uint64_t{random()} << 32 | random();
+  const std::uint64_t incarnation = base::fresh_id();
   TRY(auto restoration, restore_directory(files, std::move(*checked), spec, incarnation,
                                           random_epochs(), gap, personal));
   return FilledDirectory{std::move(restoration), std::move(provenance), std::move(note)};
@@ -250,8 +249,7 @@ cli::CommandResult restore_backup(const std::string& file, std::optional<Invitat
     io.err << fmt::format("Note: {} is the database of a node, not a backup. If that node did not "
                           "stop cleanly, its last writes may be missing.\n",
                           file);
-  if (node)
-    if (auto written = write_node_files(*node, directory); !written) return written;
+  TRY_VOID(node ? write_node_files(*node, directory) : give_files_to_owner(directory));
   if (arguments.get("output") == "json")
     print_json(done->restoration, cluster, directory, *gap, io);
   else

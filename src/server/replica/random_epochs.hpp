@@ -4,13 +4,14 @@
 #pragma once
 
 #include <cstdint>
-#include <random>
+
+#include "base/entropy.hpp"
 
 namespace server {
 
 inline std::uint64_t random_epochs() {
   constexpr std::uint32_t epochs_max = 0x7fffffff;
-  return 1 + std::random_device()() % epochs_max;
+  return 1 + base::fresh_id() % epochs_max;
 }
 
 }  // namespace server

@@ -249,6 +249,7 @@ class SimulatedNode : public raft::HostLoop::Shell, public raft::Proposer {
   void persist(raft::PersistBatch batch, std::function<void()> done) override;
   void schedule_turn() override;
   raft::ClockReading clocks() override;
+  std::uint64_t entropy() override { return 0; }
   // ---- raft::Proposer ----
   std::optional<raft::ProposalId> propose(base::SharedBytes command) override;
   void on_state_durable(raft::Index index) override;

@@ -27,6 +27,7 @@ struct World {
   std::vector<raft::Message> network;
   std::uint64_t processes = 0;
   bool sets_time_back = true;
+  bool has_entropy = false;
   bool has_proposed_correction = false;
 };
 
@@ -127,6 +128,7 @@ class Process final : private raft::Host, private raft::HostLoop::Shell {
   }
   void schedule_turn() override { wants_turn_ = true; }
   raft::ClockReading clocks() override { return {world_.now + clock_error_ms_, world_.now}; }
+  std::uint64_t entropy() override { return world_.has_entropy ? Shell::entropy() : 0; }
 
   World& world_;
   raft::DurableState& disk_;
