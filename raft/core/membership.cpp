@@ -14,7 +14,7 @@ const Configuration& Membership::at(Index index) const {
 }
 
 void Membership::append(const LogPosition& position, Configuration configuration) {
-  ASSERT(mutants_built || position.index > current_index());
+  ASSERT(is_mutant_active() || position.index > current_index());
   history_.push_back({position, std::move(configuration)});
 }
 

@@ -4,6 +4,8 @@
 // time; elsewhere MUTANT() is false and leaves no trace.
 #pragma once
 
+#include "base/mutant.hpp"
+
 #define RAFT_MUTANT_LIST(X)                                                            \
   X(vote_written_after_term)          /* 1: a crash between the two loses the vote */  \
   X(own_vote_not_written)             /* 2 */                                          \
@@ -73,18 +75,20 @@ inline constexpr std::array mutant_names = {
 #undef X
 };
 
-// Assertions that would end a mutant before an invariant can name it are off where this is true.
-inline constexpr bool mutants_built = true;
-
 // The one that is in the code now: of the whole process, which simulates one mutant at a time.
 inline Mutant active_mutant = Mutant::none;
+
+// Checks that would end a mutant before an invariant can name it are skipped while this is true.
+inline bool is_mutant_active() {
+  return active_mutant != Mutant::none || base::active_node_mutant != base::NodeMutant::none;
+}
 
 }  // namespace raft
 
 #define MUTANT(name) (::raft::active_mutant == ::raft::Mutant::name)
 #else
 namespace raft {
-inline constexpr bool mutants_built = false;
+constexpr bool is_mutant_active() { return false; }
 }
 #define MUTANT(name) false
 #endif

@@ -154,7 +154,7 @@ void RaftCore::advance_commit(Leader& leader) {
 }
 
 void RaftCore::commit_to(Index index) {
-  ASSERT(index >= commit_ && (mutants_built || index <= log_.last_index()));
+  ASSERT(index >= commit_ && (is_mutant_active() || index <= log_.last_index()));
   if (auto* leader = leader_role())
     for (Index committed = commit_ + 1; committed <= index; ++committed) {
       const Entry& entry = log_.at(committed);
@@ -282,7 +282,7 @@ void RaftCore::accept_entries(const AppendEntries& request) {
   // Two leaders have committed different entries there: disks were set back, or lost what they had
   // acknowledged. None of it is taken, nor acknowledged.
   for (const Entry& entry : request.entries) {
-    if (entry.index > commit_ || mutants_built) break;
+    if (entry.index > commit_ || is_mutant_active()) break;
     if (entry.index <= log_.compacted().index || log_.term_at(entry.index) == entry.term) continue;
     contradiction_ = entry.index;
     return;
@@ -295,7 +295,7 @@ void RaftCore::accept_entries(const AppendEntries& request) {
         (entry.index <= known || *log_.at(entry.index).data == *entry.data))
       continue;
     if (entry.index <= log_.last_index()) {
-      ASSERT(mutants_built || entry.index > commit_);
+      ASSERT(is_mutant_active() || entry.index > commit_);
       log_.truncate_from(entry.index);
       if (!MUTANT(configuration_not_rolled_back)) membership_.truncate_from(entry.index);
     }

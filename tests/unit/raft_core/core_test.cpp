@@ -632,3 +632,13 @@ TEST_CASE("a late grant of a pre-vote counts for nothing") {
   CHECK(node.core().role() == Role::follower);
   CHECK(node.core().term() == Term(3));
 }
+
+TEST_CASE("append_entries neither overwrites nor acknowledges another entry at a committed index") {
+  Node node(1, with_log(3, {1, 1}));
+  node.receive(2, 1, AppendEntries{{Index(2), Term(1)}, Index(2), 7, {}});
+  REQUIRE(node.core().commit() == Index(2));
+  node.receive(3, 2, AppendEntries{{Index(1), Term(1)}, Index(3), 8, {entry(2, 2), entry(3, 2)}});
+  CHECK(node.core().contradiction() == Index(2));
+  CHECK(node.core().log().last() == LogPosition{Index(2), Term(1)});
+  CHECK(node.take<AppendEntriesResponse>(3).empty());
+}
