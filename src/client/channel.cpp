@@ -11,6 +11,7 @@
 #include <cstring>
 
 #include "base/file_descriptor.hpp"
+#include "client/liveness.hpp"
 #include "client/lookup.hpp"
 #include "http/response_parser.hpp"
 
@@ -24,12 +25,15 @@ constexpr std::size_t receive_bytes = 16384;
 struct SocketWait {
   std::chrono::milliseconds timeout;
   WaitLimits limits;
+  bool checks_liveness = false;
 };
 
 // Waits until the socket can do what `events` says; the reason where it cannot in time.
 std::optional<std::string> wait_for(const base::FileDescriptor& socket, short events,
                                     const SocketWait& wait) {
-  return wait.limits.wait(socket.get(), events, WaitLimits::Clock::now() + wait.timeout);
+  const auto until = WaitLimits::Clock::now() + wait.timeout;
+  return wait.checks_liveness ? wait_while_alive(socket.get(), events, wait.limits, until)
+                              : wait.limits.wait(socket.get(), events, until);
 }
 
 base::Result<base::FileDescriptor, std::string> connect_address(
@@ -50,7 +54,14 @@ base::Result<base::FileDescriptor, std::string> connect_address(
 std::optional<std::string> send_all(const base::FileDescriptor& socket, std::string_view bytes,
                                     const SocketWait& wait) {
   while (!bytes.empty()) {
-    const ssize_t sent = ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    std::string_view part = bytes;
+    if (wait.checks_liveness) {
+      const auto room =
+          wait_for_window(socket.get(), wait.limits, WaitLimits::Clock::now() + wait.timeout);
+      if (!room) return room.error();
+      part = bytes.substr(0, *room);
+    }
+    const ssize_t sent = ::send(socket.get(), part.data(), part.size(), MSG_NOSIGNAL);
     if (sent > 0) {
       bytes.remove_prefix(static_cast<std::size_t>(sent));
       continue;
@@ -103,7 +114,9 @@ base::Result<Channel, std::string> Channel::open(const Endpoint& endpoint,
       connect_error = socket.error();
       continue;
     }
+    if (dialing.checks_liveness) enable_liveness_checks(socket->get());
     Channel channel(std::move(*socket), endpoint, limits);
+    channel.checks_liveness_ = dialing.checks_liveness;
     if (proxy) {
       if (auto reason = channel.tunnel(*proxy, timeout)) return base::fail(hop + *reason);
     }
@@ -187,14 +200,14 @@ std::string Channel::advice() {
 std::optional<std::string> Channel::send_output(Timeout timeout) {
   std::string bytes;
   tls_->take_output(bytes);
-  return send_all(socket_, bytes, {timeout, limits_});
+  return send_all(socket_, bytes, {timeout, limits_, checks_liveness_});
 }
 
 std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
   // A server can send TLS records without data forever, so that no wait would notice the limits.
   if (auto reason = limits_.wait(-1, 0, {}); reason != wait_timed_out) return reason;
   std::array<char, receive_bytes> bytes;
-  const auto received = receive_some(socket_, bytes, {timeout, limits_});
+  const auto received = receive_some(socket_, bytes, {timeout, limits_, checks_liveness_});
   if (!received) return received.error();
   ended = *received == 0;
   tls_->feed({bytes.data(), *received});
@@ -202,13 +215,13 @@ std::optional<std::string> Channel::feed(Timeout timeout, bool& ended) {
 }
 
 std::optional<std::string> Channel::send(std::string_view bytes, Timeout timeout) {
-  if (!tls_) return send_all(socket_, bytes, {timeout, limits_});
+  if (!tls_) return send_all(socket_, bytes, {timeout, limits_, checks_liveness_});
   if (tls_->write(bytes) != net::TlsEngine::Step::done) return advice();
   return send_output(timeout);
 }
 
 base::Result<std::size_t, std::string> Channel::receive(std::span<char> into, Timeout timeout) {
-  if (!tls_) return receive_some(socket_, into, {timeout, limits_});
+  if (!tls_) return receive_some(socket_, into, {timeout, limits_, checks_liveness_});
   while (true) {
     std::size_t size = 0;
     const auto step = tls_->read(into, size);

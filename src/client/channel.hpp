@@ -26,6 +26,8 @@ struct Dialing {
   std::optional<Proxy> proxy = {};  // The proxy resolves the host's name.
   // The WaitLimits also end a DNS lookup, which then needs a thread of its own.
   bool limits_lookup = false;
+  // The connection fails soon after the host has lost its power or its network (liveness.hpp).
+  bool checks_liveness = false;
 };
 
 class Channel {
@@ -68,6 +70,7 @@ class Channel {
   WaitLimits limits_;
   TlsSettingNames names_;
   std::unique_ptr<net::TlsEngine> tls_;
+  bool checks_liveness_ = false;
   bool has_received_ = false;
   bool refused_ = false;
 };

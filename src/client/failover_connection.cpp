@@ -9,12 +9,16 @@
 #include "base/assert.hpp"
 #include "base/try.hpp"
 #include "client/attempts.hpp"
+#include "client/liveness.hpp"
 #include "client/probes.hpp"
 #include "client/resend.hpp"
 
 namespace client {
 
 namespace {
+
+// An attempt at a machine without power lasts longer than this.
+constexpr std::chrono::seconds silent_attempt_time_min{unacknowledged_seconds_max - 1};
 
 std::string random_idempotency_key() {
   std::random_device device;
@@ -41,6 +45,9 @@ FailoverConnection::FailoverConnection(const std::vector<ServerUrl>& urls,
 FailoverConnection::FailoverConnection(std::vector<Node> nodes, FailoverOptions options)
     : nodes_(std::move(nodes)), options_(std::move(options)) {
   ASSERT(!nodes_.empty());
+  for (const Node& node : nodes_)
+    if (auto* const remote = dynamic_cast<HttpConnection*>(node.connection.get()))
+      remote->set_dialing({.checks_liveness = true});
   FailoverConnection::limit_waits({});
 }
 
@@ -52,12 +59,14 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
   Attempts attempts(request, nodes_.size(), options_.retry);
   const RetryClock& clock = options_.clock;
   const RetryClock::TimePoint start = clock.now();
+  bool was_silent = false;
   do {
     std::vector<std::size_t> untried(nodes_.size());
     for (std::size_t i = 0; i < untried.size(); ++i) untried[i] = (current_ + i) % nodes_.size();
     while (!untried.empty()) {
       // A request that is already slow sends no more probes, because the nodes may be overloaded.
-      if (!has_working_node_ && clock.now() - start < options_.probe_time)
+      // After a silent node, however, the next one may be at the same failed site.
+      if (!has_working_node_ && (was_silent || clock.now() - start < options_.probe_time))
         current_ = choose_node(untried, request);
       while (std::ranges::count(untried, current_) == 0) current_ = (current_ + 1) % nodes_.size();
       if (limits_.are_reached()) return base::fail(attempts.error());
@@ -66,6 +75,7 @@ FailoverConnection::Answer FailoverConnection::try_nodes(http::Request request,
       const Node& node = nodes_[current_];
       const Attempts::Duration began = clock.now() - start;
       Answer answer = attempt(*node.connection, request);
+      was_silent = !answer && clock.now() - start - began > silent_attempt_time_min;
       const Attempts::Next next = attempts.note(current_, node.name, began, answer);
       has_working_node_ = next == Attempts::Next::accept;
       if (has_working_node_) return answer;

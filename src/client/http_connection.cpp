@@ -78,6 +78,8 @@ class HttpExchange : public BodyReader {
   // Receives and parses the next bytes, or returns why it cannot.
   std::optional<std::string> receive(std::chrono::milliseconds timeout) {
     using Step = http::ResponseParser::Step;
+    // A server that has read nothing for a whole timeout does not get a second one to respond.
+    if (unsent_ == wait_timed_out && !parser_.has_head()) timeout = {};
     const auto received = channel_.receive(parser_.prepare(), timeout);
     if (!received) return received.error();
     heard_ = Clock::now();

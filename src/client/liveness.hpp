@@ -1,0 +1,37 @@
+// Detects that the machine at the other end of a TCP connection has lost its power or its network.
+// The kernel of a running machine acknowledges packets even if its server is slow or reads nothing.
+//
+// TCP keepalive covers a connection whose send queue is empty, and wait_while_alive() covers the
+// others. TCP_USER_TIMEOUT would not do, because it also ends an upload that a running server does
+// not read.
+//
+// REQUIRES: `socket` is connected, and `limits` has no grace period.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "base/result.hpp"
+#include "client/wait_limits.hpp"
+
+namespace client {
+
+// A connection fails if nothing is acknowledged for this long. A client then has another five
+// seconds to resume at the next node, because we promise ten in all.
+inline constexpr int unacknowledged_seconds_max = 5;
+
+// Prepares the socket for the following functions.
+void enable_liveness_checks(int socket);
+
+// Works like WaitLimits::wait(), but also fails if the machine no longer acknowledges our data.
+std::optional<std::string> wait_while_alive(int socket, short events, const WaitLimits& limits,
+                                            WaitLimits::Clock::time_point until);
+
+// Waits until the peer's receive window has room, and returns how many bytes may be sent. If more
+// were queued, the kernel would replace keepalive with window probes, whose interval grows to two
+// minutes.
+base::Result<std::size_t, std::string> wait_for_window(int socket, const WaitLimits& limits,
+                                                       WaitLimits::Clock::time_point until);
+
+}  // namespace client
