@@ -19,6 +19,7 @@ COMPLETIONS = {
 # Building the examples creates these files, which must not be installed.
 BUILT = shutil.ignore_patterns('build*', 'ipam')
 
+
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('binary', help='ipam binary that generates the man pages and completions')
@@ -27,15 +28,18 @@ def arguments() -> argparse.Namespace:
     parser.add_argument('--depfile', help='write the list of input files here, for ninja')
     return parser.parse_args()
 
+
 def write(directory: str, name: str, text: str) -> None:
     path = os.path.join(directory, name)
     os.makedirs(os.path.dirname(path), exist_ok=True)
     with open(path, 'w', encoding='utf-8') as file:
         file.write(text)
 
+
 def read(path: str) -> str:
     with open(path, encoding='utf-8') as file:
         return file.read()
+
 
 def without_dead_links(path: str) -> str:
     """Replaces each link to a file that is not installed with the text of the link."""
@@ -46,8 +50,10 @@ def without_dead_links(path: str) -> str:
         return match[0] if there else match[1]
     return re.sub(r'\[([^]]*)\]\(([^)\s]+)\)', keep, read(path))
 
+
 def files_below(folder: str) -> list[str]:
     return [os.path.join(parent, name) for parent, _, names in os.walk(folder) for name in names]
+
 
 def lay_out(binary: str, directory: str, bindir: str) -> None:
     def ipam(*words: str) -> str:
@@ -75,6 +81,7 @@ def lay_out(binary: str, directory: str, bindir: str) -> None:
         if path.endswith('.md'):
             write(documents, path, without_dead_links(path))
 
+
 def main() -> None:
     options = arguments()
     lay_out(os.path.abspath(options.binary), options.directory, options.bindir)
@@ -84,6 +91,7 @@ def main() -> None:
         read_files += [os.path.join(ROOT, name) for name in TOP_DOCUMENTS]
         with open(options.depfile, 'w', encoding='utf-8') as file:
             file.write(' '.join([os.path.join(options.directory, 'share') + ':', *read_files]))
+
 
 if __name__ == '__main__':
     main()
