@@ -50,10 +50,10 @@ case $profile in
     ;&
   ci)
     packages+=(clang-19 clang-tidy-19 libclang-rt-19-dev llvm-19 shellcheck flake8 mypy git
-      ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev lintian chromium
+      ca-certificates nginx haproxy prometheus zsh fish groff man-db systemd dpkg-dev lintian
       python3-pynetbox ansible bind9 bind9-utils bind9-dnsutils knot pdns-server
       pdns-backend-sqlite3 kea-dhcp4-server dnsmasq-base isc-dhcp-server busybox tinyproxy-bin
-      snmp snmpd
+      snmp snmpd chromium-headless-shell
       containernetworking-plugins podman crun libreoffice-calc valgrind)
     # OpenLDAP and LemonLDAP::NG. The portal needs Perl modules that its package does not require.
     packages+=(slapd ldap-utils liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl

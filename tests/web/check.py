@@ -253,7 +253,7 @@ def main():
                        'screenshots': arguments.screenshots,
                        'filters': os.path.join(ROOT, 'tests/e2e/api/filter_table.json'),
                        'fieldValues': os.path.join(ROOT, 'tests/data/field-values.json'),
-                       'chromium': need('chromium'),
+                       'chromium': need('chromium-headless-shell'),
                        'axe': 'node_modules/axe-core/axe.min.js'}, file)
         processes = [] if arguments.no_lint else start_lint(env, scripts)
         if parts:

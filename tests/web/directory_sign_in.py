@@ -34,7 +34,7 @@ def start_servers(env: Environment, is_samba: bool) -> None:
     token = create_token(env, 'root', '--role', 'admin', '--db', cluster.start().nodes[0].directory)
     Path(env.path('servers.json')).write_text(json.dumps({
         'ways': {'directory': {'url': url, 'api': other_url, 'token': token}}, 'group': group,
-        'password': password, 'chromium': need('chromium'),
+        'password': password, 'chromium': need('chromium-headless-shell'),
         'axe': 'node_modules/axe-core/axe.min.js'}))
 
 

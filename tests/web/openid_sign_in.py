@@ -114,7 +114,8 @@ def start_servers(env: Environment, sites: list[Site]) -> None:
         portal.result()
     providers.write(env, 'servers.json', json.dumps({
         'ways': {name: way.result() for name, way in ways.items()}, 'otherOrigin': other_origin,
-        'password': openldap.PASSWORD, 'markup': providers.MARKUP, 'chromium': need('chromium'),
+        'password': openldap.PASSWORD, 'markup': providers.MARKUP,
+        'chromium': need('chromium-headless-shell'),
         'axe': 'node_modules/axe-core/axe.min.js'}))
 
 

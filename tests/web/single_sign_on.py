@@ -52,7 +52,7 @@ def start_provider(env, host):
     issuer = f'https://localhost:{port}'
     with open(env.path('settings.json'), 'w', encoding='utf-8') as file:
         json.dump({'url': f'https://{host}', 'issuer': issuer, 'clientSecret': CLIENT_SECRET,
-                   'chromium': need('chromium')}, file)
+                   'chromium': need('chromium-headless-shell')}, file)
     for name in ('provider.mjs', 'flows.mjs'):
         shutil.copy(os.path.join(ROOT, 'tests/web/single-sign-on', name), env.directory)
     start(env, 'provider', 'node provider.mjs', port)

@@ -49,7 +49,7 @@ def main():
         with open(env.path('servers.json'), 'w', encoding='utf-8') as file:
             url = f'http://127.0.0.1:{client.port}'
             json.dump({'ways': {'none': {'url': url, 'api': url}}, 'parts': {'sizes': 'none'},
-                       'chromium': need('chromium'),
+                       'chromium': need('chromium-headless-shell'),
                        'sizes': {'records': RECORDS // part, 'wide': WIDE, 'networks': wide}}, file)
         sys.exit(subprocess.run(['node', 'flows.mjs'], cwd=env.directory).returncode)
     finally:

@@ -102,7 +102,8 @@ def record(env: Environment, port: int, token: str, example: dict[str, str],
            visits: list[str]) -> list[Recorded]:
     lines = (string.Template(f'/vrf/$vrf{visit}').substitute(example) for visit in visits)
     with open(env.path('visits.json'), 'w', encoding='utf-8') as file:
-        json.dump({'executablePath': need('chromium'), 'url': f'http://127.0.0.1:{port}',
+        json.dump({'executablePath': need('chromium-headless-shell'),
+                   'url': f'http://127.0.0.1:{port}',
                    'token': token,
                    'visits': [dict(zip(('fragment', 'step', 'text'), line.split(' ', 2)))
                               for line in lines]}, file)
