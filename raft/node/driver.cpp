@@ -102,12 +102,13 @@ void Driver::tick_core() {
   if (now_ticks_ % std::max(1u, options_.core.election_timeout_ticks / 2) == 0) core_.ask_members();
 }
 
-// A node that has had a leader is exempt, so a mistaken recovery cannot stop a running cluster.
+void Driver::on_recovery_report(RecoveryReport report) {
+  if (std::exchange(recovery_report_, report) != report) follow_verdicts();
+}
+
 bool Driver::abstains() const {
-  if (has_had_leader_ || core_.leader()) return false;
-  if (recovery_report_ == RecoveryReport::awaited)
-    return now_ticks_ <= options_.core.election_timeout_ticks;
-  return recovery_report_ == RecoveryReport::received;
+  return recovery_report_ == RecoveryReport::awaited && !core_.leader() &&
+         now_ticks_ <= options_.core.election_timeout_ticks;
 }
 
 // Returns true while an undecided election waits for this node's disk. The node then neither times
@@ -235,7 +236,7 @@ void Driver::fail_pending() {
 // ---- messages ----
 
 void Driver::receive(Message message) {
-  if (message.to != core_.id()) return;
+  if (message.to != core_.id() || is_left_behind()) return;
   if (const auto* news = std::get_if<HistoryNews>(&message.body))
     return hear_history(message, *news);
   if (const auto* evidence = std::get_if<ForkEvidence>(&message.body)) {
@@ -483,7 +484,6 @@ Output Driver::take_output(const ClockReading& now) {
   }
   was_leader_ = leads;
   if (leads) led_term_ = core_.term();
-  if (core_.leader()) has_had_leader_ = true;
   tell_role();
   for (auto& failed : proposals_.take_failed()) output_.failed_proposals.push_back(failed);
   for (auto& reply : member_changes_.take_replies()) output_.member_changes.push_back(reply);

@@ -85,7 +85,8 @@ struct HandOver {
   HandOverCause cause = HandOverCause::operator_asked;
 };
 
-// Tells whether a member reports that a forced recovery has dropped this node.
+// Tells whether a member reports that the cluster has moved on without this node, through a forced
+// recovery or a command version that this node lacks.
 enum class RecoveryReport : std::uint8_t {
   none,
   awaited,  // The first attempt to connect to a member has not ended yet.
@@ -153,9 +154,9 @@ class Driver {
   void on_peer_disconnected(NodeId peer);
   // A part of a message from `peer` has arrived. It counts as contact at the next tick.
   void on_bytes_arriving(NodeId peer) { arriving_from_.insert(peer); }
-  // Until it has had a leader, the node neither votes nor campaigns while there is a report. It
-  // waits for one only during its first election timeout, because the member may be down.
-  void on_recovery_report(RecoveryReport report) { recovery_report_ = report; }
+  // While there is a report, the node is suspended: it has no leader and exchanges no messages. Its
+  // elections wait for one only during its first election timeout, because the member may be down.
+  void on_recovery_report(RecoveryReport report);
   // The disk of this node is nearly full (or not any more): it should not lead.
   void on_disk_low(bool low);
   // A node with damaged state avoids leading in the same way.
@@ -238,6 +239,7 @@ class Driver {
   };
 
   void tick_core();
+  bool is_left_behind() const { return recovery_report_ == RecoveryReport::received; }
   bool abstains() const;
   bool is_writing_vote() const;
   void route_proposals(const ClockReading& now);
@@ -291,7 +293,6 @@ class Driver {
   bool is_stopping_ = false;
   bool was_leader_ = false;
   Term led_term_;  // The latest term in which this process was the leader.
-  bool has_had_leader_ = false;
   RecoveryReport recovery_report_ = RecoveryReport::none;
   std::uint64_t leader_since_tick_ = 0;
   std::set<NodeId> arriving_from_;  // See on_bytes_arriving().

@@ -92,7 +92,7 @@ void Driver::follow_verdicts() {
   // An outdated leader steps down. It does not campaign again while it lacks entries.
   if (core_.is_leader() && core_.lacks_entries() && histories_.is_outdated(core_.id()))
     core_.stand_aside();
-  if (histories_.stands_aside())
+  if (histories_.stands_aside() || is_left_behind())
     core_.stand_aside();
   else
     core_.take_part();
@@ -119,6 +119,7 @@ void Driver::tell_history() {
 }
 
 bool Driver::may_send(const Message& message) const {
+  if (is_left_behind()) return false;
   const auto* const append = std::get_if<AppendEntries>(&message.body);
   if (append && append->previous.index < outdated_up_to_ && histories_.is_outdated(message.to))
     return false;

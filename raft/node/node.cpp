@@ -117,9 +117,20 @@ void Node::broadcast(const base::SharedBytes& data, std::uint32_t command_versio
   flush_messages();
 }
 
+// An empty heartbeat commits nothing and confirms no read, so it needs no turn. (Rejected: an extra
+// tick. Its turn would wait behind the next step, or apply entries in the middle of a request.)
+void Node::send_overdue_heartbeats() {
+  if (!transport_ || !core().is_leader() || core().lacks_entries() || loop_.failed()) return;
+  const auto overdue_after = options_.tick * (options_.driver.core.heartbeat_ticks + 1);
+  if (clocks().monotonic_ms - heartbeat_sent_ms_ < overdue_after.count()) return;
+  for (const auto& [id, member] : core().configuration().members)
+    if (id != core().id()) send({core().id(), id, core().term(), Heartbeat{}});
+  flush_messages();
+}
+
 // A broadcast does not concern Raft, so the driver never sees it.
 void Node::receive(Message message) {
-  if (std::holds_alternative<RequestVote>(message.body)) watch_recoveries();
+  if (std::holds_alternative<RequestVote>(message.body)) watch_reports();
   const auto* const from_host = std::get_if<HostMessage>(&message.body);
   if (from_host == nullptr) return loop_.receive(std::move(message));
   if (options_.on_broadcast && core().configuration().members.contains(message.from))
@@ -134,7 +145,10 @@ std::chrono::milliseconds Node::write_stall() const {
 
 // ---- the shell ----
 
-bool Node::send(const Message& message) { return transport_ && transport_->send(message); }
+bool Node::send(const Message& message) {
+  if (std::holds_alternative<Heartbeat>(message.body)) heartbeat_sent_ms_ = clocks().monotonic_ms;
+  return transport_ && transport_->send(message);
+}
 
 void Node::flush_messages() {
   if (transport_) transport_->flush();
@@ -197,6 +211,7 @@ void Node::on_role_changed(const RoleChange& change) {
 
 void Node::turn() {
   if (loop_.failed()) return;
+  send_overdue_heartbeats();
   const auto began = std::chrono::steady_clock::now();
   loop_.turn();
   if (options_.observer != nullptr) {
@@ -238,7 +253,8 @@ void Node::schedule_tick() {
     if (ec) return;
     // A thread that was held up ticks once, not for all the time that it missed: its peers did not
     // get the chance to be heard meanwhile.
-    watch_recoveries();
+    watch_reports();
+    send_overdue_heartbeats();
     loop_.tick();
     watch_disk_space();
     watch_clocks();
@@ -279,20 +295,18 @@ void Node::watch_clocks() {
     logger_.write(news.is_off ? base::LogLevel::warning : base::LogLevel::info, "raft", news.text);
 }
 
-void Node::watch_recoveries() {
-  if (core().leader()) {
-    dropped_by_ = NodeId();
-    return;
-  }
+void Node::watch_reports() {
   const std::vector<PeerStatus> all = peers();
-  for (const PeerStatus& peer : all)
+  for (const PeerStatus& peer : all) {
     if (peer.reports_recovery) dropped_by_ = peer.id;
+    if (peer.reports_upgrade) outdated_by_ = peer.id;
+  }
   const auto is_untried = [](const PeerStatus& peer) {
     return !peer.is_reached && !peer.reaches_us && peer.failure.empty();
   };
   RecoveryReport report = RecoveryReport::none;
   if (std::ranges::any_of(all, is_untried)) report = RecoveryReport::awaited;
-  if (dropped_by_) report = RecoveryReport::received;
+  if (is_left_behind()) report = RecoveryReport::received;
   loop_.on_recovery_report(report);
 }
 

@@ -79,6 +79,9 @@ class Node : public Proposer, private HostLoop::Shell {
   void on_state_durable(Index index) override { loop_.on_state_durable(index); }
   // Cuts the log up to what the host's state holds durably; see Driver.
   void cut_log() { loop_.cut_log(); }
+  // Call this before each long step on the io thread, because several steps can run between two
+  // ticks. A leader then sends its overdue heartbeats at once. The host is not called.
+  void send_overdue_heartbeats();
 
   // Hands leadership over, fails what is pending, closes the connections and the log. `done` is
   // called at the end; io.run() then runs out of work by itself.
@@ -121,9 +124,13 @@ class Node : public Proposer, private HostLoop::Shell {
   std::string twins() const { return transport_ ? transport_->twins() : std::string(); }
   // See Transport::claimed_by.
   std::string claimed_by() const { return transport_ ? transport_->claimed_by() : std::string(); }
-  // The member that has reported a forced recovery since this node last had a leader, or 0. The
-  // report outlasts that member's process, because a reboot must not revive the old cluster.
+  // The member that has reported a forced recovery, or 0.
   NodeId dropped_by() const { return dropped_by_; }
+  // The member that has reported an active command version that this node lacks, or 0.
+  NodeId outdated_by() const { return outdated_by_; }
+  // After either report, this node is suspended until it restarts. The report outlasts that
+  // member's process, because a reboot there must not revive the old cluster.
+  bool is_left_behind() const { return dropped_by_ || outdated_by_; }
   // See Transport::dropped_callers.
   std::vector<std::string> dropped_callers() const {
     return transport_ ? transport_->dropped_callers() : std::vector<std::string>();
@@ -148,7 +155,7 @@ class Node : public Proposer, private HostLoop::Shell {
   void schedule_tick();
   void watch_disk_space();
   void watch_clocks();
-  void watch_recoveries();
+  void watch_reports();
   void update_peers();
   bool is_alone_and_idle() const;
   void end_alone();
@@ -176,6 +183,8 @@ class Node : public Proposer, private HostLoop::Shell {
   Term logged_term_;
   NodeId logged_leader_;
   NodeId dropped_by_;
+  NodeId outdated_by_;
+  std::int64_t heartbeat_sent_ms_ = 0;  // This is a reading of the monotonic clock.
   NodeId last_leader_;  // also while there is none
   // What this leader has appended and when, until it is committed; a turn's entries share one.
   std::deque<std::pair<Index, std::chrono::steady_clock::time_point>> appended_;

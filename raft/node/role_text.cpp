@@ -43,7 +43,8 @@ std::string describe_cause(const RoleChange& change, std::uint64_t tick_ms) {
                                                     peer);
     case RoleCause::no_quorum: return "no quorum responded within an election timeout";
     case RoleCause::removed: return "it is no longer a member";
-    case RoleCause::set_back: return "its Raft log has diverged from that of another node";
+    case RoleCause::set_back:
+      return "the cluster has moved on, or its Raft log has diverged from that of another node";
   }
   UNREACHABLE();
 }

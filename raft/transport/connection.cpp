@@ -126,7 +126,7 @@ asio::awaitable<void> Connection::hear_out() {
 }
 
 std::size_t Connection::try_write(base::BytesView bytes) {
-  if (closed_ || stream_.has_tls()) return 0;  // TLS may keep something back: that takes a wait
+  if (closed_) return 0;
   std::error_code error;
   return stream_.try_write_some({asio::buffer(bytes.data(), bytes.size()), {}}, error);
 }
@@ -150,7 +150,8 @@ asio::awaitable<std::optional<PeerRefusal>> Connection::introduce(Introduction& 
   const auto ended = [this, &introduction](std::string_view how) {
     const RefusalReason reason =
         timed_out_ ? RefusalReason::timed_out : RefusalReason::broke_off;
-    return PeerRefusal{reason, fmt::format("{}: {}", introduction.missing(), how)};
+    return introduction.postponed_refusal().value_or(
+        PeerRefusal{reason, fmt::format("{}: {}", introduction.missing(), how)});
   };
   std::array<char, handshake_bytes_max> chunk;
   base::Bytes out = introduction.start();

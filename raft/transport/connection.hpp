@@ -51,9 +51,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // one that was dialled, whom the certificate has to name.
   asio::awaitable<std::optional<PeerRefusal>> secure(std::string host);
 
-  // How many of them the socket took at once; 0 with TLS, and where it failed: then whoever waits
-  // for the connection is told. REQUIRES: no write waits.
+  // Returns how many bytes were taken at once. After a failure, that is 0, and whoever waits for
+  // the connection gets the error. REQUIRES: no write waits.
   std::size_t try_write(base::BytesView bytes);
+  // Returns true if TLS has taken bytes that did not fit the socket. The next write() sends them.
+  bool has_unsent() const { return stream_.has_unsent(); }
   // False where it could not be written; the connection is closed then. `bytes` outlives the wait.
   asio::awaitable<bool> write(base::BytesView bytes);
   // Bytes read, at least one; 0 where the connection ended: `error` says how. `buffer` and `error`

@@ -192,6 +192,12 @@ bool reports_recovery(const Handshake& dialer, const Handshake& acceptor) {
          era_of(acceptor.cluster_epoch) > era_of(dialer.cluster_epoch);
 }
 
+bool reports_upgrade(const Handshake& dialer, const Handshake& acceptor) {
+  return dialer.cluster_id == acceptor.cluster_id && !check_founding(dialer, acceptor) &&
+         dialer.cluster_epoch != 0 && dialer.cluster_epoch == acceptor.cluster_epoch &&
+         dialer.process.command_version < acceptor.command_version_in_force;
+}
+
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard) {
   if (NODE_MUTANT(clone_is_let_in)) return 0;
   if (reached_run != 0) return reached_run;

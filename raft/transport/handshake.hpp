@@ -85,6 +85,9 @@ bool is_claim(const Handshake& dialer, const Handshake& acceptor);
 // Returns true if the acceptor continues the dialer's cluster after a forced recovery, which has
 // dropped the dialer. check() refuses such a pair too.
 bool reports_recovery(const Handshake& dialer, const Handshake& acceptor);
+// Returns true if the acceptor is in the dialer's cluster and epoch, and has activated a command
+// version that the dialer lacks. check() refuses such a pair too.
+bool reports_upgrade(const Handshake& dialer, const Handshake& acceptor);
 // Which process counts as a node where two say that they are it: the one that its address leads to,
 // else the one that came first, for as long as it is heard. 0: whoever comes.
 std::uint64_t run_that_counts(std::uint64_t reached_run, std::uint64_t first_run, bool is_heard);

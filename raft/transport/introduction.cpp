@@ -53,8 +53,9 @@ base::Bytes Introduction::receive_handshake(base::BytesView payload) {
     refusal_ = PeerRefusal{RefusalReason::wrong_node,
                        fmt::format("the node at that address is node {}", other_.node_id.value())};
   if (!refusal_ && twin_of_) refuse_twin();
-  if (is_claim(dialer(), acceptor()) || reports_recovery(dialer(), acceptor())) {
-    // Both can take a node out of service, so the refusal waits for the proofs.
+  if (is_claim(dialer(), acceptor()) || reports_recovery(dialer(), acceptor()) ||
+      reports_upgrade(dialer(), acceptor())) {
+    // Each can take a node out of service, so the refusal waits for the proofs.
     if (is_proved(self_, other_)) refusal_.reset();
     else is_refusal_trusted_ = self_.proof != Proof::required;
   }
@@ -63,6 +64,10 @@ base::Bytes Introduction::receive_handshake(base::BytesView payload) {
   // An acceptor answers also where it refuses, so that the other side can say why as well.
   if (role_ == Role::acceptor) return framed(own_bytes_);
   return proves ? framed(view_of(proof(Role::dialer))) : base::Bytes();
+}
+
+std::optional<PeerRefusal> Introduction::postponed_refusal() const {
+  return role_ == Role::acceptor && state_ == State::proof ? check(self_, other_) : std::nullopt;
 }
 
 void Introduction::refuse_twin() {

@@ -58,11 +58,14 @@ class Introduction {
   // True if the refusal is for a claim (is_claim), and the other side is authenticated as far as
   // this side requires it.
   bool has_claim() const { return is_refusal_trusted_ && is_claim(dialer(), acceptor()); }
-  // Works like has_claim() for reports_recovery().
-  bool has_recovery() const {
-    return is_refusal_trusted_ && reports_recovery(dialer(), acceptor());
-  }
-  // REQUIRES: done(), has_claim() or has_recovery().
+  // These two work like has_claim() for reports_recovery() and reports_upgrade(). A dialer believes
+  // only the node that it expects.
+  bool has_recovery() const { return trusts_report() && reports_recovery(dialer(), acceptor()); }
+  bool has_upgrade() const { return trusts_report() && reports_upgrade(dialer(), acceptor()); }
+  // Returns the refusal that an acceptor holds back until the proofs. It also applies if the dialer
+  // hangs up instead, as older versions do.
+  std::optional<PeerRefusal> postponed_refusal() const;
+  // REQUIRES: done(), has_claim(), has_recovery() or has_upgrade().
   const Handshake& other() const { return other_; }
   // What is missing where nothing comes any more: "no handshake came".
   std::string_view missing() const;
@@ -72,6 +75,9 @@ class Introduction {
 
   const Handshake& dialer() const { return role_ == Role::dialer ? self_ : other_; }
   const Handshake& acceptor() const { return role_ == Role::dialer ? other_ : self_; }
+  bool trusts_report() const {
+    return is_refusal_trusted_ && (role_ == Role::acceptor || other_.node_id == expected_);
+  }
   base::Bytes receive_handshake(base::BytesView payload);
   void refuse_twin();
   base::Bytes receive_proof(base::BytesView payload);

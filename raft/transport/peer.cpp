@@ -69,7 +69,7 @@ void Peer::seen_at(std::optional<Sighting> sighting) {
 
 // Of a machine that lost its power the connection stays for a while: it is made anew.
 std::uint64_t Peer::reached_run() {
-  if (!link_ || link_->connection->closed() || !link_->at_its_address) return 0;
+  if (!link_ || link_->connection->closed() || !dials_its_address_) return 0;
   if (link_->connection->unacknowledged_for() < limits_.twin_silence) return other_.process.run;
   link_->close();
   return 0;
@@ -99,7 +99,7 @@ void Peer::flush() {
   Link& link = *link_;
   const std::size_t written = link.connection->try_write(link.queued);
   link.queued.erase(0, written);
-  if (link.queued.empty()) {
+  if (link.queued.empty() && !link.connection->has_unsent()) {
     link.queued_messages = 0;
     return release(link.queued);
   }
@@ -117,6 +117,7 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       connection = std::make_shared<Connection>(*std::move(dialled.socket), self->tls_->dialling);
       connection->set_options();
       self->dialing_ = connection;
+      self->dials_its_address_ = dialled.failure.empty();
       failure = co_await self->connect(*connection, std::move(dialled.host));
       self->dialing_.reset();
       if (self->closed_) {
@@ -127,7 +128,7 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       // That somebody else was found where the node came from says nothing of its address.
       if (!failure.empty() && !dialled.failure.empty()) failure = std::move(dialled.failure);
     } else {
-      self->reports_recovery_ = false;
+      self->reports_recovery_ = self->reports_upgrade_ = false;
     }
     if (failure.empty()) {
       self->logger_.info("raft", "connected to node {} at {}{}", self->id_.value(), self->address_,
@@ -139,7 +140,6 @@ asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
       self->last_failure_.clear();
       self->delay_ = self->limits_.reconnect_delay_min;
       const auto link = std::make_shared<Link>(self->io_, connection);
-      link->at_its_address = dialled.failure.empty();
       self->link_ = link;
       spawn(self->io_.get_executor(), self->logger_,
             fmt::format("sending to node {}", self->id_.value()), write(self, link));
@@ -174,7 +174,7 @@ asio::awaitable<std::optional<PeerRefusal>> Peer::introduce(Connection& connecti
                                                             std::string host) {
   std::optional<PeerRefusal> refusal = co_await connection.secure(std::move(host));
   if (refusal) {
-    reports_recovery_ = false;
+    reports_recovery_ = reports_upgrade_ = false;
     co_return refusal;
   }
   Handshake own = *self_;
@@ -183,7 +183,8 @@ asio::awaitable<std::optional<PeerRefusal>> Peer::introduce(Connection& connecti
   Introduction introduction(Introduction::Role::dialer, own, credentials_, id_);
   FrameDecoder decoder(handshake_bytes_max);
   refusal = co_await connection.introduce(introduction, decoder);
-  reports_recovery_ = introduction.has_recovery();
+  reports_recovery_ = dials_its_address_ && introduction.has_recovery();
+  reports_upgrade_ = dials_its_address_ && introduction.has_upgrade();
   if (!refusal) other_ = introduction.other();
   co_return refusal;
 }

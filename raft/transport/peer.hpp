@@ -42,7 +42,9 @@ class Peer : public std::enable_shared_from_this<Peer> {
   const ProcessInfo& process() const { return other_.process; }
   // That this very node is there twice, where the other side refuses it for that; else empty.
   const std::string& twin() const { return twin_; }
-  bool reports_recovery() const { return reports_recovery_; }  // See PeerStatus.
+  // See PeerStatus.
+  bool reports_recovery() const { return reports_recovery_; }
+  bool reports_upgrade() const { return reports_upgrade_; }
 
   // A peer that may retire closes itself when nothing was sent for learned_idle_timeout.
   void may_retire(bool yes) { may_retire_ = yes; }
@@ -68,7 +70,6 @@ class Peer : public std::enable_shared_from_this<Peer> {
     base::Bytes queued, in_flight;
     std::size_t queued_messages = 0, in_flight_messages = 0;
     bool writer_waits = false;
-    bool at_its_address = true;  // rather than where it was seen
     void close();
   };
 
@@ -106,6 +107,8 @@ class Peer : public std::enable_shared_from_this<Peer> {
   std::string last_failure_;  // an equal one is not logged again
   std::string twin_;
   bool reports_recovery_ = false;
+  bool reports_upgrade_ = false;
+  bool dials_its_address_ = true;  // False if the latest attempt went to where the node was seen.
   bool may_retire_ = false;
   bool is_voter_ = false;
   bool closed_ = false;

@@ -206,7 +206,8 @@ std::vector<PeerStatus> Transport::peers() const {
     const bool reaches_us = implementation_->listener->address_of(id).has_value();
     peers.push_back({id, entry.peer->address(), entry.peer->is_connected(), reaches_us,
                      entry.peer->failure(), entry.peer->process(),
-                     implementation_->listener->note_of(id), entry.peer->reports_recovery()});
+                     implementation_->listener->note_of(id), entry.peer->reports_recovery(),
+                     entry.peer->reports_upgrade()});
   }
   return peers;
 }

@@ -39,8 +39,9 @@ struct PeerStatus {
   std::string failure;  // why it is not reached; empty as long as no try has ended
   ProcessInfo process = {};  // from the handshake of the latest connection to it
   std::string note = {};     // Handshake::note, while it is connected to this node.
-  // True if the latest attempt to connect showed that a forced recovery has dropped this node.
-  bool reports_recovery = false;
+  // What the peer proved at its configured address, in the latest attempt to connect.
+  bool reports_recovery = false;  // A forced recovery has dropped this node.
+  bool reports_upgrade = false;   // A command version that this node lacks is active.
 };
 
 class Transport {

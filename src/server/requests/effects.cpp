@@ -46,6 +46,7 @@ class Executor::Effects {
 
   // Skips the checks of step(), because a command that was applied must be reported.
   void resume() const {
+    executor_.node_.send_overdue_heartbeats();
     api::Effect effect = next_effect();
     if (executor_.past_plans_.take_used()) executor_.drop_past_plans_later();
     std::visit([this](auto& one) { this->perform(std::move(one)); }, effect);
@@ -155,6 +156,7 @@ class Executor::Effects {
   }
 
   void preview(const ipam::Command& command) const {
+    executor_.node_.send_overdue_heartbeats();
     if (replica().is_replacing_state()) return fail(api::problem_installing_snapshot());
     if (!ipam::encode(command, replica().deciding_version())) return fail(api::problem_too_new());
     Decided decided;

@@ -126,6 +126,7 @@ void Executor::deliver(Done&& done, http::Response&& response) {
 
 void Executor::perform(api::Action&& action, Done&& done, const http::Client& client,
                        std::size_t body_bytes) {
+  node_.send_overdue_heartbeats();  // Parsing a large body was a long step.
   Reply reply(*this, action, std::move(done), client);
   reply.charge(cost_of(action.body, body_bytes, replica_.state_machine()));
   if (raft::Index(action.min_revision) > replica_.applied())
@@ -291,6 +292,8 @@ void Executor::after_barrier(api::Consistency consistency, Reply&& reply, Then t
 std::optional<http::Response> Executor::admit(ipam::Command& command) const {
   if (const std::string why = status_.two_histories(); !why.empty())
     return api::problem(api::Problem::not_ready, why);
+  if (node_.is_left_behind())
+    return api::problem(api::Problem::no_leader, why_no_leader(status_.surroundings()));
   if (ipam::IdempotencyKey& key = command.idempotency; !key.key.empty()) {
     key.retention_seconds = spec_.idempotency_seconds;
     if (ipam::rules_of(replica_.command_version()).keys_are_indexed)

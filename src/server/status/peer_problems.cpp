@@ -40,15 +40,38 @@ std::string why_not_founded(const std::string& missing) {
                      missing);
 }
 
+// The missing nodes may be running and have a leader, which a recovery would take out of service.
+std::string advice_on_missing_voters(const Surroundings& now) {
+  std::string advice = "Check the network between the nodes, and start any node that is stopped";
+  int margin = now.is_voter ? 1 : 0;  // This counts the running voters minus the others.
+  for (const PeerView& peer : now.peers) {
+    const bool is_running = (peer.is_reached || peer.reaches_us) &&
+                            std::ranges::count(now.silent_peers, peer.node_id) == 0;
+    if (peer.is_voter) margin += is_running ? 1 : -1;
+  }
+  if (margin > 0) return advice;
+  return fmt::format("{}. The other nodes may still have a leader. Only if half or more of the "
+                     "voters are permanently lost, run {}",
+                     advice, recover_advice);
+}
+
 // Returns the most likely reason why there is no leader. Root causes are checked before their
 // consequences.
 std::string cause_of_no_leader(const Surroundings& now) {
   for (const PeerView& peer : now.peers)
     if (peer.reports_recovery)
       return fmt::format(
-          "node {0} reported that `ipam cluster recover` has dropped this node. Empty this node "
-          "and add it again. If the recovery was a mistake, stop node {0} and restart this node "
-          "instead (see docs/run/recovery.md)",
+          "node {0} reported that `ipam cluster recover` has dropped this node, so it has stopped "
+          "serving and kept its data. Save any writes that only it has with `ipam backup --stale`, "
+          "and then empty this node and add it again. If the recovery was a mistake, stop node {0} "
+          "and restart this node instead (see docs/run/recovery.md)",
+          peer.node_id);
+  for (const PeerView& peer : now.peers)
+    if (peer.reports_upgrade)
+      return fmt::format(
+          "node {0} reported that the cluster has activated a newer command version than this "
+          "binary supports, so this node has stopped serving and kept its data. Upgrade this node "
+          "to the release that node {0} runs, and restart it (see docs/run/upgrade.md)",
           peer.node_id);
   const std::string missing = missing_voters(now);
   const std::string besides = missing.empty() ? "" : " In addition, " + missing + '.';
@@ -71,10 +94,7 @@ std::string cause_of_no_leader(const Surroundings& now) {
         "stop all nodes and run {}.{}",
         recover_advice, besides);
   if (now.is_founding) return why_not_founded(missing);
-  if (!missing.empty())
-    return fmt::format("{}. Start the missing nodes or repair the network. If a majority is "
-                       "permanently lost, run {}",
-                       missing, recover_advice);
+  if (!missing.empty()) return fmt::format("{}. {}", missing, advice_on_missing_voters(now));
   if (!now.is_voter)
     return "this node does not vote yet, and the voters have not elected a leader. Run `ipam "
            "cluster status` against a voter to see why";

@@ -24,6 +24,7 @@ struct PeerView {
   // connected or does not send them.
   std::string shared_settings = {};
   bool reports_recovery = false;  // See raft::Node::dropped_by.
+  bool reports_upgrade = false;   // See raft::Node::outdated_by.
 };
 
 struct Surroundings {

@@ -184,7 +184,7 @@ Surroundings StatusReporter::surroundings() const {
   for (const raft::PeerStatus& peer : node_.peers())
     now.peers.push_back({peer.id.value(), peer.address, members.is_voter(peer.id), peer.is_reached,
                          peer.reaches_us, peer.failure, has_new_directory(peer.id, peer.process),
-                         peer.note, peer.id == node_.dropped_by()});
+                         peer.note, peer.id == node_.dropped_by(), peer.id == node_.outdated_by()});
   return now;
 }
 
