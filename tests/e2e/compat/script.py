@@ -383,6 +383,40 @@ REQUESTS: List[Request] = [
     ask('GET /export?format=json&within=10.60.0.0/16'),
     ask('POST /sign-in/password', {'user': 'nobody', 'password': 'wrong'}),
 
+    # Inherited fields were added in ea5902b.
+    ask('POST /custom-fields', {'key': 'zone', 'kinds': ['network'], 'inherited': True}),
+    ask('POST /custom-fields', {'key': 'shelf', 'kinds': ['vlan'], 'inherited': True}),
+    ask('POST /custom-fields', {'key': 'contacts', 'kinds': ['network'], 'loose': True}),
+    ask('POST /custom-fields', {'key': 'uplinks', 'kinds': ['network'], 'multiple': True}),
+    ask('POST /networks', {'cidr': '10.70.0.0/16',
+                           'metadata': {'zone': 'dmz', 'contacts': 'Network team'}}),
+    ask('POST /networks/10.70.0.0/16/subnets', {'prefix_length': 27}),
+    ask('POST /allocations', {'cidr': '10.70.0.0/27', 'hostname': 'relay', 'count': 19}),
+    ask('GET /allocations?filter=zone%3Ddmz'), ask('GET /export?format=csv&within=10.70.0.0/16'),
+    ask('GET /api/ipam/prefixes/?cf_contacts=TEAM', Host=HOST),
+
+    # Evidence, released hosts, adoption, and subnets that an import creates
+    ask('POST /import?format=hosts&create_subnets=24', '10.71.0.5 camera-5\n', Content_Type=PLAIN),
+    ask('POST /allocations', {'cidr': '10.71.0.0/24', 'hostname': 'retired',
+                              'metadata': {'mac': '02:00:00:00:71:01'}}),
+    ask('POST /bulk', {'op': 'allocation.release', 'where': {'filter': 'hostname=retired'}}),
+    ask('POST /observations', {'began_at_revision': 1, 'split': True, 'hosts': [
+        {'ip': '10.71.0.1', 'mac': '02:00:00:00:71:01', 'evidence': 'cache'},
+        {'ip': '10.71.0.8', 'mac': '02:00:00:00:71:08', 'evidence': 'reply', 'hostname': 'door'}]}),
+    ask('GET /networks/10.71.0.0/24/observations'), ask('GET /networks/10.71.0.0/24/stats'),
+    ask('GET /search?q=door'),
+    ask('POST /allocations', {'cidr': '10.71.0.0/24', 'ip': '10.71.0.8', 'adopt': True,
+                              'metadata': {'mac': '02:00:00:00:71:08'}}),
+
+    # Capacity
+    ask('POST /networks/10.70.0.0/27/reservations',
+        {'start': '10.70.0.21', 'end': '10.70.0.30', 'tags': ['dhcp']}),
+    ask('GET /networks/10.70.0.0/27/stats'),
+    ask('POST /observations', {'hosts': [
+        {'ip': '10.70.0.21', 'mac': '02:00:00:00:70:21', 'evidence': 'lease'}]}),
+    ask('GET /networks/10.70.0.0/27/stats'), ask('GET /networks/10.70.0.0/27/usage'),
+    ask('GET /networks?filter=capacity%3Dlow'), ask('GET /stats/fullest?order=capacity&limit=3'),
+
     # The server itself
     ask('GET /nothing'), ask('PUT /networks', {}),
     ask('POST /networks', '{"cidr": ', Content_Type='application/json'),
@@ -488,3 +522,14 @@ COMMANDS += [f'./ipam {words} --db fifth' for words in (
 # The output has a random cluster ID, so the created files are compared instead.
 COMMANDS += 2 * ['./ipam cluster create localhost:5001 --name ipam.example.com --data-dir created '
                  '> /dev/null && ls created']
+
+# These commands were added in ea5902b.
+COMMANDS += [f'./ipam {words} --db sixth' for words in (
+    'field add zone --for network --inherited', 'network add 10.10.0.0/16 --metadata zone=dmz',
+    'network carve 10.10.0.0/16 --prefix-length 27', 'allocate 10.10.0.0/27 -H relay -k 29',
+    'list --where zone=dmz', 'network list --where capacity=low', 'network fullest --output json',
+    'import <(echo "10.11.0.5 camera-5") -f hosts --create-subnets 24', 'export --output csv',
+    'field edit zone --not-inherited', 'list --where zone=dmz', 'vlan add 30 --name cameras',
+    'vlan edit --where vid=30 -d Doors --dry-run', 'vlan edit --where vid=30 -d Doors --yes')]
+COMMANDS += [f'./ipam config {words} --config created/cluster.json > /dev/null' for words in (
+    'set audit_retention=400', 'set audit_retention=never', 'unset audit_retention')]

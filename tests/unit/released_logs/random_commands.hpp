@@ -25,6 +25,7 @@ class RandomCommands : RandomValues {
         CutAudit, SaveRecords, DeleteGrant, CreatePersonalToken, RevokeOwnToken, RevokePerson,
         RequireAuthentication>(1);
     add<CreateCustomField, UpdateCustomField, DeleteCustomField>(2);
+    add<FollowDirectory, Observe>(4);
   }
 
   Command next(CommandVersion version) {
@@ -91,6 +92,9 @@ class RandomCommands : RandomValues {
     }
   }
   CommandBody any_body() { return (this->*pick(makers_))(); }
+  const Write& recent_write(std::size_t age_max) {
+    return writes_.at(writes_.size() - number(1, std::min(writes_.size(), age_max)));
+  }
 
   Command with_header(const CommandBody& body) {
     Command command{.actor = "client", .body = body};
@@ -191,6 +195,7 @@ class RandomCommands : RandomValues {
     if (chance(35)) {
       it.ip = address_in(network);
       it.force = chance(30);
+      if (chance(40)) it.adopts = chance(50);
       if (chance(30))
         it.overrides = {chance(50), chance(50), chance(50), chance(50), chance(50), chance(50)};
     } else {
@@ -303,6 +308,10 @@ class RandomCommands : RandomValues {
     if (chance(40)) it.default_value = field_value();
     it.label = text();
     it.has_column = chance(30);
+    it.is_inherited = chance(40);
+    if (it.is_inherited && chance(80)) it.kinds = {"network", "allocation"};
+    it.is_loose = chance(15);
+    it.is_multiple = chance(15);
   }
   void fill(UpdateCustomField& it) {
     it.id = id<CustomField>();
@@ -315,14 +324,36 @@ class RandomCommands : RandomValues {
     if (chance(20)) it.label = text();
     if (chance(20)) it.description = text();
     if (chance(20)) it.has_column = chance(50);
+    if (chance(20)) it.is_inherited = chance(70);
+    if (chance(10)) it.is_loose = chance(50);
+    if (chance(10)) it.is_multiple = chance(50);
   }
   void fill(DeleteCustomField& it) { it.id = id<CustomField>(); }
+  Day report_day() { return day_of(now()) + 1 - pick<Day>({0, 1, 1, 1, 2, 31, 32}); }
+  // Prefers the addresses of recent hosts, some of which have been released since.
+  Address reported_address() {
+    if (!writes_.empty() && chance(50))
+      for (const auto& [id, object] : recent_write(30).before)
+        if (const auto* host = std::get_if<Allocation>(&object); host != nullptr && chance(30))
+          return host->first;
+    return address_in(prefix_of(id<Network>()));
+  }
   void fill(Observe& it) {
     it.vrf = vrf();
     for (auto left = number(1, 6); left > 0; --left)
-      it.sightings.push_back({address_in(prefix_of(id<Network>())),
-                              day_of(now()) + 1 - pick<Day>({0, 1, 1, 1, 2, 31, 32}), number(0, 3),
-                              hostname(), chance(25)});
+      it.sightings.push_back(
+          {reported_address(), report_day(), number(0, 3), hostname(), chance(25)});
+    if (chance(75)) add_evidence(it);
+  }
+  void add_evidence(Observe& it) {
+    for (Sighting& sighting : it.sightings) {
+      sighting.evidence = number<Evidence>(1, 3);
+      if (chance(10)) sighting.rival = number(1, 3);
+    }
+    for (auto left = number(0, 4); left > 0; --left)
+      it.absences.push_back({reported_address(), report_day(), number<EvidenceSet>(1, 15)});
+    if (chance(50)) it.pools.push_back({id<Network>(), {report_day(), chance(50), number(0, 5)}});
+    if (!writes_.empty() && chance(40)) it.began_at = recent_write(10).revision;
   }
   void fill(ForgetObservations& it) { it = {vrf(), prefix()}; }
 
@@ -336,7 +367,8 @@ class RandomCommands : RandomValues {
       if (chance(80)) static_cast<AllocationExtras&>(options) = host.extras.value_or_default();
       const Allocate copy{id<Network>(), 1, host.hostname, host.description, host.tags, {},
                           options};
-      for (const CommandBody& body : {CommandBody(copy), CommandBody(Release{host.id})})
+      const Release release{.id = host.id, .is_move = chance(40)};
+      for (const CommandBody& body : {CommandBody(copy), CommandBody(release)})
         it.operations.insert(it.operations.begin() + number(0, it.operations.size()),
                              Operation{body, {}});
     }
@@ -395,10 +427,21 @@ class RandomCommands : RandomValues {
       terms.is_generated = chance(30);
       if (chance(1)) terms.netbox_id = NetboxId{number(1, 200), chance(10)};
       if (terms.netbox_id) terms.highest_netbox_id = 200;
+      if (chance(5)) terms.derived.emplace_back(only_prefix_mark);
+      if (chance(10)) terms.resets.emplace_back("status");
+      terms.is_status_stated = chance(10);
+      terms.is_actor_shared = chance(10);
+      if (chance(15)) terms.own = {{"description", text()}, {"hostname", hostname()}};
+      if (chance(5)) terms.rivals = {{field_key(), field_value()}};
     }
     if (!writes_.empty() && chance(40)) add_exported_rows(it);
     if (chance(30)) add_dhcp_rows(it);
     if (chance(50)) add_returning_host(it);
+    if (has_kind(CreateLabel()) && chance(10)) {
+      it.terms.resize(it.rows.size());
+      add_row(make<CreateLabel>());
+      it.terms.push_back({.netbox_id = NetboxId{number(1, 5)}, .highest_netbox_id = 5});
+    }
   }
   // Adds what a DHCP server may say about existing objects: another router and a larger pool.
   void add_dhcp_rows(Import& it) {
@@ -433,8 +476,7 @@ class RandomCommands : RandomValues {
   // Adds edited rows of an export that was made after one of the recent writes.
   void add_exported_rows(Import& it) {
     it.terms.resize(it.rows.size());
-    const std::size_t age = number(1, std::min<std::size_t>(writes_.size(), 20));
-    for (const auto& [id, object] : writes_.at(writes_.size() - age).after) {
+    for (const auto& [id, object] : recent_write(20).after) {
       if (chance(75)) continue;
       RowTerms terms{.is_from_here = chance(80)};
       if (const auto* network = std::get_if<Network>(&object)) {
@@ -453,13 +495,13 @@ class RandomCommands : RandomValues {
         Cells& seen = terms.seen.emplace();
         for (const CellDifference& cell : differing_cells(object, it.rows.back().body, terms))
           seen.emplace(cell.name, cell.held);
+        if (chance(20)) terms.own = seen;
       }
       it.terms.push_back(terms);
     }
   }
   void fill(Undo& it) {
-    const std::size_t age_max = std::min<std::size_t>(writes_.size(), chance(60) ? 3 : 30);
-    const Write& write = writes_.at(writes_.size() - number(1, age_max));
+    const Write& write = recent_write(chance(60) ? 3 : 30);
     const bool has_later_versions = version_ >= 4;
     it = {write.revision, write.time};
     for (const auto& [id, earlier] : write.before) {
@@ -502,7 +544,7 @@ class RandomCommands : RandomValues {
   }
   void fill(DeleteGrant& it) { it.grant = any_id<GrantId>(); }
   void fill(SignIn& it) {
-    it = {"https://id.example.com", person(), chance(90) ? person() : "", {group()}, hash(),
+    it = {issuer(), person(), chance(90) ? person() : "", {group()}, hash(),
           10 * std::uint64_t{seconds()}};
   }
   void fill(CreatePersonalToken& it) { it = {name(), chance(30), hash(), seconds()}; }
@@ -518,6 +560,19 @@ class RandomCommands : RandomValues {
     if (chance(30)) it.changed_after = pick(all<Allocation>()).revision;
   }
   void fill(RequireAuthentication&) {}
+  void fill(FollowDirectory& it) {
+    const auto account = [&] { return number<AccountState>(0, chance(50) ? 0 : 3); };
+    it.issuer = issuer();
+    if (!writes_.empty()) it.as_of = recent_write(5).revision;
+    state_.for_each_token([&](const Token& one) {
+      if (one.owner && chance(40))
+        it.accounts.push_back(
+            {one.owner->identity, account(), pick({"", person(), name()}), {group()}});
+    });
+    if (chance(50)) it.creators.push_back({token(false), person(), account()});
+    if (chance(50))
+      it.groups.push_back({any_id<GrantId>(), {chance(70), pick({"", "Lab", "OPS"})}});
+  }
   void fill(AdvanceClock& it) { it.to = deadline(); }
   void fill(StepClock& it) {
     it.by = pick<TimeMs>({-3'600'000, -5000, 5000, 3'600'000});

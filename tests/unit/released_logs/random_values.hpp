@@ -86,6 +86,7 @@ class RandomValues {
   TimeMs deadline() { return now() + (chance(95) ? 1000 * TimeMs{seconds()} : -1000); }
   std::string name() { return pick({"oslo", "rome", "bern", "Oslo"}); }
   std::string group() { return pick({"lab", "ops"}); }
+  std::string issuer() { return chance(70) ? "ldap:dc=example,dc=com" : "https://id.example.com"; }
   std::string person() { return pick({"user-a", "user-b"}); }
   std::string hostname() { return pick({"", "web", "WEB", "db.example.com"}); }
   std::string text() { return chance(1) ? std::string(1025, 'x') : pick({"", "old", "new"}); }
