@@ -23,6 +23,7 @@ from harness import Client, Environment, check_equal, free_port, wait_until  # n
 
 RECORD = HERE / 'instructions.json'
 RISE_MAX = 0.05
+FALL_MAX = 0.15  # A record that is far too high would hide the next regression.
 FIELDS_RISE_MAX = 0.10
 ROUNDS = 3
 CONNECTIONS = 64
@@ -203,12 +204,17 @@ def totals(counts: dict[str, Counts]) -> dict[str, int]:
     return {name: threads.total() for name, threads in counts.items()}
 
 
-def rises(found: dict[str, int], recorded: dict[str, int]) -> list[str]:
-    """Returns a message for each count that is too far above its recorded value."""
-    return [f'The count of "{name}" rose from {recorded[name]:,} to {total:,} instructions. '
-            'Find the cause with --profiles, or accept the rise with --record.'
-            for name, total in found.items()
-            if name in recorded and total > recorded[name] * (1 + RISE_MAX)]
+def deviations(found: dict[str, int], recorded: dict[str, int]) -> list[str]:
+    """Returns a message for each count that is too far from its recorded value."""
+    messages = []
+    for name, before in recorded.items():
+        change = f'from {before:,} to {found[name]:,} instructions'
+        if found[name] > before * (1 + RISE_MAX):
+            messages.append(f'The count of "{name}" rose {change}. '
+                            'Find the cause with --profiles, or accept the rise with --record.')
+        elif found[name] < before * (1 - FALL_MAX):
+            messages.append(f'The count of "{name}" fell {change}. Save it with --record.')
+    return messages
 
 
 def main() -> int:
@@ -217,7 +223,8 @@ def main() -> int:
     parser.add_argument('--profiles', metavar='DIR', help="keep callgrind's files here")
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument('--check', action='store_true',
-                      help=f'fail if a total is more than {RISE_MAX:.0%}% above {RECORD.name}')
+                      help=f'fail if a total is more than {RISE_MAX:.0%}% above {RECORD.name} '
+                           f'or more than {FALL_MAX:.0%}% below it')
     mode.add_argument('--record', action='store_true', help=f'write the totals to {RECORD.name}')
     options = parser.parse_args()
     if not shutil.which(os.path.abspath(options.binary)):
@@ -233,7 +240,7 @@ def main() -> int:
               f'{threads.total():9,}')
     if options.record:
         RECORD.write_text(json.dumps(totals(counts), indent=2) + '\n')
-    problems = rises(totals(counts), json.loads(RECORD.read_text())) if options.check else []
+    problems = deviations(totals(counts), json.loads(RECORD.read_text())) if options.check else []
     share = counts['ten fields'].total() / counts['ten keys'].total() - 1
     if options.check and share > FIELDS_RISE_MAX:
         problems.append(f'Ten custom fields add {share:.0%} to an allocation. '

@@ -11,7 +11,7 @@ from harness import ROOT, Skip, check, check_equal, test
 from operations.documents import commands_in, read_document
 
 sys.path.insert(0, os.path.join(ROOT, 'tools', 'bench'))
-from instructions import rises  # noqa: E402
+from instructions import deviations  # noqa: E402
 from results import number  # noqa: E402
 
 DOCUMENT = 'tools/bench/README.md'
@@ -102,11 +102,13 @@ def unreadable_benchmark_results_are_named(env):
 
 
 @test()
-def instruction_counts_may_rise_by_five_percent(env):
+def instruction_counts_stay_near_their_record(env):
     recorded = {'allocation': 1000, 'lookup': 200}
-    check_equal(rises({'allocation': 1050, 'lookup': 100}, recorded), [], 'rises within the limit')
-    [message] = rises({'allocation': 900, 'lookup': 211}, recorded)
+    check_equal(deviations({'allocation': 1050, 'lookup': 170}, recorded), [], 'within the limits')
+    [message] = deviations({'allocation': 900, 'lookup': 211}, recorded)
     check('"lookup" rose from 200 to 211' in message, message)
+    [message] = deviations({'allocation': 849, 'lookup': 200}, recorded)
+    check('"allocation" fell from 1,000 to 849' in message, message)
 
 
 @test(seconds_max=180)
