@@ -22,6 +22,7 @@
 #include "app/recovery/recover_command.hpp"
 #include "app/recovery/restore_command.hpp"
 #include "app/settings/config_commands.hpp"
+#include "app/settings/service_environment.hpp"
 #include "app/unmade_database.hpp"
 #include "cli/common/help_text.hpp"
 #include "cli/run.hpp"
@@ -49,7 +50,8 @@ std::size_t terminal_width() {
 
 int run_server(const std::vector<std::string>& args, const cli::Environment& environment,
                std::size_t width) {
-  auto options = server::parse_server_options(args, environment);
+  auto options =
+      server::parse_server_options(args, server::server_environment(args, environment, std::cerr));
   if (!options.ok()) {
     std::cerr << "Error: " << options.error().message << '\n';
     return static_cast<int>(options.error().code);

@@ -9,9 +9,12 @@
 #include <string>
 #include <vector>
 
+#include "app/node_directory.hpp"
+#include "app/recovery/start_advice.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "server/config/invitation.hpp"
+#include "server/config/options.hpp"
 
 namespace server {
 namespace {
@@ -30,7 +33,8 @@ std::string read_unit(const std::string& id) {
   std::error_code ec;
   for (const std::string& instance : {id, std::string()}) {
     for (const char* const root : {"/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"}) {
-      const auto unit = fmt::format("{}/systemd/system/ipam-cluster@{}.service", root, instance);
+      const auto unit = fmt::format("{}/systemd/system/{}.service", root,
+                                    id == "0" ? "ipam" : "ipam-cluster@" + instance);
       if (std::filesystem::exists(unit, ec)) files.emplace("", unit);
       for (const auto& entry : std::filesystem::directory_iterator(unit + ".d", ec))
         if (entry.path().extension() == ".conf") files.emplace(entry.path().filename(), entry);
@@ -96,6 +100,25 @@ cli::Environment service_environment(std::uint64_t node_id) {
     const auto found = variables.find(name);
     if (found == variables.end()) return std::nullopt;
     return found->second;
+  }};
+}
+
+cli::Environment server_environment(const std::vector<std::string>& args,
+                                    const cli::Environment& own, std::ostream& notes) {
+  // The settings cannot be read first, because they may be incomplete without the unit's.
+  const auto arguments = cli::parse_arguments(server_spec(), args);
+  if (!arguments || !(arguments->has("explain-config") || arguments->has("check-directory")))
+    return own;
+  const auto file = named_config_file(*arguments, own);
+  if (!file) return own;
+  const auto config = read_cluster_config(*file);
+  const std::uint64_t node_id = config ? config->node_id : 0;
+  const auto unit = unit_of_directory(node_id, std::filesystem::path(*file).replace_filename("."));
+  if (!unit) return own;
+  notes << fmt::format("Note: the settings include the environment of {}.service\n", unit->name);
+  return {[own, service = service_environment(node_id)](const std::string& name) {
+    const auto value = own.get(name);
+    return value ? value : service.get(name);
   }};
 }
 
