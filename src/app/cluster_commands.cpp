@@ -8,6 +8,7 @@
 
 #include "app/node_directory.hpp"
 #include "app/recovery/start_advice.hpp"
+#include "app/state_directory.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
 #include "cli/client/client.hpp"
@@ -154,7 +155,9 @@ base::Result<ClusterConfig, CommandError> make_config(CommandKind kind,
 
 base::Result<base::Ok, CommandError> prepare_directory(const std::string& directory) {
   namespace fs = std::filesystem;
-  std::error_code error;
+  std::error_code error = link_state_directory(directory);
+  if (error)
+    return base::fail(failed(fmt::format("cannot link {}: {}", directory, error.message())));
   const auto status = fs::status(directory, error);
   if (fs::exists(status) && !fs::is_directory(status)) {
     return base::fail(failed(

@@ -22,7 +22,7 @@ app_sources = files(
   'unmade_database.cpp', 'invitation_commands.cpp', 'node_directory.cpp',
   'recovery/restored_access.cpp', 'recovery/start_advice.cpp', 'demo/demo_command.cpp',
   'settings/config_change.cpp', 'settings/config_commands.cpp', 'settings/service_environment.cpp',
-  'recovery/restored_settings.cpp')
+  'recovery/restored_settings.cpp', 'state_directory.cpp')
 
 # scripts/third-party-notices.sh has the same names, with the packages and the licenses.
 asio_version = has_asio ? cpp.compute_int('ASIO_VERSION', prefix: '#include <asio/version.hpp>') : 0

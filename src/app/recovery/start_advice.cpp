@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 
+#include "app/state_directory.hpp"
 #include "cli/common/shell_quoting.hpp"
 
 namespace server {
@@ -33,7 +34,8 @@ std::string start_advice(const std::optional<ClusterConfig>& cluster, const std:
   const auto unit = cluster ? unit_of_directory(cluster->node_id, data_directory(*cluster, path))
                             : unit_of_directory(0, path);
   if (unit)
-    return fmt::format("\n{}Start it with:\n  systemctl enable --now {}\n",
+    return fmt::format("\n{}{}Start it with:\n  systemctl enable --now {}\n",
+                       state_directory_advice(unit->data_dir),
                        needs_auth ? "Keep IPAM_AUTH=required in the service's settings.\n" : "",
                        unit->name);
   std::string start = fmt::format("\nStart it with:\n  ipam server {} {}{}\n",

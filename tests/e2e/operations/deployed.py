@@ -23,7 +23,7 @@ from operations.guide_hosts import make_machines
 NODES = (1, 2, 3)
 OWN_CA = '../reference/own-ca'
 # The binary finds the unit, its directory and the running server at their real paths.
-ENTER_MACHINE = ('mount -n --bind "$MACHINE_ROOT/var/lib" /var/lib; '
+ENTER_MACHINE = ('mount -n --rbind "$MACHINE_ROOT/var/lib" /var/lib; '
                  'mount -n --bind "$MACHINE_ROOT/run" /run; exec "$@"')
 X509_V_FLAG_NO_CHECK_TIME = 0x200000  # Nodes with expired certificates are checked too.
 

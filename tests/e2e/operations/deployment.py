@@ -1,6 +1,6 @@
 """Pastes the procedures of docs/run into the secured cluster of the deployment guide.
 
-Those for access, TLS and upgrades are in deployment_*.py.
+Those for access, disks, TLS and upgrades are in deployment_*.py.
 """
 import os
 from pathlib import Path

@@ -41,7 +41,9 @@ def make_state_directory(root, name):
         public.rename(private)
     private.mkdir(mode=0o700, exist_ok=True)
     if not public.is_symlink():
-        public.symlink_to(private)
+        public.symlink_to(f'private/{name}')
+    if os.readlink(public) != f'private/{name}':
+        sys.exit(f'238/STATE_DIRECTORY: {public} is another link')
 
 
 def start(root, name):
