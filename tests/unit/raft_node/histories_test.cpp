@@ -473,7 +473,7 @@ TEST_CASE("different results of the same log suspend only the node that a majori
       }
 }
 
-TEST_CASE_FIXTURE(SetBack, "a reported recovery stops only nodes that have had no leader") {
+TEST_CASE_FIXTURE(SetBack, "a reported recovery prevents elections, but an awaited one does not") {
   for (const std::uint64_t id : {1, 2}) cluster.start_from(id, cluster.copy(id));
   Driver& informed = *cluster.nodes.at(1).driver;
   informed.on_recovery_report(RecoveryReport::received);
@@ -482,11 +482,26 @@ TEST_CASE_FIXTURE(SetBack, "a reported recovery stops only nodes that have had n
   informed.on_recovery_report(RecoveryReport::awaited);
   cluster.tick(100);
   CHECK(leader());
-  informed.on_recovery_report(RecoveryReport::received);
-  cluster.isolate(1);
-  cluster.tick(100);
-  CHECK_FALSE(leader());
-  cluster.cut.clear();
-  cluster.tick(100);
-  CHECK(leader());
+}
+
+TEST_CASE("a reported recovery suspends a leader or a follower at once") {
+  for (const std::uint64_t informed : {1, 2}) {
+    CAPTURE(informed);
+    SetBack old;
+    for (const std::uint64_t id : {1, 2}) old.cluster.start_from(id, old.cluster.copy(id));
+    old.cluster.elect(1);
+    REQUIRE(old.leader() == NodeId(1));
+    old.cluster.nodes.at(informed).driver->on_recovery_report(RecoveryReport::received);
+    CHECK_FALSE(old.cluster.nodes.at(informed).driver->core().leader());
+    for (const std::uint64_t id : {1, 2}) {
+      old.cluster.propose(id, "late");
+      old.cluster.nodes.at(id).driver->read(1);
+    }
+    old.cluster.tick(200);
+    CHECK_FALSE(old.leader());
+    for (const std::uint64_t id : {1, 2}) {
+      CHECK(old.count(id, "late") == 0);
+      CHECK_FALSE(old.cluster.nodes.at(id).reads.at(0).ok);
+    }
+  }
 }

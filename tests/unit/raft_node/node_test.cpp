@@ -1,4 +1,4 @@
-// Tests how a real node, with its threads and its raft.db, divides proposals among turns.
+// Tests how a real node, with its threads and its raft.db, schedules turns and heartbeats.
 #include "raft/node/node.hpp"
 
 #include <doctest/doctest.h>
@@ -13,14 +13,16 @@
 
 namespace {
 
-// A standalone node that counts its turns and the commands that it has applied.
+// The only voter of a cluster, which counts its turns and the commands that it has applied.
 class CountingNode : private raft::Host, private raft::NodeObserver {
  public:
   asio::io_context io;
   std::int64_t turns = 0;
   std::int64_t applied = 0;
+  std::int64_t monotonic_ms = 0;
 
-  CountingNode() {
+  // With a learner, the node has a transport, and only the test advances its monotonic clock.
+  explicit CountingNode(const std::string& learner_address = {}) {
     raft::NodeOptions options;
     options.identity = {1, raft::NodeId(1), 1};
     options.driver.core.id = options.identity.node_id;
@@ -32,6 +34,14 @@ class CountingNode : private raft::Host, private raft::NodeObserver {
     REQUIRE(log.ok());
     raft::DurableState durable{log->hard_state, log->compacted, {}, {}, {}, 0};
     durable.applied.configuration.members[options.identity.node_id].voter = true;
+    if (!learner_address.empty()) {
+      durable.applied.configuration.members[raft::NodeId(2)].address = learner_address;
+      options.address = "127.0.0.1:0";
+      options.driver.core.heartbeat_ticks = 2;
+      options.simulated_clocks = [this](raft::ClockReading real) {
+        return raft::ClockReading{real.wall_ms, monotonic_ms};
+      };
+    }
     node_ = std::make_unique<raft::Node>(io, logger_, options, std::move(*store),
                                          std::move(durable), static_cast<raft::Host&>(*this));
     REQUIRE(node_->start().ok());
@@ -39,6 +49,7 @@ class CountingNode : private raft::Host, private raft::NodeObserver {
       io.run_one();
   }
 
+  raft::Node& node() { return *node_; }
   bool propose() { return node_->propose(base::share(std::string("x"))).has_value(); }
 
   // Makes one proposal in each pass over the ready handlers, until `is_done` returns true.
@@ -109,4 +120,42 @@ TEST_CASE("a single proposal gets its turn without a wait") {
   // The turn is among the next few ready handlers, so it neither spins nor needs a timer.
   for (int handlers = 0; handlers < 10; ++handlers) node.io.poll_one();
   CHECK(node.turns > turns_before);
+}
+
+TEST_CASE("a leader sends overdue heartbeats between long steps, without a tick or a turn") {
+  asio::io_context io;
+  base::Logger logger(base::LogLevel::off, base::LogFormat::text);
+  int heartbeats = 0;
+  bool has_mark = false;
+  raft::TransportEvents events;
+  events.on_disconnect = [](raft::NodeId) {};
+  events.on_message = [&](const raft::Message& message) {
+    if (std::holds_alternative<raft::Heartbeat>(message.body)) ++heartbeats;
+    if (std::holds_alternative<raft::HostMessage>(message.body)) has_mark = true;
+  };
+  raft::Handshake self;
+  self.cluster_id = 1;
+  self.node_id = raft::NodeId(2);
+  raft::Transport learner(io, logger, self, events);
+  REQUIRE(learner.listen("127.0.0.1:0").ok());
+  CountingNode leader("127.0.0.1:" + std::to_string(learner.port()));
+  while (!leader.node().peers().at(0).is_reached) {
+    leader.io.run_one();
+    io.poll();
+  }
+  leader.io.poll();
+
+  // The leader's handlers no longer run. A broadcast marks the end of what it has sent.
+  const auto heartbeats_after_step = [&](std::int64_t step_ms) {
+    leader.monotonic_ms += step_ms;
+    leader.node().send_overdue_heartbeats();
+    leader.node().broadcast(base::share(std::string("mark")));
+    while (!std::exchange(has_mark, false)) io.run_one();
+    return std::exchange(heartbeats, 0);
+  };
+  heartbeats_after_step(0);
+  CHECK(heartbeats_after_step(520) == 1);
+  CHECK(heartbeats_after_step(780) == 1);
+  CHECK(heartbeats_after_step(100) == 0);
+  CHECK(heartbeats_after_step(100) == 1);
 }

@@ -248,22 +248,45 @@ TEST_CASE("only a node that would be let in can claim a voter that has other dat
       }
 }
 
-TEST_CASE("a report of a recovery counts only after the required authentication") {
+TEST_CASE("a report counts only from the expected node, after the required authentication") {
   const std::vector<Credentials> kinds{{}, {secret, false}, {secret, true}, {other_secret, true}};
   for (const Credentials& left : kinds)
-    for (const Credentials& right : kinds) {
-      INFO(left.secret, left.required, " calls ", right.secret, right.required);
-      Handshake dropped = handshake(1, left, 'd');
-      Handshake recovered = handshake(2, right, 'a');
-      dropped.cluster_epoch = 1;
-      recovered.cluster_epoch = 2 + epochs_for_recovery(1);
-      Introduction one(Side::dialer, dropped, left, NodeId{2});
-      Introduction two(Side::acceptor, recovered, right, NodeId{});
-      talk(one, two);
-      CHECK_FALSE((one.done() || two.done() || two.has_claim()));
-      const bool needs_secret = left.required || (right.required && !left.secret.empty());
-      CHECK(one.has_recovery() == (!needs_secret || left.secret == right.secret));
-    }
+    for (const Credentials& right : kinds)
+      for (const bool is_upgrade : {false, true})
+        for (const std::uint64_t id : {1, 2, 3}) {
+          INFO(left.secret, left.required, " calls ", id, right.secret, right.required, is_upgrade);
+          Handshake behind = handshake(1, left, 'd');
+          Handshake ahead = handshake(id, right, 'a');
+          behind.cluster_epoch = 1;
+          ahead.cluster_epoch = is_upgrade ? 1 : 2 + epochs_for_recovery(1);
+          ahead.command_version_in_force = is_upgrade ? 1 : 0;
+          Introduction one(Side::dialer, behind, left, NodeId{2});
+          Introduction two(Side::acceptor, ahead, right, NodeId{});
+          talk(one, two);
+          CHECK_FALSE((one.done() || two.done() || two.has_claim()));
+          const bool needs_secret = left.required || (right.required && !left.secret.empty());
+          const bool counts = id == 2 && (!needs_secret || left.secret == right.secret);
+          CHECK(one.has_recovery() == (counts && !is_upgrade));
+          CHECK(one.has_upgrade() == (counts && is_upgrade));
+        }
+}
+
+TEST_CASE("only an active version of the same cluster and epoch is reported as an upgrade") {
+  Handshake one = handshake(1, {}, 'd');
+  Handshake two = handshake(2, {}, 'a');
+  one.cluster_epoch = two.cluster_epoch = 1;
+  one.first_record = two.first_record = {1, 5, 0};
+  one.process.command_version = one.command_version_in_force = 8;
+  two.process.command_version = two.command_version_in_force = 9;
+  REQUIRE(reports_upgrade(one, two));
+  SUBCASE("the version is only supported there") { two.command_version_in_force = 8; }
+  SUBCASE("the version is supported here") { one.process.command_version = 9; }
+  SUBCASE("the other node was restored") { two.cluster_epoch = 6; }
+  SUBCASE("neither node has data") { one.cluster_epoch = two.cluster_epoch = 0; }
+  SUBCASE("the cluster ids differ") { two.cluster_id = 8; }
+  SUBCASE("the first records differ") { two.first_record.hash = 6; }
+  SUBCASE("the upgraded node dials") { std::swap(one, two); }
+  CHECK_FALSE(reports_upgrade(one, two));
 }
 
 TEST_CASE("only a later recovery is reported, and never a restore") {

@@ -135,3 +135,19 @@ TEST_CASE_FIXTURE(TlsFixture,
   }));
   CHECK(one.received.empty());
 }
+
+TEST_CASE_FIXTURE(TlsFixture, "a flushed message leaves although the sender's thread stays busy") {
+  asio::io_context busy;
+  TestNode one(busy, logger, 1);
+  TestNode two(io, logger, 2);
+  one.transport->use_tls(good());
+  two.transport->use_tls(good());
+  introduce({&one, &two});
+  REQUIRE(run_until(io, [&] {
+    busy.poll();
+    return one.transport->peers().at(0).is_reached;
+  }));
+  REQUIRE(one.send(2, 7));
+  one.transport->flush();
+  CHECK(run_until(io, [&] { return !two.received.empty(); }));
+}

@@ -2,6 +2,7 @@
 
 #include <ctime>
 
+#include "raft/core/epoch.hpp"
 #include "raft/transport/codec.hpp"
 #include "test_node.hpp"
 #include "tests/unit/rounds.hpp"
@@ -349,6 +350,36 @@ TEST_CASE_FIXTURE(Fixture, "a program that is too old is refused, also once it i
            refuses(two, one, "the binary of this node (node 2) supports only versions up to 0");
   }));
   CHECK_FALSE(one.send(2, 0));
+}
+
+TEST_CASE_FIXTURE(Fixture, "a report counts only at the member's configured address") {
+  for (const bool is_upgrade : {false, true}) {
+    CAPTURE(is_upgrade);
+    TestNode one(io, logger, 1);
+    TestNode copy(io, logger, 2);
+    one.transport->set_cluster(1, 0);
+    one.transport->set_peers({{copy.id, "127.0.0.1:" + std::to_string(free_port(io))}});
+    copy.transport->set_peers({{one.id, one.address}});
+    REQUIRE(connect(io, copy, one));
+    one.transport->follow(copy.id);  // A leader is also dialed where it was seen.
+    copy.transport->set_cluster(is_upgrade ? 1 : epochs_per_era, is_upgrade ? 1 : 0);
+    const auto has_report = [&] {
+      const PeerStatus peer = one.transport->peers().at(0);
+      return is_upgrade ? peer.reports_upgrade : peer.reports_recovery;
+    };
+    // The copy's later attempts to connect give the dialer time to read its refusal.
+    const auto reason = static_cast<std::size_t>(is_upgrade ? RefusalReason::old_program
+                                                            : RefusalReason::other_cluster);
+    REQUIRE(run_until(io, [&] { return has_report() || copy.transport->refusals().at(reason); }));
+    copy.transport->set_peers({});
+    copy.transport->set_peers({{one.id, one.address}});
+    const std::uint64_t enough = one.transport->refusals().at(reason) + 3;
+    REQUIRE(run_until(
+        io, [&] { return has_report() || one.transport->refusals().at(reason) >= enough; }));
+    CHECK_FALSE(has_report());
+    one.transport->set_peers({{copy.id, copy.address}});
+    CHECK(run_until(io, has_report));
+  }
 }
 
 TEST_CASE_FIXTURE(Fixture, "nodes that turn out to have data of two clusters part") {

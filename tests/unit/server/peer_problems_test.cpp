@@ -61,6 +61,20 @@ TEST_CASE("the reason for a missing leader names the cause and the next step") {
   says(now, "the data directory of node 2 and node 3 is new", "`ipam cluster recover`");
 }
 
+TEST_CASE("the advice begins with the network, and names no recovery while a majority runs") {
+  const auto names_recovery = [](const Surroundings& now) {
+    const std::string text = server::why_no_leader(now);
+    CHECK(contains(text, "connection refused. Check the network"));
+    return contains(text, "recover");
+  };
+  CHECK(names_recovery(cluster({missing(2), missing(3)})));
+  CHECK(names_recovery(cluster({reached(2), missing(3), missing(4)})));
+  Surroundings now = cluster({reached(2), missing(3)});
+  CHECK_FALSE(names_recovery(now));
+  now.silent_peers = {2};
+  CHECK(names_recovery(now));
+}
+
 TEST_CASE("a warning says in which direction nothing gets through, and what to see to") {
   const auto text = [](const Surroundings& now) {
     return server::connection_problem(now.peers[0], now);
