@@ -66,6 +66,16 @@ def everyday_second_login_keeps_the_first(env: Environment) -> None:
 
 
 @test(120)
+def everyday_repairs_use_the_local_node_despite_a_login(env: Environment) -> None:
+    cluster = one_node(env)
+    secret = secret_in(cluster.at_client('ipam token create former --role admin'))
+    cluster.on(1, f'echo {secret} | ipam login https://node1.example.com:8080 --ca-cert ca.pem')
+    cluster.at_client('ipam token revoke former')  # Any use of that login now fails.
+    check('leader' in cluster.follow('troubleshooting', 'Troubleshooting', 1), 'no status')
+    cluster.on(1, blocks('recovery', 'Choose a history')[0], 'ipam backup verify other-history.db')
+
+
+@test(120)
 def everyday_lease_job_reaches_a_secured_cluster(env: Environment) -> None:
     cluster = one_node(env)
     secret = secret_in(cluster.at_client('ipam token create leases --role editor',
