@@ -152,6 +152,10 @@ struct Rules {
   bool moves_are_paired = version >= 7;  // See rules/addresses/host_moves.hpp.
   bool adoptions_are_stated = version >= 7;
   bool reuse_compares_values = version >= 7;
+
+  // Version 8.
+  // An import warns of hosts without MAC addresses in DHCP pools, and its undo frees them at once.
+  bool imports_spare_pools = version >= 8;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -34,9 +34,11 @@ struct Undo {
   // The networks, hosts, reservations, VLANs and labels around the restored objects, as they were
   // before the write. It lists only those that have changed since then, at most undo_objects_max.
   std::vector<PlanObject> surroundings = {};
+  bool is_of_import = false;  // The write is an import that created hosts.
 
   static void fields(auto& it, auto visit) {
-    visit(it.revision, it.time, it.reversals, base::since(4, it.surroundings));
+    visit(it.revision, it.time, it.reversals, base::since(4, it.surroundings),
+          base::since(8, it.is_of_import));
   }
   friend bool operator==(const Undo&, const Undo&) = default;
 };
