@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <random>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/entropy.hpp"
 #include "base/try.hpp"
 #include "client/attempts.hpp"
 #include "client/liveness.hpp"
@@ -21,8 +21,7 @@ namespace {
 constexpr std::chrono::seconds silent_attempt_time_min{unacknowledged_seconds_max - 1};
 
 std::string random_idempotency_key() {
-  std::random_device device;
-  return fmt::format("{:08x}{:08x}{:08x}{:08x}", device(), device(), device(), device());
+  return fmt::format("{:016x}{:016x}", base::fresh_id(), base::fresh_id());
 }
 
 std::vector<FailoverConnection::Node> http_nodes(const std::vector<ServerUrl>& urls,
