@@ -253,7 +253,7 @@ TEST_CASE("a stale append cuts nothing and acknowledges what it proved (scenario
   Node node(2, with_log(3, {1, 1, 1, 1}));
   AppendEntries request;
   request.previous = {Index(1), Term(1)};
-  request.entries = {entry(2, 1)};
+  request.entries = {node.core().log().at(Index(2))};
   request.commit = Index(4);
   node.receive(1, 1, request);
   CHECK(node.core().log().last_index() == Index(4));
