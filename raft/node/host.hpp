@@ -102,6 +102,9 @@ class Proposer {
   virtual std::optional<std::int64_t> time_to_advance_to() { return std::nullopt; }
   // The clocks of this node's machine, if the proposer has any.
   virtual std::optional<ClockReading> machine_clocks() { return std::nullopt; }
+  // Call this before and during long steps on the io thread, which delay the ticks. A leader then
+  // sends its overdue heartbeats at once. The host is not called.
+  virtual void send_overdue_heartbeats() {}
 };
 
 }  // namespace raft

@@ -79,9 +79,7 @@ class Node : public Proposer, private HostLoop::Shell {
   void on_state_durable(Index index) override { loop_.on_state_durable(index); }
   // Cuts the log up to what the host's state holds durably; see Driver.
   void cut_log() { loop_.cut_log(); }
-  // Call this before each long step on the io thread, because several steps can run between two
-  // ticks. A leader then sends its overdue heartbeats at once. The host is not called.
-  void send_overdue_heartbeats();
+  void send_overdue_heartbeats() override;
 
   // Hands leadership over, fails what is pending, closes the connections and the log. `done` is
   // called at the end; io.run() then runs out of work by itself.

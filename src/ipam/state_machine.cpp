@@ -102,7 +102,7 @@ Outcome Decision::decide_any(const CommandBody& body) {
 }
 
 Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& command,
-                            CommandVersion version) {
+                            CommandVersion version, const std::function<void()>& on_progress) {
   Counters& counters = implementation_->counters;
   const Day day_before = implementation_->plan.today();
   counters.now = date_of(timestamp);
@@ -140,6 +140,7 @@ Applied StateMachine::apply(Revision revision, TimeMs timestamp, const Command& 
     Decision decision{implementation_->plan, counters, version, revision, command.actor,
                       applied.changes, access.vrfs, command.boot_guard, access.grants(),
                       command.message};
+    if (on_progress) decision.on_progress = &on_progress;
     if (rules_of(version).has_vlans_and_labels &&
         !std::holds_alternative<SaveRecords>(command.body))
       decision.implied.renumber_provisional();
@@ -186,7 +187,8 @@ const std::shared_ptr<RecentChanges>& StateMachine::recent_changes() const {
 }
 
 Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command& command,
-                              CommandVersion version, std::vector<std::string>* warnings) {
+                              CommandVersion version, std::vector<std::string>* warnings,
+                              const std::function<void()>& on_progress) {
   if (auto error = check_limits(command, version)) return std::move(*error);
   AddressPlan& plan = implementation_->plan;
   Counters& counters = implementation_->counters;
@@ -199,6 +201,7 @@ Outcome StateMachine::preview(Revision revision, TimeMs timestamp, const Command
   const CommandAccess access(plan, command);
   Decision decision{plan, counters, version, revision, command.actor, changes, access.vrfs, {},
                     access.grants()};
+  if (on_progress) decision.on_progress = &on_progress;
   auto error = check_token(plan, command, counters.now);
   Outcome outcome = error ? Outcome(*std::move(error)) : decided(decision, command);
   if (warnings != nullptr) *warnings = std::move(decision.notes.warnings);

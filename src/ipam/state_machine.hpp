@@ -37,13 +37,16 @@ class StateMachine {
   // Decides `command`. `timestamp` is the leader's clock when it appended the entry; the replicated
   // clock is the greatest one so far. An Outcome of Error changes nothing but the clock. It is
   // decided as `version` decides, which is the one that the entry was written in.
+  // `on_progress` is called between rows and operations. It must not use the state machine.
   Applied apply(Revision revision, TimeMs timestamp, const Command& command,
-                CommandVersion version = command_version_latest);
+                CommandVersion version = command_version_latest,
+                const std::function<void()>& on_progress = {});
 
   // What apply() would give as the outcome; everything is as before then, the clock too.
   Outcome preview(Revision revision, TimeMs timestamp, const Command& command,
                   CommandVersion version = command_version_latest,
-                  std::vector<std::string>* warnings = nullptr);
+                  std::vector<std::string>* warnings = nullptr,
+                  const std::function<void()>& on_progress = {});
 
   // ---- queries; O(log n) where not said otherwise ----
   // Allocations are values: in memory each is a few bytes (packed_allocation.hpp).

@@ -4,6 +4,7 @@
 // StateMachine::apply().
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -64,6 +65,7 @@ struct Decision {
                          rules.has_vlans_and_labels ? revision : Revision(),
                          rules.has_vlans_and_labels ? &changes : nullptr, version};
   ProtectionNotes notes = {};
+  const std::function<void()>* on_progress = nullptr;  // check_cost() calls it.
 
   // Must follow each successful command, operation or row. It keeps gateways protected, reports
   // the thresholds that were crossed and updates the implicit records.

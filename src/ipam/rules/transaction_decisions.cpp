@@ -225,6 +225,7 @@ struct BytesOf {
 }  // namespace
 
 std::optional<Error> Decision::check_cost() {
+  if (on_progress != nullptr) (*on_progress)();
   for (; weighed < changes.size(); ++weighed)
     if (!is_implicit(changes[weighed]))
       bytes += BytesOf::per_change + std::visit(BytesOf(), changes[weighed]);

@@ -135,6 +135,7 @@ StorageProblems Replica::storage_problems() const {
 
 void Replica::attach(raft::Proposer& node) {
   node_ = &node;
+  keep_leading_ = [&node] { node.send_overdue_heartbeats(); };
   if (follows_own_clock() && node.machine_clocks())
     boot_.emplace(ipam::Revision(node.core().log().last_index().value()), state_machine_);
 }
@@ -384,7 +385,8 @@ ipam::CommandVersion Replica::apply_command(const raft::AppliedEntry& entry,
                                                entry.timestamp_ms, logged->command,
                                                NODE_MUTANT(decides_by_own_version)
                                                    ? spec_.command_version
-                                                   : logged->version);
+                                                   : logged->version,
+                                               keep_leading_);
   changes = std::move(applied.changes);
   const bool is_authenticated = logged->command.token || !logged->command.groups.empty();
   if (is_authenticated && entry.id.origin != origin_ && events_.on_write_elsewhere) {

@@ -62,7 +62,7 @@ class Replica : public raft::Host {
   ipam::Outcome preview(ipam::Command command, std::vector<std::string>& warnings) {
     command.boot_guard = boot_guard();
     return state_machine_.preview(ipam::Revision(applied_.index.value() + 1), node_->time_ms(),
-                                  command, deciding_version(), &warnings);
+                                  command, deciding_version(), &warnings, keep_leading_);
   }
   // In which this node writes, and decides: all members know it.
   ipam::CommandVersion command_version() const;
@@ -182,6 +182,7 @@ class Replica : public raft::Host {
   const std::uint64_t origin_;
   const ReplicaEvents events_;
   raft::Proposer* node_ = nullptr;
+  std::function<void()> keep_leading_;  // One large command can outlast the election timeout.
   ipam::StateMachine state_machine_;
   StoreWaits store_waits_;
   std::unique_ptr<state::StateStore> store_;
