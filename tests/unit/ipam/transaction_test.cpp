@@ -331,3 +331,18 @@ TEST_CASE("from version 2 on an operation can refer to the one network that anot
   CHECK_FALSE(is_done(2, 2));
   CHECK_FALSE(is_done(1, 1));
 }
+
+TEST_CASE("a transaction and its preview report progress at each operation") {
+  Allocate allocate;
+  allocate.network = NetworkId(1);
+  Transaction all{{{CreateNetwork{prefix_of("10.0.0.0/24"), "", {}}, {}}}};
+  all.operations.insert(all.operations.end(), 9, Operation{allocate, {}});
+  const Command command{.body = all};
+  int reports = 0;
+  const auto count = [&reports] { ++reports; };
+  StateMachine machine;
+  machine.preview(Revision(1), transactions_start, command, command_version_latest, nullptr, count);
+  CHECK(reports == 10);
+  machine.apply(Revision(1), transactions_start, command, command_version_latest, count);
+  CHECK(reports == 20);
+}
