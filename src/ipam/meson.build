@@ -24,7 +24,7 @@ ipam_sources = files(
   'rules/addresses/taking.cpp', 'rules/addresses/allocation_decisions.cpp',
   'rules/catalog/vlan_naming.cpp',
   'rules/networks/holdings.cpp', 'rules/catalog/implied_records.cpp',
-  'rules/imports/import_decisions.cpp',
+  'rules/imports/import_decisions.cpp', 'rules/imports/shared_pools.cpp',
   'rules/catalog/label_decisions.cpp', 'rules/addresses/lease_decisions.cpp',
   'rules/networks/network_decisions.cpp',
   'rules/addresses/observation_decisions.cpp', 'rules/addresses/placement.cpp',

@@ -20,6 +20,7 @@
 #include "base/text.hpp"
 #include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
+#include "ipam/model/released_text.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/undo/edited_fields.hpp"
@@ -48,6 +49,18 @@ ipam::ObjectId successor_of(const ipam::StateMachine& state, const ipam::ObjectI
   if (label == nullptr || !label->is_implicit || state.find(id)) return id;
   const auto next = state.catalog().labels().find_name(label->kind, label->name);
   return next && next->is_implicit ? ipam::object_id_of(next->id) : id;
+}
+
+// Returns whether the entry says that an import created the host without ending a quarantine.
+bool is_newly_imported(const ipam::AuditEntry& entry, const ipam::Allocation& host) {
+  if (entry.action != "ip_allocated" || !ipam::is_marked_as_imported(entry)) return false;
+  std::string_view details = entry.details;
+  details.remove_suffix(ipam::imported_mark.size());
+  // The mark must follow the name, which could otherwise imitate it.
+  const std::string& name =
+      host.hostname.empty() && host.extras ? host.extras->name : host.hostname;
+  return !details.ends_with(ipam::returned_mark) &&
+         (name.empty() || details.ends_with(" for " + name));
 }
 
 std::string_view why_not_undoable(std::string_view action) {
@@ -101,6 +114,7 @@ class UndoBuilder {
         ipam::omit_unchanged_text(*reversal.earlier, *reversal.later);
     }
     if (merges_edits) undo_.surroundings = surroundings_.take_objects();
+    if (!ipam::rules_of(version).imports_spare_pools) undo_.imported_hosts.clear();
     const bool has_too_many = undo_.surroundings.size() > ipam::undo_objects_max;
     ipam::Command sized{.body = std::exchange(undo_, {undo_.revision})};
     const auto bytes = ipam::encode(sized, version);
@@ -249,6 +263,10 @@ class UndoBuilder {
       const auto object = objects_.extract(objects_.begin());
       if (object.key().kind == ipam::ObjectKind::label) changed_labels_.insert(object.key());
       if (const auto& entry = object.mapped()) {
+        const auto* const host =
+            change.after ? std::get_if<ipam::Allocation>(&*change.after) : nullptr;
+        if (host != nullptr && is_newly_imported(*entry, *host))
+          undo_.imported_hosts.push_back(host->id);
         const bool is_own = may_see_change(caller_, change);
         if (!is_undoable_action(entry->action))
           refuse(Problem::not_undoable, why_not_undoable(entry->action), is_own);

@@ -10,6 +10,7 @@
 #include "api/core/text.hpp"
 #include "api/import/import_rows.hpp"
 #include "ipam/index/catalog/catalog.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/model/catalog/named_vlan.hpp"
@@ -528,6 +529,17 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
     return true;
   });
   reserve_routers(plan, std::move(routers));
+}
+
+void drop_dynamic_names(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {
+  const std::size_t count = std::erase_if(plan.rows, [&](const transfer::Row& row) {
+    const auto* const host = std::get_if<AllocationRow>(&row.object);
+    if (host == nullptr || !ipam::has_field(row.derived, "dynamic")) return false;
+    const ipam::Vrf* const vrf = visible_vrf(state, caller, host->vrf);
+    const auto* const range = vrf ? state.reservation_of(host->first, vrf->id) : nullptr;
+    return range != nullptr && ipam::is_dhcp_pool(*range) && host->last <= range->last;
+  });
+  if (count > 0) plan.ignored.push_back({"$GENERATE or DHCID name in a DHCP pool", count});
 }
 
 void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller) {

@@ -61,6 +61,8 @@ void settle_implied_catalog_rows(ImportPlan& plan, const ipam::StateMachine& sta
 // already exists. Existing networks are recorded in `plan.implied`. If a removed row gives a
 // gateway for an existing network and that address is free, the address is reserved.
 void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
+// Removes and counts the hosts in DHCP pools that the reader has marked as `dynamic`.
+void drop_dynamic_names(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);
 // Prepends a row for each VRF that the rows name but that does not exist. The function checks only
 // the VRFs that the caller may see, because a command that uses any other VRF is refused.
 void add_missing_vrfs(ImportPlan& plan, const ipam::StateMachine& state, const Caller& caller);

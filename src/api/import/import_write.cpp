@@ -59,6 +59,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   settle_implied_catalog_rows(file.plan, state, on_conflict);
   if (!ipam::rules_of(version).addresses_fill_gateways) ignore_gateway_marks(file.plan);
   drop_known(file.plan, state, caller);
+  drop_dynamic_names(file.plan, state, caller);
   add_missing_subnets(file.plan, file.subnet_lengths, state, caller);
   refuse_strays(file.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !file.plan.refused.empty()) {

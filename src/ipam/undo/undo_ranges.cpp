@@ -7,6 +7,7 @@
 
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/mac.hpp"
 #include "ipam/rules/access/allocator_limits.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
@@ -34,6 +35,21 @@ bool is_usable_in(const UsableRange& usable, const Allocation& allocation) {
 // Returns whether the host was allocated after the write that is undone.
 bool is_later(const Allocation& host, const Undo& command) {
   return host.allocated_at >= command.time && host.revision > command.revision;
+}
+
+// Returns whether the host has no MAC address, is unchanged since the undone import, and holds only
+// addresses that a DHCP server could otherwise lease.
+bool is_imported_name_in_pool(const AddressPlan& plan, const Allocation& host,
+                              const Undo& command) {
+  if (host.revision != command.revision || planned_mac_of(host) != 0 ||
+      !std::ranges::binary_search(command.imported_hosts, host.id))
+    return false;
+  const NetworkState& state = *plan.network(host.network_id);
+  const auto gateway = state.network.gateway();
+  if (gateway && host.first <= *gateway && *gateway <= host.last) return false;
+  const Reservation* const pool = state.first_reservation_in(host.first.value, host.first.value);
+  return pool != nullptr && is_dhcp_pool(*pool) && host.last <= pool->last &&
+         is_usable_in(state.usable, host);
 }
 
 // The command has no earlier versions of the surrounding networks, so the gateway of one that has
@@ -107,8 +123,9 @@ void Undoing::take_out_ranges() {
       plan_.remove_allocation(now->id);
       continue;
     }
-    // A host may have used the address, so it goes into quarantine as after any other release.
-    end_allocation(decision_, now->id, Ending::undo);
+    // If the undo also removes the pool, the next loop puts all of its addresses into quarantine.
+    const bool is_name = is_imported_name_in_pool(plan_, *now, command_);
+    end_allocation(decision_, now->id, is_name ? Ending::undo_into_pool : Ending::undo);
     released_.insert(now->id);
     record(step, *now);
   }

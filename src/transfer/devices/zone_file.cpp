@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
 #include <utility>
 
 #include "base/text.hpp"
@@ -185,16 +186,14 @@ class ZoneFile {
   // Reads the entries of one zone file. Absolute names end with a dot. If the origin is unknown,
   // names stay relative.
   void read(std::string_view text, std::string origin, std::size_t depth) {
+    survey(text, origin);
     std::string owner = origin;
     ZoneEntries entries(text);
     while (const auto entry = entries.next(findings_)) {
       const std::vector<std::string_view>& words = entry->words;
       const std::string first = base::lower_case(words[0]);
       if (first == "$origin" && words.size() == 2) {
-        // Treat the first $ORIGIN as absolute even if it lacks the final dot, because there is no
-        // earlier origin to append.
-        const bool lacks_dot = origin.empty() && !words[1].ends_with('.') && words[1] != "@";
-        origin = qualified(words[1], origin) + (lacks_dot ? "." : "");
+        origin = next_origin(words[1], origin);
       } else if (first == "$include" && words.size() > 1) {
         include(*entry, words.size() > 2 ? qualified(words[2], origin) : origin, depth);
       } else if (first == "$generate") {
@@ -215,6 +214,46 @@ class ZoneFile {
     return fmt::format("{}.{}", name, origin == "." ? "" : origin);
   }
 
+  // The first $ORIGIN is absolute even if it lacks the final dot, because there is no earlier
+  // origin to append.
+  static std::string next_origin(std::string_view name, const std::string& origin) {
+    const bool lacks_dot = origin.empty() && !name.ends_with('.') && name != "@";
+    return qualified(name, origin) + (lacks_dot ? "." : "");
+  }
+
+  // Finds the apex and the names with DHCID records, which may follow their address records.
+  void survey(std::string_view text, std::string origin) {
+    constexpr std::size_t name_bytes_max = 255;  // RFC 1035 §2.3.4
+    Findings unused(0);
+    std::string owner = origin;
+    const auto note = [this](const std::string& name, NameRank rank) {
+      if (ranks_.size() < entries_max && name.size() <= name_bytes_max)
+        ranks_.emplace(base::lower_case(name), rank);
+    };
+    ZoneEntries entries(text);
+    while (const auto entry = entries.next(unused)) {
+      const std::vector<std::string_view>& words = entry->words;
+      if (std::max(origin.size(), owner.size()) > zone_word_bytes_max) return;
+      if (base::equal_ignoring_case(words[0], "$origin") && words.size() == 2) {
+        if (origin.empty()) note(next_origin(words[1], origin), NameRank::apex);
+        origin = next_origin(words[1], origin);
+      }
+      if (words[0].starts_with('$')) continue;
+      if (entry->has_owner) owner = qualified(words[0], origin);
+      const std::size_t at = type_index(words, entry->has_owner ? 1 : 0);
+      const ldns_rr_type type = record_type(at < words.size() ? words[at] : "");
+      if (type == LDNS_RR_TYPE_DHCID) note(owner, NameRank::dynamic);
+      if (type != LDNS_RR_TYPE_SOA) continue;
+      note(owner, NameRank::apex);
+      if (origin.empty() && owner.ends_with('.')) origin = owner;
+    }
+  }
+
+  NameRank rank_of_name(const std::string& name) const {
+    const auto found = ranks_.find(base::lower_case(name));
+    return found != ranks_.end() ? found->second : NameRank::own;
+  }
+
   void read_record(const ZoneEntry& entry, const std::string& owner, std::string& origin) {
     const std::size_t at = type_index(entry.words, entry.has_owner ? 1 : 0);
     const std::string_view word = at < entry.words.size() ? entry.words[at] : "";
@@ -222,7 +261,7 @@ class ZoneFile {
     if (type == LDNS_RR_TYPE_SOA && origin.empty() && owner.ends_with('.')) origin = owner;
     if (type == LDNS_RR_TYPE_A || type == LDNS_RR_TYPE_AAAA || type == LDNS_RR_TYPE_PTR) {
       if (at + 2 == entry.words.size())
-        return add_record(entry.line, owner, type, entry.words.back(), origin);
+        return add_record(entry.line, owner, type, entry.words.back(), origin, rank_of_name(owner));
       return findings_.refuse(entry.line, "an A, AAAA or PTR record needs exactly one value");
     }
     // Refuse unknown record types, except for the nonstandard types that some DNS servers and
@@ -234,7 +273,7 @@ class ZoneFile {
   }
 
   void add_record(std::uint64_t line, const std::string& owner, ldns_rr_type type,
-                  std::string_view value, const std::string& origin) {
+                  std::string_view value, const std::string& origin, NameRank rank) {
     const bool is_pointer = type == LDNS_RR_TYPE_PTR;
     const std::string_view type_name = is_pointer ? "PTR" : type == LDNS_RR_TYPE_A ? "A" : "AAAA";
     const std::string text = fmt::format("{} 0 IN {} {}", owner.empty() ? "." : owner, type_name,
@@ -247,18 +286,21 @@ class ZoneFile {
                                                 type_name));
     const std::string name = field_text(ldns_rr_owner(parsed));
     const std::string data = field_text(ldns_rr_rdf(parsed, 0));
-    if (is_pointer) return add_pointer(line, name, owner.ends_with('.'), data);
+    if (is_pointer) {
+      if (rank != NameRank::dynamic) rank = rank_of_name(qualified(value, origin));
+      return add_pointer(line, name, owner.ends_with('.'), {.name = data, .name_rank = rank});
+    }
     if (!owner.ends_with('.'))
       findings_.warn(line, "the file does not name its zone, so hostnames have no domain. To add "
                            "the domain, begin the file with a line such as $ORIGIN example.com.");
     if (const auto address = inventory_.address(line, "the value", data))
-      inventory_.add_host(line, *address, {name});
+      inventory_.add_host(line, *address, {.name = name, .name_rank = rank});
   }
 
   void add_pointer(std::uint64_t line, const std::string& owner, bool is_absolute,
-                   const std::string& target) {
+                   const Host& target) {
     if (const auto address = pointer_address(owner))
-      return inventory_.add_host(line, *address, {target});
+      return inventory_.add_host(line, *address, target);
     // A name with an underscore belongs to DNS service discovery (RFC 6763) and has no address.
     const bool is_service = has_text(owner, "_");
     if (!is_absolute && !is_service)
@@ -298,7 +340,7 @@ class ZoneFile {
       const auto owner = generated(words[2], static_cast<std::uint32_t>(i));
       const auto value = generated(unquoted(words[at + 1]), static_cast<std::uint32_t>(i));
       if (!owner || !value) return refuse();
-      add_record(entry.line, qualified(*owner, origin), type, *value, origin);
+      add_record(entry.line, qualified(*owner, origin), type, *value, origin, NameRank::dynamic);
     }
   }
 
@@ -333,6 +375,7 @@ class ZoneFile {
 
   Inventory& inventory_;
   Findings& findings_;
+  std::map<std::string, NameRank> ranks_;  // by name in lower case
   std::uint64_t generated_count_ = 0;
   std::size_t include_count_ = 0;
   std::size_t included_bytes_ = 0;

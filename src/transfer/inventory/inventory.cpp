@@ -227,7 +227,9 @@ std::optional<Inventory::HostEntry> Inventory::entry_of(std::uint64_t line, cons
                   .kind = host.kind,
                   .is_described = host.origin != Origin::made_up && !host.description.empty(),
                   .is_named = host.origin == Origin::configured,
-                  .is_only_leased = host.origin == Origin::leased};
+                  .is_only_leased = host.origin == Origin::leased,
+                  .name_rank = host.name_rank,
+                  .has_only_dynamic_names = host.name_rank == NameRank::dynamic};
   for (const auto& [key, value] : host.metadata)
     if (!value.empty()) entry.metadata.emplace(key, text_from(value));
   for (const std::string_view word : base::split_list(host.identifiers, ", \t\n")) {
@@ -257,15 +259,18 @@ void Inventory::merge(HostEntry& known, HostEntry more, const ipam::Address& at)
   if (!more.expires_at || (known.expires_at && known.expires_at < more.expires_at))
     known.expires_at = more.expires_at;
   known.is_only_leased = known.is_only_leased && more.is_only_leased;
+  known.has_only_dynamic_names = known.has_only_dynamic_names && more.has_only_dynamic_names;
   known.is_described = known.is_described || more.is_described;
   extend_list(known.description, "; ", more.description);
   add_words(known.macs, more.macs);
   add_words(known.other_identifiers, more.other_identifiers);
   for (const auto& [key, value] : more.metadata) extend_list(known.metadata[key], " ", value);
 
-  // The first name that is not a wildcard is the hostname, and all others are aliases.
+  // The best name that is not a wildcard is the hostname, and all others are aliases.
   const bool is_specific = !more.name.empty() && !more.name.starts_with('*');
-  if (known.name.empty() || (known.name.starts_with('*') && is_specific)) {
+  const bool is_better = known.name.starts_with('*') || more.name_rank < known.name_rank;
+  if (known.name.empty() || (is_specific && is_better)) {
+    known.name_rank = more.name_rank;
     std::swap(known.name, more.name);
     known.is_named = more.is_named;
   }

@@ -106,6 +106,8 @@ class Inventory {
     // means the same for the name.
     bool is_described = false, is_named = false;
     bool is_only_leased = true;
+    NameRank name_rank = NameRank::own;
+    bool has_only_dynamic_names = false;
   };
 
   // The following functions are defined in inventory.cpp. admit() counts an item toward the memory

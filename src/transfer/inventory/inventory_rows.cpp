@@ -284,6 +284,7 @@ void Inventory::write_host(std::uint64_t line, const ipam::Address& at, HostEntr
   const bool is_fixed = host.kind == Host::Kind::declaration ||
                         (host.is_named && !(host.macs.empty() && host.other_identifiers.empty()));
   if (is_fixed && !row.expires_at) derived.emplace_back("permanent");
+  if (host.has_only_dynamic_names) derived.emplace_back("dynamic");
   if (!host.is_described && !row.description.empty()) derived.emplace_back("description");
   findings_.add(line, std::move(row), {}, std::move(derived));
 }

@@ -44,6 +44,13 @@ struct Pool {
   bool is_filler = false;  // If true, this pool gets only the addresses that no other pool covers.
 };
 
+// If an address has several names, the first of the lowest rank becomes its hostname.
+enum class NameRank : std::uint8_t {
+  own,
+  apex,     // The name of a zone.
+  dynamic,  // A name that comes from $GENERATE or has a DHCID record.
+};
+
 struct Host {
   enum class Kind : std::uint8_t {
     section,      // Other sections of the file may describe the same host.
@@ -64,6 +71,7 @@ struct Host {
   ipam::Metadata metadata = {};
   // The last address, if the host has a block of addresses.
   std::optional<ipam::Address> last = {};
+  NameRank name_rank = NameRank::own;
 };
 
 // One record of a lease file. Such a file is a log, so a record replaces earlier records for the

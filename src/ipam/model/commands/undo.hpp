@@ -23,6 +23,9 @@ struct Reversal {
   friend bool operator==(const Reversal&, const Reversal&) = default;
 };
 
+// The audit entry of an imported host has this before imported_mark if it ended a quarantine.
+inline constexpr std::string_view returned_mark = " (back from quarantine)";
+
 // Reverses one write completely or not at all. The node that receives the request reads the earlier
 // versions from its history.
 struct Undo {
@@ -34,11 +37,12 @@ struct Undo {
   // The networks, hosts, reservations, VLANs and labels around the restored objects, as they were
   // before the write. It lists only those that have changed since then, at most undo_objects_max.
   std::vector<PlanObject> surroundings = {};
-  bool is_of_import = false;  // The write is an import that created hosts.
+  // The hosts that the write imported without ending a quarantine, in ascending order.
+  std::vector<AllocationId> imported_hosts = {};
 
   static void fields(auto& it, auto visit) {
     visit(it.revision, it.time, it.reversals, base::since(4, it.surroundings),
-          base::since(8, it.is_of_import));
+          base::since(8, it.imported_hosts));
   }
   friend bool operator==(const Undo&, const Undo&) = default;
 };

@@ -126,8 +126,10 @@ Outcome hand_out(Decision& decision, const NetworkState& state, const Allocate& 
   if (claim.overrides.observation) warn_of_other_device(decision, state.network.vrf, allocation);
   ++decision.counters.next_allocation;
   decision.changes.emplace_back(std::in_place_type<AllocationPut>, allocation);
-  decision.audit("ip_allocated", to_string(allocation.id),
-                 sentence("Allocated", allocation, state.network));
+  std::string details = sentence("Allocated", allocation, state.network);
+  if (decision.is_importing && claim.overrides.quarantine && decision.rules.imports_spare_pools)
+    details += returned_mark;
+  decision.audit("ip_allocated", to_string(allocation.id), std::move(details));
   decision.note_threshold(state, was_reached);
   return allocation;
 }

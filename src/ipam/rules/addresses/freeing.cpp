@@ -54,7 +54,8 @@ std::optional<ProtectedFrom> protection_of_move(const Decision& decision, const 
 // they would make the next holder look stale.
 void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, Ending ending,
                        std::optional<ProtectedFrom> move) {
-  if (ending == Ending::undo) return note_remaining_host(decision, vrf, ended);
+  if (ending == Ending::undo || ending == Ending::undo_into_pool)
+    return note_remaining_host(decision, vrf, ended);
   if (!decision.rules.releases_keep_other_devices) {
     if (ending == Ending::release || !decision.rules.expiry_keeps_observations)
       decision.delete_observations(vrf, ended.first, ended.last);
@@ -147,7 +148,7 @@ void end_allocation(Decision& decision, AllocationId id, Ending ending) {
     decision.vacated->add(state.network.vrf, range, move == ProtectedFrom::release);
   forget_ended_host(decision, state.network.vrf, ended, ending, move);
   decision.changes.emplace_back(AllocationPut{std::move(ended)});
-  free_addresses(decision, state.network, range, id);
+  if (ending != Ending::undo_into_pool) free_addresses(decision, state.network, range, id);
   decision.audit(expires ? "ip_expired" : "ip_released", to_string(id), std::move(details));
   decision.note_threshold(state, was_reached);
 }

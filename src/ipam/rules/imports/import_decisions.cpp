@@ -17,6 +17,7 @@
 #include "ipam/rules/imports/netbox_numbering.hpp"
 #include "ipam/rules/imports/outdated_rows.hpp"
 #include "ipam/rules/imports/row_review.hpp"
+#include "ipam/rules/imports/shared_pools.hpp"
 #include "ipam/rules/limits.hpp"
 
 namespace ipam {
@@ -451,17 +452,50 @@ void create_referenced_labels(Decision& decision, const Import& command) {
         decision.implied.create_referenced(*label);
 }
 
+// A host in the quarantine of a former DHCP pool comes last, because the file may bring the pool
+// back. A host that can keep its NetBox ID must keep its place.
+void postpone_hosts_of_former_pools(const Decision& decision, const Import& command,
+                                    std::vector<std::size_t>& order) {
+  const auto is_range = [](const Operation& row) {
+    return std::holds_alternative<CreateReservation>(row.body);
+  };
+  if (std::ranges::none_of(command.rows, is_range)) return;
+  std::vector<std::size_t> postponed;
+  std::erase_if(order, [&](std::size_t row) {
+    const auto* const host = std::get_if<Allocate>(&command.rows[row].body);
+    if (host == nullptr) return false;
+    const auto id = command.terms.empty() ? std::nullopt : command.terms[row].netbox_id;
+    if (id && id->wanted() >= decision.counters.next_allocation) return false;
+    const Address& ip = *host->options->ip;
+    const VrfState* const vrf = decision.plan.vrf(host->vrf);
+    const NetworkState* const state = vrf ? decision.plan.network_of(vrf->vrf.id, ip) : nullptr;
+    const Quarantine* const found =
+        state ? decision.plan.first_quarantine_in(state->network.id, ip.value, ip.value) : nullptr;
+    if (found == nullptr || !follows_dhcp_pool(*found)) return false;
+    postponed.push_back(row);
+    return true;
+  });
+  order.insert(order.end(), postponed.begin(), postponed.end());
+}
+
 // Decides one row, and counts it unless it is refused.
 struct RowImport {
   Decision& decision;
   const Import& command;
   ImportReport& report;
+  SharedPools& pools;
   std::size_t row;
   const RowTerms& terms;
   RowAge age;
   const CommandBody& body = command.rows[row].body;
   RowGuard guard{decision, report, row, age};
   std::size_t first_warning = report.warnings.size();
+  std::size_t first_change = decision.changes.size();
+
+  // The row of a network also writes hosts and pools, but only to move them.
+  void note_pools(const PlanObject* before) {
+    if (!std::holds_alternative<CreateNetwork>(body)) pools.note_row(row, first_change, before);
+  }
 
   bool is_untouched() const {
     return decision.rules.imports_have_one_rule && terms.seen && terms.seen->empty();
@@ -488,6 +522,7 @@ struct RowImport {
     Outcome outcome = decide_row(decision, body, terms, age);
     if (auto* const error = std::get_if<Error>(&outcome)) return resolve(std::move(*error));
     guard.review_created(body, terms);
+    note_pools(nullptr);
     fill_gateway(decision, body, terms, row, report);
     ++report.created;
     return std::nullopt;
@@ -531,6 +566,7 @@ struct RowImport {
       return std::move(*error);
     }
     if (report.skipped != skipped) return std::nullopt;
+    if (before) note_pools(&*before);
     if (before && decision.rules.imports_have_one_rule)
       if (const auto after = decision.plan.find(object_id_of(*before)))
         review_of(*before).updated(*after);
@@ -579,7 +615,8 @@ struct RowImport {
 
 // Decides a row together with the rules of custom fields, which never refuse it.
 std::optional<Error> import_row(Decision& decision, const Import& command, ImportReport& report,
-                                std::size_t row, const RowTerms& terms, RowAge age) {
+                                SharedPools& pools, std::size_t row, const RowTerms& terms,
+                                RowAge age) {
   const CommandBody& body = command.rows[row].body;
   const Catalog& catalog = decision.plan.catalog();
   if (std::holds_alternative<CreateCustomField>(body)) {
@@ -588,7 +625,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   }
   if ((catalog.custom_fields().empty() && terms.rivals.empty()) ||
       !decision.rules.has_custom_fields || check_limits(body, decision.version))
-    return RowImport{decision, command, report, row, terms, age}.run();
+    return RowImport{decision, command, report, pools, row, terms, age}.run();
   std::optional<PlanObject> held = object_of_row(decision, body, terms);
   std::optional<CommandBody> normal = normalized_row(catalog, body, held);
   std::vector<RowWarning> kept;
@@ -597,7 +634,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
     if (auto settled = settled_row(catalog, normal ? *normal : body, terms, held, row, kept))
       normal = std::move(settled);
   const std::uint64_t created = report.created;
-  RowImport one{decision, command, report, row, terms, age, normal ? *normal : body};
+  RowImport one{decision, command, report, pools, row, terms, age, normal ? *normal : body};
   if (auto error = one.run()) return error;
   if (age != RowAge::gone) report.warnings.insert(report.warnings.end(), kept.begin(), kept.end());
   if (report.created > created) held.reset();
@@ -623,7 +660,10 @@ Outcome Decision::decide(const Import& command) {
   const std::vector<RowAge> ages = ages_of_rows(*this, command);
   Attempt attempt(*this);
   NetboxNumbering numbering(*this, command);
-  for (const std::size_t row : numbering.order()) {
+  SharedPools pools(*this);
+  std::vector<std::size_t> order = numbering.order();
+  if (rules.imports_spare_pools) postpone_hosts_of_former_pools(*this, command, order);
+  for (const std::size_t row : order) {
     finish_operation();  // of the previous row
     numbering.begin_row(row);
     if (auto too_much = check_cost()) {
@@ -637,7 +677,7 @@ Outcome Decision::decide(const Import& command) {
     if (rules.imports_have_one_rule && given.seen && ages[row] == RowAge::unknown)
       of_copy.emplace(given).seen.reset();
     const RowTerms& terms = of_copy ? *of_copy : given;
-    std::optional<Error> error = import_row(*this, command, report, row, terms, ages[row]);
+    std::optional<Error> error = import_row(*this, command, report, pools, row, terms, ages[row]);
     if (!error) continue;
     error->operation = static_cast<std::uint32_t>(row);
     if (command.on_conflict == OnConflict::fail) {
@@ -646,6 +686,7 @@ Outcome Decision::decide(const Import& command) {
     }
     report.refused.push_back(*std::move(error));
   }
+  pools.warn(report);
   create_referenced_labels(*this, command);
   numbering.finish(report, object_at);
   if (command.is_strict && !report.is_clean()) {
