@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -104,6 +105,7 @@ SeenFile read_seen_file(std::string_view bytes, std::string_view format, ipam::T
   file.errors = findings.errors();
   file.warnings = findings.warnings();
   file.ignored = findings.ignored();
+  file.is_damaged = std::ranges::count(file.ignored, unreadable_lease, &Ignored::kind) > 0;
   if (!file.errors.empty()) file.hosts.clear();
   return file;
 }

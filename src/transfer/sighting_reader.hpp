@@ -21,6 +21,7 @@ struct SeenFile {
   std::vector<SeenHost> hosts = {};  // Empty if there are errors.
   std::vector<ReadError> errors = {}, warnings = {};
   std::vector<Ignored> ignored = {};
+  bool is_damaged = false;  // A lease could not be read.
 };
 
 // Returns "auto" and the name of each format.

@@ -7,6 +7,7 @@
 #include "api/discovery/false_answers.hpp"
 #include "api/filter/finding.hpp"
 #include "base/stable_sort.hpp"
+#include "ipam/model/addresses/host_macs.hpp"
 #include "ipam/model/versions.hpp"
 
 namespace api {
@@ -31,6 +32,27 @@ void arrange_sightings(std::vector<ipam::Sighting>& sightings, bool is_leasable)
   }
 }
 
+// A replaced device is a rival only if it is seen after its successor, so it goes last.
+void put_holder_first(std::vector<ipam::Sighting>& sightings,
+                      const ipam::SightingContext& context) {
+  if (context.departures.empty() || context.planned_mac == 0) return;
+  const auto is_holder = [&](const ipam::Sighting& one) {
+    return ipam::main_mac(context.recorded_macs, one.mac) == context.planned_mac;
+  };
+  base::stable_sort(sightings, [&](const ipam::Sighting& a, const ipam::Sighting& b) {
+    return is_holder(a) && !is_holder(b);
+  });
+}
+
+// Returns true if a router lists the client that has the lease. Another entry for that address may
+// then be an old one of a standby router.
+bool shows_lessee(const std::vector<ipam::Sighting>& sightings, const ipam::Observation& known) {
+  return (known.evidence & ipam::seen_as_lease) != 0 &&
+         std::ranges::any_of(sightings, [&](const ipam::Sighting& one) {
+           return is_cached(one) && one.mac == known.mac;
+         });
+}
+
 bool differs_only_in_evidence(ipam::Observation next, const ipam::Observation& known) {
   next.evidence = known.evidence;
   return next == known;
@@ -53,6 +75,7 @@ Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
   vrf_ = vrf->id;
   today_ = ipam::day_of(report_.now.value_or(steps.state().counters().now));
   has_evidence_ = ipam::rules_of(steps.view().version).has_evidence;
+  follows_devices_ = ipam::rules_of(steps.view().version).discovery_follows_devices;
   std::size_t visits = 0;
   for (ipam::Sighting& sighting : report_.sightings) {
     locate(steps.state(), std::move(sighting));
@@ -66,6 +89,7 @@ Task<std::optional<http::Response>> ReportComparison::run(Steps& steps) {
     compare(steps.state(), it->first, it->second);
     if (++visits % list_visits_max == 0) co_await steps.yield();
   }
+  if (report_.is_damaged) coverage_.disregard_absences();
   if (has_evidence_) co_await coverage_.conclude(steps, today_, report_.is_split, changes_);
   if (has_changes()) co_return std::nullopt;
   co_return response();
@@ -93,6 +117,7 @@ void ReportComparison::locate(const ipam::StateMachine& state, ipam::Sighting si
   if (is_new)
     reported = {network->id, network->gateway() == address,
                 state.sighting_context(network->id, address, report_.began_at)};
+  reported.context.follows_devices = follows_devices_;
   sighting.day = std::min(sighting.day, today_);
   // A released host that had many addresses is no proxy.
   const auto former = former_holder(sighting, reported.context);
@@ -146,7 +171,8 @@ std::uint64_t ReportComparison::count_unconfirmed(const ipam::Network& network) 
 bool ReportComparison::drop_if_false(const Reported& reported, const ipam::Sighting& sighting) {
   const auto suspect = suspects_.find({reported.network_id, sighting.mac});
   if (suspect == suspects_.end()) return false;
-  if (sighting.mac != 0 && (reported.is_gateway || reported.context.planned_mac == sighting.mac))
+  if (sighting.mac != 0 &&
+      (reported.is_gateway || std::ranges::count(reported.context.recorded_macs, sighting.mac) > 0))
     return false;
   if (sighting.evidence == ipam::Evidence::reply && !suspect->second.has_false_replies)
     return false;
@@ -164,6 +190,7 @@ void ReportComparison::compare(const ipam::StateMachine& state, const ipam::Addr
   if (shows_stored_host || !sightings.empty())
     coverage_.add(reported.network_id, address, sightings, reported.context.is_leasable);
   arrange_sightings(sightings, has_evidence_ && reported.context.is_leasable);
+  if (follows_devices_) put_holder_first(sightings, reported.context);
   merge(stored, reported);
 }
 
@@ -172,11 +199,14 @@ void ReportComparison::merge(const std::optional<ipam::Observation>& stored, Rep
   const std::size_t changes_before = changes_.sightings.size();
   std::set<ipam::MacNumber> cached;
   std::uint64_t hosts = 0, recorded = 0;
+  const bool has_lessee = follows_devices_ && reported.context.is_leasable && stored &&
+                          shows_lessee(reported.sightings, *stored);
   for (ipam::Sighting& sighting : reported.sightings) {
     // A reply and a router's entry for it are one host.
     if (is_cached(sighting)) cached.insert({0, sighting.mac});
     if (sighting.evidence != ipam::Evidence::reply || !cached.contains(sighting.mac)) ++hosts;
     if (!has_evidence_) sighting.evidence = ipam::Evidence::unstated;
+    if (has_lessee && is_cached(sighting) && sighting.mac != stored->mac) continue;
     // Skip a sighting that is too old to keep and that its source will repeat. Otherwise, it would
     // be deleted and added again for ever.
     const bool is_repeated = is_cached(sighting) || sighting.evidence == ipam::Evidence::lease ||

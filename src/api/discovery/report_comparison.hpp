@@ -25,6 +25,7 @@ class ReportComparison {
     std::optional<ipam::TimeMs> now = {};
     bool is_trusted = false;
     bool is_split = false;
+    bool is_damaged = false;
     ipam::Revision began_at = {};
   };
 
@@ -80,6 +81,7 @@ class ReportComparison {
   ipam::VrfId vrf_;
   ipam::Day today_ = 0;
   bool has_evidence_ = false;  // The active command version can carry it.
+  bool follows_devices_ = false;
 
   std::map<ipam::Address, Reported> addresses_;
   std::map<ipam::NetworkId, NetworkAnswers> answers_;

@@ -5,9 +5,13 @@
 
 #include "ipam/index/usage/usage_index.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
+#include "ipam/model/versions.hpp"
 
 namespace api {
 namespace {
+
+// A network may have several DHCP servers. Each has a whole day to report a lease again.
+constexpr ipam::Day lease_trace_days = 2;
 
 std::uint64_t allocated_in_pools(const ipam::StateMachine& state, ipam::NetworkId id) {
   const ipam::U128 count = state.usage().measure(id).pools.used;
@@ -29,6 +33,18 @@ ipam::Absence absence_of(const ipam::Observation& seen,
   return absence;
 }
 
+// A partial report of leases lacks static hosts, but it does show that a former holder's lease has
+// ended. A leaving device may still answer scans, so its last sighting does not date its lease.
+void judge_lease_of_trace(const ipam::Observation& trace, ipam::Day lease_day,
+                          ipam::Absence& absence) {
+  absence.evidence &= static_cast<ipam::EvidenceSet>(~ipam::seen_as_lease);
+  const ipam::Day since =
+      is_leaving(trace) ? trace.released_on : std::max(trace.last_seen, trace.released_on);
+  if (lease_day < since + lease_trace_days) return;
+  absence.day = absence.evidence == 0 ? lease_day : std::min(absence.day, lease_day);
+  absence.evidence |= ipam::seen_as_lease;
+}
+
 }  // namespace
 
 void ReportCoverage::add(ipam::NetworkId network, const ipam::Address& address,
@@ -39,6 +55,8 @@ void ReportCoverage::add(ipam::NetworkId network, const ipam::Address& address,
   ipam::Day latest = 0;
   for (const ipam::Sighting& sighting : sightings) {
     is_leased = is_leased || sighting.evidence == ipam::Evidence::lease;
+    if (sighting.evidence == ipam::Evidence::lease)
+      covered.lease_day = std::max(covered.lease_day, sighting.day);
     latest = std::max(latest, sighting.day);
     if (const ipam::EvidenceSet kind = evidence_of(sighting); kind != 0 && !sighting.is_partial)
       covered.days[kind] = std::max(covered.days[kind], sighting.day);
@@ -46,12 +64,20 @@ void ReportCoverage::add(ipam::NetworkId network, const ipam::Address& address,
   if (is_leasable && !sightings.empty()) ++(is_leased ? covered.leased : covered.scanned[latest]);
 }
 
+void ReportCoverage::disregard_absences() {
+  for (auto& [id, covered] : networks_) {
+    covered.days.clear();
+    covered.lease_day = 0;
+  }
+}
+
 Task<> ReportCoverage::conclude(Steps& steps, ipam::Day today, bool is_split,
                                 ipam::Observe& changes) const {
   for (const auto& entry : networks_) {
     const ipam::NetworkId id = entry.first;
     const Covered& covered = entry.second;
-    if (!covered.days.empty()) co_await find_absences(steps, id, is_split, changes.absences);
+    if (!covered.days.empty() || covered.lease_day != 0)
+      co_await find_absences(steps, id, is_split, changes.absences);
     if (covered.leased == 0 && covered.scanned.empty()) continue;
     co_await steps.yield();
     if (steps.state().network(id) == nullptr) continue;
@@ -66,7 +92,8 @@ Task<> ReportCoverage::conclude(Steps& steps, ipam::Day today, bool is_split,
 
 Task<> ReportCoverage::find_absences(Steps& steps, ipam::NetworkId id, bool is_split,
                                      std::vector<ipam::Absence>& absences) const {
-  const auto& days = networks_.at(id).days;
+  const Covered& covered = networks_.at(id);
+  const bool follows_devices = ipam::rules_of(steps.view().version).discovery_follows_devices;
   std::optional<ipam::Address> next = is_split ? present_.front() : ipam::Address();
   while (next) {
     const ipam::Address from = *next;
@@ -87,7 +114,10 @@ Task<> ReportCoverage::find_absences(Steps& steps, ipam::NetworkId id, bool is_s
       if (std::ranges::binary_search(present_, address) ||
           state.network_of(address, network->vrf) != network)
         return true;
-      const ipam::Absence absence = absence_of(seen, days);
+      ipam::Absence absence = absence_of(seen, covered.days);
+      if (follows_devices && seen.released_on != 0)
+        judge_lease_of_trace(seen, covered.lease_day, absence);
+      if (absence.evidence == 0) return true;
       const bool is_allocated = state.allocation_of(address, network->vrf).has_value();
       if (after_absence(seen, absence, is_allocated) != seen) absences.push_back(absence);
       return true;

@@ -15,6 +15,9 @@ class ReportCoverage {
   void add(ipam::NetworkId network, const ipam::Address& address,
            const std::vector<ipam::Sighting>& sightings, bool is_leasable);
 
+  // Call this after add() if the source has lost records. A missing host then means nothing.
+  void disregard_absences();
+
   // Adds the absences and pool counts that change something to `changes`. If the report is one part
   // of a larger one, it covers only the range of its own addresses.
   Task<> conclude(Steps& steps, ipam::Day today, bool is_split, ipam::Observe& changes) const;
@@ -23,6 +26,7 @@ class ReportCoverage {
   struct Covered {
     // For each kind of evidence, this is the latest day with a complete sighting.
     std::map<ipam::EvidenceSet, ipam::Day> days = {};
+    ipam::Day lease_day = 0;  // This is the latest day with a lease, even a partial one.
     std::uint64_t leased = 0;
     std::map<ipam::Day, std::uint64_t> scanned = {};  // This counts other pool addresses by day.
   };

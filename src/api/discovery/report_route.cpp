@@ -115,6 +115,7 @@ Body record_observations(const Call& call) {
   ReportComparison::Report report{.now = call.now,
                                   .is_trusted = fields.boolean("trust").value_or(false)};
   report.is_split = fields.boolean("split").value_or(false);
+  report.is_damaged = fields.boolean("damaged").value_or(false);
   report.began_at = ipam::Revision(fields.whole_number("began_at_revision", INT64_MAX).value_or(0));
   if (fields.has("vrf")) report.vrf = parse_vrf(fields.text("vrf", ipam::vrf_name_bytes_max));
   if (const boost::json::array* const hosts = fields.array("hosts")) {
@@ -164,7 +165,7 @@ Routes observation_write_routes() {
        .handler = record_observations,
        .access = for_editors,
        .traits = Trait::repeatable | Trait::dry_run,
-       .body = {required("hosts"), "vrf", "trust", "began_at_revision", "split"},
+       .body = {required("hosts"), "vrf", "trust", "began_at_revision", "split", "damaged"},
        .body_bytes_max = report_body_bytes_max,
        .group = "observations",
        .summary = "Report hosts that were seen on the network",

@@ -79,6 +79,8 @@ constexpr FieldText fields[] = {
      R"([{"ip":"192.168.1.23","mac":"00:1c:c4:78:ec:46"}])"},
     {"began_at_revision", R"({"type":"integer","minimum":1})",
      "The X-Ipam-Revision that the scanner read before its first probe", "1"},
+    {"damaged", flag_schema, "The source had unreadable records, so the report frees no address",
+     "false"},
     {"split", flag_schema,
      "The request is one part of a report, and covers only the range of its own hosts", "false"},
     {"trust", flag_schema,

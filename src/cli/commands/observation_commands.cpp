@@ -74,7 +74,7 @@ CommandResult observation_import(Context& context) {
     for (const transfer::Ignored& ignored : file.ignored)
       print_field(context.io, "Skipped", fmt::format("{} ({})", ignored.kind, ignored.count));
   }
-  return report_hosts(context, {.hosts = file.hosts}).result;
+  return report_hosts(context, {.hosts = file.hosts, .is_damaged = file.is_damaged}).result;
 }
 
 CommandResult check_observation_list(const Arguments& arguments) {

@@ -28,6 +28,7 @@ struct ReportHints {
   bool are_accepted = true;
   bool is_split = false;
   std::optional<std::uint64_t> began_at_revision = {};
+  bool is_damaged = false;  // 1.5.0 refuses this too, and frees nothing after a partial report.
 };
 
 struct ReportTotals {
@@ -126,6 +127,7 @@ boost::json::object report_body(const Arguments& arguments, SeenHosts hosts,
   if (arguments.has("trust")) body["trust"] = true;
   if (arguments.has("dry-run")) body["dry_run"] = true;
   if (hints.is_split) body["split"] = true;
+  if (hints.is_damaged) body["damaged"] = true;
   if (hints.began_at_revision) body["began_at_revision"] = *hints.began_at_revision;
   body["hosts"] = std::move(entries);
   return body;
@@ -135,6 +137,11 @@ CommandResult send_report(Context& context, SeenHosts hosts, const ReportHints& 
                           ReportTotals& totals) {
   const auto body =
       context.client.post("/observations", report_body(context.arguments, hosts, hints));
+  if (!body && body.error().reason == "UNKNOWN_FIELD" && hints.is_damaged) {
+    ReportHints older = hints;
+    older.is_damaged = false;
+    return send_report(context, hosts, older, totals);
+  }
   if (!body && body.error().reason == "UNKNOWN_FIELD" && hints.are_accepted)
     return send_report(context, hosts_for_older_server(hosts), {.are_accepted = false}, totals);
   // An older server refuses `partial` with 400, and a mixed cluster with NOT_READY. Without
@@ -216,7 +223,8 @@ base::Result<ReportTotals, CommandError> send_reports(Context& context, const Ho
   do {  // An empty report is sent too, so that a wrong VRF or token is noticed.
     const std::size_t size = next_report_size(rest);
     const ReportHints hints{.is_split = size < report.hosts.size(),
-                            .began_at_revision = report.began_at_revision};
+                            .began_at_revision = report.began_at_revision,
+                            .is_damaged = report.is_damaged};
     if (auto sent = send_report(context, rest.first(size), hints, totals); !sent) {
       CommandError error = sent.error();
       if (totals.recorded > 0 && !context.arguments.has("dry-run"))

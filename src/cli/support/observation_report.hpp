@@ -18,6 +18,7 @@ struct HostReport {
   std::vector<transfer::SeenHost> hosts = {};
   std::optional<std::uint64_t> began_at_revision = {};  // The revision before the first probe.
   boost::json::object more_json = {};                   // These members are added to JSON output.
+  bool is_damaged = false;                              // The file had unreadable leases.
 };
 
 struct ReportedHosts {

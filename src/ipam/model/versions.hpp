@@ -154,6 +154,8 @@ struct Rules {
   bool reuse_compares_values = version >= 7;
 
   // Version 8.
+  // Discovery knows of replaced and moved hosts, former pools, `more_macs` and disputed leases.
+  bool discovery_follows_devices = version >= 8;
   // An import warns of hosts without MAC addresses in DHCP pools, and its undo frees them at once.
   bool imports_spare_pools = version >= 8;
 };

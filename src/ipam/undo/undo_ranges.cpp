@@ -9,6 +9,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/rules/access/allocator_limits.hpp"
+#include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
@@ -443,6 +444,7 @@ void Undoing::put_allocation(const Step& step) {
   decision_.audit(now != nullptr ? "allocation_updated" : "ip_allocated", to_string(allocation.id),
                   sentence(now != nullptr ? "Reverted" : "Allocated", allocation, state.network));
   record(step, allocation);
+  if (now != nullptr) note_replacement(decision_, *now, allocation);
 }
 
 void Undoing::put_ranges() {

@@ -40,7 +40,7 @@ class LeaseLog {
   // so the file no longer shows that any host has gone.
   void skip(std::uint64_t line, const std::string& problem) {
     findings_.warn(line, problem + ". It was skipped, so the import is partial");
-    findings_.ignore("unreadable lease");
+    findings_.ignore(std::string(unreadable_lease));
     has_skipped_ = true;
   }
 

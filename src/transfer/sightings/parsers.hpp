@@ -14,6 +14,8 @@
 
 namespace transfer::sightings {
 
+inline constexpr std::string_view unreadable_lease = "unreadable lease";  // See Ignored::kind.
+
 using TakeHost = std::function<void(std::uint64_t line, SeenHost host)>;
 
 // All functions take text that is already decoded to UTF-8. The parsers report errors and skipped

@@ -8,6 +8,7 @@
 #include "ipam/index/observations/finding_index.hpp"
 #include "ipam/index/texts/text_index.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/addresses/host_macs.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 
 namespace ipam {
@@ -148,12 +149,14 @@ SightingContext AddressPlan::sighting_context(const NetworkState& state, const A
   std::vector<Departure> departures = departures_.at(state.network.vrf, address);
   // After the clock was set back, a departure from the future would excuse every reply.
   std::erase_if(departures, [this](const Departure& one) { return one.day > today_; });
+  const Allocation host = holder ? holder.unpacked() : Allocation();
   return {.is_allocated = static_cast<bool>(holder),
-          .planned_mac = holder ? planned_mac_of(holder.unpacked()) : 0,
+          .planned_mac = planned_mac_of(host),
           .is_leasable = !holder && range != nullptr && is_dhcp_pool(*range) &&
                          state.network.gateway() != address,
           .departures = std::move(departures),
-          .began_at = began_at};
+          .began_at = began_at,
+          .recorded_macs = recorded_macs(host)};
 }
 
 void AddressPlan::add_departure(const Departure& departure) {

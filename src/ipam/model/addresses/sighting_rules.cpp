@@ -3,11 +3,20 @@
 #include <algorithm>
 #include <utility>
 
+#include "ipam/model/addresses/host_macs.hpp"
+
 namespace ipam {
 namespace {
 
 // Routers keep an entry for hours, so it can last into the next day.
 constexpr Day cache_days_max = 1;
+// A router shows one of two rivals at a time, so a whole day's scans may miss the other.
+constexpr Day dispute_days_max = 2;
+
+bool has_bit(const Observation& seen, EvidenceSet bits) { return (seen.evidence & bits) != 0; }
+void clear_bits(Observation& seen, EvidenceSet bits) {
+  seen.evidence &= static_cast<EvidenceSet>(~bits);
+}
 
 // Adds a sighting of `mac` to the record, which keeps the two most recently seen MAC addresses. If
 // the days are equal, a stored MAC address wins over the new one.
@@ -95,21 +104,27 @@ Observation with_sighting(const Observation* known, VrfId vrf, const Sighting& s
   return record;
 }
 
-}  // namespace
-
-std::optional<Departure> former_holder(const Sighting& sighting, const SightingContext& context) {
-  std::optional<Departure> found;
-  // The departure without a MAC address comes first, so an exact match replaces it.
-  for (const Departure& departure : context.departures)
-    if (is_trace_of(departure, sighting, context)) found = departure;
-  return found;
+// A device that has to leave may use its address through the next day, or while its lease lasts.
+bool may_linger(const Observation& known, const Sighting& sighting) {
+  return sighting.day <= known.released_on + cache_days_max ||
+         (has_bit(known, seen_as_lease) && is_recent(known.released_on, sighting.day));
 }
 
-std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting,
-                                  const SightingContext& context) {
+// Returns true if the previous client of a leased address outlasts any entry of a cache. The extra
+// day is the one by which end_conflict() may have dated it back.
+bool has_stayed(const Observation& known, const Sighting& sighting) {
+  return sighting.evidence == Evidence::cache && has_bit(known, seen_as_lease) &&
+         !is_conflict(known) && sighting.day > known.other_mac_seen + 1 + cache_days_max;
+}
+
+std::optional<Observation> merge_sighting(const Observation* known, VrfId vrf,
+                                          const Sighting& sighting,
+                                          const SightingContext& context) {
   const bool is_pool_client =
       context.is_leasable && sighting.mac != 0 && sighting.evidence != Evidence::unstated;
-  if (is_pool_client && known != nullptr && is_outweighed(*known, sighting)) return std::nullopt;
+  if (is_pool_client && known != nullptr && is_outweighed(*known, sighting) &&
+      !(context.follows_devices && has_stayed(*known, sighting)))
+    return std::nullopt;
 
   const bool has_trace = known != nullptr && known->released_on != 0;
   const bool has_host = known != nullptr && !has_trace && is_recent(known->last_seen, sighting.day);
@@ -121,6 +136,13 @@ std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sig
   if (has_trace && !former && sighting.evidence == Evidence::lease) {
     const Departure traced{vrf, known->address, known->mac, known->released_on};
     if (is_trace_of(traced, sighting, context)) former = traced;
+  }
+  if (has_trace && is_leaving(*known) && !context.is_allocated && !context.is_leasable &&
+      may_linger(*known, sighting)) {
+    if (!is_other)
+      former = Departure{vrf, known->address, known->mac, known->released_on};
+    else if (sighting.evidence == Evidence::cache && sighting.mac == known->other_mac)
+      return std::nullopt;
   }
   // A trace is no rival of the address's next host, whichever of them is reported first.
   const bool has_successor = context.planned_mac != 0 || (has_host && is_other);
@@ -140,11 +162,108 @@ std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sig
   return record;
 }
 
+// A device has appeared at an address that was leased to another one. It is either the next client
+// or an intruder, and the next report of the lease tells which. The conflict lasts while both are
+// reported. Returns nullopt if the ordinary rules apply to the sighting.
+std::optional<Observation> follow_dispute(Observation record, const Sighting& sighting) {
+  if (!has_bit(record, mark_displaced_lease) || sighting.rival != 0 ||
+      sighting.day < record.mac_seen || sighting.day > record.mac_seen + dispute_days_max)
+    return std::nullopt;
+  const bool is_lease = sighting.evidence == Evidence::lease;
+  const bool is_later = sighting.day > record.mac_seen;
+  if (sighting.mac == record.other_mac) {
+    if (sighting.evidence == Evidence::reply && is_later) return std::nullopt;
+    if (is_lease) {
+      record.other_mac_seen = record.mac_seen;
+      record.evidence |= mark_confirmed_lease;
+    }
+    return record;
+  }
+  if (sighting.mac != record.mac || is_lease || !is_conflict(record)) return std::nullopt;
+  if (!is_later || !has_bit(record, mark_confirmed_lease)) return record;
+  record = with_sighting(&record, record.vrf, sighting, false);
+  record.other_mac_seen = record.mac_seen;
+  record.evidence |= mark_displaced_lease;
+  clear_bits(record, mark_confirmed_lease);
+  return record;
+}
+
+// Returns the marks of a pool's address after a sighting that follow_dispute() did not handle.
+EvidenceSet dispute_marks(const Observation& known, const Sighting& sighting) {
+  if (sighting.mac == 0) return known.evidence & (mark_displaced_lease | mark_confirmed_lease);
+  if (sighting.day < known.mac_seen) return known.evidence & mark_displaced_lease;
+  if (sighting.evidence == Evidence::lease || sighting.evidence == Evidence::unstated ||
+      sighting.rival != 0 || known.mac == 0 || sighting.day > known.mac_seen + dispute_days_max)
+    return 0;
+  if (sighting.mac == known.mac) return known.evidence & mark_displaced_lease;
+  return has_bit(known, seen_as_lease) ? mark_displaced_lease : EvidenceSet{0};
+}
+
+// Returns true if the recorded host appears for the first time after the device that it replaces.
+bool is_replacement(const Observation& known, const Sighting& sighting,
+                    const SightingContext& context) {
+  return sighting.mac != 0 && sighting.mac == context.planned_mac && known.mac != 0 &&
+         sighting.mac != known.mac && sighting.mac != known.other_mac &&
+         sighting.day >= known.mac_seen &&
+         std::ranges::count(context.departures, known.mac, &Departure::mac) > 0;
+}
+
+Observation follow_devices(Observation known, const Sighting& sighting,
+                           const SightingContext& context) {
+  if (context.is_leasable) {
+    if (auto disputed = follow_dispute(known, sighting)) return *std::move(disputed);
+  } else if (is_replacement(known, sighting, context)) {
+    if (known.released_on == 0) drop_device(known, known.mac);
+  } else if (sighting.evidence == Evidence::lease && is_conflict(known) &&
+             has_bit(known, seen_by_reply | seen_in_cache) &&
+             sighting.day == known.mac_seen + 1) {
+    return known;  // A lease does not end a conflict that today's scan may confirm.
+  }
+  std::optional<Observation> record = merge_sighting(&known, known.vrf, sighting, context);
+  if (!record) return known;
+  clear_bits(*record, mark_displaced_lease | mark_confirmed_lease | mark_leaving);
+  if (context.is_leasable) record->evidence |= dispute_marks(known, sighting);
+  if (is_leaving(known) && record->released_on != 0) record->evidence |= mark_leaving;
+  return *std::move(record);
+}
+
+}  // namespace
+
+std::optional<Departure> former_holder(const Sighting& sighting, const SightingContext& context) {
+  std::optional<Departure> found;
+  // The departure without a MAC address comes first, so an exact match replaces it.
+  for (const Departure& departure : context.departures)
+    if (is_trace_of(departure, sighting, context)) found = departure;
+  return found;
+}
+
+std::optional<Observation> merged(const Observation* known, VrfId vrf, const Sighting& sighting,
+                                  const SightingContext& context) {
+  if (!context.follows_devices) return merge_sighting(known, vrf, sighting, context);
+  Sighting of_host = sighting;
+  of_host.mac = main_mac(context.recorded_macs, sighting.mac);
+  if (known == nullptr) return merge_sighting(nullptr, vrf, of_host, context);
+  Observation record =
+      follow_devices(with_main_mac(*known, context.recorded_macs), of_host, context);
+  if (record == *known) return std::nullopt;
+  return record;
+}
+
 std::optional<Observation> after_absence(Observation known, const Absence& absence,
                                          bool is_allocated) {
   const auto lacked = static_cast<EvidenceSet>(known.evidence & absence.evidence);
+  if (is_leaving(known)) {
+    if ((lacked & seen_as_lease) == 0) return known;
+    // A device that has used its lease to the end leaves only now.
+    known.released_on = std::max(known.released_on, known.last_seen);
+    clear_bits(known, seen_as_lease);
+    return known;
+  }
   if (lacked == 0 || absence.day <= std::max(known.last_seen, known.released_on)) return known;
-  if (lacked != seen_by_ping) end_conflict(known);
+  if (lacked != seen_by_ping && is_conflict(known)) {
+    end_conflict(known);
+    clear_bits(known, mark_displaced_lease | mark_confirmed_lease);
+  }
   if (known.released_on == 0 || is_allocated) return known;
   known.evidence ^= lacked;
   if (known.evidence == 0) return std::nullopt;

@@ -10,6 +10,19 @@
 
 namespace ipam {
 
+// These marks share Observation::evidence with the kinds of evidence, and are written to disk.
+// The pool's address was leased to `other_mac` when `mac` appeared.
+inline constexpr EvidenceSet mark_displaced_lease = 16;
+// That lease was reported again since the days of the conflict were last advanced.
+inline constexpr EvidenceSet mark_confirmed_lease = 32;
+// The trace is of a device that still has to leave, because it was moved or its pool has shrunk.
+// No absence ends such a trace.
+inline constexpr EvidenceSet mark_leaving = 64;
+
+constexpr bool is_leaving(const Observation& seen) {
+  return seen.released_on != 0 && (seen.evidence & mark_leaving) != 0;
+}
+
 // What the address plan says about a reported address.
 struct SightingContext {
   bool is_allocated = false;
@@ -17,6 +30,8 @@ struct SightingContext {
   bool is_leasable = false;  // It lies in a DHCP pool, and is neither allocated nor the gateway.
   std::vector<Departure> departures = {};
   Revision began_at = {};  // The scan began at this revision, which is 0 if it is unknown.
+  std::vector<MacNumber> recorded_macs = {};
+  bool follows_devices = false;  // The caller sets this to Rules::discovery_follows_devices.
 };
 
 // Returns the departure of the former holder, if the sighting is only a trace of that host.

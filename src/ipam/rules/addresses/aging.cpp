@@ -1,8 +1,12 @@
 #include "ipam/rules/addresses/aging.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
+#include "ipam/model/addresses/host_macs.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
 
 namespace ipam {
@@ -28,12 +32,45 @@ void record_departure(Decision& decision, const Departure& departure) {
   decision.changes.emplace_back(DeparturePut{departure});
 }
 
+// The limit bounds the work of a write. Devices beyond it are later reported as unplanned.
+std::vector<Observation> observations_between(Decision& decision, VrfId vrf, const Address& first,
+                                              U128 last) {
+  std::vector<Observation> found;
+  decision.plan.observations().visit(vrf, first, last, [&](PackedObservation one) {
+    found.push_back(one.unpacked(vrf));
+    return found.size() < observe_sightings_max;
+  });
+  if (found.size() > 1) decision.plan.note_steps(found.size());
+  return found;
+}
+
+void record_leaving(Decision& decision, Observation seen) {
+  const Day today = decision.plan.today();
+  if (is_conflict(seen) || !is_recent(seen.last_seen, today)) return;
+  record_departure(decision, {seen.vrf, seen.address, seen.mac, today, decision.revision});
+  seen.released_on = today;
+  seen.evidence |= mark_leaving;
+  decision.plan.put_observation(seen);
+  decision.changes.emplace_back(ObservationPut{std::move(seen)});
+}
+
+void record_departures(Decision& decision, VrfId vrf, const Address& address,
+                       const std::vector<MacNumber>& macs) {
+  for (std::size_t at = 0; at < std::min(macs.size(), departures_per_address_max); ++at)
+    record_departure(decision, {vrf, address, macs[at], decision.plan.today(), decision.revision});
+}
+
 }  // namespace
 
 void note_departure(Decision& decision, const Network& network, const Allocation& ended) {
   AddressPlan& plan = decision.plan;
   const VrfId vrf = network.vrf;
   const MacNumber planned = planned_mac_of(ended);
+  if (decision.rules.discovery_follows_devices) {
+    std::vector<MacNumber> others = recorded_macs(ended);
+    std::erase(others, planned);
+    record_departures(decision, vrf, ended.first, others);
+  }
   // A host without a known MAC address is worth a record only where somebody scans.
   if (planned == 0 &&
       !plan.observations().first_in(vrf, network.prefix.base, network.prefix.last().value))
@@ -56,6 +93,61 @@ void note_departure(Decision& decision, const Network& network, const Allocation
     seen.released_on = plan.today();
     plan.put_observation(seen);
     decision.changes.emplace_back(ObservationPut{std::move(seen)});
+  }
+}
+
+void note_move(Decision& decision, const Network& network, const Allocation& ended) {
+  const std::vector<MacNumber> macs = recorded_macs(ended);
+  record_departures(decision, network.vrf, ended.first, macs);
+  for (Observation& seen :
+       observations_between(decision, network.vrf, ended.first, ended.last.value))
+    if (macs.empty() || seen.mac == 0 || seen.released_on != 0 ||
+        std::ranges::count(macs, seen.mac) > 0)
+      record_leaving(decision, std::move(seen));
+}
+
+void note_former_clients(Decision& decision, const Reservation& pool, const Reservation* rest) {
+  if (!decision.rules.discovery_follows_devices) return;
+  const NetworkState& state = *decision.plan.network(pool.network_id);
+  const auto leave = [&](U128 first, U128 last) {
+    for (Observation& seen :
+         observations_between(decision, state.network.vrf, {pool.first.family, first}, last))
+      if (!state.first_allocation_in(seen.address.value, seen.address.value) &&
+          state.network.gateway() != seen.address)
+        record_leaving(decision, std::move(seen));
+  };
+  const U128 first = pool.first.value, last = pool.last.value;
+  if (rest == nullptr) return leave(first, last);
+  if (pool.first < rest->first) leave(first, std::min(last, rest->first.value - 1));
+  if (rest->last < pool.last) leave(std::max(first, rest->last.value + 1), last);
+}
+
+void note_replacement(Decision& decision, const Allocation& before, const Allocation& after) {
+  if (!decision.rules.discovery_follows_devices) return;
+  const std::vector<MacNumber> macs = recorded_macs(after);
+  std::vector<MacNumber> gone = recorded_macs(before);
+  if (macs.empty() || macs == gone) return;
+  const bool was_recorded = !gone.empty();
+  std::erase_if(gone, [&](MacNumber mac) { return std::ranges::count(macs, mac) > 0; });
+  const VrfId vrf = decision.plan.network(after.network_id)->network.vrf;
+  record_departures(decision, vrf, after.first, gone);
+  for (const Observation& stored :
+       observations_between(decision, vrf, after.first, after.last.value)) {
+    Observation seen = with_main_mac(stored, macs);
+    const bool is_replaced = std::ranges::count(gone, seen.mac) > 0;
+    // A first MAC address may just be wrong, so the mismatch stays until its device appears.
+    const bool may_be_replaced =
+        !was_recorded && seen.mac != 0 && seen.mac != macs.front() && !is_conflict(seen);
+    if (may_be_replaced || (is_replaced && seen.address != after.first))
+      record_departures(decision, vrf, seen.address, {seen.mac});
+    if ((is_replaced || may_be_replaced) && (seen.evidence & seen_as_lease) != 0 &&
+        is_recent(seen.last_seen, decision.plan.today()) && !decision.is_importing)
+      decision.warn(fmt::format(
+          "{} may still be leased to {}. The new device may get another address until that lease "
+          "ends, so delete it on the DHCP server once the old device is disconnected.",
+          to_string(seen.address), mac_text(seen.mac)));
+    for (const MacNumber mac : gone) drop_device(seen, mac);
+    if (seen != stored) put_observations(decision, vrf, {seen});
   }
 }
 

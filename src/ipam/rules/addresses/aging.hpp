@@ -12,7 +12,18 @@ namespace ipam {
 // before any of them is deleted.
 void note_departure(Decision& decision, const Network& network, const Allocation& ended);
 
-// After a move or an undo, the host may still be there, so none of its observations is a trace.
+// Records the departure of a moved host, and marks its observations as those of a leaving device.
+void note_move(Decision& decision, const Network& network, const Allocation& ended);
+
+// Does the same for the clients at the addresses of `pool` that no longer lie in the pool `rest`,
+// which may be nullptr.
+void note_former_clients(Decision& decision, const Reservation& pool, const Reservation* rest);
+
+// Call this after an edit. It records the departure of the devices whose MAC addresses were
+// replaced, and removes them from the host's observations.
+void note_replacement(Decision& decision, const Allocation& before, const Allocation& after);
+
+// After an undo, the host may still be there, so none of its observations is a trace.
 void note_remaining_host(Decision& decision, VrfId vrf, const Allocation& ended);
 
 // Call this before a network moves to another VRF. The originals stay in case it moves back.

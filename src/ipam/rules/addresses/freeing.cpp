@@ -66,13 +66,15 @@ void forget_ended_host(Decision& decision, VrfId vrf, const Allocation& ended, E
   if (mac == 0 && observations.size() == 0) return;
   const bool is_gone = ending == Ending::release && move != ProtectedFrom::release;
   const NetworkState& state = *decision.plan.network(ended.network_id);
-  if (move == ProtectedFrom::release)
+  if (move && decision.rules.discovery_follows_devices)
+    note_move(decision, state.network, ended);
+  else if (move == ProtectedFrom::release)
     note_remaining_host(decision, vrf, ended);
-  else if (move == ProtectedFrom::next_operation)
+  if (move == ProtectedFrom::next_operation)
     decision.host_moves->until_next = traces_of(decision.plan, ended);
   else if (move == ProtectedFrom::last_operation)
     decision.host_moves->until_last.push_back(traces_of(decision.plan, ended));
-  else if (decision.rules.departures_are_recorded)
+  else if (!move && decision.rules.departures_are_recorded)
     note_departure(decision, state.network, ended);
   const Day today = day_of(decision.counters.now);
   std::vector<AddressRange> runs;
@@ -158,6 +160,7 @@ void leave_dhcp_pool(Decision& decision, const Reservation& before, const Reserv
       is_dhcp_pool(*after) != is_dhcp_pool(before) || stands_for_gateway(decision, before))
     note_place(decision, before, after);
   if (!is_dhcp_pool(before)) return;
+  note_former_clients(decision, before, after != nullptr && is_dhcp_pool(*after) ? after : nullptr);
   const NetworkState& state = *decision.plan.network(before.network_id);
   const std::uint32_t seconds =
       !decision.rules.pools_follow_quarantine ? 0 : state.network.quarantine_seconds;

@@ -7,6 +7,7 @@
 #include "base/ascii.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/rules/addresses/earlier_moves.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
@@ -185,8 +186,9 @@ HostTraces traces_of(const AddressPlan& plan, const Allocation& host) {
   const VrfId vrf = plan.network(host.network_id)->network.vrf;
   HostTraces traces{host.network_id};
   plan.observations().visit(vrf, host.first, host.last.value, [&](PackedObservation one) {
-    if (is_recent(one.last_seen(), plan.today()))
-      traces.seen.emplace_back(one.unpacked(vrf)).released_on = 0;
+    if (!is_recent(one.last_seen(), plan.today())) return true;
+    Observation& seen = traces.seen.emplace_back(one.unpacked(vrf));
+    if (!is_leaving(seen)) seen.released_on = 0;
     return true;
   });
   return traces;

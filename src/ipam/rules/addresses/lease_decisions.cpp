@@ -6,6 +6,7 @@
 #include "base/assert.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/freeing.hpp"
 #include "ipam/rules/records/change_times.hpp"
 
@@ -115,6 +116,7 @@ Outcome Decision::decide(const UpdateAllocation& command) {
   if (fields.empty()) return before;
   note_change(after, before, counters.now, version);
   put_allocation(after);
+  if (command.metadata) note_replacement(*this, before, after);
   audit("allocation_updated", to_string(after.id),
         sentence("Updated", after, network_of(after, plan)) + ": " + fields);
   return after;

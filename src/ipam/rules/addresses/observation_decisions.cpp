@@ -37,8 +37,9 @@ ObservedChanges merge_sightings(const Decision& decision, VrfId vrf, const Obser
       known = it->second;
     else if (const PackedObservation stored = plan.observations().find(vrf, sighting.address))
       known = stored.unpacked(vrf);
-    auto record = merged(known ? &*known : nullptr, vrf, sighting,
-                         plan.sighting_context(*state, sighting.address, command.began_at));
+    SightingContext context = plan.sighting_context(*state, sighting.address, command.began_at);
+    context.follows_devices = decision.rules.discovery_follows_devices;
+    auto record = merged(known ? &*known : nullptr, vrf, sighting, context);
     if (!record) continue;
     if (!known) ++found.new_records;
     ++found.recorded;
