@@ -402,6 +402,21 @@ void reserve_routers(ImportPlan& plan, Routers routers) {
   }
 }
 
+// A dnsmasq range only implies its network, so an existing one does not get the tag `dhcp`. The
+// DHCP export would then silently lack its hosts.
+void warn_if_unserved(ImportPlan& plan, const transfer::Row& row, const ipam::Network& existing) {
+  const auto is_served = [](const auto& network) {
+    return std::ranges::find(network.tags, ipam::dhcp_pool_tag) != network.tags.end();
+  };
+  if (!is_served(std::get<NetworkRow>(row.object)) || is_served(existing)) return;
+  plan.warnings.push_back(
+      {row.position,
+       fmt::format("{} already exists without the tag dhcp. Add the tag before you synchronize "
+                   "its hosts to a DHCP server",
+                   ipam::to_string(existing.prefix)),
+       row.source});
+}
+
 }  // namespace
 
 ImportPlan::Refused refused_row(const transfer::Row& row, Problem problem, std::string detail) {
@@ -521,6 +536,7 @@ void drop_known(ImportPlan& plan, const ipam::StateMachine& state, const Caller&
       return state.network_of(network->prefix.base, vrf->id) != nullptr;
     if (state.network(network->prefix, vrf->id) == nullptr) return false;
     plan.implied.emplace(network->vrf, network->prefix);
+    warn_if_unserved(plan, row, *state.network(network->prefix, vrf->id));
     const std::optional<ipam::Address>& router = network->gateway;
     if (router && network->prefix.contains(*router) &&
         state.network(network->prefix, vrf->id)->gateway() != router &&
