@@ -161,6 +161,7 @@ std::optional<Response> refusal_of(Request::Kind kind, unsigned rcode, std::stri
     if (is_about_prerequisite(rcode))
       return Response{Response::Kind::prerequisite_failed, std::move(returned)};
   }
+  if (rcode == LDNS_RCODE_SERVFAIL) remedy = "Check in the server's log that it loaded the zone";
   return Response{Response::Kind::failed, fmt::format("{}. {}", returned, remedy)};
 }
 
@@ -330,8 +331,11 @@ void DnsConnection::take_message(std::string_view wire) {
     return fail(fmt::format("{}, without a valid TSIG signature. {}", returned,
                             signature_remedy(0, uses_kerberos)));
   const std::string_view remedy = refusal_remedy(kind_, uses_kerberos);
-  if (auto refusal = refusal_of(kind_, rcode, returned, remedy))
-    return fail(std::move(refusal->error), refusal->kind);
+  if (auto refusal = refusal_of(kind_, rcode, returned, remedy)) {
+    fail(std::move(refusal->error), refusal->kind);
+    response_.is_server_failure = rcode == LDNS_RCODE_SERVFAIL;
+    return;
+  }
   if (kind_ == Request::Kind::transfer && soa_count_ == 0)
     return fail(fmt::format("the zone transfer does not begin with an SOA record. {}", remedy));
   if (kind_ != Request::Kind::update)

@@ -13,19 +13,25 @@ namespace syncer::dns {
 
 // The DNS record types. ipam manages the A, AAAA, PTR and CNAME records of hosts. It also writes
 // one TXT record per zone as its bookmark, and only reads the other types.
-enum class Type : std::uint8_t { a, aaaa, ptr, cname, dname, ns, txt, dhcid, other };
+enum class Type : std::uint8_t {
+  a, aaaa, ptr, cname, dname, ns, txt, dhcid, mx, srv, svcb, https, other
+};
 
 inline std::string_view type_name(Type type) {
-  constexpr std::array<std::string_view, 9> names = {"A",  "AAAA", "PTR",   "CNAME", "DNAME",
-                                                     "NS", "TXT",  "DHCID", "other"};
+  constexpr std::array<std::string_view, 13> names = {
+      "A",     "AAAA", "PTR", "CNAME", "DNAME", "NS",   "TXT",
+      "DHCID", "MX",   "SRV", "SVCB",  "HTTPS", "other"};
   return names.at(static_cast<std::size_t>(type));
 }
 
 // Returns the numeric code of a record type in DNS messages. REQUIRES: `type` is not Type::other.
 inline std::uint16_t type_number(Type type) {
-  constexpr std::array<std::uint16_t, 8> numbers = {1, 28, 12, 5, 39, 2, 16, 49};
+  constexpr std::array<std::uint16_t, 12> numbers = {1, 28, 12, 5, 39, 2, 16, 49, 15, 33, 64, 65};
   return numbers.at(static_cast<std::size_t>(type));
 }
+
+// Returns whether the type names the host of a service. Only that name is kept as the value.
+inline bool is_service(Type type) { return type >= Type::mx && type <= Type::https; }
 
 struct Record {
   std::string name;
@@ -71,6 +77,7 @@ struct Response {
   std::vector<Record> records = {};
   // True if the response to an update only repeats the signature of the request.
   bool is_unproven = false;
+  bool is_server_failure = false;  // True if the RCODE was SERVFAIL.
 };
 
 }  // namespace syncer::dns

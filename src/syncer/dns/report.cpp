@@ -114,7 +114,7 @@ std::string metrics_text(const std::vector<ZoneStatus>& statuses) {
         [](const ZoneStatus& status) { return status.is_in_sync; });
   gauge("ipam_dns_records", "Number of records in the zone that ipam owns.",
         [](const ZoneStatus& status) { return status.records; });
-  gauge("ipam_dns_conflicts", "Number of records that could not be added or deleted.",
+  gauge("ipam_dns_conflicts", "Number of records that have a conflict.",
         [](const ZoneStatus& status) { return status.conflicts; });
   gauge("ipam_dns_last_success_timestamp_seconds",
         "Unix time of the last successful attempt, or 0 if this process has had none.",

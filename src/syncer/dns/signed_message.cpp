@@ -53,7 +53,9 @@ void decode_value(Record& record, WireReader data, std::size_t size) {
     record.value = data.bytes(size);
   } else if (record.type == Type::ptr) {
     record.value = data.name();
-  } else if (record.type < Type::txt) {
+  } else if (record.type < Type::txt || is_service(record.type)) {
+    // A service begins with its priority. SRV adds a weight and a port (RFC 2782).
+    if (is_service(record.type)) data.bytes(record.type == Type::srv ? 6 : 2);
     record.value = base::lower_case(data.name());
   }
   if (!data.is_valid()) record = {record.name, Type::other, {}, record.ttl};

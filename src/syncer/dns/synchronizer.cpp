@@ -24,7 +24,7 @@ Synchronizer::Synchronizer(Options options, PlanSource& source, Observer observe
     return index ? &zones_[*index] : nullptr;
   };
   for (const std::string& zone : options_.zones)
-    zones_.emplace_back(zone, listed_, options_, observer_, find_zone, ++seed);
+    zones_.emplace_back(zone, listed_, options_, observer_, deleted_, find_zone, ++seed);
 }
 
 std::optional<Task> Synchronizer::next(Now now) {
@@ -35,6 +35,7 @@ std::optional<Task> Synchronizer::next(Now now) {
     const std::size_t zone = turn_++ % zones_.size();
     if (auto request = zones_[zone].next(*plan_, now)) task = Task{zone, *std::move(request)};
   }
+  check_across_zones();
   if (has_all_results()) {
     past_.reset();
     // Schedule the next comparison only now that all zones have finished. A slow comparison is
@@ -47,7 +48,7 @@ std::optional<Task> Synchronizer::next(Now now) {
 
 void Synchronizer::take(std::size_t zone, Response response, Now now) {
   ZoneSync& sync = zones_.at(zone);
-  if (!sync.take(response, now) || !plan_) return;
+  if (!sync.take(response, now) || !plan_) return check_across_zones();
   // Read the address plan again if the zone's bookmark has a newer revision than plan_. Another
   // process may have written that bookmark, and the bookmark's revision must never decrease.
   const std::uint64_t revision = sync.revision_in(response.records, plan_->vrf()).value_or(0);
@@ -61,6 +62,16 @@ void Synchronizer::take(std::size_t zone, Response response, Now now) {
                   [this](const Host& host) { return ending_of(host); }};
   const auto error = sync.compare(std::move(response.records), *plan_, past, now);
   if (error && error->kind == SourceError::Kind::not_reachable) was_unreachable_ = true;
+  check_across_zones();
+}
+
+// A record can lose its target through a change in another zone.
+void Synchronizer::check_across_zones() {
+  if (listed_.forward_count() < 2 || !plan_ || !has_all_results()) return;
+  bool has_changed = false;
+  for (ZoneSync& zone : zones_) has_changed = zone.take_success() || has_changed;
+  if (!has_changed) return;
+  for (ZoneSync& zone : zones_) zone.count_conflicts(*plan_);
 }
 
 base::Result<const Plan*, SourceError> Synchronizer::past_plan(std::uint64_t revision,
@@ -134,6 +145,7 @@ void Synchronizer::load_plan(Now now) {
   plan_ = *std::move(plan);
   // With a single forward zone, one pass over all hosts is cheaper than an index.
   if (listed_.forward_count() > 1) plan_->index_names();
+  deleted_.begin_comparison();
   seen_.begin_comparison();
   plan_->for_each_host([this](const Host& host) { report_omissions(host); });
   seen_.end_comparison();

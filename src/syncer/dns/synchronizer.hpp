@@ -49,6 +49,7 @@ class Synchronizer {
 
  private:
   bool has_all_results() const;
+  void check_across_zones();
   void drop_plan();
   void load_plan(Now now);
   void fail_plan(const SourceError& error, Now now);
@@ -61,6 +62,7 @@ class Synchronizer {
   PlanSource& source_;
   const Observer observer_;
   Backoff backoff_;
+  DeletedTargets deleted_;
   std::deque<ZoneSync> zones_;
   std::size_t turn_ = 0;
   std::optional<Plan> plan_;

@@ -54,6 +54,7 @@ Zone::Zone(const Scope& scope, std::vector<Record> present, AccessLookup lookup)
     // Moving each record frees the memory of the zone transfer while the zone is built.
     Record record = std::move(each);
     if (record.type > Type::cname) otherwise_used_.insert(record.name);
+    if (record.type == Type::ns || is_service(record.type)) services_.push_back(record);
     if (record.type == Type::dhcid) {
       dhcp_names_.insert(record.name);
     } else if (record.type == Type::ns && record.name == scope_.zone()) {
@@ -283,6 +284,10 @@ void Zone::review_name(Records::iterator& next) {
       unsettled_.insert(next->first);
     else
       unsettled_.erase(next->first);
+    if (state.is_present && state.implied == 0 && !state.is_leaving() && state.type != Type::ptr)
+      foreign_.insert(next->first);
+    else
+      foreign_.erase(next->first);
     const bool is_needed = state.is_present || state.is_owned || state.implied > 0;
     next = is_needed ? std::next(next) : records_.erase(next);
   }
@@ -368,6 +373,8 @@ void Zone::set_verdict(Entry& entry, Verdict verdict, const Entry* rival) {
   if (verdict == Verdict::add) additions_.insert(line);
   if (verdict == Verdict::adopt) adoptions_.insert(line);
   if (entry.second.is_leaving()) deletions_.insert(line);
+  if (entry.second.is_leaving() && entry.second.type != Type::ptr)
+    new_deletions_.push_back({record_in(line, entry.second.type), entry.second.ending.is_lease});
   if (verdict == Verdict::remove) ++guarded_deletions_;
   if (verdict >= Verdict::foreign) conflicts_.emplace(line, reason_of(verdict, rival));
   if (verdict < Verdict::hand_back || scope_.is_covered(name_in(line))) return;
@@ -419,6 +426,30 @@ bool Zone::is_redirected(const std::string& name) const {
   const std::string rrset = line_of({name, Type::cname, ""});
   const auto alias = records_.lower_bound(rrset);
   return (alias != records_.end() && alias->first.starts_with(rrset)) || is_delegated(name);
+}
+
+void Zone::for_each_foreign(const ForeignVisitor& visit) const {
+  for (const Record& record : services_) visit(record.name, record.type, record.value);
+  for (const std::string_view line : foreign_)
+    if (!dhcp_names_.contains(name_in(line)) && !conflicts_.contains(line))
+      visit(name_in(line), records_.find(line)->second.type, value_in(line));
+}
+
+bool Zone::resolves(std::string_view name) const {
+  const std::string owner = std::string(name) + ' ';
+  for (auto next = records_.lower_bound(owner);
+       next != records_.end() && next->first.starts_with(owner); ++next) {
+    const State& state = next->second;
+    if (state.is_present && !state.is_leaving()) return true;
+    if (state.verdict == Verdict::add || state.verdict == Verdict::add_later) return true;
+  }
+  return is_delegated(name);
+}
+
+bool Zone::has_other_answer(std::string_view name) const {
+  for (auto dot = name.find('.'); dot != std::string_view::npos; dot = name.find('.', dot + 1))
+    if (resolves(fmt::format("*{}", name.substr(dot)))) return true;
+  return otherwise_used_.contains(name);
 }
 
 Summary Zone::count() const {

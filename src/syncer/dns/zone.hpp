@@ -40,6 +40,11 @@ struct Batch {
   std::optional<std::string> refreshes_until = {};
 };
 
+struct Deletion {
+  Record record;
+  bool is_lease = false;
+};
+
 // Says whether a host may use its name. An alias takes the highest value among its hosts.
 enum class NameAccess : std::uint8_t { refused, unknown, granted };
 
@@ -102,6 +107,17 @@ class Zone {
   // Visits the rows of a dry run: the pending changes, the RRsets with addresses in several
   // networks, and the records that ipam does not own.
   void preview(const std::function<void(const Row&)>& visit) const;
+
+  // Returns the records, other than PTR, whose deletion was decided since the last call.
+  std::vector<Deletion> take_deletions() { return std::exchange(new_deletions_, {}); }
+  // Visits the records that ipam does not manage and that point to an address or a host.
+  using ForeignVisitor =
+      std::function<void(std::string_view name, Type type, std::string_view value)>;
+  void for_each_foreign(const ForeignVisitor& visit) const;
+  // Returns whether the name has an address, an alias or a delegation after the pending changes.
+  bool resolves(std::string_view name) const;
+  // Returns whether the name has a record of another type, or a wildcard may cover it.
+  bool has_other_answer(std::string_view name) const;
 
   std::string implied_sum() const;
   std::string owned_sum() const;
@@ -219,6 +235,7 @@ class Zone {
   bool spares_aliases_ = false;
   Names cuts_;  // These names have a delegation or a DNAME.
   Names name_servers_;
+  std::vector<Record> services_;  // The NS records, and those for which is_service() holds.
   Names dhcp_names_;  // These names have a DHCID record (RFC 4701).
   // These names have a record of a type other than A, AAAA, PTR and CNAME.
   Names otherwise_used_;
@@ -237,10 +254,12 @@ class Zone {
   std::set<std::string_view> deletions_;
   std::set<std::string_view> additions_;
   std::set<std::string_view> adoptions_;
+  std::set<std::string_view> foreign_;  // PTR records are not included.
   // The records that are either owned or implied, but not both.
   std::set<std::string_view> unsettled_;
   std::map<std::string_view, std::string> conflicts_;  // The values are the reasons.
   std::vector<Row> notes_;
+  std::vector<Deletion> new_deletions_;
   std::size_t owned_count_ = 0;
   std::size_t guarded_deletions_ = 0;
 };

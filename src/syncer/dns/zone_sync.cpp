@@ -28,15 +28,20 @@ constexpr std::string_view domain_advice =
     "Nothing was written to the zone. No forward zone is listed, so hostnames without a dot have "
     "no domain. If the zone is usually synchronized together with forward zones, add --domain with "
     "the first of them. Otherwise, check --server and --vrf, and then use --once --reset";
+constexpr std::string_view storage_advice =
+    "Check the server's log, and check that it can store the zone. BIND must write a journal "
+    "beside the zone file, so move that file from /etc/bind to /var/lib/bind";
 constexpr std::string_view alias_cause = ", perhaps because the key may not update CNAME records";
 constexpr std::string_view wildcard_cause = ", perhaps because a wildcard record covers the name";
 
 }  // namespace
 
 ZoneSync::ZoneSync(const std::string& zone, const ZoneList& listed, const Options& options,
-                   const Observer& observer, FindZone find_zone, std::uint64_t seed)
+                   const Observer& observer, DeletedTargets& deleted, FindZone find_zone,
+                   std::uint64_t seed)
     : options_(options),
       observer_(observer),
+      deleted_(deleted),
       scope_(zone, listed),
       status_{zone},
       backoff_(comparison_delay_max, seed),
@@ -81,7 +86,11 @@ bool ZoneSync::take(const Response& response, Now now) {
   if (std::exchange(ahead_, {}) && kind == Request::Kind::update) zone_->retract(batch_);
   if (response.kind == Response::Kind::rejected && kind == Request::Kind::update) {
     const bool is_alias = batch_.records == 1 && batch_.changes.front().type == Type::cname;
-    if (zone_) take_rejected(response.error, is_alias ? alias_cause : "", now);
+    if (zone_ && response.is_server_failure && batch_.records == 0)
+      fail(fmt::format("{}. {}", response.error, storage_advice), now);
+    else if (zone_)
+      take_rejected(response.error, is_alias && !response.is_server_failure ? alias_cause : "",
+                    now);
   } else if (response.kind == Response::Kind::prerequisite_failed) {
     take_failed_prerequisite(response.error, now);
   } else {
@@ -266,6 +275,7 @@ bool ZoneSync::review() {
     zone_->recheck_aliases();
   }
   zone_->review();
+  for (const Deletion& deletion : zone_->take_deletions()) deleted_.add(deletion);
   if (awaits_neighbor_) return false;
   // A failed prerequisite is a conflict only if the test update rules out another process.
   if (contradicts_transfer_ && is_probe_due_) return true;
@@ -294,7 +304,8 @@ void ZoneSync::preview(const Plan& plan, Now now) {
     }
     report(row);
   });
-  if (check_guard(now)) succeed(now);
+  report_dependents(plan);
+  if (check_guard(now)) succeed(plan, now);
 }
 
 // ---- updates ----
@@ -343,7 +354,7 @@ std::optional<Request> ZoneSync::next_update(const Plan& plan, Now now) {
       now.wall_ms - bookmark_->time_ms < bookmark_age_max_ms && !begins_refresh(now.wall_ms)) {
     prepared = next_refresh();
     // A refresh can take long, so a service does not let its status and comparisons wait for it.
-    if (!prepared || (options_.mode == Mode::follow && !refresh_->is_failing)) succeed(now);
+    if (!prepared || (options_.mode == Mode::follow && !refresh_->is_failing)) succeed(plan, now);
     if (!prepared) return std::nullopt;
     is_passing_ = true;
   }
@@ -505,15 +516,33 @@ void ZoneSync::report_once(const Row& row) {
   if (!scope_.is_covered(row.record.name) && seen_.is_new(row)) report(row);
 }
 
-void ZoneSync::succeed(Now now) {
-  status_ = {scope_.zone(), true, zone_->owned_count(), zone_->conflict_count(), now.wall_ms};
+void ZoneSync::report_dependents(const Plan& plan) {
+  if (scope_.is_reverse()) return;
+  const auto zone_of = [this](std::string_view name) -> std::optional<const Zone*> {
+    const ZoneSync* const home = find_zone_(name);
+    if (home == nullptr) return std::nullopt;
+    return home->zone_.get();
+  };
+  for (const Row& row : dependents_.check(*zone_, zone_of, plan, deleted_)) report(row);
+}
+
+void ZoneSync::count_conflicts(const Plan& plan) {
+  if (!zone_ || is_passing_) return;
+  report_dependents(plan);
+  status_.conflicts = zone_->conflict_count();
   status_.held_back = zone_->describe_conflicts(described_conflicts_max);
+  dependents_.add_to(status_, described_conflicts_max);
+}
+
+void ZoneSync::succeed(const Plan& plan, Now now) {
+  has_result_ = has_new_success_ = true;
+  is_passing_ = is_probed_ = contradicts_transfer_ = false;
+  status_ = {scope_.zone(), true, zone_->owned_count(), 0, now.wall_ms};
+  count_conflicts(plan);
   if (auto summary = std::exchange(summary_, {})) {
     summary->conflicts = status_.conflicts;
     observer_.on_summary(scope_.zone(), *summary);
   }
-  has_result_ = true;
-  is_passing_ = is_probed_ = contradicts_transfer_ = false;
   attempts_ = 0;
   records_max_ = batch_records_max;
   backoff_.reset();

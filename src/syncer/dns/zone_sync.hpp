@@ -10,10 +10,12 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
 #include "syncer/dns/bookmark.hpp"
+#include "syncer/dns/dependents.hpp"
 #include "syncer/dns/options.hpp"
 #include "syncer/dns/plan.hpp"
 #include "syncer/dns/zone.hpp"
@@ -45,9 +47,10 @@ class ZoneSync {
   // Returns the listed zone that holds a name, or nullptr.
   using FindZone = std::function<const ZoneSync*(std::string_view name)>;
 
-  // `listed`, `options` and `observer` outlive this object.
+  // `listed`, `options`, `observer` and `deleted` outlive this object.
   ZoneSync(const std::string& zone, const ZoneList& listed, const Options& options,
-           const Observer& observer, FindZone find_zone, std::uint64_t seed);
+           const Observer& observer, DeletedTargets& deleted, FindZone find_zone,
+           std::uint64_t seed);
   ZoneSync(const ZoneSync&) = delete;
   ZoneSync& operator=(const ZoneSync&) = delete;
 
@@ -68,6 +71,11 @@ class ZoneSync {
   // zone as failed and returns the error.
   std::optional<SourceError> compare(std::vector<Record> records, const Plan& plan,
                                      const Past& past, Now now);
+
+  // Updates the conflicts of a zone that is in sync. Another zone may have changed their targets.
+  void count_conflicts(const Plan& plan);
+  // Returns whether a pass has succeeded since the last call.
+  bool take_success() { return std::exchange(has_new_success_, false); }
 
   void note(const HostChange& change);
   // Forgets the zone's records, so that it is compared again.
@@ -102,17 +110,21 @@ class ZoneSync {
   void take_served(const std::vector<Record>& records, Now now);
   void report(const Row& row);
   void report_once(const Row& row);
-  void succeed(Now now);
+  void report_dependents(const Plan& plan);
+  void succeed(const Plan& plan, Now now);
   void fail(const std::string& message, Now now);
 
   const Options& options_;
   const Observer& observer_;
+  DeletedTargets& deleted_;
+  Dependents dependents_;
   const Scope scope_;
   ZoneStatus status_;
   Backoff backoff_;
   std::int64_t due_ms_ = 0;
   int attempts_ = 0;
   bool has_result_ = false;
+  bool has_new_success_ = false;
   std::optional<Request::Kind> in_flight_;
   SeenRows seen_;
   // The counts for the first pass. They are reported once, and this member is then nullopt.
