@@ -230,7 +230,11 @@ class Synchronizer {
     const Installer::Guard guard = [&](const std::string& present) {
       return refusal_of(present, *text, revision);
     };
-    const auto installed = installer_.install(*text, arguments_.has("force") ? nullptr : guard);
+    const Installer::Guard pool_guard = [&](const std::string& present) {
+      return check_emptied_pools(server_.format, present, *text, plan_.questions());
+    };
+    const auto installed =
+        installer_.install(*text, arguments_.has("force") ? nullptr : guard, pool_guard);
     for (const std::string& warning : installer_.setting_warnings()) omissions.push_back(warning);
     warn_of_new_omissions(std::move(omissions));
     if (!installed) return base::fail(cli::failed(installed.error()));

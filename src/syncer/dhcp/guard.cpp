@@ -6,6 +6,7 @@
 #include <iterator>
 #include <map>
 
+#include "base/text.hpp"
 #include "client/json.hpp"
 #include "syncer/dhcp/kea_config.hpp"
 
@@ -92,6 +93,25 @@ bool are_too_many_hosts(std::size_t removed, std::size_t all) {
   return removed > unguarded_removals_max && removed * 2 > all;
 }
 
+AddressSet offered_by_kea(std::string_view text) {
+  AddressSet offered;
+  const boost::json::array subnets = parse_kea_subnets(text).value_or(boost::json::array());
+  for (const boost::json::value& subnet : subnets)
+    for (const boost::json::value& pool : list_at(subnet, "pools"))
+      if (const auto range = parse_kea_pool(string_at(pool, "pool"))) offered.add(*range);
+  return offered;
+}
+
+// The ranges of dnsmasq are not in the file, so it may offer any address that the file lacks.
+AddressSet offered_by_dnsmasq(std::string_view text) {
+  AddressSet offered = AddressSet::all();
+  for (const std::string_view line : base::split_list(text, "\n"))
+    for (const std::string_view value : base::split_list(line.substr(0, line.find('#'))))
+      if (const auto address = ipam::parse_address(value))
+        offered.remove(transfer::Range{*address, *address});
+  return offered;
+}
+
 }  // namespace
 
 std::optional<std::string> check_hosts(std::string_view present, std::string_view wanted,
@@ -141,6 +161,37 @@ std::optional<std::string> check_subnets(std::string_view present, std::string_v
       fmt::format("{} of {} subnets, such as {}, would disappear or lose their router or all their "
                   "pools. Check --vrf, --tag and the tags of the networks",
                   lost, before->size(), ipam::to_string(changes.lost.front())));
+}
+
+std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
+                                               std::string_view present, std::string_view wanted,
+                                               const PlanQuestions& plan) {
+  if (format == transfer::ExportFormat::dhcpd) return std::nullopt;
+  const auto offered = format == transfer::ExportFormat::kea ? offered_by_kea : offered_by_dnsmasq;
+  const AddressSet remaining = offered(wanted);
+  AddressSet lost = offered(present);
+  lost.remove(remaining);
+  if (lost.empty()) return std::nullopt;
+  for (const FileHost& host : hosts_in(wanted))
+    if (const auto address = ipam::parse_address(host.address))
+      lost.remove(transfer::Range{*address, *address});
+  if (lost.empty()) return std::nullopt;
+  const auto pools = plan.pools_with(lost);
+  if (!pools) return pools.error();
+  for (const PlannedPool& pool : *pools) {
+    if (remaining.overlaps(pool.range)) continue;
+    const auto allocated = plan.allocated_in(pool);
+    if (!allocated) return allocated.error();
+    for (const transfer::Range& host : *allocated)
+      if (lost.overlaps(host))
+        return with_force_advice(fmt::format(
+            "the pool {}-{} would lose all its addresses to hosts without MAC addresses, such as "
+            "{}, so its clients would get no lease. Undo the import that added these hosts, or "
+            "release them",
+            ipam::to_string(pool.range.first), ipam::to_string(pool.range.last),
+            ipam::to_string(host.first)));
+  }
+  return std::nullopt;
 }
 
 std::string with_force_advice(std::string_view reason) {

@@ -1,5 +1,5 @@
-// Decides whether a new DHCP file removes so many hosts or subnets that a person must confirm the
-// change. This code does no I/O.
+// Decides whether a new DHCP file removes so many hosts, subnets or pools that a person must
+// confirm the change. This code does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,9 @@
 
 #include "base/result.hpp"
 #include "ipam/model/address.hpp"
+#include "syncer/dhcp/address_set.hpp"
 #include "syncer/dhcp/config_text.hpp"
+#include "transfer/export/writer.hpp"
 
 namespace syncer::dhcp {
 
@@ -22,8 +24,13 @@ inline constexpr std::size_t unguarded_removals_max = 10;
 // regardless of the total number of subnets.
 inline constexpr std::size_t unguarded_subnets_max = 10;
 
+struct PlannedPool {
+  std::string network_id;
+  transfer::Range range;
+};
+
 // Callbacks that query the address plan to find out why the DHCP file changed. The checks below
-// call them only when they are about to refuse the file. A callback returns an error if the address
+// call them only if the new file takes something away. A callback returns an error if the address
 // plan cannot be read.
 struct PlanQuestions {
   // Returns the subset of the given hosts whose leases have ended. A lease is an allocation with an
@@ -33,6 +40,12 @@ struct PlanQuestions {
   // Returns the networks inside the prefix, including the prefix itself.
   std::function<base::Result<std::set<ipam::Prefix>, std::string>(const ipam::Prefix&)>
       networks_within;
+  // Returns the pools that contain any of the addresses.
+  std::function<base::Result<std::vector<PlannedPool>, std::string>(const AddressSet&)> pools_with =
+      {};
+  // Returns the allocated parts of the pool.
+  std::function<base::Result<std::vector<transfer::Range>, std::string>(const PlannedPool&)>
+      allocated_in = {};
 };
 
 // Each check below compares the `present` file with the `wanted` file. It returns nullopt to accept
@@ -51,6 +64,12 @@ std::optional<std::string> check_hosts(std::string_view present, std::string_vie
 // old network no longer exists in the address plan.
 std::optional<std::string> check_subnets(std::string_view present, std::string_view wanted,
                                          const PlanQuestions& plan);
+
+// Refuses the change if hosts without MAC addresses take the last addresses of a pool that is still
+// planned. The file for dhcpd cannot take addresses out of a pool, so it always passes.
+std::optional<std::string> check_emptied_pools(transfer::ExportFormat format,
+                                               std::string_view present, std::string_view wanted,
+                                               const PlanQuestions& plan);
 
 // Appends advice on using --force to the reason for a refusal.
 std::string with_force_advice(std::string_view reason);

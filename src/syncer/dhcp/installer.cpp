@@ -171,8 +171,8 @@ struct Installer::Work {
   bool has_hooks = false;              // True if Kea can take changes as commands.
 };
 
-base::Result<Installed, std::string> Installer::install(const std::string& text,
-                                                        const Guard& guard) {
+base::Result<Installed, std::string> Installer::install(const std::string& text, const Guard& guard,
+                                                        const Guard& pool_guard) {
   const auto refuse = [this](std::string_view reason) {
     return base::fail(not_changed(server_, reason));
   };
@@ -180,7 +180,7 @@ base::Result<Installed, std::string> Installer::install(const std::string& text,
   if (const auto problem = prepare(work)) return refuse(*problem);
   ask_kea(work);
   settings_.needs_unlimited_rejections = needs_unlimited_rejections(work);
-  if (const auto refusal = refusal_of(work, guard)) return refuse(*refusal);
+  if (const auto refusal = refusal_of(work, guard, pool_guard)) return refuse(*refusal);
   if (!work.is_new) return apply(work);
 
   cli::DraftFile draft(server_.file);
@@ -278,18 +278,27 @@ std::vector<std::string> Installer::setting_warnings() const {
 }
 
 // The guards are reported together, because one --force confirms all of them.
-std::optional<std::string> Installer::refusal_of(const Work& work, const Guard& guard) const {
+std::optional<std::string> Installer::refusal_of(const Work& work, const Guard& guard,
+                                                 const Guard& pool_guard) const {
   if (auto refusal = check_pools(work.wanted, settings_)) return refusal;
   if (!guard) return std::nullopt;
-  const auto losses = work.is_new && work.previous ? guard(*work.previous) : std::nullopt;
+  std::optional<std::string> refusal;
+  const auto add = [&refusal](const std::optional<std::string>& more) {
+    if (more) refusal = refusal ? fmt::format("{}. In addition, {}", *refusal, *more) : *more;
+  };
+  if (work.is_new && work.previous) add(guard(*work.previous));
+  if (pool_guard && work.served && !work.fault.empty())
+    add(pool_guard(boost::json::serialize(*work.served)));
+  else if (pool_guard && work.is_new && work.previous)
+    add(pool_guard(*work.previous));
   // Without Kea's response or an earlier file, no change of subnets is known.
   const auto& on_disk = work.is_new && work.previous ? work.replaced : work.wanted;
   const auto& present = work.served ? *work.served : on_disk;
   auto danger = check_subnet_ids(present, work.wanted, settings_);
   // A change of IDs stops both members, so they cannot disagree about the subnets.
   if (!danger) danger = check_partnership(present, work.wanted, settings_);
-  if (losses && danger) return fmt::format("{}. In addition, {}", *losses, *danger);
-  return losses ? losses : danger;
+  add(danger);
+  return refusal;
 }
 
 // Makes the DHCP server use the file, which is in place.

@@ -68,8 +68,10 @@ class Installer {
 
   // Installs `text` as the new file and makes the DHCP server use it. A null `guard` also
   // confirms dangerous changes of subnets. The error says what failed and in which state the file
-  // and the server are.
-  base::Result<Installed, std::string> install(const std::string& text, const Guard& guard);
+  // and the server are. `pool_guard` receives what Kea serves instead of the file, if that is
+  // known, because Kea may still run with its former configuration.
+  base::Result<Installed, std::string> install(const std::string& text, const Guard& guard,
+                                               const Guard& pool_guard = nullptr);
 
   // Checks whether the reload that install() postponed must still wait. Returns the reason as an
   // Installed value if so, and otherwise nullopt. This is much cheaper than install(). Call it
@@ -94,7 +96,8 @@ class Installer {
   std::optional<std::string> prepare(Work& work);
   void ask_kea(Work& work);
   bool needs_unlimited_rejections(const Work& work) const;
-  std::optional<std::string> refusal_of(const Work& work, const Guard& guard) const;
+  std::optional<std::string> refusal_of(const Work& work, const Guard& guard,
+                                        const Guard& pool_guard) const;
   Outcome apply(Work& work);
   Outcome reload_when_due(Work& work);
   std::optional<ReloadNeeded> send_commands(Work& work, const std::vector<KeaCommand>& commands);

@@ -130,6 +130,12 @@ std::optional<ipam::Prefix> parse_kea_prefix(std::string_view text) {
   return prefix;
 }
 
+std::optional<transfer::Range> parse_kea_pool(std::string_view text) {
+  if (const auto block = parse_kea_prefix(text)) return transfer::Range{block->base, block->last()};
+  if (const auto range = transfer::read_range(text)) return *range;
+  return std::nullopt;
+}
+
 bool names_routers(const boost::json::value& option) {
   const std::string_view space = client::view_of(client::member(option, "space"));
   return (space.empty() || space == "dhcp4") &&

@@ -15,6 +15,7 @@
 
 #include "ipam/model/address.hpp"
 #include "syncer/dhcp/kea_base.hpp"
+#include "transfer/rows/values.hpp"
 
 namespace syncer::dhcp {
 
@@ -24,6 +25,9 @@ std::optional<boost::json::array> parse_kea_subnets(std::string_view text);
 
 // Parses the prefix of a subnet. Like Kea, it accepts host bits, as in 10.0.0.1/24.
 std::optional<ipam::Prefix> parse_kea_prefix(std::string_view text);
+
+// Parses the range of a pool, which Kea writes as "FIRST - LAST" or as a prefix.
+std::optional<transfer::Range> parse_kea_pool(std::string_view text);
 
 // Returns whether an entry of "option-data" is the DHCP option "routers".
 bool names_routers(const boost::json::value& option);

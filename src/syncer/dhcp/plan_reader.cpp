@@ -6,7 +6,9 @@
 #include <cstddef>
 
 #include "base/try.hpp"
+#include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "ipam/model/model.hpp"
 #include "syncer/follow/database_guard.hpp"
 #include "syncer/follow/required_fields.hpp"
 
@@ -24,7 +26,61 @@ PlanQuestions PlanReader::questions() {
   return {[this](const std::vector<FileHost>& hosts) { return ended_leases(hosts); },
           [this](const ipam::Prefix& prefix) {
             return prefixes_of({{"within", ipam::to_string(prefix)}});
+          },
+          [this](const AddressSet& addresses) { return pools_with(addresses); },
+          [this](const PlannedPool& pool) {
+            return ranges_in(pool.range, "/allocations", {{"network_id", pool.network_id}});
           }};
+}
+
+base::Result<std::vector<PlannedPool>, std::string> PlanReader::pools_with(
+    const AddressSet& addresses) {
+  const transfer::Range bounds = addresses.bounds();
+  ipam::Prefix around{bounds.first, ipam::bits_of(bounds.first.family)};
+  while (!around.contains(bounds.last)) {
+    --around.length;
+    around.base.value &= around.mask();
+  }
+  std::vector<PlannedPool> pools;
+  for (const char* const relation : {"contains", "within"}) {
+    const auto networks = list("/networks", {{relation, ipam::to_string(around)}});
+    if (!networks) return base::fail(networks.error().message);
+    for (const boost::json::value& network : *networks) {
+      RequiredFields fields(network);
+      const std::string id(fields.text("id"));
+      const auto prefix = ipam::parse_prefix(fields.text("cidr"));
+      if (const auto& error = fields.error()) return base::fail(*error);
+      if (!prefix || !addresses.overlaps({prefix->base, prefix->last()})) continue;
+      const ipam::UsableRange usable = ipam::usable_range(*prefix);
+      const transfer::Range limits{usable.first, usable.last};
+      const cli::Query tagged{{"tag", std::string(ipam::dhcp_pool_tag)}};
+      TRY(const auto ranges, ranges_in(limits, "/networks/" + id + "/reservations", tagged));
+      for (const transfer::Range& range : ranges)
+        if (addresses.overlaps(range)) pools.push_back({id, range});
+    }
+  }
+  return pools;
+}
+
+// Lists a network's allocations or reservations, and returns their parts within `limits`.
+base::Result<std::vector<transfer::Range>, std::string> PlanReader::ranges_in(
+    const transfer::Range& limits, std::string_view path, const cli::Query& query) {
+  const auto body = client_.get(path, query);
+  if (!body) return base::fail(body.error().message);
+  const auto objects = client_.list(*body);
+  if (!objects) return base::fail(objects.error().message);
+  const bool are_hosts = path == "/allocations";
+  std::vector<transfer::Range> ranges;
+  for (const boost::json::value& object : *objects) {
+    RequiredFields fields(object);
+    const std::string_view first = fields.text(are_hosts ? "ip" : "start");
+    const std::string_view last = fields.text_or_null(are_hosts ? "end_ip" : "end").value_or(first);
+    if (const auto& error = fields.error()) return base::fail(*error);
+    TRY(const auto range, transfer::read_range(first, last));
+    if (range.first <= limits.last && limits.first <= range.last)
+      ranges.push_back({std::max(range.first, limits.first), std::min(range.last, limits.last)});
+  }
+  return ranges;
 }
 
 base::Result<PlanBookmark, cli::CommandError> PlanReader::bookmark_at(std::uint64_t revision) {

@@ -24,14 +24,6 @@ using transfer::dhcp::kea_settings_of;
 using transfer::dhcp::KeaSetting;
 using transfer::dhcp::restricts_clients;
 
-// Returns the address range of a pool, which Kea writes as "FIRST - LAST" or as a prefix.
-std::optional<transfer::Range> range_of_kea_pool(const KeaNode& pool) {
-  const std::string text = pool.text_of("pool");
-  if (const auto block = parse_kea_prefix(text)) return transfer::Range{block->base, block->last()};
-  if (const auto range = transfer::read_range(text)) return *range;
-  return std::nullopt;
-}
-
 // Returns the elements of the list that `owner` has under this key.
 KeaNodes kea_elements(const KeaNode& owner, std::string_view key) {
   KeaNodes elements;
@@ -93,14 +85,19 @@ bool is_host_identifier(std::string_view key) {
   return is_one_of(key, {"hw-address", "duid", "client-id", "circuit-id", "flex-id"});
 }
 
-// Returns whether the merge drops `member`, which is a setting of a host in the base file. The
-// setting is not lost if the exported `host` or its `subnet` has the same value.
-bool is_lost_host_setting(const KeaNode& member, const KeaNode& host, const KeaNode& subnet) {
-  if (!is_filled(&member) || member.text == "0.0.0.0") return false;
-  if (is_one_of(member.key, {"hw-address", "ip-address", "hostname", "comment", "user-context"}))
-    return false;
-  const KeaNode& source = host.text_of(member.key).empty() ? subnet : host;
-  return !member.children.empty() || member.text != source.text_of(member.key);
+// The address plan manages these settings, so that removing its key takes effect.
+bool is_boot_member(const KeaNode* member) {
+  return is_one_of(member->key, {"next-server", "boot-file-name"});
+}
+
+bool is_host_setting(const KeaNode* member) {
+  return is_filled(member) && member->text != "0.0.0.0" && !is_host_identifier(member->key) &&
+         !is_one_of(member->key, {"ip-address", "hostname", "comment", "user-context"});
+}
+
+std::string identifier_of_host(const KeaNode& host) {
+  const auto found = std::ranges::find_if(host.children, is_host_identifier, &KeaNode::key);
+  return found != host.children.end() ? (*found)->text : "";
 }
 
 // Maps the prefix of each subnet of the address plan to its entry in the base file, or to nullptr.
@@ -181,7 +178,7 @@ SubnetMerger::Merged SubnetMerger::merge_subnet(const KeaNode& entry, const KeaN
     warn(entry, fmt::format("is used for the planned subnet {}, which it overlaps. Change the "
                             "entry's subnet to that prefix",
                             ipam::to_string(prefix)));
-    drop_outdated_options(subnet, prefix);
+    drop_outdated_options(entry, subnet, prefix);
   }
   if (entry.text_of("id").empty())
     for (const KeaNode* const member : planned.children)
@@ -189,7 +186,7 @@ SubnetMerger::Merged SubnetMerger::merge_subnet(const KeaNode& entry, const KeaN
   add_planned_settings(subnet, planned);
   TRY(const auto pools, merge_pools(entry, planned));
   put_kea_member(subnet, pools);
-  put_kea_member(subnet, merge_hosts(entry, planned));
+  put_kea_member(subnet, merge_hosts(entry, planned, prefix));
   for (const KeaNode* const member : planned.children)
     if (is_resized && member->key == "subnet") put_kea_member(subnet, member);
   return make(std::move(subnet));
@@ -197,24 +194,25 @@ SubnetMerger::Merged SubnetMerger::merge_subnet(const KeaNode& entry, const KeaN
 
 // Removes the options that are wrong after the subnet's prefix has changed: the old subnet mask,
 // and a router outside the new prefix.
-void SubnetMerger::drop_outdated_options(KeaNode& subnet, const ipam::Prefix& prefix) {
+void SubnetMerger::drop_outdated_options(const KeaNode& entry, KeaNode& owner,
+                                         const ipam::Prefix& prefix) {
   const auto has_foreign_router = [&prefix](const KeaNode* option) {
     return std::ranges::any_of(kea_option_values(*option, true), [&prefix](const auto& text) {
       const auto address = ipam::parse_address(text);
       return address && !prefix.contains(*address);
     });
   };
-  KeaNodes options = kea_elements(subnet, "option-data");
+  KeaNodes options = kea_elements(owner, "option-data");
   const auto is_outdated = [&](const KeaNode* option) {
     return is_kea_option(*option, "subnet-mask", "1") ||
            is_kea_option(*option, "broadcast-address", "28") ||
            (is_router_option(option) && has_foreign_router(option));
   };
   if (std::erase_if(options, is_outdated) == 0) return;
-  warn(subnet,
+  warn(entry,
        "has a subnet mask, broadcast address or router for its former prefix, which is "
        "left out. Correct the entry");
-  put_kea_member(subnet, make_list("option-data", std::move(options)));
+  put_kea_member(owner, make_list("option-data", std::move(options)));
 }
 
 void SubnetMerger::add_planned_settings(KeaNode& subnet, const KeaNode& planned) {
@@ -271,10 +269,10 @@ SubnetMerger::Merged SubnetMerger::merge_pools(const KeaNode& entry, const KeaNo
 
   KeaNodes pools = kea_elements(planned, "pools");
   for (const KeaNode*& pool : pools) {
-    const auto range = range_of_kea_pool(*pool);
+    const auto range = parse_kea_pool(pool->text_of("pool"));
     KeaNodes sources = own_pools;
     std::erase_if(sources, [&range](const KeaNode* own) {
-      const auto other = range_of_kea_pool(*own);
+      const auto other = parse_kea_pool(own->text_of("pool"));
       return range && other && (other->last < range->first || range->last < other->first);
     });
     if (sources.empty()) sources = own_pools;
@@ -293,46 +291,60 @@ SubnetMerger::Merged SubnetMerger::merge_pools(const KeaNode& entry, const KeaNo
   return make_list("pools", std::move(pools));
 }
 
-// Merges the hosts of a base file entry into the planned hosts. A host keeps its client classes,
-// which can deny or grant access. An address from the base file is never kept, because the address
-// plan may have given it to another host.
-const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned) {
+// Merges the hosts of a base file entry into the planned hosts, which keep the settings that ipam
+// does not manage. An address from the base file is never kept, because the address plan may have
+// given it to another host.
+const KeaNode* SubnetMerger::merge_hosts(const KeaNode& entry, const KeaNode& planned,
+                                         const ipam::Prefix& prefix) {
   KeaNodes hosts = kea_elements(planned, "reservations");
   std::map<std::string, std::size_t> index_by_mac;
   for (std::size_t i = 0; i < hosts.size(); ++i) index_by_mac[hosts[i]->text_of("hw-address")] = i;
   std::set<std::string> lost;
-  std::size_t unserved_count = 0;
+  std::vector<std::string> unserved;
   for (const KeaNode* const own : kea_elements(entry, "reservations")) {
     const auto mac = ipam::parse_mac(own->text_of("hw-address"));
     const auto match = mac ? index_by_mac.find(*mac) : index_by_mac.end();
     const bool has_address = !is_one_of(own->text_of("ip-address"), {"", "0.0.0.0"});
     const bool is_planned = match != index_by_mac.end();
-    if (!is_planned && !is_blocked_host(own) && (has_address || !is_restricted(own))) {
-      // Drop this host, and count it for the warning unless it is an ordinary host. An ordinary
-      // host has a MAC address, a fixed address and no client classes. If such a host is missing
-      // from the address plan, its address was released on purpose.
-      if (!mac || !has_address || is_restricted(own)) ++unserved_count;
+    const std::string identifier = identifier_of_host(*own);
+    if (!is_planned && !is_blocked_host(own) && (has_address || identifier.empty())) {
+      // A host with a MAC address was released, moved or replaced on purpose, so it is reported
+      // only if it leaves settings behind.
+      std::vector<std::string> keys;
+      for (const KeaNode* const member : own->children)
+        if (is_host_setting(member) && !is_boot_member(member)) keys.push_back(member->key);
+      if (!keys.empty())
+        unserved.push_back(fmt::format("{} with {}", identifier, fmt::join(keys, " and ")));
+      else if (!mac)
+        unserved.push_back(identifier);
       continue;
     }
     KeaNode host = is_planned ? *hosts[match->second] : KeaNode{.kind = KeaNode::Kind::map};
     for (const KeaNode* const member : own->children) {
       const std::string& key = member->key;
-      if (is_class_member(member) || (!is_planned && is_host_identifier(key)))
+      if (is_planned ? !is_host_setting(member) : !is_filled(member) || key == "ip-address")
+        continue;
+      if (!is_planned || !is_boot_member(member))
         put_kea_member(host, member);
-      else if (is_lost_host_setting(*member, host, planned))
+      else if (member->text != (host.text_of(key).empty() ? planned : host).text_of(key))
         lost.insert(key);
     }
+    if (parse_kea_prefix(entry.text_of("subnet")) != prefix)
+      drop_outdated_options(entry, host, prefix);
     (is_planned ? hosts[match->second] : hosts.emplace_back()) = make(std::move(host));
   }
   if (!lost.empty())
     warn(entry, fmt::format("has hosts with settings that are left out ({}). Move them to the "
                             "address plan or to a client class",
                             fmt::join(lost, ", ")));
-  if (unserved_count > 0)
-    warn(entry, fmt::format("has hosts that are left out, because the address plan has no "
-                            "allocation with their MAC address ({} in all). Allocate them or "
-                            "remove them from the entry",
-                            unserved_count));
+  if (const std::size_t count = unserved.size(); count > 0) {
+    constexpr std::size_t named_hosts_max = 5;
+    unserved.resize(std::min(count, named_hosts_max));
+    warn(entry, fmt::format("has hosts that are left out, because the subnet has no allocation "
+                            "with their MAC address: {} ({} in all). Allocate them, or correct or "
+                            "remove them in that file",
+                            fmt::join(unserved, ", "), count));
+  }
   return make_list("reservations", std::move(hosts));
 }
 
@@ -346,7 +358,8 @@ std::string SubnetMerger::about(const KeaNode& entry, std::string_view predicate
 }
 
 void SubnetMerger::warn(const KeaNode& entry, std::string_view predicate) {
-  warnings_.push_back(about(entry, predicate));
+  std::string text = about(entry, predicate);
+  if (warnings_.empty() || warnings_.back() != text) warnings_.push_back(std::move(text));
 }
 
 }  // namespace syncer::dhcp

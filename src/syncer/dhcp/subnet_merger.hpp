@@ -41,10 +41,11 @@ class SubnetMerger {
   using Merged = base::Result<const KeaNode*, std::string>;
 
   Merged merge_subnet(const KeaNode& entry, const KeaNode& planned, const ipam::Prefix& prefix);
-  void drop_outdated_options(KeaNode& subnet, const ipam::Prefix& prefix);
+  void drop_outdated_options(const KeaNode& entry, KeaNode& owner, const ipam::Prefix& prefix);
   void add_planned_settings(KeaNode& subnet, const KeaNode& planned);
   Merged merge_pools(const KeaNode& entry, const KeaNode& planned);
-  const KeaNode* merge_hosts(const KeaNode& entry, const KeaNode& planned);
+  const KeaNode* merge_hosts(const KeaNode& entry, const KeaNode& planned,
+                             const ipam::Prefix& prefix);
   const KeaNode* make(KeaNode node) { return &made_.emplace_back(std::move(node)); }
   const KeaNode* make_list(std::string_view key, KeaNodes elements);
   // Returns a sentence whose subject is the base file's `entry`. `predicate` is the rest of the

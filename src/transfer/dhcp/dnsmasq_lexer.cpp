@@ -69,13 +69,6 @@ bool is_written_as_address(std::string_view value) {
   return !is_hardware && read_address(value).ok();
 }
 
-bool is_lease_time(std::string_view value) {
-  const std::string word = base::lower_case(value);
-  if (word == "infinite" || word == "deprecated") return true;
-  if (word.find_last_of("smhdw") + 1 == word.size() && !word.empty()) value.remove_suffix(1);
-  return consists_of(value, "0123456789");
-}
-
 std::vector<std::string_view> dnsmasq_lease_words(std::string_view text) {
   text = base::trim(text);
   if (!base::parse_integer<std::uint64_t>(text.substr(0, text.find_first_of(" \t")))) return {};

@@ -22,8 +22,6 @@ DnsmasqLine split_dnsmasq_line(std::string_view text);
 std::optional<std::string> dnsmasq_mac(std::string_view value);
 // Returns whether the value looks like an IP address. The address may still be invalid.
 bool is_written_as_address(std::string_view value);
-// Returns whether the value is a lease time, such as "45m", "3600" or "infinite".
-bool is_lease_time(std::string_view value);
 
 // Splits a line of the lease file into its five words: the expiry time, the MAC address or IAID,
 // the IP address, the hostname and the client ID. Returns an empty vector if the line is not a

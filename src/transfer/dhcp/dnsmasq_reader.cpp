@@ -14,6 +14,7 @@
 #include "transfer/dhcp/readers.hpp"
 #include "transfer/dhcp/statements.hpp"
 #include "transfer/dhcp/syntax.hpp"
+#include "transfer/export/dnsmasq_settings.hpp"
 #include "transfer/text/limits.hpp"
 
 namespace transfer::dhcp {
@@ -164,12 +165,25 @@ class DnsmasqParser {
     if (std::ranges::count(line.values, "ignore") > 0)
       findings_.warn(number, "dnsmasq ignores this host, but its address was imported: release "
                              "the address if it is not in use");
+    for (const std::string& address : addresses)
+      if (address.find(':') == std::string::npos) warn_of_losses(address, macs, settings, number);
     const Host host{.name = hostname,
                     .identifiers = macs,
                     .description = line.comment,
                     .kind = Host::Kind::declaration,
                     .metadata = {{"dnsmasq", settings}}};
     for (const std::string& text : addresses) add_host(host, text, number);
+  }
+
+  void warn_of_losses(const std::string& address, const std::string& macs,
+                      const std::string& settings, std::uint64_t number) {
+    const std::string lost = split_dnsmasq_settings(settings).lost;
+    if (macs.empty())
+      findings_.warn(number, fmt::format("{} has no MAC address, so `ipam dhcp sync` would leave "
+                                         "the host out: add one to its allocation", address));
+    else if (!lost.empty())
+      findings_.warn(number, fmt::format("`ipam dhcp sync` would leave out {} of {}: check that "
+                                         "its MAC address identifies the host", lost, address));
   }
 
   void add_host(Host host, const std::string& text, std::uint64_t number) {

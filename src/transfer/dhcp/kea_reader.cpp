@@ -175,6 +175,15 @@ class KeaConfiguration {
                                member.key, owner));
   }
 
+  // Each kind of setting is reported once, because thousands of hosts may have it.
+  void warn_of_host_setting(const KeaNode& member, const Level& level) {
+    if (!level.is_ipv4 || !level.subnet || (member.text.empty() && member.children.empty())) return;
+    if (!is_one_of(member.key, {"option-data", "client-classes", "server-hostname"})) return;
+    if (!host_settings_.insert(member.key).second) return;
+    findings_.warn(at(member), fmt::format("hosts keep their own {} only if they are in the --base "
+                                           "file of `ipam dhcp sync`", member.key));
+  }
+
   // Reads the members of a server, a shared network or a subnet. The members named in `known` are
   // skipped, because the caller reads them.
   void read_level(const KeaNode& node, const Level& level,
@@ -302,12 +311,14 @@ class KeaConfiguration {
           add_delegation(*prefix, prefix->text, "prefixes of a host");
       } else if (key == "option-data") {
         read_options(*member, level, "option-data of a host");
+        warn_of_host_setting(*member, level);
         for (const KeaNode* option : member->children)
           if (hostname.empty() && is_option(*option, level, "host-name", "12"))
             hostname = option->text_of("data");
       } else if (!is_one_of(key, {"hostname", "comment", "user-context"}) &&
                  !stored_.contains(member)) {
         findings_.ignore(setting_name(key) + " of a host");
+        warn_of_host_setting(*member, level);
         note_skipped(*member, setting_name(key) + " of a host");
       }
     }
@@ -381,6 +392,7 @@ class KeaConfiguration {
   Inventory inventory_;
   Includes includes_;
   std::string text_;
+  std::set<std::string> host_settings_;  // The keys that have caused a warning.
   std::set<const KeaNode*> stored_;  // The members and options that became DHCP settings.
 };
 

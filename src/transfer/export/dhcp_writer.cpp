@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "base/text.hpp"
 #include "ipam/model/addresses/mac.hpp"
+#include "transfer/export/dnsmasq_settings.hpp"
 #include "transfer/export/zone.hpp"
 
 namespace transfer::dhcp {
@@ -43,6 +44,18 @@ void write_setting_problems(std::string& out, const std::vector<OwnSettings::Pro
                             std::string_view owner) {
   for (const auto& [key, reason] : problems)
     out += fmt::format("{}{} of {}: {}.\n", left_out_comment, key, owner, reason);
+}
+
+std::string dnsmasq_values(std::string& out, const ipam::Allocation& allocation) {
+  const ipam::Metadata& metadata = ipam::metadata_of(allocation);
+  const auto found = metadata.find("dnsmasq");
+  if (found == metadata.end()) return {};
+  DnsmasqSettings settings = split_dnsmasq_settings(found->second);
+  if (!settings.lost.empty())
+    out += fmt::format("{}{} of {}: ipam does not export such values. Remove them from the "
+                       "metadata key dnsmasq.\n",
+                       left_out_comment, settings.lost, ipam::to_string(allocation.first));
+  return std::move(settings.kept);
 }
 
 std::string escaped_setting(std::string_view value) {
@@ -169,7 +182,8 @@ void ExportWriter::add_allocation(std::string& out, const ipam::Allocation& allo
     else
       used.mac = *mac;
     if (is_safe_hostname(allocation.hostname)) used.hostname = allocation.hostname;
-    used.boot = boot_members(out, settings, first);
+    used.own = format_ == ExportFormat::dnsmasq ? dnsmasq_values(out, allocation)
+                                                : boot_members(out, settings, first);
   }
   add_used(first, allocation.id.value(), std::move(used));
 }
@@ -350,11 +364,11 @@ void ExportWriter::write_host(std::string& out, const Holder& holder, const Used
   if (format_ == ExportFormat::kea) {
     write_element(out, fmt::format(R"({{"hw-address": "{}", "ip-address": "{}"{}{}}})", host.mac,
                                    ip, name.empty() ? "" : R"(, "hostname": ")" + name + '"',
-                                   host.boot));
+                                   host.own));
   } else if (format_ == ExportFormat::dnsmasq) {
     const bool has_name = !name.empty() && claims_label(out, holder, name);
-    out += fmt::format("{},{}{}\n", host.mac, ip,
-                       has_name ? ',' + name.substr(0, name.find('.')) : "");
+    out += fmt::format("{},{}{}{}\n", host.mac, ip,
+                       has_name ? ',' + name.substr(0, name.find('.')) : "", host.own);
   } else {
     // A host declaration is named after its address, because these names must be unique and
     // hostnames are not.

@@ -68,7 +68,7 @@ class ExportWriter {
     std::string mac = {};  // Empty unless the range is a single host.
     std::string hostname = {};
     std::string problem = {};  // The reason why the host is left out of the file, or empty.
-    std::string boot = {};     // The JSON members for boot settings that differ from the subnet's.
+    std::string own = {};      // The host's own settings, in the syntax of the file.
   };
   using UsedMap = std::map<std::pair<Number, std::uint64_t>, Used>;
   struct Holder {

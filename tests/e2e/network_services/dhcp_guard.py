@@ -1,9 +1,10 @@
 """Tests which changes `ipam dhcp sync` refuses until someone confirms them."""
 import json
 import pathlib
+from collections.abc import Sequence
 
 from cli.standalone import complains, says, start_server
-from harness import check, check_equal, test, wait_until
+from harness import Environment, check, check_equal, test, wait_until
 from network_services.dhcp import NETWORK, add_host, mac, start_plan
 from network_services.dhcp_lab import Lab
 
@@ -162,3 +163,53 @@ def dhcp_guard_stops_a_running_process_after_a_restore(env):
     env.start('server', [*server.popen.args, '--db', 'restored'])
     wait_until('the guard stops the process', lambda: 'after a restore' in follower.log())
     check_equal(lab.address(mac(12)), '10.77.0.12', 'the host that the backup lacks')
+
+
+def check_pool_guard(env: Environment, sync: Sequence[str]) -> None:
+    _, client = start_plan(env)
+    env.ipam('reservation', 'add', NETWORK, '10.77.0.102', '10.77.0.105', '-t', 'dhcp')
+    env.ipam('reservation', 'add', NETWORK, '10.77.0.50', '10.77.0.50', '-t', 'dhcp')
+    env.ipam(*sync)
+    add_host(client, 50, force=True)
+    says(env.ipam(*sync), 'reloaded')
+
+    # The adjacent pool still has an address.
+    env.ipam('allocate', NETWORK, '--ip', '10.77.0.102', '--count', '4', '--force')
+    complains(env.ipam(*sync, expect=None), 1, 'the pool 10.77.0.102-10.77.0.105 would lose')
+    env.ipam('release', '10.77.0.102')
+    says(env.ipam(*sync), 'up to date')
+
+    for change in (('allocate', NETWORK, '--ip', '10.77.0.102', '--force'),
+                   ('reservation', 'edit', NETWORK, 'res-2', '--end', '10.77.0.102'),
+                   ('reservation', 'delete', NETWORK, 'res-2')):
+        env.ipam(*change)
+        env.ipam(*sync)
+
+    env.ipam('allocate', NETWORK, '--ip', '10.77.0.101', '--force')
+    complains(env.ipam(*sync, expect=None), 1, '--once --force')
+    env.ipam(*sync, '--force')
+    add_host(client, 11)
+    says(env.ipam(*sync), '(2 hosts)')
+
+
+@test()
+def dhcp_guard_keeps_a_pool_of_dnsmasq(env: Environment) -> None:
+    check_pool_guard(env, HOSTS_SYNC)
+
+
+@test()
+def dhcp_guard_keeps_a_pool_of_kea(env: Environment) -> None:
+    check_pool_guard(env, [*Lab(env, 'kea-dhcp4').configure_kea(), '--reload', 'true', '--once'])
+
+
+@test()
+def dhcp_guard_keeps_a_running_pool_without_a_file(env: Environment) -> None:
+    lab = Lab(env, 'kea-dhcp4')
+    start_plan(env)
+    sync = [*lab.configure_kea(), '--once']
+    env.ipam(*sync)
+    lab.start_kea()
+    pathlib.Path(lab.file).unlink()
+    env.ipam('allocate', NETWORK, '--ip', '10.77.0.101', '--force')
+    complains(env.ipam(*sync, expect=None), 1, 'hosts without MAC addresses')
+    check_equal(lab.address(mac(99)), '10.77.0.101', 'the lease of a new client')

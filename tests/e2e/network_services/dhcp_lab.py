@@ -84,11 +84,11 @@ class Lab:
         wait_until('Kea has started', lambda: kea_command('status-get'))
         return kea
 
-    def start_dnsmasq(self, pool):
+    def start_dnsmasq(self, pool, *options):
         dnsmasq = self.env.start('dnsmasq', [
             'dnsmasq', '-k', '-C', '/dev/null', '--port=0', '--interface=lan', '--no-ping',
             '--log-facility=-', '--pid-file=', f'--dhcp-leasefile={self.env.path("leases")}',
-            f'--dhcp-range={pool},1h', f'--dhcp-hostsfile={self.file}'])
+            f'--dhcp-range={pool},1h', f'--dhcp-hostsfile={self.file}', *options])
         wait_until('dnsmasq has started', lambda: f'read {self.file}' in dnsmasq.log())
         return ['dhcp', 'sync', 'dnsmasq', '--file', self.file,
                 '--reload', f'kill -HUP {dnsmasq.popen.pid}']

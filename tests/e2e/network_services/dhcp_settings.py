@@ -3,7 +3,7 @@ import json
 
 from cli.observation_commands import report
 from cli.standalone import says, start_server
-from harness import check, check_equal, test, wait_until
+from harness import Environment, check, check_equal, test, wait_until
 from network_services.dhcp import NETWORK, add_host, kea_subnets, mac, start_plan
 from network_services.dhcp_lab import Lab
 from network_services.kea_pair import Kea
@@ -171,3 +171,47 @@ def dhcp_adoption_names_the_lease_that_a_host_would_lose(env):
     check('10.7.0.100' in env.ipam('adopt', '10.7.0.40').stderr, 'no warning for one address')
     exported = env.ipam('export', '--format', 'dhcpd').stdout
     check(mac(1) in exported and mac(2) not in exported, exported)
+
+
+@test()
+def dhcp_hosts_keep_their_own_options_in_kea(env: Environment) -> None:
+    own = {'option-data': [{'name': 'routers', 'data': '10.77.0.2'}]}
+    lab, sync = start_migration(env, {
+        'option-data': [{'name': 'routers', 'data': '10.77.0.1'}],
+        'pools': [{'pool': '10.77.0.100/32'}],
+        'reservations': [{'hw-address': mac(11), 'ip-address': '10.77.0.11', **own},
+                         {'hw-address': mac(12), **own}]})
+    preview = env.ipam('import', 'former.conf', '--dry-run', '--on-conflict', 'skip')
+    check('own option-data' in preview.stdout + preview.stderr, 'the preview omits the options')
+    check('left out' not in env.ipam(*sync).stderr, 'a setting was left out')
+    lab.start_kea()
+    says(env.ipam(*sync), 'up to date')
+    check_equal(lab.lease(mac(11)), '10.77.0.11 10.77.0.2', 'a host with a fixed address')
+    check_equal(lab.lease(mac(12)), '10.77.0.100 10.77.0.2', 'a host without one')
+    env.ipam('allocation', 'edit', '10.77.0.11', '--mac', mac(13))
+    check(f'{mac(11)} with option-data' in env.ipam(*sync).stderr, 'no warning of the replacement')
+    lab.write('base.json', lab.read('base.json').replace(mac(11), mac(13)))
+    env.ipam(*sync, '--force')
+    check_equal(lab.lease(mac(13)), '10.77.0.11 10.77.0.2', 'the replacement')
+
+
+@test()
+def dhcp_hosts_keep_their_own_options_in_dnsmasq(env: Environment) -> None:
+    lab = Lab(env, 'dnsmasq')
+    _, client = start_plan(env)
+    lab.write('former.conf', f'dhcp-host={mac(11)},set:camera,cam,10.77.0.11,45m\n'
+                             f'dhcp-host={mac(12)},id:till,10.77.0.12\n'
+                             f'dhcp-host={mac(13)},10.77.0.13,ignore\n'
+                             'dhcp-host=laptop,10.77.0.14\n')
+    imported = env.ipam('import', 'former.conf', '--strict')
+    for loss in ('id:till of 10.77.0.12', '10.77.0.14 has no MAC address'):
+        check(loss in imported.stdout + imported.stderr, f'the import omits "{loss}"')
+    add_host(client, 15, metadata={'dnsmasq': f'10.77.0.11,{mac(16)},set:a #b,name'})
+    lab.write(lab.file, env.ipam('export', '--format', 'dnsmasq').stdout)
+    check(f'\n{mac(15)},10.77.0.15\n' in lab.read(lab.file), 'unknown values were exported')
+    sync = lab.start_dnsmasq('10.77.0.100,10.77.0.101', '--dhcp-option=tag:camera,3')
+    check('left out id:till' in env.ipam(*sync, '--once').stderr, 'no warning of the identifier')
+    lab.write('bound.sh', '#!/bin/sh\n[ "$1" != bound ] || echo "$ip ${router:--} $lease"\n')
+    check_equal(lab.lease(mac(11)), '10.77.0.11 - 2700', 'the camera')
+    check_equal(lab.lease(mac(12)), '10.77.0.12 10.77.0.1 3600', 'an ordinary host')
+    check_equal(lab.lease(mac(13), 1), '', 'the ignored host')

@@ -130,20 +130,21 @@ TEST_CASE("a planned pool keeps the client class of the base file, or the merge 
   CHECK_FALSE(with_pools(far + R"(, {"pool": "10.0.0.128/26"})").ok());
 }
 
-TEST_CASE("a host of the base file keeps its classes, but never its address") {
+TEST_CASE("a host of the base file keeps its settings, but never its address") {
   const auto merged = merged_with(
       R"([{"subnet": "10.0.0.0/24", "reservations": [
         {"hw-address": "2:0:0:0:0:A", "ip-address": "10.0.0.1", "client-classes": ["staff"],
-         "server-hostname": "boot"},
+         "server-hostname": "boot", "boot-file-name": "old"},
         {"hw-address": "02:00:00:00:00:02", "ip-address": "10.0.0.2", "client-classes": ["DROP"]},
         {"hw-address": "02:00:00:00:00:03", "ip-address": "10.0.0.3", "client-classes": ["staff"]},
         {"client-id": "01:04", "client-classes": ["guest"]}]}])",
       R"([{"subnet": "10.0.0.0/24", "reservations": [
         {"hw-address": "02:00:00:00:00:0a", "ip-address": "10.0.0.2"}]}])");
   CHECK(merged_part(merged, "/0/reservations") == boost::json::parse(R"([
-    {"hw-address": "02:00:00:00:00:0a", "ip-address": "10.0.0.2", "client-classes": ["staff"]},
+    {"hw-address": "02:00:00:00:00:0a", "ip-address": "10.0.0.2", "client-classes": ["staff"],
+     "server-hostname": "boot"},
     {"hw-address": "02:00:00:00:00:02", "client-classes": ["DROP"]},
     {"client-id": "01:04", "client-classes": ["guest"]}])"));
-  CHECK(merge_warns(merged, "left out (server-hostname)"));
-  CHECK(merge_warns(merged, "(1 in all)"));
+  CHECK(merge_warns(merged, "left out (boot-file-name)"));
+  CHECK(merge_warns(merged, "02:00:00:00:00:03 with client-classes (1 in all)"));
 }
