@@ -5,6 +5,7 @@ import time
 
 from cli.standalone import start_server
 from cli.terminal import in_pipe, on_terminal, terminal_output
+from cluster.preloads import own_wall_clock
 from harness import check, check_equal, test
 
 NETWORK = '10.7.0.0/24'
@@ -206,6 +207,36 @@ def released_hosts_are_shown_as_released_and_not_adopted(env):
                 ['10.7.0.5', 'reserved', mac(5)], 'the piped row')
     env.ipam('adopt', NETWORK, '--all')
     check_equal(statuses(env), {5: 'reserved', 6: 'ok'}, 'after the adoption')
+
+
+@test()
+def a_new_mac_address_warns_of_the_old_lease(env):
+    start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    env.ipam('allocate', NETWORK, '--ip', '10.7.0.5', '--mac', mac(5))
+    report(env, [f'{int(time.time()) + 3600} {mac(5)} 10.7.0.5 laptop *'], '--partial')
+    warning = env.ipam('allocation', 'edit', '10.7.0.5', '--mac', mac(6)).stderr
+    check(f'may still be leased to {mac(5)}' in warning, warning)
+    report(env, [f'{int(time.time()) + 3600} {mac(6)} 10.7.0.5 laptop *'], '--partial')
+    check_equal(statuses(env), {5: 'ok'}, 'after the new device got the lease')
+
+
+@test()
+def only_an_intact_lease_file_frees_a_released_address(env):
+    server, _ = start_server(env)
+    env.ipam('network', 'add', NETWORK)
+    for number in (5, 6):
+        env.ipam('allocate', NETWORK, '--ip', f'10.7.0.{number}', '--mac', mac(number))
+    env.ipam('release', '10.7.0.5')
+    ended, running = (f'0 {mac(number)} 10.7.0.{number} * *' for number in (5, 6))
+    report(env, [running, ended], '--partial')
+    server.stop()
+    env.variables.update(own_wall_clock(env), FAKETIME='+2d')
+    start_server(env)
+    report(env, [running, ended[:12]], '--partial')
+    check_equal(statuses(env), {5: 'reserved', 6: 'ok'}, 'after a truncated file')
+    report(env, [running], '--partial')
+    check_equal(statuses(env), {6: 'ok'}, 'after an intact file')
 
 
 @test()

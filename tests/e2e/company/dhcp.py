@@ -2,8 +2,9 @@
 import itertools
 
 from company.layout import BRANCH, DAY, GUESTS, OFFICE, WIFI, WIFI_6, unix_time
-from company.world import Host
+from company.world import Host, World
 
+RESERVED_LEASE_HOURS = DAY
 HEADERS = {
     4: 'address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state',
     6: 'address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,'
@@ -38,11 +39,15 @@ class Pool:
             client = Host(self.network, ip, world.new_mac(), world.random.random() < 0.5, 'client')
             self.leases[ip] = world.plug_in(client), world.now + self.lease_hours
 
-    def rows(self):
-        return [ROWS[self.network.prefix.version].format(
-                    ip=ip, mac=client.mac, seconds=self.lease_hours * 3600, end=unix_time(end),
-                    name='client-' + client.mac.replace(':', ''))
-                for ip, (client, end) in self.leases.items()]
+
+def renew_reserved_leases(world: World) -> None:
+    """A lease outlasts its host, and the next host gets none until it has ended."""
+    leases = {ip: lease for ip, lease in world.reserved_leases.items() if lease[1] > world.now}
+    for ip, host in world.records.items():
+        is_free = ip not in leases or leases[ip][0] is host
+        if host.uses_dhcp and is_free and host in world.running.get(ip, ()):
+            leases[ip] = host, world.now + RESERVED_LEASE_HOURS
+    world.reserved_leases = leases
 
 
 def create_pools(world):
@@ -61,6 +66,11 @@ def create_pools(world):
 
 
 def lease_file(world, pools, version):
-    rows = [row for pool in pools if pool.network.prefix.version == version
-            and pool.network.site not in world.unreachable_sites for row in pool.rows()]
+    groups = [(world.reserved_leases, RESERVED_LEASE_HOURS),
+              *((pool.leases, pool.lease_hours) for pool in pools)]
+    rows = [ROWS[version].format(ip=ip, mac=client.mac, seconds=hours * 3600, end=unix_time(end),
+                                 name='client-' + client.mac.replace(':', ''))
+            for leases, hours in groups for ip, (client, end) in leases.items()
+            if client.network.prefix.version == version
+            and client.network.site not in world.unreachable_sites]
     return '\n'.join([HEADERS[version], *rows, ''])

@@ -11,9 +11,14 @@ Expectation = collections.namedtuple('Expectation', 'warnings begin_within end_w
 EXPECTED = {
     'unrecorded': Expectation({'unknown_hosts_found', 'unknown'}, 3 * DAY, ABOUT_A_MONTH),
     'duplicate': Expectation({'conflict_found', 'conflict'}, 0, 2 * DAY),
+    # A router shows one host at a time, and its entry for an earlier client proves nothing.
+    'routed duplicate': Expectation({'conflict_found', 'conflict'}, 4 * DAY, 3 * DAY),
     'dead': Expectation({'stale', 'silent'}, ABOUT_A_MONTH, 0)}
-CAUSES = {'mismatch': 'duplicate',
-          **{warning: kind for kind, one in EXPECTED.items() for warning in one.warnings}}
+
+
+def causes(warning: str) -> list[str]:
+    warning = 'conflict' if warning == 'mismatch' else warning
+    return [kind for kind, one in EXPECTED.items() if warning in one.warnings]
 
 
 @dataclasses.dataclass
@@ -61,7 +66,7 @@ class DiscoveryChecks:
     def check_event(self, action, count, named):
         """An event is true if all its addresses have the problem, and it is the first to say so."""
         untold = {ip: problem for (kind, ip), problem in self.present.items()
-                  if kind == CAUSES[action] and action not in problem.events}
+                  if kind in causes(action) and action not in problem.events}
         told = [untold[ip] for ip in named if ip in untold]
         if count > len(named) == len(told):
             told = [problem for problem in untold.values() if problem.network is told[0].network]
@@ -74,7 +79,8 @@ class DiscoveryChecks:
         """A wrong status counts once, however long it lasts."""
         self.wrong_statuses &= statuses
         for status, ip in sorted(statuses - self.wrong_statuses):
-            kind = CAUSES[status]
+            known = self.present | self.ended
+            kind = next((one for one in causes(status) if (one, ip) in known), None)
             ended = self.ended.get((kind, ip))
             if (kind, ip) in self.present or (ended and ended.hours <= EXPECTED[kind].end_within):
                 continue

@@ -4,7 +4,7 @@ An incident begins just before a scan, so ipam hears of its hosts before the nex
 """
 import functools
 
-from company.layout import BRANCH, BUILDS, DAY, LAB, OFFICE, OFFICE_6, WEB, WEB_6, WEEK
+from company.layout import BRANCH, BUILDS, DAY, LAB, OFFICE, OFFICE_6, WEB, WEB_6, WEEK, WIFI
 from company.world import Host
 
 # Every incident happens once in each period.
@@ -17,7 +17,7 @@ class Incidents:
         brief = [*((self.unrecorded_host, network)
                    for network in (OFFICE, OFFICE_6, LAB, BUILDS, WEB_6, BRANCH)),
                  (self.duplicate, OFFICE, 'server'), (self.duplicate, OFFICE_6, 'server'),
-                 (self.duplicate, OFFICE, 'client'),
+                 (self.duplicate, OFFICE, 'client'), *[(self.duplicate, WIFI, 'client')] * 3,
                  (self.released_but_running, True), (self.released_but_running, False)]
         long = [(self.dead_server, network) for network in (OFFICE, WEB, WEB_6, BRANCH)]
         self.planned = [(0, self.load_balancer)]
@@ -57,8 +57,9 @@ class Incidents:
     def duplicate(self, network, role):
         world, owner = self.world, self.choose(network, role)
         intruder = world.plug_in(Host(network, owner.ip, world.new_mac(), is_in_incident=True))
-        world.after(3 * DAY, world.unplug, intruder)
-        world.after(3 * DAY, setattr, owner, 'is_in_incident', False)
+        hours = (3 if network.is_attached else 5) * DAY
+        world.after(hours, world.unplug, intruder)
+        world.after(hours, setattr, owner, 'is_in_incident', False)
 
     def released_but_running(self, answers_ping):
         host = self.choose(WEB, 'server')

@@ -22,6 +22,7 @@ class Network:
     pool: range = range(0)
     is_scanned: bool = True
     is_attached: bool = False
+    has_reserved_hosts: bool = False  # Its hosts with recorded MAC addresses use DHCP.
 
     @functools.cached_property
     def prefix(self):
@@ -38,7 +39,8 @@ class Network:
 
 
 NETWORKS = (
-    OFFICE := Network('Office', 'campus', '10.1.0.0/26', 8, range(36, 63), is_attached=True),
+    OFFICE := Network('Office', 'campus', '10.1.0.0/26', 8, range(36, 63), is_attached=True,
+                      has_reserved_hosts=True),
     OFFICE_6 := Network('Office IPv6', 'campus', '2001:db8:1::/64', 4, is_attached=True),
     # The router of this network answers every ARP request.
     LAB := Network('Lab', 'campus', '10.1.1.0/27', 4, is_attached=True),
@@ -46,7 +48,7 @@ NETWORKS = (
     WIFI_6 := Network('Wi-Fi IPv6', 'campus', '2001:db8:1:2::/64', 0, range(0x1000, 0x10000),
                       is_scanned=False),
     GUESTS := Network('Guests', 'campus', '10.1.3.0/26', 2, range(30, 50), is_scanned=False),
-    BUILDS := Network('Builds', 'datacenter', '10.2.0.0/25', 3),
+    BUILDS := Network('Builds', 'datacenter', '10.2.0.0/25', 3, has_reserved_hosts=True),
     MONTHLY := Network('Databases', 'datacenter', '10.2.1.0/25', 10),
     DAILY := Network('Customers', 'datacenter', '10.2.2.0/25', 84, is_scanned=False),
     WEB := Network('Web', 'datacenter', '10.2.3.0/26', 8),

@@ -1,5 +1,5 @@
 """The ordinary life of the company, in which nothing deserves a warning."""
-from company.dhcp import create_pools
+from company.dhcp import create_pools, renew_reserved_leases
 from company.layout import (BUILDS, DAILY, DAY, LAB, MONTH, MONTHLY, NETWORKS, OFFICE, OFFICE_6,
                             WEB, WEB_6, WEEK)
 from company.wire import SCANNER_MAC
@@ -24,6 +24,7 @@ class Life:
         self.pools = create_pools(world)
         self.leased = []  # These hosts end before the next round, and let their leases expire.
         world.after(-1, self.found_company)
+        world.after(2 * DAY, self.change_servers)
         world.after(world.random.randrange(8, 30) * DAY, self.lose_branch_router)
 
     def found_company(self):
@@ -44,6 +45,15 @@ class Life:
             self.team.install(network)
         self.world.after(interval - self.world.now % DAY, self.grow, network)
 
+    def change_servers(self) -> None:
+        """Each week, two servers get new hardware and one gets a new address."""
+        world, choose = self.world, self.world.random.choice
+        for change, network in ((self.team.replace, choose((OFFICE, OFFICE_6))),
+                                (self.team.replace, choose((WEB, BUILDS))),
+                                (self.team.move, choose((OFFICE, WEB, WEB_6, BUILDS)))):
+            change(choose(world.hosts(network, 'server')))
+        world.after(WEEK + choose((-2, 2)), self.change_servers)
+
     def lose_branch_router(self):
         self.world.unreachable_sites.add('branch')
         self.world.after(WEEK, self.world.unreachable_sites.remove, 'branch')
@@ -61,6 +71,7 @@ class Life:
         world.do_what_is_due()
         for pool in self.pools:
             pool.pass_time(hours)
+        renew_reserved_leases(world)
         self.change_temporary_addresses()
 
     def start_job(self, network):

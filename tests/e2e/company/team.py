@@ -1,4 +1,6 @@
 """What the company's staff do with ipam. Each allocation is checked against the truth."""
+import dataclasses
+
 from company.layout import NETWORKS, PARENTS
 from company.world import Host
 from harness import check_equal
@@ -26,6 +28,7 @@ class Team:
         host = Host(network, '', world.new_mac(), world.random.random() < 0.8, role)
         if world.random.random() < 0.5:
             fields['mac'] = host.mac
+            host.uses_dhcp = network.has_reserved_hosts
         if not self.allocate(host, fields):
             host.ip = world.vacant(network)[0]
             self.record(host, **fields)
@@ -56,6 +59,24 @@ class Team:
     def release(self, host):
         self.product.client.post(f'/allocations/{host.allocation}/release', {}, expect=204)
         del self.world.records[host.ip]
+
+    def replace(self, host: Host) -> None:
+        successor = dataclasses.replace(host, mac=self.world.new_mac())
+        self.product.env.ipam('allocation', 'edit', host.allocation, '--mac', successor.mac)
+        self.world.unplug(host)
+        self.world.records[host.ip] = self.world.plug_in(successor)
+
+    def move(self, host: Host) -> None:
+        """Gives the host the next free address of its network."""
+        world, product = self.world, self.product
+        product.env.ipam('move', host.ip, '--to', host.network.cidr)
+        newest = max(product.get('/allocations'), key=lambda one: int(one['id'].split('-')[1]))
+        moved = dataclasses.replace(host, ip=newest['ip'], allocation=newest['id'])
+        if moved.ip in world.running:
+            self.verdict.add('allocations of used addresses', moved.ip)
+        world.unplug(host)
+        del world.records[host.ip]
+        world.records[moved.ip] = world.plug_in(moved)
 
     def retire(self, host):
         self.world.unplug(host)

@@ -17,6 +17,7 @@ class Host:
     # 'gateway', 'scanner', a DHCP 'client' and a 'temporary' IPv6 address.
     role: str = 'server'
     allocation: str = ''
+    uses_dhcp: bool = False  # A recorded host gets its address from a DHCP reservation.
     is_in_incident: bool = False  # Ordinary life leaves such a host alone.
 
 
@@ -27,6 +28,7 @@ class World:
         self.running = {}  # The hosts at each address that is in use.
         self.records = {}  # The host for which each address is allocated.
         self.departed = {}  # The last host that left each address, and when it did.
+        self.reserved_leases = {}  # The host and the end of each lease outside the pools.
         self.unreachable_sites = set()
         self.agenda, self.order = [], itertools.count()
         for network in NETWORKS:
@@ -67,7 +69,8 @@ class World:
                  if ip not in self.running}
         for ip, hosts in self.running.items():
             if len(hosts) > 1:
-                found['duplicate', ip] = hosts[0].network
+                network = hosts[0].network
+                found['duplicate' if network.is_attached else 'routed duplicate', ip] = network
             elif ip not in self.records and hosts[0].role in ('server', 'job'):
                 found['unrecorded', ip] = hosts[0].network
         return found

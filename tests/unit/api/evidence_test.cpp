@@ -39,6 +39,10 @@ struct Office : World {
     return text_at(send("allocations", entry("", host, mac, R"(,"network_id":"net-1")" + more)),
                    "id");
   }
+  void edit(const std::string& target, const std::string& body) {
+    const http::Response response = perform(api::route(patch(target, body), api::Caller(), now));
+    REQUIRE_MESSAGE(response.status == 200, response.body);
+  }
   void release(const std::string& id) { send("allocations/" + id + "/release", "{}"); }
   http::Response report(const Entries& hosts, std::string_view more = "") {
     return send("observations", fmt::format(R"({{"hosts":[{}]{}}})", fmt::join(hosts, ","), more));
@@ -94,6 +98,14 @@ TEST_CASE("the trace of a host that has left withholds its address until a later
           if (other != kind) office.scan_without_hosts(other);
         CHECK(office.withheld() == 1);
         office.scan_without_hosts(kind);
+        if (kind == "lease") {
+          CHECK(office.withheld() == 1);
+          office.wait(1);
+          office.report({entry(kind, 1, 1, partial)}, R"(,"damaged":true)");
+          office.scan_without_hosts("cache");
+          CHECK(office.withheld() == 1);
+          office.report({entry(kind, 1, 1, partial)});
+        }
         CHECK(office.withheld() == 0);
         CHECK(office.events() == 0);
       }
@@ -117,7 +129,7 @@ TEST_CASE("only a reply, a late cache entry or another device makes a released a
       for (int round = 0; round < 2; ++round) office.report({entry(one.evidence, 2, one.mac)});
       CHECK(office.seen(2) == (one.is_unknown ? "unknown" : "reserved"));
       CHECK(office.events() == (one.is_unknown ? 1 : 0));
-      office.wait(1);
+      office.wait(one.evidence == "lease" ? 2 : 1);
       for (const char* kind : {"reply", "cache", "lease"}) office.scan_without_hosts(kind);
       CHECK(office.withheld() == (one.is_unknown ? 1 : 0));
     }
@@ -179,6 +191,7 @@ TEST_CASE("a scan does not free an expired host whose lease began on an earlier 
   for (int day = 0; day < 2; ++day) office.wait(1);
   office.scan_without_hosts("reply");
   CHECK(office.withheld() == 1);
+  office.wait(1);
   office.scan_without_hosts("lease");
   CHECK(office.withheld() == 0);
 }
@@ -249,8 +262,10 @@ TEST_CASE("the clients of a pool succeed each other") {
       office.report({entry(first, 100, 2, R"(,"hostname":"first")")});
       office.report({entry(second, 100, 3, R"(,"hostname":"second")")});
       if (std::string_view(second) != "cache") office.report({entry("cache", 100, 2)});
-      if (std::string_view(second) == "reply") office.report({entry("lease", 100, 2)});
+      if (std::string_view(second) == "reply" && std::string_view(first) != "lease")
+        office.report({entry("lease", 100, 2)});
       CHECK(office.seen(100, "hostname") == "second");
+      office.report({entry("lease", 100, 3)});
       CHECK(office.seen(100) == "reserved");
       CHECK(office.events() == 0);
     }
@@ -270,6 +285,146 @@ TEST_CASE("two replies to one scan are a conflict in a pool, until a later scan 
     CHECK(office.seen(100) == "reserved");
     CHECK(office.events() == 1);
   }
+}
+
+TEST_CASE("a device beside a confirmed lease is one conflict, which ends after it has left") {
+  for (const bool is_intruder_first : {false, true})
+    for (const int in_between : {2, 3})
+      for (const std::string_view ending : {"intruder", "client", "both asleep"}) {
+        INFO(fmt::format("{}, {}, {}", is_intruder_first, in_between, ending));
+        Office office;
+        if (is_intruder_first) office.report({entry("cache", 100, 3)});
+        for (int day = 0; day < 7; ++day) {
+          for (const int mac : {in_between, 3, in_between}) {
+            office.report({entry("lease", 100, 2, partial)});
+            office.report({entry("reply", 100, 0), entry("cache", 100, mac)});
+          }
+          CHECK(office.seen(100) == (is_intruder_first && day < 2 ? "reserved" : "conflict"));
+          office.wait(1);
+        }
+        for (int day = 0; day < 4; ++day) {
+          if (ending == "both asleep") office.scan_without_hosts("cache");
+          else office.report({entry("cache", 100, ending == "client" ? 3 : 2)});
+          if (ending != "client") office.report({entry("lease", 100, 2, partial)});
+          office.wait(1);
+        }
+        CHECK(office.seen(100) == "reserved");
+        CHECK(office.events() == 1);
+      }
+}
+
+TEST_CASE("the old entry of a second router disputes no lease") {
+  Office office;
+  for (int round = 0; round < 2; ++round) {
+    office.report({entry("lease", 100, 2, partial)});
+    office.report({entry("cache", 100, 2), entry("cache", 100, 3)});
+  }
+  CHECK(office.events() == 0);
+}
+
+TEST_CASE("a replaced device is a conflict only if it answers after its successor") {
+  for (const int recorded : {0, 2})
+    for (const char* kind : {"reply", "cache", "lease"})
+      for (const bool lingers : {false, true}) {
+        INFO(fmt::format("{}, {}, {}", recorded, kind, lingers));
+        Office office;
+        const std::string id = office.allocate(2, recorded);
+        office.report({entry(kind, 2, 2)});
+        office.edit("allocations/" + id, R"({"mac":"02:00:00:00:00:03"})");
+        CHECK(office.seen(2) == (recorded != 0 ? "ok" : "mismatch"));
+        if (lingers) office.report({entry(kind, 2, 2)});
+        office.report({entry(kind, 2, 3)});
+        office.report({entry("lease", 2, 2), entry("cache", 2, 2)});
+        CHECK(office.seen(2) == "ok");
+        CHECK(office.events() == 0);
+        office.report({entry("reply", 2, 2)});
+        CHECK(office.events() == 1);
+      }
+}
+
+TEST_CASE("an undone replacement is planned too, but both devices in one scan are a conflict") {
+  for (const bool do_both_answer : {false, true}) {
+    Office office;
+    office.edit("allocations/" + office.allocate(2, 2), R"({"mac":"02:00:00:00:00:03"})");
+    const ipam::Revision edited = office.revision();
+    office.report({entry("reply", 2, 3)});
+    office.send(fmt::format("revisions/{}/undo", edited.value()), "{}");
+    office.report({entry("reply", 2, do_both_answer ? 3 : 2), entry("reply", 2, 2)});
+    CHECK(office.seen(2) == (do_both_answer ? "conflict" : "ok"));
+  }
+}
+
+TEST_CASE("a moved host or a former client is unknown only if it stays without a lease") {
+  for (const std::string_view change : {"move", "release first", "smaller pool", "no pool"})
+    for (const int lease_days : {0, 5})
+      for (const bool stays : {false, true}) {
+        INFO(fmt::format("{}, {}, {}", change, lease_days, stays));
+        Office office;
+        const int host = change.ends_with("pool") ? 100 : 2;
+        if (host == 2) office.allocate(2, 2);
+        office.report({entry("reply", host, 2)});
+        Entries move{entry("", 3, 2, R"(,"op":"allocation.create","network_id":"net-1")"),
+                     R"({"op":"allocation.release","id":"alloc-1"})"};
+        if (change == "release first") std::swap(move[0], move[1]);
+        if (host == 2)
+          office.send("transactions",
+                      fmt::format(R"({{"operations":[{}]}})", fmt::join(move, ",")));
+        else
+          office.edit("networks/net-1/reservations/res-1",
+                      change == "no pool" ? R"({"start":"10.0.0.109","tags":[]})"
+                                          : R"({"start":"10.0.0.105"})");
+        for (int day = 0; day < lease_days + 4; ++day) {
+          if (day <= lease_days + 1) CHECK(office.seen(host) == "reserved");
+          if (day <= lease_days || stays) office.report({entry("reply", host, 2)});
+          else office.scan_without_hosts("reply");
+          if (day < lease_days) office.report({entry("lease", host, 2, partial)});
+          else office.scan_without_hosts("lease");
+          office.wait(1);
+        }
+        CHECK(office.seen(host) == (stays ? "unknown" : "reserved"));
+        CHECK(office.events() == (stays ? 1 : 0));
+        office.wait(26);
+        office.scan_without_hosts("reply");
+        CHECK(office.withheld() == 1);
+      }
+}
+
+TEST_CASE("the network cards in more_macs are one host") {
+  Office office;
+  const std::string id = office.allocate(2, 2);
+  const Entries cards{entry("reply", 2, 3), entry("reply", 2, 2)};
+  office.report(cards);
+  CHECK(office.seen(2) == "conflict");
+  office.edit("allocations/" + id,
+              R"({"metadata":{"more_macs":"02-00-00-00-00-03, none 0200.0000.0004"}})");
+  CHECK(office.seen(2) == "ok");
+  for (const Entries& hosts : {cards, Entries{entry("cache", 2, 4)}}) {
+    office.wait(1);
+    office.report(hosts);
+    CHECK(office.seen(2) == "ok");
+  }
+  SUBCASE("another device is still a conflict") {
+    office.report({entry("reply", 2, 5)});
+    CHECK(office.events() == 2);
+  }
+  SUBCASE("all cards depart") {
+    office.release(id);
+    office.report({entry("cache", 2, 4)});
+    CHECK(office.seen(2) == "reserved");
+    CHECK(office.events() == 1);
+  }
+}
+
+TEST_CASE("command version 7 knows of no replacement and no disputed lease") {
+  Office office;
+  office.version = office.rules = 7;
+  const std::string id = office.allocate(2, 2);
+  office.report({entry("reply", 2, 2), entry("lease", 100, 4)});
+  office.edit("allocations/" + id, R"({"mac":"02:00:00:00:00:03"})");
+  office.report({entry("reply", 2, 3), entry("cache", 100, 5)});
+  office.report({entry("lease", 100, 4)});
+  CHECK(office.seen(2) == "conflict");
+  CHECK(office.seen(100) == "reserved");
 }
 
 TEST_CASE("a pool keeps the peaks of two days, and leases take precedence over scans") {
