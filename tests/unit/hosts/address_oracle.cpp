@@ -228,6 +228,11 @@ void AddressOracle::end_host(const Step& step, const Lineage& lineage,
   if (end > step.now) throw Violation("host lost its address", title_of(allocation));
   leases_.erase(allocation.id);
   for (const Spot& spot : step.before.spots_of(allocation)) {
+    if (is_undone && may_skip_quarantine(step, allocation)) {
+      // check() ends this wait if the pool stays.
+      pool_quarantines_[spot] = {end + quarantine_ms(step, spot)};
+      continue;
+    }
     quarantines_[spot] = {end + quarantine_ms(step, spot), host,
                           allocation.extras.value_or_default().owner, identity_of(allocation)};
     if (is_released) observations_.erase(spot);

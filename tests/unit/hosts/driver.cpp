@@ -357,6 +357,8 @@ bool Driver::exchange(const http::Request& request, const api::Caller& caller, c
   }
   const ipam::Revision revision = server_.world().revision();
   scene_.writes.push_back({revision, before, scene_.plan});
+  if (judged.is_import && ipam::rules_of(server_.world().version).imports_spare_pools)
+    scene_.writes.back().imported_at = server_.world().now;
   note(fmt::format("{} -> revision {}{}", line, revision.value(),
                    difference(*before, *scene_.plan)));
   return true;

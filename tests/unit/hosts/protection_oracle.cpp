@@ -228,7 +228,8 @@ class Comparison {
         demand_warning("quarantine period left with other hosts");
     }
     if (step_.intent.undoes && has_lost_host() && after_.period_seconds > 0 &&
-        after_.quarantine.ends_at <= step_.now)
+        after_.quarantine.ends_at <= step_.now &&
+        !(after_.is_pooled && may_skip_quarantine(step_, *before_.holder)))
       demand_warning("address freed without a quarantine");
     if (!has_lost_quarantine(step_, before_, after_)) return;
     if (later_home_ != nullptr && !is_back_in_pool(before_, after_))

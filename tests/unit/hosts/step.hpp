@@ -9,6 +9,7 @@
 #include <optional>
 #include <stdexcept>
 
+#include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/addresses/overrides.hpp"
 #include "plan.hpp"
 #include "warnings.hpp"
@@ -31,6 +32,7 @@ struct PastWrite {
   ipam::Revision revision;
   std::shared_ptr<const Plan> before;
   std::shared_ptr<const Plan> after;
+  std::optional<ipam::TimeMs> imported_at = {};  // Set if the write is an import.
 };
 
 using AllocationTest = std::function<bool(const ipam::Allocation&)>;
@@ -117,6 +119,20 @@ inline Spot followed(const Step& step, Spot spot) {
   const ipam::Network* const later = home ? lookup(step.after.networks, home->id) : nullptr;
   if (later != nullptr && later->prefix.contains(spot.address)) spot.vrf = later->vrf;
   return spot;
+}
+
+// An undo may return an imported host without a MAC address to its DHCP pool at once, unless the
+// host has changed since the import or had come back from a quarantine.
+inline bool may_skip_quarantine(const Step& step, const ipam::Allocation& host) {
+  const auto& undone = step.intent.undoes;
+  if (!undone || !undone->imported_at || host.revision != undone->revision || ipam::mac_of(host))
+    return false;
+  return std::ranges::all_of(step.before.spots_of(host), [&](const Spot& spot) {
+    const Protection now = step.before.protection_of(spot);
+    const ipam::Quarantine earlier = undone->before->protection_of(spot).quarantine;
+    return now.is_pooled && now.is_usable && !now.is_gateway &&
+           (!earlier.allocation_id || earlier.ends_at <= *undone->imported_at);
+  });
 }
 
 // Maps the id of a restored object to its original id. An undo gives each restored object a new id.

@@ -8,8 +8,12 @@ namespace hosts {
 Warnings::Warnings(const http::Response& response, const boost::json::value& body) {
   for (const http::Header& header : response.headers)
     if (header.name == "Warning") read(header.value);
-  if (body.is_object() && body.get_object().contains("warnings"))
-    read(boost::json::serialize(body.at("warnings")));
+  if (!body.is_object() || !body.get_object().contains("warnings")) return;
+  for (const boost::json::value& warning : body.at("warnings").as_array()) {
+    // The warning about a shared pool names all of its addresses, but excuses no loss.
+    const std::string text = boost::json::serialize(warning);
+    if (text.find("hosts without a MAC address") == text.npos) read(text);
+  }
 }
 
 bool Warnings::names(const ipam::Address& address) const {
