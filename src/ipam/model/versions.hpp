@@ -158,6 +158,8 @@ struct Rules {
   bool discovery_follows_devices = version >= 8;
   // An import warns of hosts without MAC addresses in DHCP pools, and its undo frees them at once.
   bool imports_spare_pools = version >= 8;
+  // Earlier versions give an imported subnet its parent's value even if the row clears it.
+  bool cleared_cells_inherit_nothing = version >= 8;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
