@@ -10,6 +10,7 @@
 #include "ipam/model/catalog/field_values.hpp"
 #include "ipam/rules/fields/inheritance.hpp"
 #include "ipam/rules/imports/cells.hpp"
+#include "ipam/rules/imports/derived_fields.hpp"
 
 namespace ipam {
 namespace {
@@ -276,7 +277,8 @@ Outcome decide_with_fields(Decision& decision, const CommandBody& body) {
   return outcome;
 }
 
-std::optional<CommandBody> with_values_of_parent(Decision& decision, const CommandBody& row) {
+std::optional<CommandBody> with_values_of_parent(Decision& decision, const CommandBody& row,
+                                                 const RowTerms& terms) {
   if (!std::holds_alternative<CreateNetwork>(row) || !decision.rules.new_objects_inherit_fields)
     return std::nullopt;
   const GivenValues given = values_given_in(row);
@@ -284,6 +286,14 @@ std::optional<CommandBody> with_values_of_parent(Decision& decision, const Comma
   MetadataPatch copies;
   inherit_values(decision, row, given.id.kind, given.entries != nullptr ? *given.entries : none,
                  given.entries_max, copies);
+  // The next import of the same file would remove a copy that the row clears. A field that cannot
+  // do without its copy keeps it, because a strict import would fail otherwise.
+  if (decision.rules.cleared_cells_inherit_nothing)
+    for (const CustomField* const field : decision.plan.catalog().custom_fields(given.id.kind))
+      if ((!field->is_required || !field->default_value.empty()) &&
+          (has_field(terms.resets, "metadata") ||
+           has_field(terms.resets, "metadata." + field->key)))
+        copies.entries.erase(field->key);
   if (copies.entries.empty()) return std::nullopt;
   return with_corrections(row, copies);
 }

@@ -17,7 +17,8 @@ namespace ipam {
 Outcome decide_with_fields(Decision& decision, const CommandBody& body);
 
 // Returns a copy of an imported row with the values that its new subnet inherits, if there are any.
-std::optional<CommandBody> with_values_of_parent(Decision& decision, const CommandBody& row);
+std::optional<CommandBody> with_values_of_parent(Decision& decision, const CommandBody& row,
+                                                 const RowTerms& terms);
 
 // Returns a copy of an imported row with normalized values, or nullopt if it needs none. `held` is
 // the row's object before the import, if it exists.

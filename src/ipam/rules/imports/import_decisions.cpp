@@ -98,7 +98,8 @@ Outcome decide_row(Decision& decision, const CommandBody& body, const RowTerms& 
   if (auto error = check_limits(body, decision.version)) return *std::move(error);
   if (std::holds_alternative<CreateNetwork>(body)) {
     const auto completed =
-        is_new_subnet(decision, terms) ? with_values_of_parent(decision, body) : std::nullopt;
+        is_new_subnet(decision, terms) ? with_values_of_parent(decision, body, terms)
+                                       : std::nullopt;
     const CommandBody& row = completed ? *completed : body;
     const auto& network = std::get<CreateNetwork>(row);
     if (network.quarantine_seconds == 0 || age == RowAge::stated) return decision.decide_any(row);
