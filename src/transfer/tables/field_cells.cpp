@@ -105,6 +105,9 @@ void FieldCells::add_cell(std::size_t index, const TableColumn& column, const st
 
   const bool is_export = dialect_ == TableDialect::ipam_export;
   const auto entry = std::ranges::find(entries, name, &Field::name);
+  if (is_export && field.name == "metadata.mac" &&
+      (entry == entries.end() || entry->value != field.value))
+    field.value = read_mac(field.value).value_or(field.value);
   if (entry == entries.end()) {
     // In an export, the user may have removed the entry rather than filled the cell.
     if (is_export && is_exported && !cell.empty())
