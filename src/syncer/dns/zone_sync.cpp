@@ -451,9 +451,6 @@ bool ZoneSync::repeats_failed_update() const {
 // update, the TSIG key and the zone are fine, and individual records are the cause.
 void ZoneSync::take_rejected(const std::string& error, std::string_view cause, Now now) {
   if (batch_.refreshes_until) return take_refresh(false);
-  if (batch_.records == 0 && error.find("SERVFAIL") != std::string::npos)
-    return fail(error + ". Check the server's log, and check that it can write the zone. BIND "
-                        "needs the zone file in a writable directory, such as /var/lib/bind", now);
   if (batch_.records == 0)
     return fail(error + ". Check the server's log, and check that the key or account may "
                         "update A, AAAA, CNAME, PTR and TXT records in the zone", now);
