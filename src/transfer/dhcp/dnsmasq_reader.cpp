@@ -177,13 +177,16 @@ class DnsmasqParser {
 
   void warn_of_losses(const std::string& address, const std::string& macs,
                       const std::string& settings, std::uint64_t number) {
-    const std::string lost = split_dnsmasq_settings(settings).lost;
+    const DnsmasqSettings split = split_dnsmasq_settings(settings);
+    const char* const remedy = split.loses_tags
+                                   ? "set each tag with a line dhcp-mac=set:TAG,MAC instead"
+                                   : "check that its MAC address identifies the host";
     if (macs.empty())
       findings_.warn(number, fmt::format("{} has no MAC address, so `ipam dhcp sync` would leave "
                                          "the host out: add one to its allocation", address));
-    else if (!lost.empty())
-      findings_.warn(number, fmt::format("`ipam dhcp sync` would leave out {} of {}: check that "
-                                         "its MAC address identifies the host", lost, address));
+    else if (!split.lost.empty())
+      findings_.warn(number, fmt::format("`ipam dhcp sync` would leave out {} of {}: {}",
+                                         split.lost, address, remedy));
   }
 
   void add_host(Host host, const std::string& text, std::uint64_t number) {

@@ -53,8 +53,9 @@ std::string dnsmasq_values(std::string& out, const ipam::Allocation& allocation)
   DnsmasqSettings settings = split_dnsmasq_settings(found->second);
   if (!settings.lost.empty())
     out += fmt::format("{}{} of {}: ipam does not export such values. Remove them from the "
-                       "metadata key dnsmasq.\n",
-                       left_out_comment, settings.lost, ipam::to_string(allocation.first));
+                       "metadata key dnsmasq{}.\n",
+                       left_out_comment, settings.lost, ipam::to_string(allocation.first),
+                       settings.loses_tags ? ", and set tags with dhcp-mac in dnsmasq.conf" : "");
   return std::move(settings.kept);
 }
 

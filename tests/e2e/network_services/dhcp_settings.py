@@ -204,14 +204,19 @@ def dhcp_hosts_keep_their_own_options_in_dnsmasq(env: Environment) -> None:
                              f'dhcp-host={mac(13)},10.77.0.13,ignore\n'
                              'dhcp-host=laptop,10.77.0.14\n')
     imported = env.ipam('import', 'former.conf', '--strict')
-    for loss in ('id:till of 10.77.0.12', '10.77.0.14 has no MAC address'):
+    for loss in ('id:till of 10.77.0.12', '10.77.0.14 has no MAC address',
+                 'set:camera of 10.77.0.11: set each tag with a line dhcp-mac='):
         check(loss in imported.stdout + imported.stderr, f'the import omits "{loss}"')
     add_host(client, 15, metadata={'dnsmasq': f'10.77.0.11,{mac(16)},set:a #b,name'})
     lab.write(lab.file, env.ipam('export', '--format', 'dnsmasq').stdout)
     check(f'\n{mac(15)},10.77.0.15\n' in lab.read(lab.file), 'unknown values were exported')
-    sync = lab.start_dnsmasq('10.77.0.100,10.77.0.101', '--dhcp-option=tag:camera,3')
+    sync = lab.start_dnsmasq('10.77.0.100,10.77.0.101', '--dhcp-option=tag:camera,3',
+                             f'--dhcp-mac=set:camera,{mac(11)}')
     check('left out id:till' in env.ipam(*sync, '--once').stderr, 'no warning of the identifier')
     lab.write('bound.sh', '#!/bin/sh\n[ "$1" != bound ] || echo "$ip ${router:--} $lease"\n')
     check_equal(lab.lease(mac(11)), '10.77.0.11 - 2700', 'the camera')
     check_equal(lab.lease(mac(12)), '10.77.0.12 10.77.0.1 3600', 'an ordinary host')
     check_equal(lab.lease(mac(13), 1), '', 'the ignored host')
+    add_host(client, 17)
+    says(env.ipam(*sync, '--once'), 'reloaded')
+    check_equal(lab.lease(mac(11)), '10.77.0.11 - 2700', 'the camera after a reload')
