@@ -137,21 +137,25 @@ class Machine:
         """Runs the shell blocks of a document, and returns the number of outputs compared."""
         steps = STEP.findall(text)
         for commands, expected in steps:
-            output = self._run_block(commands)
+            output = self.run_block(commands)
             if expected and commands.startswith(('dig ', 'cat ')):  # The services need a moment.
                 wait_until(f'{commands} prints {expected}', lambda: matches(
-                    expected, self._run_block(commands)))
+                    expected, self.run_block(commands)))
             elif expected:
                 check(matches(expected, output), f'{commands}printed\n{output}and not\n{expected}')
         return sum(bool(expected) for _, expected in steps)
 
-    def _run_block(self, commands):
+    def run_block(self, commands):
         output = ''
         for part in SYSTEM_COMMAND.split(commands):
             if part.startswith('systemctl '):
-                names = re.fullmatch(r'systemctl (?:enable --now|restart) (.*)', part)[1]
+                action, names = re.fullmatch(
+                    r'systemctl (enable --now|disable --now|restart) (.*)', part).groups()
                 for name in names.split():
-                    self.start(name)
+                    if action != 'enable --now' and name in self.services:
+                        self.services[name].stop()
+                    if action != 'disable --now':
+                        self.start(name)
             elif part and not part.startswith('apt-get install '):
                 output += self.env.run(['bash', '-e', '-c', part]).stdout
         return output
