@@ -160,6 +160,8 @@ struct Rules {
   bool imports_spare_pools = version >= 8;
   // Earlier versions give an imported subnet its parent's value even if the row clears it.
   bool cleared_cells_inherit_nothing = version >= 8;
+  // An import reports losses alike with and without tokens, and may omit a field with a default.
+  bool imports_name_every_loss = version >= 8;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
