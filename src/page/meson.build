@@ -8,6 +8,7 @@ page_files = files(
   '../../web/activity/released-text.js',
   '../../web/addresses/address-forms.js',
   '../../web/addresses/address-list.js',
+  '../../web/addresses/gateway-offer.js',
   '../../web/addresses/move.js',
   '../../web/addresses/observations.js',
   '../../web/addresses/paste.js',

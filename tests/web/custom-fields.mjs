@@ -2,8 +2,8 @@
 // table that the tests of the API and the CLI also use.
 import {readFileSync} from 'node:fs';
 import {api, check, flow, heading, live, servers} from './browser.mjs';
-import {checkAccessible, checkEqual, checkFitsPhone, dialog, enter, listedIn, pane, pick, press,
-  submit, untilEqual} from './steps.mjs';
+import {checkAccessible, checkEqual, checkFitsPhone, dialog, enter, exported, listedIn, pane, pick,
+  press, submit, untilEqual} from './steps.mjs';
 
 const table = JSON.parse(readFileSync(servers.fieldValues, 'utf8'));
 const kinds = ['network', 'allocation', 'reservation', 'vlan'];
@@ -337,3 +337,19 @@ await flow('a key in use becomes an inherited field', async (page) => {
   await page.locator('.search input').fill('inside');
   await page.getByRole('option', {name: 'Firewall zone: inside'}).waitFor();
 }, at('system/fields'));
+
+await api('networks', {cidr: '10.20.0.0/16'});
+await api('allocations', {cidr: '10.20.3.0/24', hostname: 'heir'});
+await api('allocations', {cidr: '10.20.3.0/24', hostname: 'own', metadata: {fw_zone: 'dmz'}});
+
+await flow('tables show inherited values and sort by them, but do not export them', async (page) => {
+  const table = page.locator('[data-table=addresses]');
+  const inherited = () => table.getByTitle('Inherited from the network').allTextContents();
+  await untilEqual(inherited, ['inside']);
+  await goTo(page, 'addresses/10.20.0.0/16');
+  await untilEqual(inherited, ['dmz', 'inside']);
+  await press(table, 'Firewall zone');
+  await listedIn(table, ['10.20.0.1', '10.20.3.2', '10.20.3.1']);
+  const file = String(await exported(table, 'CSV file'));
+  checkEqual(file.match(/dmz|inside/g), ['dmz']);
+}, at('addresses/10.20.3.0/24'));

@@ -1,6 +1,6 @@
 // Moves, bulk changes and imports show what they will do before they do it.
 import {api, check, flow, heading} from './browser.mjs';
-import {checkAccessible, checkEqual, dialog, enter, pick, press, submit} from './steps.mjs';
+import {checkAccessible, checkEqual, dialog, enter, pane, pick, press, submit} from './steps.mjs';
 
 const vrf = 'previews';
 const at = (cidr, more = '') => ({hash: `#/vrf/${vrf}/net/${cidr}${more}`});
@@ -111,3 +111,54 @@ await flow('the import preview shows new values and complete menus', async (page
   check(!isCut, 'the name of the field is cut');
   await submit(page, 'Cancel');
 }, at(from.cidr));
+
+const [single, pasted, moved, raced, ...exempt] = await api('transactions', {operations: [
+  ...['10.62.1.0/24', '2001:db8:62::/64', '10.62.3.0/24', '10.62.4.0/24', '10.62.5.0/30'].map(
+      (cidr) => ({cidr})), {cidr: '10.62.6.0/24', pool: true},
+].map((one) => ({op: 'network.create', vrf, ...one}))});
+const record = (page, ip) => press(dialog(page), `Record ${ip} as the gateway`);
+const gatewayOf = async ({id}) => (await api(`networks/${id}`)).gateway;
+
+await flow('an allocation and a move offer to record the gateway first', async (page) => {
+  await press(pane(page), 'Allocate 10.62.1.1');
+  await dialog(page).getByText('This subnet has no gateway').waitFor();
+  await checkAccessible(page, 'dialog');
+  await enter(dialog(page), {Hostname: 'first'});
+  await record(page, '10.62.1.1');
+  await submit(page, 'Allocate 10.62.1.2');
+  await press(page.getByRole('complementary'), 'Move');
+  await enter(dialog(page), {'New address': moved.cidr});
+  await record(page, '10.62.3.1');
+  await shown(page, 'first 10.62.1.2 → 10.62.3.2');
+  await submit(page, 'Move');
+  checkEqual([await gatewayOf(single), await gatewayOf(moved)], ['10.62.1.1', '10.62.3.1']);
+}, at(single.cidr));
+
+await flow('pasted hosts get a new preview after the gateway is recorded', async (page) => {
+  await pick(pane(page), 'Paste hosts');
+  await enter(dialog(page), {Hosts: 'one'});
+  await press(dialog(page), 'Preview');
+  await record(page, '2001:db8:62::1');
+  await press(dialog(page), 'Preview');
+  await submit(page, 'Allocate');
+  checkEqual((await holder('2001:db8:62::2')).hostname, 'one');
+}, at(pasted.cidr));
+
+await flow('the offer replaces no gateway, and spares links and pools', async (page) => {
+  await press(pane(page), 'Allocate 10.62.4.1');
+  const notice = dialog(page).getByText('This subnet has no gateway');
+  await notice.waitFor();
+  await api(`networks/${raced.id}`, {gateway: '10.62.4.254'}, 'PATCH');
+  await record(page, '10.62.4.1');
+  await notice.waitFor({state: 'detached'});
+  checkEqual(await gatewayOf(raced), '10.62.4.254');
+  checkEqual(await page.evaluate(async (networks) => {
+    const main = document.querySelector('script[type=module]').src;
+    const {gatewayOffer} = await import(new URL('addresses/gateway-offer.js', main));
+    return Promise.all(networks.map(async (one) =>
+      Boolean(await gatewayOffer(one, [one.cidr.replace(/0\/\d+/, '1')]))));
+  }, [raced, ...exempt]), [true, false, false]);
+  await submit(page, 'Cancel');
+  await page.keyboard.press('n');
+  await dialog(page).getByLabel('Gateway').waitFor();
+}, at(raced.cidr));

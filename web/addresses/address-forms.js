@@ -5,7 +5,8 @@ import {requiredBuiltIns} from '../core/custom-fields.js';
 import {hostName, localTime, make, networkName} from '../core/elements.js';
 import {nextAddressOf} from '../networks/network-columns.js';
 
-const {Objection, ask, form} = await screenOf('forms/dialogs');
+const [{Objection, ask, form}, {gatewayOffer}] =
+  await Promise.all([screenOf('forms/dialogs'), screenOf('addresses/gateway-offer')]);
 const {addressChoice, bodyOf, fullAddress, halves, invalid, labelField, more, patchOf, readOptional,
   tagsField, textField, withMetadata} = await screenOf('forms/fields');
 
@@ -193,12 +194,19 @@ export function allocate(network, ip) {
       throw error;
     }
   };
+  const preview = (/** @type {Values} */ values) => {
+    const next = network.strategy === 'sticky' ? network.stats?.first_available :
+      proposed || nextAddressOf(network);
+    return gatewayOffer(network, [values.ip || next], (changed) => {
+      [network, ip, proposed] = [changed, '', nextAddressOf(changed)];
+    });
+  };
   return ask('Allocate an address', 'Allocate', newFields([{name: 'ip', label: 'Address',
     isMono: true, value: ip || proposed, hint: (values) => (proposed && values.ip === proposed ?
       'This is the next free address.' : 'Leave empty for the next free address.')}],
   {name: 'count', label: 'Block size', type: 'number', hint: 'The number of adjacent addresses.'}),
   act, {said: allocated, subtitle: networkLine(network), derive: async () => ({ip: ip || proposed}),
-    object: (values) => (!values.count && parseAddress(values.ip) ? values.ip : '')});
+    preview, object: (values) => (!values.count && parseAddress(values.ip) ? values.ip : '')});
 }
 
 /**

@@ -4,6 +4,7 @@
 import {formatAddress, formatRange, lastOf, parseAddress, shortNumber, usableRange}
   from '../core/addresses.js';
 import {isPast, read, readNext, screenOf} from '../core/api.js';
+import {inheritedFields} from '../core/custom-fields.js';
 import {hostName, localTime, make, timeLeft} from '../core/elements.js';
 import {countStates, nameOfState} from '../map/map.js';
 import {prefixOfNetwork} from '../networks/network-columns.js';
@@ -21,12 +22,13 @@ const countedMax = 10_000;
 // A list that spans several networks is counted only if the server has at most this many
 // allocations.
 const wideCountedMax = 100_000;
+const networksPerRead = 50; // This keeps the URL and the filter short.
 const unfoldedMax = 64; // the maximum number of addresses that an expanded range lists at once
 
 /**
  * @typedef {import('../table/table.js').Row} Row
  * @typedef {Api.Allocation & {network?: string, vrf?: string,
- *   observation?: Api.Observation | null}} Listed
+ *   observation?: Api.Observation | null, outer?: Api.Network}} Listed
  * @typedef {{vrf: string, network: Api.Network | null}} Scope a VRF, or one of its networks. An
  *   empty `vrf` stands for all VRFs.
  */
@@ -129,6 +131,23 @@ async function hasManyAllocations() {
   return Number(newest?.id.split('-')[1]) > wideCountedMax;
 }
 
+/**
+ * Gives the hosts their networks, if there are fields to inherit from them.
+ * @param {Listed[]} hosts
+ * @param {Scope} scope
+ */
+async function addNetworks(hosts, {network}) {
+  if (inheritedFields().length === 0) return hosts;
+  const known = new Map(network ? [[network.id, network]] : []);
+  const ids = [...new Set(hosts.map((one) => one.network_id))].filter((id) => !known.has(id));
+  while (ids.length > 0) {
+    const filter = ids.splice(0, networksPerRead).map((id) => `id=${id}`).join(' ');
+    for (const one of (await read('networks', {filter})).data) known.set(one.id, one);
+  }
+  for (const one of hosts) one.outer = known.get(one.network_id);
+  return hosts;
+}
+
 export class AddressList {
   /**
    * @param {import('../map/map.js').AddressMap} map supplies the state of unallocated addresses
@@ -200,7 +219,7 @@ export class AddressList {
   async readSample() {
     const {scope, source: {path, query}} = this;
     /** @type {Listed[]} */
-    const sample = (await read(path, {...query, limit: pageSize})).data;
+    const sample = await addNetworks((await read(path, {...query, limit: pageSize})).data, scope);
     if (scope === this.scope) this.sample = sample;
     return sample;
   }
@@ -208,7 +227,7 @@ export class AddressList {
   /** @returns {import('../table/table.js').List} */
   list() {
     const {scope: {vrf, network}, observations, source} = this;
-    if (!observations) return source;
+    if (!observations) return {...source, join: (hosts) => addNetworks(hosts, {vrf, network})};
     // GET /addresses includes the observation of each allocation.
     const query = {vrf, within: network?.cidr};
     return {path: 'addresses', query,
@@ -216,6 +235,7 @@ export class AddressList {
         keep: (one) => !one.allocation_id},
       join: async (allocations, hosts) => {
         const reserved = await this.reserving;
+        await addNetworks(allocations, {vrf, network});
         return observations.join(allocations, hosts, (ip) => reasonOf(reserved, ip));
       }};
   }
@@ -277,6 +297,7 @@ export class AddressList {
     const [{data, next}, reserved] = await Promise.all([
       read(path, {...query, from: path === 'addresses' || !isWide(scope) ? from : '', limit}),
       this.reserving, this.mapped]);
+    await addNetworks(data, scope);
     const seen = await this.observations?.pageFrom(from) ?? {data: [], rest: ''};
     if (scope.network?.id !== this.scope.network?.id || scope.vrf !== this.scope.vrf ||
         from !== this.from) return;
@@ -291,7 +312,9 @@ export class AddressList {
     if (!this.next || this.isReading) return;
     this.isReading = true;
     const {allocations} = this;
-    const {data, next} = await readNext(this.next).finally(() => (this.isReading = false));
+    const {data, next} = await readNext(this.next)
+        .then(async (page) => ({...page, data: await addNetworks(page.data, this.scope)}))
+        .finally(() => (this.isReading = false));
     if (allocations === this.allocations) {
       [this.allocations, this.next] = [inOrder(allocations.concat(data)), next];
       if (!isPast() &&

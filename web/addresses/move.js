@@ -5,9 +5,10 @@ import {read, screenOf, write} from '../core/api.js';
 import {counted, hostName, make, networkName} from '../core/elements.js';
 
 const [{ask, warningLines}, {blockOf, fullAddress, invalid, readOptional}, {explain},
-  {previewTable}] = await Promise.all([
+  {previewTable}, {gatewayOffer}] = await Promise.all([
   screenOf('forms/dialogs'), screenOf('forms/fields'),
-  screenOf('addresses/address-forms'), screenOf('table/bulk')]);
+  screenOf('addresses/address-forms'), screenOf('table/bulk'),
+  screenOf('addresses/gateway-offer')]);
 
 const suggestionsMax = 200;
 
@@ -28,7 +29,7 @@ async function destinationOf({to, keep}, {cidr, vrf}, count) {
     const target = formatPrefix(block);
     const [network] = (await read('networks', {vrf, cidr: target})).data;
     if (!network) throw invalid(`There is no network ${target} in VRF ${vrf}.`);
-    return {cidr: target, isRandom: !keep && network.strategy === 'random',
+    return {cidr: target, network, isRandom: !keep && network.strategy === 'random',
       fields: {network_id: network.id, ...(keep && {keep_offset: true})}};
   }
   if (count > 1) throw invalid(`"${to}" is not a network. Enter a CIDR such as ${cidr}.`);
@@ -74,18 +75,21 @@ export async function moveHosts(hosts, given) {
     let rows = hosts.map((one) => ({title: one.ip, name: hostName(one) || one.description}));
     /** @type {string[]} */
     let warnings = [];
+    let offer = null;
     if (values.to) {
-      const {fields, isRandom} = await destinationOf(values, source, hosts.length);
+      const {fields, network, isRandom} = await destinationOf(values, source, hosts.length);
       const trial = await write('POST', 'bulk', {...request, ...fields, dry_run: true}, {key: ''})
           .catch((error) => refused(error, fields));
       [rows, warnings] = [trial.data.objects, trial.warnings];
       if (isRandom) rows = rows.map((one) => ({...one, new_ip: 'random'}));
       else shown = {values: JSON.stringify(values), ips: ipsOf(rows)};
+      if (network && !values.keep)
+        offer = await gatewayOffer(network, rows.map((one) => one.new_ip));
     }
     const table = previewTable('Hosts that will move', ['Host', 'Address', 'New address'],
         rows.map(({name, title, new_ip: ip}) =>
           [name, make('span', {class: 'mono'}, title), ip && make('b', {class: 'mono'}, `→ ${ip}`)]));
-    return make('div', {}, table, ...warningLines(warnings));
+    return make('div', {}, table, offer, ...warningLines(warnings));
   };
 
   return ask(`Move ${what}`, 'Move', [

@@ -6,9 +6,9 @@ import {counted, hostName, make} from '../core/elements.js';
 
 const {Objection, ask} = await screenOf('forms/dialogs');
 const [{addressChoice, bodyOf, fullAddress, halves, invalid, tagsField, withCustomFields},
-  {explain, hostOf, networkLine, overridesOf, proposedRange}, {previewTable}] =
+  {explain, hostOf, networkLine, overridesOf, proposedRange}, {previewTable}, {gatewayOffer}] =
   await Promise.all([screenOf('forms/fields'), screenOf('addresses/address-forms'),
-    screenOf('table/bulk')]);
+    screenOf('table/bulk'), screenOf('addresses/gateway-offer')]);
 
 const macForm = /^(([0-9a-f]{2}[:-]){5}[0-9a-f]{2}|([0-9a-f]{4}[.-]){2}[0-9a-f]{4}|[0-9a-f]{12})$/i;
 const addressForm = /^(\d+(\.\d+){2,}|(\.\d+)+|[0-9a-f.]*(:[0-9a-f.]*){2,})$/i;
@@ -92,7 +92,7 @@ async function preview({id, cidr}, {rows, ...shared}, accepted) {
   }
 }
 
-/** @param {{id: string, cidr: string}} network */
+/** @param {Api.Network} network */
 export async function pasteHosts(network) {
   /** @type {Record<string, string>} */
   let typed = {};
@@ -110,6 +110,12 @@ export async function pasteHosts(network) {
     if (!plan) return null;
     let isBack = false;
     const hosts = counted(plan.made.length, 'host');
+    const chosen = plan.made.filter((_, i) => !('ip' in plan.operations[i])).map(({ip}) => ip);
+    const offer = await gatewayOffer(network, chosen, (changed) => {
+      [network, isBack] = [changed, true]; // The hosts need a new preview.
+      text.closest('dialog')?.close();
+    });
+    const text = make('div', {}, offer, tableOf(plan.made));
     const done = await ask(`Add ${hosts} to ${network.cidr}`, 'Allocate', [], (_, once) =>
       write('POST', 'transactions', {operations: plan.operations}, once).catch((error) => {
         if (error instanceof Refusal && error.reason === 'NETWORK_FULL')
@@ -117,7 +123,7 @@ export async function pasteHosts(network) {
             'nothing was allocated. Go back for a new preview.';
         throw error;
       }),
-    {isWide: true, text: tableOf(plan.made), back: () => (isBack = true), holdsInput: () => true,
+    {isWide: true, text, back: () => (isBack = true), holdsInput: () => true,
       said: () => `Added ${hosts} to ${network.cidr}.`});
     if (!isBack) return done;
   }

@@ -4,7 +4,10 @@ import {Refusal, read} from './api.js';
 import {icon, make} from './elements.js';
 import {withLinks} from './widgets.js';
 
-/** @typedef {{metadata?: Record<string, string>}} Described */
+/**
+ * @typedef {{metadata?: Record<string, string>, outer?: Described}} Described
+ *   A list sets `outer` to the network of a host, so that it can show the inherited values.
+ */
 
 /** A field with one of these keys only makes an existing attribute required. */
 export const builtInKeys = ['hostname', 'description', 'owner', 'mac', 'site', 'tenant', 'role'];
@@ -50,6 +53,11 @@ export const customField = (kind, key) => customFields(kind).find((one) => one.k
 
 /** Returns the fields whose values a network passes on to its hosts and its new subnets. */
 export const inheritedFields = () => definitions.filter(({inherited}) => inherited);
+
+/** Returns the fields that a list can show, which include the inherited ones. */
+export const listedFields = (/** @type {string | undefined} */ kind) => [...new Set([
+  ...customFields(kind), ...(kind && ['allocation', 'reservation'].includes(kind) ?
+    inheritedFields() : [])])];
 
 /**
  * Returns whether the server fills in an empty value from the object's network or parent.
@@ -109,9 +117,17 @@ export const isInvalid = (field, value) => value !== '' && sortKeyOf(field, valu
 export const valueText = (field, value) =>
   (field.type === 'boolean' && sortKeyOf(field, value) ? (value === 'true' ? 'Yes' : 'No') : value);
 
-/** Shows an object's value, with a mark if it is invalid. */
+/** Returns an object's own value, or else the one that it inherits. */
+export const effectiveValue = (/** @type {Api.CustomField} */ {key, inherited},
+    /** @type {Described} */ object) =>
+  metadataValue(object, key) || (inherited ? metadataValue(object.outer ?? {}, key) : '');
+
+/** Shows an object's value, with a mark if it is inherited or invalid. */
 export function shownValue(/** @type {Api.CustomField} */ field, /** @type {Described} */ object) {
-  const value = metadataValue(object, field.key);
+  const value = effectiveValue(field, object);
+  if (value && !metadataValue(object, field.key))
+    return make('i', {class: 'quiet', title: 'Inherited from the network'},
+        valueText(field, value));
   if (isInvalid(field, value))
     return make('span', {class: 'misfit warn', title: `${value} is not valid for this field.`},
         make('span', {role: 'img', 'aria-label': 'Invalid:'}, icon('warn')), value);

@@ -360,7 +360,7 @@ export function form({button, fields, version, current, said, back, act, done, d
     problem.querySelector('.anyway')?.remove();
     inputs.showHints();
     refresh();
-    void deriveValues();
+    void deriveValues().then(refresh);
     void outlook?.update();
   };
   const element = make('form', {class: 'edit', onsubmit, oninput}, inputs.element, outlook?.element,

@@ -24,9 +24,11 @@ const remedy = (preview, text, act) => make('button', {class: 'do', onclick: () 
 /** @param {Preview} preview @param {Advice} advice */
 function nameOffer(preview, {count, value}) {
   const header = value.slice(0, value.lastIndexOf('='));
-  return offer(`No column gives a name to ${counted(count, 'host')}.`,
+  const field = value.slice(header.length + 1);
+  const noun = field === 'name' ? 'host' : 'network';
+  return offer(`No column gives a name to ${counted(count, noun)}.`,
       remedy(preview, `Use "${header}" as the name`,
-          () => preview.corrections.set(header, 'name')));
+          () => preview.corrections.set(header, field)));
 }
 
 /** @param {Preview} preview @param {Advice} advice */

@@ -90,9 +90,9 @@ export async function makeNetwork(vrf, cidr, preset = {}) {
       (known.parent && known.cidr === values.cidr ?
         `It will be a subnet of ${known.parent.cidr}.` : 'Example: 10.0.0.0/16')},
     ...vrfField, textField('description', 'Description'),
-    ...halves(labelField('site'), labelField('tenant')), vlanField(),
-    ...more([...halves(gatewayField, statusField(), labelField('role'), groupField()), tagsField(),
-      ...attributes]),
+    ...halves(labelField('site'), vlanField()), gatewayField,
+    ...more([...halves(labelField('tenant'), statusField(), labelField('role'), groupField()),
+      tagsField(), ...attributes]),
   ], 'network').map((field) => ({value: preset[field.name], ...field}));
   const isNamed = vrf !== 'default' && vrfField.length === 0;
   return ask(isNamed ? `New network in VRF ${vrf}` : 'New network', 'Create', fields,

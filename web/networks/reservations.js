@@ -1,6 +1,6 @@
 // The Reservations tab, which lists the ranges that are excluded from automatic allocation.
 import {read, screenOf} from '../core/api.js';
-import {customFields, fieldLabel, shownValue} from '../core/custom-fields.js';
+import {fieldLabel, listedFields, shownValue} from '../core/custom-fields.js';
 import {fill, make, tagList} from '../core/elements.js';
 import {withLinks} from '../core/widgets.js';
 
@@ -16,11 +16,11 @@ export async function showReservations(element, network, {changed, reserve}) {
   const button = (/** @type {string} */ text, /** @type {() => Promise<unknown>} */ act) =>
     make('button', {class: 'plain', 'data-writes': 'editor',
       onclick: async () => await act() && changed()}, text);
-  const fields = customFields('reservation').filter(({column}) => column);
+  const fields = listedFields('reservation').filter(({column}) => column);
   const line = (/** @type {Api.Reservation} */ one) => make('tr', {},
       make('td', {class: 'mono'}, one.start, one.start !== one.end && ` – ${one.end}`),
       make('td', {}, withLinks(one.reason)), make('td', {}, tagList(one.tags)),
-      ...fields.map((field) => make('td', {}, shownValue(field, one))),
+      ...fields.map((field) => make('td', {}, shownValue(field, {...one, outer: network}))),
       make('td', {class: 'number'}, button('Allocate', () => forms.allocateFrom(network, one)),
           button('Edit', () => forms.editReservation(network, one)),
           button('Delete', () => forms.deleteReservation(network, one))));

@@ -1,7 +1,7 @@
 // Chooses the columns of a table and their widths. The choice depends only on the window and on a
 // fixed sample of the data. Filtering, scrolling or expanding a branch therefore does not change
 // the columns.
-import {customField, customFields, definitions, fieldLabel, labelOf, metadataValue, shownValue,
+import {definitions, effectiveValue, fieldLabel, labelOf, listedFields, metadataValue, shownValue,
   sortKeyOf} from '../core/custom-fields.js';
 import {make, tagList} from '../core/elements.js';
 import {siteLink, tenantLink, withLinks} from '../core/widgets.js';
@@ -21,8 +21,9 @@ const measuredMax = 20; // distinct values that are measured for the width of a 
  *   width?: number, widthMin?: number, widthMax?: number, extraWidth?: number, grows?: boolean,
  *   isMono?: boolean, isNumber?: boolean, isBar?: boolean, isStandard?: boolean,
  *   isOptional?: boolean, isKept?: boolean, isDerived?: boolean, metadata?: string,
- *   phone?: 'below' | 'end', phoneWidth?: number, isRequested?: boolean}} Column
- *   `value` is exported. `cell` and `order` replace it for display and for sorting.
+ *   phone?: 'below' | 'end', phoneWidth?: number, isRequested?: boolean,
+ *   measured?: (object: any) => string}} Column
+ *   `value` is exported. `cell`, `order` and `measured` replace it for display, sorting and layout.
  *   `isStandard`: the column appears if it fits.
  *   `isOptional`: the column appears only if the user chooses it.
  *   A column with neither flag appears if it fits and has a value in the sample.
@@ -61,7 +62,8 @@ export function metadataColumn(name, key = name) {
 /** @param {Api.CustomField} field @param {string} key @returns {Column} */
 const fieldColumn = (field, key) => ({...metadataColumn(field.key, key), label: fieldLabel(field),
   cell: (one) => shownValue(field, one), isRequested: field.column,
-  order: (one) => sortKeyOf(field, metadataValue(one, field.key)),
+  order: (one) => sortKeyOf(field, effectiveValue(field, one)),
+  measured: (one) => effectiveValue(field, one),
   isNumber: field.type === 'integer', extraWidth: field.type === 'text' ? 0 : markWidth});
 
 /** @param {Column} column @param {unknown} object */
@@ -112,13 +114,13 @@ export class Layout {
    */
   columnsWith(keys) {
     const {columns, type} = this.options;
-    const fields = customFields(type);
+    const fields = listedFields(type);
     const names = new Set([...fields.filter(({column}) => column).map(({key}) => key),
       ...[...keys, ...fields.map(({key}) => key)].sort()]);
     const more = [...names].filter((name) => !columns.some((one) => one.metadata === name));
     return [...columns, ...more.map((name) => {
       const key = columns.some((one) => one.key === name) ? `metadata.${name}` : name;
-      const field = customField(type, name);
+      const field = fields.find((one) => one.key === name);
       return field ? fieldColumn(field, key) : metadataColumn(name, key);
     })];
   }
@@ -146,7 +148,7 @@ export class Layout {
       let longest = '';
       const texts = new Set(); // Strings of the same length can differ in width.
       for (const object of sample) {
-        const text = textOf(column, object);
+        const text = column.measured?.(object) ?? textOf(column, object);
         if (texts.size < measuredMax) texts.add(text);
         if (text.length > longest.length) longest = text;
       }
