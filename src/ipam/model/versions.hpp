@@ -162,6 +162,8 @@ struct Rules {
   bool cleared_cells_inherit_nothing = version >= 8;
   // An import reports losses alike with and without tokens, and may omit a field with a default.
   bool imports_name_every_loss = version >= 8;
+  // A filter chooses no assigned subnet as a parent, and overlapping tenants cause a warning.
+  bool subnets_have_holders = version >= 8;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,6 +33,16 @@ inline constexpr std::size_t changes_per_key = 2;
 
 struct HostMoves;
 class Vacated;
+
+// The values of a network that decide whether two tenants overlap (networks/tenants.hpp).
+struct Tenancy {
+  VrfId vrf = {};
+  Prefix prefix = {};
+  std::string tenant = {};
+  bool is_container = false;
+
+  friend bool operator==(const Tenancy&, const Tenancy&) = default;
+};
 
 struct Decision {
   AddressPlan& plan;
@@ -65,6 +76,9 @@ struct Decision {
                          rules.has_vlans_and_labels ? revision : Revision(),
                          rules.has_vlans_and_labels ? &changes : nullptr, version};
   ProtectionNotes notes = {};
+  NetworkId first_new_network = NetworkId(counters.next_network);
+  // The values from before the command, so they stay true if an Attempt is undone.
+  std::map<NetworkId, Tenancy> former_tenancies = {};
   const std::function<void()>* on_progress = nullptr;  // check_cost() calls it.
 
   // Must follow each successful command, operation or row. It keeps gateways protected, reports
