@@ -3,21 +3,32 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "transfer/rows/columns.hpp"
+#include "transfer/rows/values.hpp"
+#include "transfer/tables/cell_values.hpp"
 
 namespace api {
 namespace {
 
-bool may_name_a_host(std::string_view key) {
-  constexpr auto nouns = std::to_array<std::string_view>(
-      {"device", "server",  "computer", "machine",     "node",    "system",      "equipment",
-       "asset",  "vm",      "pc",       "workstation", "printer", "display",     "gerät",
-       "geräte", "rechner", "appareil", "serveur",     "equipo",  "dispositivo", "servidor"});
-  if (key.ends_with("name")) key.remove_suffix(4);
-  return std::ranges::count(nouns, base::trim(key, " _-")) > 0;
+// These limits bound the memory for each sheet.
+constexpr std::uint64_t sampled_names_max = 200;
+constexpr std::size_t sampled_columns_max = 200;
+
+bool is_wording(std::string_view value) {
+  return value.find_first_not_of("0123456789 .,:/%+-") != std::string_view::npos &&
+         transfer::kind_of_cell(value) == transfer::CellKind::text &&
+         !transfer::mentions_address(value);
+}
+
+// Returns whether the key has a purpose that another mapping would end, or must not be displayed.
+bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
+  return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group", "interface"}) ||
+         transfer::is_secret_name(key) ||
+         (options.custom_fields &&
+          std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0);
 }
 
 bool was_mapped_by_user(const transfer::ColumnUse& column, const transfer::ReadOptions& options) {
@@ -31,37 +42,70 @@ bool was_mapped_by_user(const transfer::ColumnUse& column, const transfer::ReadO
 
 std::string ImportAdvice::detail() const {
   if (parameter == for_names)
-    return fmt::format("no column gives a name to {} host{}", count, count == 1 ? "" : "s");
+    return fmt::format("no column gives a name to {} {}{}", count,
+                       value.ends_with("=name") ? "host" : "network", count == 1 ? "" : "s");
   return fmt::format("{} row{} a subnet that does not exist yet", count,
                      count == 1 ? " needs" : "s need");
 }
 
 void NameAdvisor::add(const transfer::Row& row) {
   const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
-  if (host == nullptr || !host->revision.empty()) return;
-  Sheet& sheet = sheets_[row.source];
-  if (!host->hostname.empty() || !host->name.empty()) sheet.has_names = true;
-  if (sheet.has_names) return;
-  for (const auto& [key, value] : host->metadata)
-    if (may_name_a_host(key)) ++sheet.hosts_by_key["metadata." + key];
+  const auto* const network = std::get_if<transfer::NetworkRow>(&row.object);
+  if (host == nullptr && (network == nullptr || network->is_implied)) return;
+  if (!transfer::revision_in(row.object).empty()) return;
+  const bool is_named = host != nullptr
+                            ? !host->hostname.empty() || !host->name.empty()
+                            : !network->description.empty() || network->metadata.contains("name");
+  Sheet& sheet = sheets_[{row.source, host != nullptr ? "name" : "description"}];
+  ++sheet.count;
+  sheet.has_names = sheet.has_names || is_named;
+  for (const auto& [key, value] : host != nullptr ? host->metadata : network->metadata) {
+    if (sheet.columns.size() >= sampled_columns_max && !sheet.columns.contains(key)) continue;
+    Column& column = sheet.columns[key];
+    if (column.count++ == 0) column.first = sheet.count;
+    column.last = sheet.count;
+    column.has_named_rows = column.has_named_rows || is_named;
+    if (!column.has_named_rows && column.count <= sampled_names_max && is_wording(value))
+      column.text_hashes.insert(std::hash<std::string_view>()(value));
+  }
 }
 
 std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings) const {
-  std::map<std::string, std::uint64_t> hosts_by_header;
-  for (const auto& [source, sheet] : sheets_) {
-    if (sheet.has_names) continue;
-    for (const transfer::ColumnUse& column : findings.columns()) {
-      const auto hosts = sheet.hosts_by_key.find(column.field);
-      if (hosts == sheet.hosts_by_key.end() || was_mapped_by_user(column, findings.options()))
+  constexpr std::string_view prefix = "metadata.";
+  std::map<std::string, ImportAdvice> by_header;
+  for (const auto& [place, sheet] : sheets_) {
+    std::vector<const Column*> chosen;
+    for (const transfer::ColumnUse& use : findings.columns()) {
+      if (!use.field.starts_with(prefix) || was_mapped_by_user(use, findings.options())) continue;
+      const bool names_vlan = transfer::squeezed(use.header) == "vlanname";
+      auto found = sheet.columns.find(use.field.substr(prefix.size()));
+      if (found == sheet.columns.end() && names_vlan) found = sheet.columns.find("vlan_name");
+      if (found == sheet.columns.end()) continue;
+      const Column& column = found->second;
+      // A list of interfaces repeats the name of each device.
+      const bool differs =
+          2 * column.text_hashes.size() > std::min(column.count, sampled_names_max) ||
+          (column.text_hashes.size() > 1 && sheet.columns.contains("interface"));
+      // Beside rows with names, only an unbroken run of rows counts as a table without names.
+      const bool is_run = column.count > 1 && column.count == column.last - column.first + 1;
+      const auto shares_rows = [&column](const Column* other) {
+        return other->first <= column.last && column.first <= other->last;
+      };
+      if (!differs || column.has_named_rows || (sheet.has_names && !is_run) ||
+          std::ranges::any_of(chosen, shares_rows) ||
+          has_own_purpose(found->first, findings.options()))
         continue;
-      hosts_by_header[column.header] += hosts->second;
-      break;
+      chosen.push_back(&column);
+      ImportAdvice& one = by_header[use.header];
+      one.parameter = ImportAdvice::for_names;
+      // Networks show a name too, so that field serves a heading that both kinds of table have.
+      if (!one.value.ends_with("=name")) one.value = fmt::format("{}={}", use.header, place.second);
+      one.count += column.count;
     }
   }
   std::vector<ImportAdvice> all;
-  all.reserve(hosts_by_header.size());
-  for (const auto& [header, count] : hosts_by_header)
-    all.push_back({std::string(ImportAdvice::for_names), header + "=name", count});
+  all.reserve(by_header.size());
+  for (auto& [header, one] : by_header) all.push_back(std::move(one));
   return all;
 }
 

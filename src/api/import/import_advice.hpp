@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,19 +25,30 @@ struct ImportAdvice {
   std::string detail() const;
 };
 
-// Proposes a column such as "Device" as the name, if no host of its sheet has one.
+// If the hosts or networks of a table lack names, proposes its first unmapped text column whose
+// values mostly differ.
 class NameAdvisor {
  public:
   void add(const transfer::Row& row);
   std::vector<ImportAdvice> advice(const transfer::Findings& findings) const;
 
  private:
+  struct Column {
+    std::uint64_t count = 0;
+    // The numbers of the first and the last row with a value, which tell a sheet's tables apart.
+    std::uint64_t first = 0;
+    std::uint64_t last = 0;
+    bool has_named_rows = false;
+    std::set<std::size_t> text_hashes;  // from the first values only
+  };
   struct Sheet {
+    std::uint64_t count = 0;
     bool has_names = false;
-    std::map<std::string, std::uint64_t> hosts_by_key;
+    std::map<std::string, Column> columns;  // by metadata key
   };
 
-  std::map<std::string, Sheet> sheets_;
+  // The key has the sheet's name and the field to propose, which differs for hosts and networks.
+  std::map<std::pair<std::string, std::string_view>, Sheet> sheets_;
 };
 
 // The prefix lengths of the subnets that an import creates for addresses outside all networks.

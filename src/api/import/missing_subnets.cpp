@@ -1,11 +1,17 @@
 #include "api/import/missing_subnets.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <deque>
 #include <iterator>
 
 #include "api/import/import_rows.hpp"
+#include "ipam/model/addresses/gateway_marks.hpp"
 #include "ipam/model/imports/export_stamp.hpp"
+#include "transfer/rows/host_gateways.hpp"
 #include "transfer/rows/plan.hpp"
+#include "transfer/rows/range_set.hpp"
 
 namespace api {
 namespace {
@@ -46,39 +52,176 @@ void propose_length_for(const NeededSubnet& needed, SubnetLengths& proposed) {
     --length;
 }
 
+std::string vrf_name_or_default(const std::string& vrf) {
+  return vrf.empty() ? std::string(ipam::vrf_default_name) : vrf;
+}
+
 // The networks of the address plan, and those that the import adds.
 class KnownSubnets {
  public:
+  struct Subnet {
+    ipam::Prefix prefix;
+    const ipam::Network* stored = nullptr;
+    transfer::NetworkRow* row = nullptr;
+    bool is_made_for_hosts = false;
+
+    bool is_container() const {
+      return stored != nullptr ? stored->status() == ipam::NetworkStatus::container
+                               : row->status == "container";
+    }
+  };
+
   KnownSubnets(const ipam::StateMachine& state, const Caller& caller)
       : state_(state), caller_(caller) {}
 
-  void add(const transfer::NetworkRow& row) {
-    added_.emplace(row.prefix, name_of(row.vrf));
+  // REQUIRES: the row does not move while this object is used.
+  void add(transfer::NetworkRow& row, bool is_made_for_hosts) {
+    const ipam::Vrf* const vrf = visible(row.vrf);
+    const ipam::Network* const stored = vrf ? state_.network(row.prefix, vrf->id) : nullptr;
+    added_.try_emplace({vrf_name_or_default(row.vrf), row.prefix},
+                       Subnet{row.prefix, stored, &row, is_made_for_hosts});
     lengths_.insert(row.prefix.length);
   }
 
-  bool has(const NeededSubnet& needed) const {
-    const ipam::Vrf* const vrf = state_.vrf(import_vrf_of(needed.vrf));
-    if (vrf != nullptr && caller_.may_see(vrf->id)) {
-      const ipam::Network* const stored = state_.network_of(needed.address, vrf->id);
-      if (stored != nullptr && stored->prefix.length >= needed.length_min) return true;
+  // Returns the most specific network that contains the address.
+  std::optional<Subnet> around(const std::string& vrf_name, const ipam::Address& address) const {
+    const ipam::Vrf* const vrf = visible(vrf_name);
+    const ipam::Network* const stored = vrf ? state_.network_of(address, vrf->id) : nullptr;
+    for (const int length : lengths_) {
+      if (stored != nullptr && length < stored->prefix.length) break;
+      if (length > ipam::bits_of(address.family)) continue;
+      const auto found =
+          added_.find({vrf_name_or_default(vrf_name), subnet_around(address, length)});
+      if (found != added_.end()) return found->second;
     }
-    return std::ranges::any_of(lengths_, [&](int length) {
-      return length >= needed.length_min && length <= ipam::bits_of(needed.address.family) &&
-             added_.contains({subnet_around(needed.address, length), name_of(needed.vrf)});
-    });
+    if (stored == nullptr) return std::nullopt;
+    return Subnet{stored->prefix, stored};
+  }
+
+  bool is_taken(const std::string& vrf_name, const ipam::Address& address) const {
+    const ipam::Vrf* const vrf = visible(vrf_name);
+    return vrf != nullptr && (state_.allocation_of(address, vrf->id) ||
+                              state_.reservation_of(address, vrf->id) != nullptr);
+  }
+
+  // Returns whether a new subnet would enclose a network, or take addresses that are in use.
+  bool encloses_objects(const std::string& vrf_name, const ipam::Prefix& prefix) const {
+    const std::string name = vrf_name_or_default(vrf_name);
+    const auto next = added_.lower_bound({name, prefix});
+    if (next != added_.end() && next->first.first == name && prefix.contains(next->first.second))
+      return true;
+    const ipam::Vrf* const vrf = visible(vrf_name);
+    if (vrf == nullptr) return false;
+    bool is_found = is_taken(vrf_name, prefix.base);
+    const auto note = [&](const ipam::Address& address) {
+      is_found = is_found || prefix.contains(address);
+      return false;
+    };
+    state_.visit_networks_from(vrf->id, prefix,
+                               [&](const ipam::Network& one) { return note(one.prefix.base); });
+    const ipam::Network* const parent = state_.network_of(prefix.base, vrf->id);
+    if (parent == nullptr) return is_found;
+    if (const auto gateway = parent->gateway()) note(*gateway);
+    state_.visit_allocations_in(parent->id, prefix.base,
+                                [&](const ipam::Allocation& one) { return note(one.first); });
+    state_.visit_reservations_in(parent->id, prefix.base.value,
+                                 [&](const ipam::Reservation& one) { return note(one.first); });
+    return is_found;
   }
 
  private:
-  static std::string name_of(const std::string& vrf) {
-    return vrf.empty() ? std::string(ipam::vrf_default_name) : vrf;
+  const ipam::Vrf* visible(const std::string& name) const {
+    const ipam::Vrf* const vrf = state_.vrf(import_vrf_of(name));
+    return vrf != nullptr && caller_.may_see(vrf->id) ? vrf : nullptr;
   }
 
   const ipam::StateMachine& state_;
   const Caller& caller_;
-  std::set<std::pair<ipam::Prefix, std::string>> added_;
-  std::set<int> lengths_;
+  std::map<std::pair<std::string, ipam::Prefix>, Subnet> added_;
+  std::set<int, std::greater<>> lengths_;
 };
+
+// The addresses of the file's hosts and ranges in each VRF.
+class ListedAddresses {
+ public:
+  explicit ListedAddresses(const std::vector<transfer::Row>& rows) : rows_(rows) {}
+
+  bool has(const std::string& vrf, const ipam::Address& address) {
+    if (by_vrf_.empty())  // Most imports never get here.
+      for (const transfer::Row& row : rows_)
+        if (const auto one = subnet_needed_by(row.object))
+          (void)by_vrf_[vrf_name_or_default(one->vrf)].add({one->address, one->last});
+    return by_vrf_[vrf_name_or_default(vrf)].contains(address);
+  }
+
+ private:
+  const std::vector<transfer::Row>& rows_;
+  std::map<std::string, transfer::RangeSet> by_vrf_;
+};
+
+struct HostGateway {
+  const transfer::Row* row;
+  ipam::Address address;
+  bool is_mapped;
+};
+
+std::vector<HostGateway> take_host_gateways(std::vector<transfer::Row>& rows) {
+  std::vector<HostGateway> gateways;
+  for (transfer::Row& row : rows)
+    std::erase_if(row.derived, [&](std::string_view mark) {
+      const bool is_mapped = mark.starts_with(transfer::mapped_gateway_mark);
+      if (!is_mapped && !mark.starts_with(transfer::host_gateway_mark)) return false;
+      const auto address = ipam::parse_address(mark.substr(mark.find('=') + 1));
+      if (address && std::holds_alternative<transfer::AllocationRow>(row.object))
+        gateways.push_back({&row, *address, is_mapped});
+      return true;
+    });
+  return gateways;
+}
+
+// Gives a new subnet the first gateway that its hosts name, and returns reservations for the other
+// routers. Unless the user mapped the column, only the subnets made for these hosts are changed.
+std::vector<transfer::Row> apply_host_gateways(ImportPlan& plan, const KnownSubnets& known,
+                                               ListedAddresses& listed) {
+  std::vector<transfer::Row> reservations;
+  std::set<std::pair<std::string, ipam::Address>> seen;
+  for (const HostGateway& gateway : take_host_gateways(plan.rows)) {
+    const transfer::Row& row = *gateway.row;
+    const auto& host = std::get<transfer::AllocationRow>(row.object);
+    const ipam::Address& ip = gateway.address;
+    const auto own = known.around(host.vrf, host.first);
+    if (!own || (host.has_network && own->prefix.length < host.network.length)) continue;
+    const KnownSubnets::Subnet subnet = known.around(host.vrf, ip).value_or(*own);
+    const ipam::UsableRange usable = ipam::usable_range(subnet.prefix, false);
+    const bool is_usable = subnet.prefix.contains(ip) && usable.first <= ip && ip <= usable.last;
+    const bool may_change = gateway.is_mapped || subnet.is_made_for_hosts;
+    if (is_usable && may_change && subnet.prefix == own->prefix && subnet.stored == nullptr &&
+        !subnet.row->gateway)
+      subnet.row->gateway = ip;
+    if ((subnet.row != nullptr && subnet.row->gateway == ip) ||
+        (subnet.stored != nullptr && subnet.stored->gateway() == ip) ||
+        !seen.emplace(vrf_name_or_default(host.vrf), ip).second || known.is_taken(host.vrf, ip) ||
+        listed.has(host.vrf, ip))
+      continue;
+    const std::string cidr = ipam::to_string(subnet.prefix);
+    std::string text = fmt::format("the gateway {} ", ipam::to_string(ip));
+    if (!is_usable) {
+      text += fmt::format("is not a host address in {}: correct it or the prefix length", cidr);
+    } else if (!may_change) {
+      text += fmt::format("is stored only as text, so it can still be allocated: map its column "
+                          "to gateway, or set the gateway of {}", cidr);
+    } else {
+      text += fmt::format("is only reserved: to record it, set the gateway of {}", cidr);
+      reservations.push_back({.position = row.position,
+                              .object = transfer::ReservationRow{
+                                  host.vrf, ip, ip, ipam::gateway_reason(subnet.prefix)},
+                              .source = row.source,
+                              .derived = {"reason"}});
+    }
+    plan.warnings.push_back({row.position, std::move(text), row.source});
+  }
+  return reservations;
+}
 
 }  // namespace
 
@@ -89,31 +232,57 @@ void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
   });
   if (first_host == plan.rows.end()) return;
   KnownSubnets known(state, caller);
-  std::vector<transfer::Row> added;
+  ListedAddresses listed(plan.rows);
+  std::deque<transfer::Row> added;
+  std::set<ipam::Prefix> obstructed;
   SubnetLengths proposed = lengths;
   std::uint64_t lacking_count = 0;
-  for (const transfer::Row& row : plan.rows) {
-    if (const auto* network = std::get_if<transfer::NetworkRow>(&row.object)) known.add(*network);
+  for (transfer::Row& row : plan.rows) {
+    if (auto* network = std::get_if<transfer::NetworkRow>(&row.object)) known.add(*network, false);
     const std::optional<NeededSubnet> needed = subnet_needed_by(row.object);
-    if (!needed || known.has(*needed)) continue;
+    if (!needed) continue;
+    const auto parent = known.around(needed->vrf, needed->address);
+    const bool has_network = parent && parent->prefix.length >= needed->length_min;
+    if (has_network && !parent->is_container()) continue;
     // The network of an exported row was probably deleted on purpose.
     if (ipam::parse_export_stamp(transfer::revision_in(row.object))) continue;
     const ipam::Family family = needed->address.family;
     if (lengths.contains(family)) {
       const int length = needed->length_min > 0 ? needed->length_min : lengths.at(family);
-      const transfer::NetworkRow subnet{
-          .vrf = needed->vrf, .prefix = subnet_around(needed->address, length), .is_implied = true};
-      if (subnet.prefix.contains(needed->last)) {
-        known.add(subnet);
+      const ipam::Prefix prefix = subnet_around(needed->address, length);
+      if (has_network && (length <= parent->prefix.length ||
+                          !std::holds_alternative<transfer::AllocationRow>(row.object) ||
+                          known.is_taken(needed->vrf, needed->address)))
+        continue;
+      // The container accepts a row at either end of the subnet, which the subnet could refuse.
+      if (has_network &&
+          (known.encloses_objects(needed->vrf, prefix) ||
+           (length < ipam::bits_of(family) - 1 &&
+            (listed.has(needed->vrf, prefix.base) || listed.has(needed->vrf, prefix.last()))))) {
+        if (obstructed.insert(prefix).second)
+          plan.warnings.push_back(
+              {row.position,
+               fmt::format("{} overlaps other objects and is not created, so its hosts go into "
+                           "the container {}",
+                           ipam::to_string(prefix), ipam::to_string(parent->prefix)),
+               row.source});
+        continue;
+      }
+      if (prefix.contains(needed->last)) {
+        const transfer::NetworkRow subnet{.vrf = needed->vrf, .prefix = prefix, .is_implied = true};
         added.push_back({.position = row.position, .object = subnet, .source = row.source});
+        known.add(std::get<transfer::NetworkRow>(added.back().object), true);
         continue;
       }
     }
+    if (has_network) continue;
     propose_length_for(*needed, proposed);
     ++lacking_count;
   }
+  std::vector<transfer::Row> routers = apply_host_gateways(plan, known, listed);
   plan.rows.insert(first_host, std::make_move_iterator(added.begin()),
                    std::make_move_iterator(added.end()));
+  std::ranges::move(routers, std::back_inserter(plan.rows));
   if (lacking_count > 0)
     plan.advice.push_back(
         {std::string(ImportAdvice::for_subnets), subnet_lengths_text(proposed), lacking_count});

@@ -7,7 +7,7 @@
 namespace api {
 
 // Adds a row for each missing subnet whose family has a length, and advice about the others. If a
-// row names its network, that network is added instead.
+// row names its network, that network is added instead. Also applies the gateways that hosts name.
 // REQUIRES: the rows are arranged.
 void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
                          const ipam::StateMachine& state, const Caller& caller);

@@ -13,6 +13,8 @@ namespace {
 // The minimum number of consecutive addresses in a table that lists every address, whether used or
 // free. Shorter runs also occur in tables that list only used addresses.
 constexpr std::size_t listed_addresses_min = 4;
+constexpr unsigned smallest_subnet_size = 4;  // Smaller subnets have no network address.
+constexpr unsigned octet_size = 256;
 
 // Parses the address in a cell. A cell with only a last octet gives an address in 0.0.0.0/24.
 std::optional<ipam::Address> listed_address(std::string_view cell) {
@@ -42,6 +44,7 @@ bool has_consecutive_addresses(const std::vector<CsvRecord>& sample, std::size_t
 struct FreeRows::Evidence {
   std::string_view address;
   std::string_view network;
+  std::string_view mask;
   bool is_stated = false;  // True if the row states an object type or a reservation reason.
   bool has_free_status = false;
   bool has_free_flag = false;
@@ -50,6 +53,12 @@ struct FreeRows::Evidence {
   bool has_broadcast_word = false;
   bool has_name = false;
   bool has_detail = false;
+
+  // Returns whether a word of the row fits the position of the address in a subnet of this size.
+  bool names_boundary(const ipam::Address& listed, unsigned size) const {
+    return (has_network_word && listed.value % size == 0) ||
+           (has_broadcast_word && listed.value % size == size - 1);
+  }
 };
 
 FreeRows::FreeRows(const TableColumns& columns, const std::vector<CsvRecord>& sample)
@@ -67,6 +76,53 @@ FreeRows::FreeRows(const TableColumns& columns, const std::vector<CsvRecord>& sa
       lists_every_address_ = true;
   }
   lists_hosts_ = lists_hosts_ && has_column_for(columns, {"ip"});
+  survey_boundaries(sample);
+}
+
+void FreeRows::survey_boundaries(const std::vector<CsvRecord>& sample) {
+  std::vector<ipam::Address> starts;
+  for (const CsvRecord& row : sample) {
+    const Evidence evidence = evidence_of(row);
+    const auto address = listed_address(evidence.address);
+    if (!address || (!evidence.has_network_word && !evidence.has_broadcast_word)) continue;
+    if (!evidence.names_boundary(*address, smallest_subnet_size)) {
+      has_words_for_hosts_ = true;
+    } else if (evidence.has_network_word) {
+      starts.push_back(*address);
+    } else if (!starts.empty()) {
+      const ipam::U128 host_bits = address->value - starts.back().value;
+      if ((host_bits & (host_bits + 1)) == 0 && (starts.back().value & host_bits) == 0)
+        paired_boundaries_.insert(paired_boundaries_.end(), {starts.back(), *address});
+    }
+  }
+}
+
+bool FreeRows::is_boundary(const Evidence& evidence,
+                           const std::vector<ipam::Prefix>& networks) const {
+  const auto address = listed_address(evidence.address);
+  if (!address) return false;
+  const bool is_named = evidence.names_boundary(*address, smallest_subnet_size);
+  if (!is_named && !lists_every_address_) return false;
+  if (is_named && !has_words_for_hosts_ &&
+      (!evidence.has_detail || std::ranges::count(paired_boundaries_, *address) > 0))
+    return true;
+  // Outside a list of all addresses, such a row can define its network.
+  if (evidence.has_network_word && evidence.has_detail && !lists_every_address_) return false;
+  std::vector<ipam::Prefix> known = networks;
+  if (const auto own = ipam::parse_prefix(evidence.network))
+    known = {*own};
+  else if (const auto masked = read_interface(evidence.address, evidence.mask);
+           is_named && masked && masked->has_network)
+    known = {masked->network};
+  if (known.empty()) return evidence.names_boundary(*address, octet_size);
+  const auto is_at = [&](const ipam::Address& end) {
+    return *address == end || (is_named && address->value == end.value % octet_size);
+  };
+  return std::ranges::any_of(known, [&](const ipam::Prefix& network) {
+    return network.length < ipam::bits_of(network.base.family) - 1 &&
+           (is_at(network.base) ||
+            (is_at(network.last()) && network.base.family == ipam::Family::ipv4));
+  });
 }
 
 FreeRows::Judged FreeRows::judge(const TableColumn& column, std::size_t index,
@@ -76,11 +132,12 @@ FreeRows::Judged FreeRows::judge(const TableColumn& column, std::size_t index,
   if (name.ends_with('?')) name.pop_back();
   if (is_one_of(field, {"ip", "range", "start"})) return {Role::address, {}};
   if (field == "cidr") return {Role::network, {}};
+  if (field == "mask") return {Role::mask, {}};
   if (field == "type") return {Role::type, {}};
   if (field == "reason") return {Role::reason, {}};
   if (field == "status") return {Role::status, {}};
   if (is_one_of(field, {"hostname", "name", "mac"})) return {Role::name, {}};
-  if (is_one_of(field, {"mask", "gateway", "vlan", "vid", "vrf", "end", "end_ip"}) ||
+  if (is_one_of(field, {"gateway", "vlan", "vid", "vrf", "end", "end_ip"}) ||
       is_one_of(name, {"#", "no", "nr", "n°", "№", "序号", "stt", "index"}))
     return {Role::context, {}};
   if (is_one_of(name, {"used", "inuse", "assigned", "allocated", "belegt", "vergeben"}))
@@ -108,6 +165,8 @@ FreeRows::Evidence FreeRows::evidence_of(const CsvRecord& row) const {
         evidence.address = cell;
     } else if (role == Role::network) {
       evidence.network = cell;
+    } else if (role == Role::mask) {
+      evidence.mask = cell;
     } else if ((role == Role::used_flag && (cell == "0" || says_no(cell) || says_free(cell))) ||
                (role == Role::free_flag && says_yes(cell))) {
       evidence.has_free_flag = true;
@@ -140,25 +199,7 @@ RowUse FreeRows::use_of(const CsvRecord& row, const std::vector<ipam::Prefix>& n
   if (evidence.has_name && evidence.has_free_status && lists_hosts_) return RowUse::free;
   if (evidence.has_name)
     return evidence.has_free_flag && lists_hosts_ ? RowUse::disputed : RowUse::used;
-  if (const auto address = listed_address(evidence.address)) {
-    // Check whether the row lists a network or broadcast address. A network address is always a
-    // multiple of four, and a broadcast address always has the remainder three.
-    const auto offset = static_cast<unsigned>(address->value % 4);
-    const auto is_boundary = [&address](const ipam::Prefix& network) {
-      if (network.length >= ipam::bits_of(network.base.family) - 1) return false;
-      return *address == network.base ||
-             (*address == network.last() && address->family == ipam::Family::ipv4);
-    };
-    const bool is_named = (evidence.has_network_word && offset == 0 &&
-                           (lists_every_address_ || !evidence.has_detail)) ||
-                          (evidence.has_broadcast_word && offset == 3);
-    if (is_named) return RowUse::boundary;
-    if (lists_every_address_) {
-      const auto own = ipam::parse_prefix(evidence.network);
-      if (own ? is_boundary(*own) : std::ranges::any_of(networks, is_boundary))
-        return RowUse::boundary;
-    }
-  }
+  if (is_boundary(evidence, networks)) return RowUse::boundary;
   // In a table of networks, a word such as "free" describes the network, so the row is still
   // imported.
   if (has_networks_ && !lists_hosts_) return RowUse::used;

@@ -30,6 +30,7 @@ class FreeRows {
   enum class Role : std::uint8_t {
     address,
     network,
+    mask,
     context,  // The column describes the network, or numbers the rows.
     type,
     reason,
@@ -50,8 +51,13 @@ class FreeRows {
   static Judged judge(const TableColumn& column, std::size_t index,
                       const std::vector<CsvRecord>& sample);
   Evidence evidence_of(const CsvRecord& row) const;
+  void survey_boundaries(const std::vector<CsvRecord>& sample);
+  bool is_boundary(const Evidence& evidence, const std::vector<ipam::Prefix>& networks) const;
 
   std::vector<Judged> columns_;
+  // The addresses of each network row and broadcast row that together enclose a subnet.
+  std::vector<ipam::Address> paired_boundaries_;
+  bool has_words_for_hosts_ = false;  // True if a word such as "Network" is a kind of device.
   bool lists_hosts_ = false;  // True if the table has addresses, and columns that describe them.
   bool has_networks_ = false;
   bool lists_every_address_ = false;

@@ -94,11 +94,14 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
     if (!is_subnet && (!may_warn || is_prefix)) continue;
     const auto address = ipam::parse_address(mention.first);
     if ((address && is_imported(*address)) || !warned_.insert(cell.label).second) continue;
+    const bool can_be_mapped =
+        address && mention.last.empty() && std::holds_alternative<AllocationRow>(object);
     findings.warn(line, fmt::format("the {} in {}, such as {}, are stored only as text, so they "
-                                    "can still be allocated: if they are in use, {}",
+                                    "can still be allocated: if they are in use, give each one a "
+                                    "row of its own{}",
                                     is_subnet ? "subnets" : "addresses", place, text,
-                                    is_subnet ? "give each one a row of its own"
-                                              : "map the column to ip, gateway or dhcp_range"));
+                                    can_be_mapped ? ", or map the column to ip (for a host's own "
+                                                    "addresses) or gateway" : ""));
   }
 }
 

@@ -416,7 +416,7 @@ void report_columns(const TableColumns& columns, const TableSample& sample, Find
     if (sample.header[i].empty() && std::ranges::all_of(sample.rows, is_empty)) continue;
     std::string field = columns[i].field == shown_field ? "ignore" : columns[i].field;
     const bool fits_no_row =
-        (has_hosts && !has_networks && field == "gateway") ||
+        (has_hosts && !has_networks && field == "gateway" && !columns[i].is_fixed) ||
         (!has_hosts && has_column_for(columns, {"cidr"}) &&
          is_one_of(field, {"name", "hostname", "owner"}));
     if (is_one_of(field, {"", "setting"}) || (fits_no_row && !has_types))

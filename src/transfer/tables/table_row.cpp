@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "transfer/rows/columns.hpp"
+#include "transfer/rows/host_gateways.hpp"
 #include "transfer/rows/range_set.hpp"
 #include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/tag_lists.hpp"
@@ -396,6 +397,43 @@ bool has_metadata_key(const Object& object, const std::string& key) {
   return std::visit(has_key, object);
 }
 
+bool is_mapped_to(std::string_view name, const Field& cell, const Findings& findings) {
+  return std::ranges::any_of(findings.options().columns, [&](const ColumnUse& use) {
+    return use.field == name && folded_word(use.header) == folded_word(cell.label);
+  });
+}
+
+// A column that the user chose as the name of networks is displayed, and still names their VLANs.
+void add_chosen_network_names(std::vector<Field>& fields, const Findings& findings) {
+  const auto is_name = [](const Field& field) { return metadata_key(field.label) == "name"; };
+  if (const Field* cell = filled_field(fields, "name"); cell != nullptr &&
+      is_mapped_to("name", *cell, findings) && std::ranges::none_of(fields, is_name))
+    fields.push_back({"", cell->value, "name"});
+  if (const Field* cell = filled_field(fields, "description");
+      cell != nullptr && squeezed(cell->label) == "vlanname")
+    fields.push_back({"", cell->value, cell->label});
+}
+
+// Passes the gateway in a host's row on to the server. Returns false if the cell has none.
+bool mark_host_gateway(const Field& cell, Reading& reading, std::uint64_t line,
+                       Findings& findings) {
+  const auto* const host = std::get_if<AllocationRow>(&*reading.object);
+  const std::vector<Mention> mentions = mentions_in(cell.value);
+  if (host == nullptr || mentions.size() != 1 || !mentions[0].last.empty()) return false;
+  std::optional<ipam::Address> gateway = ipam::parse_address(mentions[0].first);
+  if (host->has_network)
+    if (const auto span = span_in(host->network, mentions[0])) gateway = span->first;
+  if (!gateway) return false;
+  const std::string text = ipam::to_string(*gateway);
+  if (gateway->value == 0 || text.starts_with("fe80:")) return true;  // It is in no subnet.
+  const bool is_mapped = is_mapped_to("gateway", cell, findings);
+  reading.derived.push_back(std::string(is_mapped ? mapped_gateway_mark : host_gateway_mark) +
+                            text);
+  if (!is_mapped)
+    findings.note_skipped(line, fmt::format("the column {:?}", cell.label), text, host->vrf);
+  return true;
+}
+
 }  // namespace
 
 Field* filled_field(std::vector<Field>& fields, std::string_view name) {
@@ -445,6 +483,7 @@ void RowInterpreter::add_part(std::vector<Field> fields, std::uint64_t line, Fin
   if (filled_field(fields, "ip") == nullptr && network_of_row(fields)) {
     translate_network_status(fields, line, findings);
     check_gateway_word(fields, line, findings);
+    add_chosen_network_names(fields, findings);
   }
   const std::vector<Field> further = take_further_addresses(fields);
   if (further.size() >= row_addresses_max)
@@ -564,10 +603,16 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
     return findings.ignore("repeated range");
   if (const auto* network = reading.object ? std::get_if<NetworkRow>(&*reading.object) : nullptr)
     strays_.add_network(network->prefix);
-  for (const Field& field : suspects)
-    if (reading.object && (is_one_of(field.name, {"", shown_field}) ||
-                           has_metadata_key(*reading.object, metadata_key(field.label))))
+  const Field* const gateway = filled_field(suspects, "gateway");
+  for (const Field& field : suspects) {
+    if (!reading.object) break;
+    // The further routers in a cell have only the label of the first one.
+    const bool is_router = gateway != nullptr && field.label == gateway->label;
+    if (is_router && mark_host_gateway(field, reading, line, findings)) continue;
+    if (is_one_of(field.name, {"", shown_field}) ||
+        has_metadata_key(*reading.object, metadata_key(field.label)))
       strays_.check(field, *reading.object, line, findings);
+  }
   add_reading(std::move(reading), line, findings);
 }
 

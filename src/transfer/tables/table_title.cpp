@@ -125,11 +125,15 @@ class TitleParser {
   std::vector<ipam::Prefix> finish() {
     if (!vid_) vid_ = vid_of_title(context_.sheet_name);
     std::vector<Row> pools;
-    for (const Detail& detail : details_)
-      if (!place(detail, pools) && !is_host(detail.mention))
-        findings_.warn(detail.line,
-                       fmt::format("the address {} is outside a table and was not imported: if it "
-                                   "is in use, add a row for it", detail.mention.first));
+    for (const Detail& detail : details_) {
+      const Mention& mention = detail.mention;
+      if (place(detail, pools) || is_host(mention)) continue;
+      const std::string subject = mention.last.empty()
+                                      ? fmt::format("address {}", mention.first)
+                                      : fmt::format("range {}-{}", mention.first, mention.last);
+      findings_.warn(detail.line, fmt::format("the {} is outside a table and was not imported: if "
+                                              "it is in use, add a row for it", subject));
+    }
     std::vector<ipam::Prefix> prefixes;
     for (std::size_t i = 0; i < networks_.size(); ++i) {
       NetworkRow& row = networks_[i].row;

@@ -48,7 +48,8 @@ def complete_sheets_get_no_advice(env):
         report = preview(plan, f'{heading},IP\nsw1,10.0.0.1\n')
         check_equal(([one['value'] for one in report['advice']], report['warnings']),
                     ([f'{heading}=name'], []), 'the advice and the warnings')
-    for rows in ('Rack,IP\nA3,10.0.0.1\n', 'Device,Hostname,IP\nPC,,10.0.0.1\nPC,pc2,10.0.0.2\n',
+    for rows in ('Rack,Unit,IP\nA3,1,10.0.0.1\nA3,2,10.0.0.2\n',
+                 'Device,Hostname,IP\nPC,,10.0.0.1\nPC,pc2,10.0.0.2\n',
                  'metadata.device,ip\nsw1,10.0.0.1\n', 'Subnet,IP\n,10.5.0.1\n10.5.0.0/25,\n'):
         check('advice' not in preview(plan, rows), rows)
 

@@ -1,0 +1,171 @@
+"""Follows the remedies that an import proposes for a file, and checks that each problem is gone."""
+import json
+import re
+import shlex
+from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
+
+from harness import Environment, check, check_equal, test
+from imports.repeating import MAC, Plan, check_has
+
+
+class Remedy(NamedTuple):
+    """An edit of the file or an option. Without either, the options come from the advice."""
+    words: str
+    rows: str
+    result: str  # a part of the JSON export afterward
+    edit: tuple[str, str] = ('', '')  # a regular expression and its replacement
+    options: str = ''
+
+
+END = r'\Z'
+HOST = 'Hostname,IP\na,10.0.0.5\n'
+ROUTED = 'Hostname,IP,Gateway\na,10.0.0.5,10.0.0.1\nb,10.0.0.6,10.0.0.1\n'
+OTHER = 'Hostname,IP,Other\na,10.0.0.5,10.0.0.9\n'
+MARKDOWN = '| Hostname | IP |\n|---|---|\n| a | 10.0.0.5 |\n'
+NINE = '"ip":"10.0.0.9"'
+REMEDIES = [
+    Remedy('To set the names', 'Kind,switch_name,IP\nsw,a,10.0.0.5\nsw,b,10.0.0.6\n', 'name":"b"'),
+    Remedy('To set the names', 'No.,Device/Host,IP\n1,a,10.0.0.5\n2,b,10.0.0.6\n', 'name":"b"'),
+    Remedy('To set the names', 'Device,Interface,IP\n' + ''.join(
+        f'R{i // 3},Gi{i},10.0.0.{i + 1}\n' for i in range(6)), 'name":"R1"'),
+    Remedy('a name to 1 network', 'Subnet,Purpose\n10.1.0.0/24,Lab\n', '"description":"Lab"'),
+    Remedy('a name to 1 network', 'VLAN,VLAN Name,Subnet\n7,Lab,10.1.0.0/24\n', 'name":"Lab"'),
+    Remedy('To set the names', 'Subnet,Use\n10.1.0.0/24,Lab\n\nIP,Use\n10.1.0.5,a\n',
+           '"name":"Lab"'),
+    Remedy('To create the subnets', 'Hostname,IP\na,10.1.0.5\n', '"cidr":"10.1.0.0/24"'),
+    Remedy('add a row for it to the file', 'ip,cidr\n10.1.0.5,10.1.0.0/24\n', '"ip":"10.1.0.5"',
+           (END, ',10.1.0.0/24\n')),
+    Remedy('map its column to gateway', ROUTED, '"start":"10.0.0.1"',
+           options='--column Gateway=gateway'),
+    Remedy('correct it or the prefix length', 'Hostname,IP,Gateway\na,10.0.0.5,10.9.0.5\n',
+           '"start":"10.0.0.1"', ('10.9.0.5', '10.0.0.1'), '--column Gateway=gateway'),
+    Remedy('map the column to ip', OTHER, NINE, options='--column Other=ip'),
+    Remedy('or gateway', OTHER, '"start":"10.0.0.9"', options='--column Other=gateway'),
+    Remedy('give each one a row of its own', OTHER, NINE, (END, 'b,10.0.0.9,\n')),
+    Remedy('give each one a row of its own', 'Subnet,Backup\n10.1.0.0/24,10.2.0.0/24\n',
+           '"cidr":"10.2.0.0/24"', (',10.2', ',\n10.2')),
+    Remedy('map the column to another field', 'Hostname,Where\na,10.0.0.9\n', '"start":"10.0.0.9"',
+           options='--column Where=range'),
+    Remedy('remove their rows', HOST + ',10.0.0.9\n', '"hostname":"a"', (',10.0.0.9\n', '')),
+    Remedy('remove their rows', 'Hostname,IP,In Use\na,10.0.0.5,yes\nb,10.0.0.9,no\n',
+           '"hostname":"a"', ('b,.*\n', '')),
+    Remedy('enter a hostname', HOST + 'b,10.0.0.6\nc,10.0.0.7\nd,10.0.0.8\n,10.0.0.9\n', NINE,
+           ('\n,', '\ne,')),
+    Remedy('check the column mapping', 'Hostname,IP,Other\na,10.0.0.5,\nb,,10.0.0.9\n', NINE,
+           options='--column Other=ip'),
+    Remedy('add a row for it', 'The printer has 10.0.0.9\n' + HOST, NINE, (END, 'b,10.0.0.9\n')),
+    Remedy('add them to a table', MARKDOWN + '\nThe printer has 10.0.0.9.\n', NINE,
+           ('\nThe.*', '| b | 10.0.0.9 |')),
+    Remedy('map its columns to fields', MARKDOWN + '\n| Box | NTP |\n|---|---|\n| b | 10.0.0.9 |\n',
+           NINE, options='--column NTP=ip'),
+    Remedy('write both addresses in full', 'Subnet,DHCP range\n10.2.0.0/16,.10-.20\n',
+           '"end":"10.2.1.20"', (r'\.10-', '10.2.1.10-10.2.1')),
+    Remedy('write the complete address', 'Subnet,IP\n10.0.0.0/24,.1.9\n', NINE,
+           (r'\.1\.9', '10.0.0.9')),
+    Remedy('the range 10.0.0.50-10.0.0.99', MARKDOWN + '\nDHCP range: 10.0.0.50-10.0.0.99\n',
+           '"end":"10.0.0.99"', ('\nDHCP range:(.*)', r'| DHCP |\1 |')),
+    Remedy('must be in quotes', 'ip,description\n10.0.0.9,a,b\n', '"a,b"', ('a,b', '"a,b"')),
+    Remedy('rename the column to cidr', 'ip\n10.1.0.0/24\n', '"cidr":"10.1.0.0/24"',
+           ('ip', 'cidr')),
+    Remedy('correct one of the two rows', HOST + 'b,10.0.0.5\n', NINE, ('b,.*', 'b,10.0.0.9')),
+    Remedy('put them into separate VRFs', 'cidr,vlan,vrf\n10.1.0.0/24,1,\n10.1.0.0/24,2,\n',
+           '"vrf":"lab"', (',2,', ',2,lab')),
+    Remedy('split the row', 'ip,' * 16 + 'ip\n' + ','.join(f'10.0.0.{i}' for i in range(1, 18)),
+           '"ip":"10.0.0.17"', (',10.0.0.9', '\n10.0.0.9')),
+    Remedy('begin the file with a line such as $ORIGIN', '$TTL 60\na IN A 10.0.0.9\n',
+           '"a.example.com"', (r'\A', '$ORIGIN example.com.\n')),
+    Remedy('specify the encoding', 'ip,description\n10.0.0.9,B\xfcro\n', 'B\xfcro',
+           options='--encoding windows-1252'),
+]
+
+
+def follow(env: Environment, remedy: Remedy, database: str) -> None:
+    def load(rows: str, *options: str, code: int | None) -> str:
+        with open(env.path(f'{database}-rows'), 'w', encoding='latin-1') as file:
+            file.write(rows)
+        done = env.ipam('import', f'{database}-rows', *options, '--db', database, expect=code)
+        return done.stdout + done.stderr
+
+    env.ipam('network', 'add', '10.0.0.0/24', '--db', database)
+    report = load(remedy.rows, '--dry-run', code=None)
+    check_has(report, remedy.words)
+    rows = re.sub(*remedy.edit, remedy.rows)
+    options = remedy.options
+    if rows == remedy.rows and not options:
+        options = ' '.join(re.findall(r'^advice: .* add (--.*?)(?:, or your.*)?$', report, re.M))
+    report = load(rows, '--strict', *shlex.split(options), code=0)
+    check(remedy.words not in report, f'the problem remains: {report}')
+    check_has(env.ipam('export', '--format', 'json', '--db', database).stdout, remedy.result)
+
+
+@test()
+def remedies_for_a_file_solve_its_problems(env: Environment) -> None:
+    with ThreadPoolExecutor(4) as pool:
+        runs = {one: pool.submit(follow, env, one, f'plan-{i}') for i, one in enumerate(REMEDIES)}
+    failures = [f'{one}: {run.exception()!r}' for one, run in runs.items() if run.exception()]
+    check(not failures, '\n'.join(failures))
+
+
+def gateways(plan: Plan) -> dict[str, str | None]:
+    return {one['cidr']: one.get('gateway') for one in plan.client.get('/networks').json()}
+
+
+@test()
+def listed_hosts_bring_their_gateway(env: Environment) -> None:
+    plan = Plan(env, gateway='10.0.0.254')
+    rows = ('Hostname,IP,Mask,Default Gateway\nrouter,10.1.0.1,/25,N/A\na,10.1.0.9,/25,.1\n'
+            'b,10.2.0.9,,"10.2.0.1, 10.2.0.2"\nc,10.0.0.9,,10.0.0.1\nd,fd00::9,,fd00::1\n')
+    check_has(plan.load(rows, '--create-subnets', '24,64', '--strict'),
+              '10.2.0.2 is only reserved', '10.0.0.1 is stored only as text')
+    mapped = ('--column', 'Default Gateway=gateway', '--on-conflict', 'update', '--strict')
+    check_has(plan.load(rows, *mapped), '1 created', 'set the gateway of 10.0.0.0/24')
+    check_has(plan.load(rows, *mapped), '0 created')
+    check_equal(gateways(plan), {'10.0.0.0/24': '10.0.0.254', '10.1.0.0/25': '10.1.0.1',
+                                 '10.2.0.0/24': '10.2.0.1', 'fd00::/64': 'fd00::1'}, 'the gateways')
+    check_has(plan.run('allocate', '10.0.0.0/24'), 'IP: 10.0.0.2\n')
+    check_has(plan.run('allocate', '10.2.0.0/24'), 'IP: 10.2.0.3\n')
+    plan.run('network', 'edit', '10.0.0.0/24', '--gateway', '10.0.0.1')
+    check('warning' not in plan.load(rows, *mapped), 'a warning about a recorded gateway')
+
+
+@test()
+def listed_hosts_are_dropped_only_at_real_boundaries(env: Environment) -> None:
+    plan = Plan(env)
+
+    def dropped(title: str, kinds: dict[int, str]) -> list[int]:
+        addresses = {i: f'10.2.{i // 256}.{i % 256}' for i in kinds}
+        rows = ''.join(f'box-{i},{addresses[i]},{kind}\n' for i, kind in kinds.items())
+        report = json.loads(plan.load(f'{title}Device,IP,Type\n{rows}', '--create-subnets', '16',
+                                      '--dry-run', '--output', 'json'))
+        kept = {row['object'] for row in report['rows']}
+        return [i for i in kinds if f'allocation {addresses[i]}' not in kept]
+
+    check_equal(dropped('', dict.fromkeys(range(13), 'Network')), [0], 'switches')
+    check_equal(dropped('', {3: 'PC', 4: 'Network', 5: 'PC', 6: 'PC'}), [], 'one switch')
+    check_equal(dropped('', {7: 'Broadcast', 20: 'PC'}), [], 'a video encoder')
+    check_equal(dropped('', {4: 'Network', 5: 'PC', 6: 'PC', 7: 'Broadcast'}), [4, 7], 'a /30')
+    check_equal(dropped('10.2.0.64/26\n', dict.fromkeys(range(64, 70), 'Network')), [64], 'a /26')
+    check_equal(dropped('10.2.0.0/23\n', dict.fromkeys(range(253, 259), 'Network')), [], 'a /23')
+
+
+@test()
+def listed_hosts_get_subnets_in_free_parts_of_a_container(env: Environment) -> None:
+    plan = Plan(env)
+    plan.load('cidr,status\n172.16.0.0/12,container\n172.16.3.128/25,\n')
+    plan.load('ip,range\n172.16.1.5,\n172.16.2.5,\n,172.16.4.20-172.16.4.30\n')
+    before = set(gateways(plan))
+    rows = 'ip\n172.16.1.5\n' + ''.join(f'172.16.{i}.9\n' for i in range(2, 7)) + '172.16.5.255\n'
+    check_has(plan.load(rows, '--create-subnets', '24', '--on-conflict', 'update', '--strict'),
+              '7 created', '172.16.2.0/24 overlaps other objects')
+    check_equal(set(gateways(plan)) - before, {'172.16.6.0/24'}, 'the new subnets')
+
+
+@test()
+def preview_of_leases_leads_to_observations(env: Environment) -> None:
+    plan = Plan(env)
+    report = plan.load(f'4000000000 {MAC} 10.0.0.9 laptop *\n', '--dry-run', '--strict')
+    command, = re.findall('`ipam (.*?)`', report)
+    plan.run(*command.split(), env.path('rows'))
+    check_has(plan.run('observation', 'list', 'net-1'), '10.0.0.9')
+    check('10.0.0.9' not in plan.export(), 'the lease became an allocation')
