@@ -22,7 +22,7 @@ const countedMax = 10_000;
 // A list that spans several networks is counted only if the server has at most this many
 // allocations.
 const wideCountedMax = 100_000;
-const networksPerRead = 50; // This keeps the URL and the filter short.
+const networksPerRead = 32; // A filter can have at most this many terms.
 const unfoldedMax = 64; // the maximum number of addresses that an expanded range lists at once
 
 /**

@@ -44,10 +44,17 @@ function subnetOffer(preview, {count, value}) {
           () => (preview.options.subnets = menus.map((menu) => menu.value).join())));
 }
 
+/** @param {Preview} preview @param {Advice} advice */
+const clearingOffer = (preview, {count}) =>
+  offer(`The import ignores ${counted(count, 'emptied cell')}.`,
+      remedy(preview, 'Clear those values',
+          () => (preview.options.clears = preview.clearsBox.checked = true)));
+
 /** @param {Preview} preview @param {Advice[]} advice */
 export function offersOf(preview, advice) {
   const {subnets} = preview.options;
   return [...advice.map((one) => (one.parameter === 'column' ? nameOffer(preview, one) :
+    one.parameter === 'clear_empty' ? clearingOffer(preview, one) :
     one.parameter === 'create_subnets' && subnetOffer(preview, one))),
   subnets && offer(`Missing subnets are added as /${subnets.replace(',', ' and /')}.`,
       remedy(preview, 'Change', () => (preview.options.subnets = '')))];

@@ -162,10 +162,12 @@ export class Preview {
         clears.hidden = this.options.conflict !== 'update';
         void this.update();
       });
-    const clears = make('label', {hidden: true}, make('input', {type: 'checkbox', onchange: () => {
+    this.clearsBox = make('input', {type: 'checkbox', onchange: () => {
       this.options.clears = !this.options.clears;
       void this.update();
-    }}), make('span', {}, 'Blank cells clear existing values'));
+    }});
+    const clears = make('label', {hidden: true}, this.clearsBox,
+        make('span', {}, 'Blank cells clear existing values'));
     const format = option('Format', formats, 'format');
     this.formatMenu = /** @type {HTMLSelectElement} */ (format.lastChild);
     this.columns = make('div', {class: 'columns', role: 'group', 'aria-label': 'Columns'});
