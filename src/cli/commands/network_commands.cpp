@@ -85,7 +85,7 @@ std::vector<OptionSpec> attribute_options() {
        {"first", "last", "random", "sparse", "sticky"}},
       {"quarantine", 0, "SECONDS",
        "waiting time before a released address can be allocated again, in seconds or with a unit, "
-       "such as 90, 15m or 30d"},
+       "such as 90, 15m or 30d. It covers addresses, not deleted subnets"},
       {"threshold", 0, "PERCENT", "write an event to the audit log when utilization reaches this "
                                   "percentage"},
       metadata_option("custom key-value pairs to store with the network"),
