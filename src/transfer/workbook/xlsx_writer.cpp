@@ -82,6 +82,12 @@ auto day_number_of(std::string_view date) {
 }  // namespace
 
 void XlsxWriter::begin(std::string& out) {
+  // These come last, so that the columns of custom fields keep their released positions.
+  for (const char* const key : {"site", "tenant", "vlan", "mac"}) {
+    ipam::CustomField field;
+    field.key = key;
+    table_.add_field(field);
+  }
   zip_.add_entry(out, "_rels/.rels",
                  relations_xml(relation_xml("rId1", "officeDocument", "xl/workbook.xml")));
   zip_.add_entry(out, "xl/styles.xml",

@@ -1,6 +1,6 @@
-// Writes rows as an .xlsx workbook with the columns of the CSV export. Every cell except the dates
-// of custom fields is text, so a spreadsheet program neither calculates nor converts it. The output
-// can be streamed. This code does no I/O.
+// Writes rows as an .xlsx workbook with the columns of the CSV export, and then the site, tenant,
+// VLAN and MAC address. Every cell except the dates of custom fields is text, so a spreadsheet
+// program neither calculates nor converts it. The output can be streamed. This code does no I/O.
 #pragma once
 
 #include <cstdint>
