@@ -1,8 +1,12 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "api/capacity/host_network.hpp"
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/dry_run.hpp"
 #include "cli/support/field_display.hpp"
@@ -119,6 +123,32 @@ base::Result<boost::json::object, CommandError> allocation_body(Context& context
   return body;
 }
 
+// Adds a note if ipam has chosen the address that a router usually has.
+void note_missing_gateway(Context& context, const boost::json::array& hosts) {
+  const Arguments& arguments = context.arguments;
+  if (!is_for_terminal(context) || hosts.empty() || arguments.has("ip") ||
+      has_address_argument(arguments) || arguments.has("reservation"))
+    return;
+  const std::string id = text_of(hosts.front().as_object(), "network_id");
+  const auto network = get_object(context, "/networks/" + id);
+  if (!network || !text_of(*network, "gateway").empty() || text_of(*network, "pool") == "true")
+    return;
+  const auto prefix = ipam::parse_prefix(text_of(*network, "cidr"));
+  if (!prefix || api::is_link(*prefix)) return;
+  const auto ip = ipam::to_string(ipam::Address{prefix->base.family, prefix->base.value + 1});
+  const auto holder = std::ranges::find_if(hosts, [&ip](const boost::json::value& host) {
+    return text_of(host.as_object(), "ip") == ip && !host.as_object().contains("reused");
+  });
+  if (holder == hosts.end()) return;
+  std::string commands = fmt::format("  ipam network edit {} --gateway {}\n", id, ip);
+  if (!arguments.has("dry-run"))
+    commands += fmt::format("  ipam release {}\n", text_of(holder->as_object(), "id"));
+  context.io.err << fmt::format(
+      "Note: {} has no gateway, and a router often has the first address.\n"
+      "If yours has {}, run the following and allocate again:\n{}",
+      ipam::to_string(*prefix), ip, commands);
+}
+
 CommandResult print_scattered(Context& context, const std::string& answer) {
   auto allocations = context.client.list(answer);
   if (!allocations) return base::fail(allocations.error());
@@ -126,6 +156,7 @@ CommandResult print_scattered(Context& context, const std::string& answer) {
   if (context.format == OutputFormat::table)
     context.io.out << result_heading(context.arguments, message) << '\n';
   print_rows(context, allocation_columns(), *allocations);
+  note_missing_gateway(context, *allocations);
   return base::Ok{};
 }
 
@@ -155,6 +186,7 @@ CommandResult allocate(Context& context) {
   print_field(context.io, "Hostname", text_of(*allocation, "hostname"));
   print_field(context.io, "Name", text_of(*allocation, "name"));
   print_field(context.io, "Expires", text_of(*allocation, "expires_at"));
+  note_missing_gateway(context, boost::json::array(1, boost::json::value(*allocation)));
   return base::Ok{};
 }
 

@@ -9,15 +9,16 @@ import subprocess
 import termios
 
 from cli.standalone import start_server
-from harness import check, check_equal, test
+from harness import Environment, check, check_equal, test
 
 
-def terminal_output(env, arguments, width):
+def terminal_output(env, arguments, width, has_notes=False):
     reader, writer = pty.openpty()
     fcntl.ioctl(writer, termios.TIOCSWINSZ, struct.pack('HHHH', 24, width, 0, 0))
     output = b''
     with subprocess.Popen(['./ipam', *arguments], cwd=env.directory, env=env.variables,
-                          stdin=subprocess.DEVNULL, stdout=writer) as process:
+                          stdin=subprocess.DEVNULL, stdout=writer,
+                          stderr=writer if has_notes else None) as process:
         os.close(writer)
         try:
             while chunk := os.read(reader, 4096):
@@ -164,3 +165,27 @@ def terminal_names_many_networks(env):
         for op in ('network.create', 'allocation.create')]}, expect=200)
     check_equal(on_terminal(env, 'list', '--columns', 'network', '--sort', '-network')[1:],
                 [[cidr] for cidr in reversed(cidrs)], 'networks')
+
+
+@test()
+def terminal_notes_a_first_address_without_a_gateway(env: Environment) -> None:
+    def allocate(line: str) -> str:
+        return terminal_output(env, ['allocate', *line.split()], 120, has_notes=True)
+    start_server(env)
+    for cidr, options, second in (('10.0.1.0/24', '', '10.0.1.2'),
+                                  ('10.0.2.0/29', '--dry-run', '10.0.2.2'),
+                                  ('2001:db8::/64', '-k 1 --scattered', '2001:db8::2')):
+        env.ipam('network', 'add', cidr)
+        text = allocate(f'{cidr} {options}')
+        check(f'{cidr} has no gateway' in text, text)
+        for command in text.split('  ipam ')[1:]:
+            env.ipam(*command.split())
+        text = allocate(cidr)
+        check(second in text and 'gateway' not in text, text)
+    for network, line in (('10.0.3.0/30', 'net-4'), ('10.0.4.0/24 --pool', 'net-5 -k 2 --scattered'),
+                          ('10.0.5.0/24 --gateway 10.0.5.254', 'net-6'),
+                          ('10.0.6.0/24', '10.0.6.1')):
+        env.ipam('network', 'add', *network.split())
+        check('gateway' not in allocate(line), f'{network} got a note')
+    env.ipam('network', 'add', '10.0.7.0/24')
+    check_equal(env.ipam('allocate', '10.0.7.0/24').stderr, '', 'a pipe')
