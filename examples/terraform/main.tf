@@ -1,4 +1,4 @@
-# Takes subnets from an existing network, and an address for each host.
+# Takes subnets from an existing network, and an address for each gateway and host.
 # The server must run with --netbox-strict.
 
 terraform {
@@ -51,12 +51,27 @@ resource "netbox_available_prefix" "subnet" {
   }
 }
 
+# The router gets the first address of each subnet, because the hosts wait for this resource.
+resource "netbox_available_ip_address" "gateway" {
+  for_each    = var.subnets
+  prefix_id   = netbox_available_prefix.subnet[each.key].id
+  vrf_id      = data.netbox_prefix.parent.vrf_id
+  description = "Gateway"
+  status      = "active"
+
+  lifecycle {
+    ignore_changes = [custom_fields]
+  }
+}
+
 resource "netbox_available_ip_address" "host" {
   for_each  = var.hosts
   prefix_id = netbox_available_prefix.subnet[each.value].id
   vrf_id    = data.netbox_prefix.parent.vrf_id
   dns_name  = each.key
   status    = "active"
+
+  depends_on = [netbox_available_ip_address.gateway]
 
   lifecycle {
     ignore_changes = [custom_fields]
@@ -65,6 +80,10 @@ resource "netbox_available_ip_address" "host" {
 
 output "subnets" {
   value = { for name, subnet in netbox_available_prefix.subnet : name => subnet.prefix }
+}
+
+output "gateways" {
+  value = { for name, gateway in netbox_available_ip_address.gateway : name => gateway.ip_address }
 }
 
 output "addresses" {

@@ -72,13 +72,18 @@ class Example:
     def __init__(self, box: Netbox) -> None:
         text = Path(ROOT, 'examples/terraform/main.tf').read_text(encoding='utf-8')
         parent, self.subnets, self.hosts = map(json.loads, re.findall(r'default += (.*)', text))
-        blocks = re.findall(r'^(?:resource|data) "(\w+)"(.*?)^}', text, re.M | re.S)
-        check_equal({kind: ' '.join(re.findall(r'(\w+) +=', body)) for kind, body in blocks}, {
-            'netbox_prefix': 'prefix',
-            'netbox_available_prefix': 'for_each parent_prefix_id vrf_id site_id tenant_id '
-                                       'prefix_length description status ignore_changes',
-            'netbox_available_ip_address': 'for_each prefix_id vrf_id dns_name status '
-                                           'ignore_changes'}, 'the arguments that are replayed')
+        blocks = re.findall(r'^(?:resource|data) "(\w+)" "(\w+)"(.*?)^}', text, re.M | re.S)
+        check_equal({f'{kind}.{name}': ' '.join(re.findall(r'(\w+) +=', body))
+                     for kind, name, body in blocks}, {
+            'netbox_prefix.parent': 'prefix',
+            'netbox_available_prefix.subnet': 'for_each parent_prefix_id vrf_id site_id tenant_id '
+                                              'prefix_length description status ignore_changes',
+            'netbox_available_ip_address.gateway': 'for_each prefix_id vrf_id description status '
+                                                   'ignore_changes',
+            'netbox_available_ip_address.host': 'for_each prefix_id vrf_id dns_name status '
+                                                'depends_on ignore_changes',
+        }, 'the arguments that are replayed')
+        check('depends_on = [netbox_available_ip_address.gateway]' in text, 'hosts must wait')
         self.box = box
         self.wanted: dict[tuple[str, int], Object] = {}
         check_equal(box.get('/status/')['netbox-version'], '4.6.5', 'a supported version')
@@ -101,11 +106,13 @@ class Example:
             self.update(PREFIXES, made['id'], prefix=made['prefix'], description=name, role=None,
                         is_pool=False, mark_utilized=False, vlan=None, **owners)
         vrf = {'id': self.vrf, 'name': None} if self.vrf else {'name': None}
-        for name, subnet in self.hosts.items():
+        addresses = [(subnet, {'description': 'Gateway'}) for subnet in self.subnets]
+        addresses += [(subnet, {'dns_name': name}) for name, subnet in self.hosts.items()]
+        for subnet, texts in addresses:
             made, = self.box.post(f'{PREFIXES}{ids[subnet]}/available-ips/', [{'vrf': vrf}])
-            self.update(ADDRESSES, made['id'], address=made['address'], dns_name=name, role='',
+            self.update(ADDRESSES, made['id'], address=made['address'], role='',
                         assigned_object_id=None, assigned_object_type='', nat_inside=None,
-                        nat_outside=None)
+                        nat_outside=None, **texts)
 
     def changed_attributes(self) -> set[str]:
         return {name for (path, number), wanted in self.wanted.items()
@@ -128,8 +135,10 @@ def terraform_example_is_applied_and_destroyed(env: Environment) -> None:
                                         'metadata': metadata}).json()
         example = Example(box)
         example.apply()
-        check_equal({one['dns_name']: one['address'] for one in box.all(ADDRESSES)},
-                    {'app-01': '10.20.0.1/24', 'app-02': '10.20.0.2/24', 'sql-01': '10.20.1.1/26'},
+        check_equal({one['address']: one['dns_name'] or one['description']
+                     for one in box.all(ADDRESSES)},
+                    {'10.20.0.1/24': 'Gateway', '10.20.0.2/24': 'app-01', '10.20.0.3/24': 'app-02',
+                     '10.20.1.1/26': 'Gateway', '10.20.1.2/26': 'sql-01'},
                     'the addresses')
         check_equal(example.changed_attributes(), set(), 'the second plan')
         env.ipam('allocation', 'edit', '10.20.0.1', '--mac', '02:00:00:00:00:01')
