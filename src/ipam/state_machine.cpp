@@ -18,6 +18,7 @@
 #include "ipam/rules/addresses/aging.hpp"
 #include "ipam/rules/addresses/pool_warnings.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/fields/inheritance.hpp"
 #include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/limits.hpp"
 #include "ipam/rules/precondition.hpp"
@@ -76,10 +77,12 @@ Outcome decided(Decision& decision, const Command& command) {
   const auto mismatch = check_if_match(decision, command);
   Outcome outcome = mismatch ? Outcome(*mismatch) : decide_with_fields(decision, command.body);
   if (mismatch) return outcome;
-  if (std::holds_alternative<Error>(outcome))
+  if (std::holds_alternative<Error>(outcome)) {
     decision.notes = {};
-  else
+  } else {
     decision.finish_operation();
+    warn_of_differing_subnets(decision, command.body);
+  }
   if (!decision.notes.pools.empty()) warn_of_former_pools(decision);
   decision.plan.forget_notes();
   return outcome;

@@ -35,6 +35,17 @@ boost::json::object IdNames::with_names(const boost::json::object& object) {
   return named;
 }
 
+void IdNames::add_inherited(boost::json::object& host, const std::string& mark) {
+  if (inherited_keys_.empty()) return;
+  const std::string id = text_of(host, "network_id");
+  names_of(id);  // This reads the network once.
+  for (const auto& [key, value] : inherited_[id]) {
+    boost::json::value& metadata = host["metadata"];
+    if (!metadata.is_object()) metadata.emplace_object();
+    if (text_of(metadata.get_object(), key).empty()) metadata.get_object()[key] = value + mark;
+  }
+}
+
 void IdNames::look_up(const std::string& id) {
   if (!id.starts_with("net-") && !id.starts_with("vrf-")) return;
   const std::string collection = id.starts_with("net-") ? "/networks" : "/vrfs";
@@ -59,6 +70,10 @@ void IdNames::remember(const boost::json::object& object) {
   if (const std::string vrf = text_of(object, "vrf"); !vrf.empty() && vrf != "default")
     name += " (" + vrf + ")";
   names_[text_of(object, "id")] = std::move(name);
+  const boost::json::value& metadata = client::member(object, "metadata");
+  for (const std::string& key : inherited_keys_)
+    if (const std::string value = client::string_of(client::member(metadata, key)); !value.empty())
+      inherited_[text_of(object, "id")][key] = value;
 }
 
 }  // namespace cli

@@ -1,9 +1,12 @@
-// Replaces the IDs of networks and VRFs with CIDRs and names in output for a terminal.
+// Replaces the IDs of networks and VRFs with CIDRs and names in output for a terminal, and finds
+// the values that hosts inherit from those networks.
 #pragma once
 
 #include <cstddef>
 #include <map>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "cli/commands.hpp"
 
@@ -13,12 +16,15 @@ namespace cli {
 // is if its object cannot be read, for example because it was deleted.
 class IdNames {
  public:
-  explicit IdNames(Context& context) : context_(context) {}
+  explicit IdNames(Context& context, std::vector<std::string> inherited_keys = {})
+      : context_(context), inherited_keys_(std::move(inherited_keys)) {}
 
   // Takes IDs that are separated by commas. Returns them unchanged unless is_for_terminal().
   std::string names_of(const std::string& ids);
   // Replaces the fields network_id and parent_id with network and parent.
   boost::json::object with_names(const boost::json::object& object);
+  // Adds the network's values that the host's metadata lacks, each followed by `mark`.
+  void add_inherited(boost::json::object& host, const std::string& mark = "");
 
  private:
   void look_up(const std::string& id);
@@ -26,6 +32,8 @@ class IdNames {
 
   Context& context_;
   std::map<std::string, std::string> names_;
+  std::vector<std::string> inherited_keys_;
+  std::map<std::string, std::map<std::string, std::string>> inherited_;  // by network ID and key
   std::size_t lookups_ = 0;
   bool has_stopped_ = false;
 };

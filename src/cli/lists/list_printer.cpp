@@ -32,9 +32,10 @@ std::vector<std::string> sort_names(const Context& context, const ListLayout& la
 
 ListPrinter::ListPrinter(Context& context, const ListLayout& layout)
     : context_(context),
-      names_(context),
+      names_(context, layout.inherited_keys),
       needs_names_(is_for_terminal(context) &&
-                   std::ranges::any_of(layout.columns, &Column::holds_ids)),
+                   (!layout.inherited_keys.empty() ||
+                    std::ranges::any_of(layout.columns, &Column::holds_ids))),
       if_empty_(layout.if_empty),
       chosen_names_(names_in(context.arguments, "columns")),
       known_columns_(context.format == OutputFormat::json ? std::vector<Column>()
@@ -133,8 +134,9 @@ CommandResult ListPrinter::finish() {
   output_.drain();
   SpoolReader unnamed(unnamed_rows_);
   while (const auto text = unnamed.next()) {
-    const boost::json::value row = client::parse_or_null(*text);
+    boost::json::value row = client::parse_or_null(*text);
     if (!row.is_object()) return base::fail(unreadable_spool());
+    names_.add_inherited(row.get_object());
     arrange(row.get_object());
   }
   if (unnamed.has_failed()) return base::fail(unreadable_spool());

@@ -25,6 +25,8 @@ struct ListLayout {
   // If set, this is called for each parsed row.
   std::function<void(boost::json::object&)> prepare = {};
   ChoiceOrders choices = {};  // Unlike the other members, this also applies to JSON.
+  // On a terminal, a row without a value for one of these metadata keys shows its network's.
+  std::vector<std::string> inherited_keys = {};
 };
 
 class ListPrinter {

@@ -12,10 +12,26 @@
 namespace cli {
 namespace {
 
-boost::json::array definitions_for(Context& context, const std::string& kind) {
-  const auto body = context.client.get("/custom-fields", {{"for", kind}});
-  auto fields = context.client.list(body ? *body : "[]");
-  return fields ? *std::move(fields) : boost::json::array();
+struct ShownFields {
+  boost::json::array definitions;
+  std::vector<std::string> inherited_keys;
+};
+
+// A host inherits a field even if that is defined only for networks.
+ShownFields shown_fields_of(Context& context, const std::string& kind) {
+  const bool inherits = is_for_terminal(context) && (kind == "allocation" || kind == "reservation");
+  const auto body = context.client.get("/custom-fields");
+  const auto all = context.client.list(body ? *body : "[]");
+  ShownFields shown;
+  if (!all) return shown;
+  for (const boost::json::value& value : *all) {
+    boost::json::object definition = value.as_object();
+    const bool is_own = std::ranges::count(split_list(text_of(definition, "kinds")), kind) > 0;
+    const bool is_inherited = inherits && text_of(definition, "inherited") == "true";
+    if (is_inherited) shown.inherited_keys.push_back(text_of(definition, "key"));
+    if (is_own || is_inherited) shown.definitions.emplace_back(std::move(definition));
+  }
+  return shown;
 }
 
 }  // namespace
@@ -27,7 +43,9 @@ ListLayout with_field_columns(Context& context, const std::string& kind, ListLay
       return base::equal_ignoring_case(column.title, title);
     });
   };
-  for (const boost::json::value& value : definitions_for(context, kind)) {
+  const ShownFields fields = shown_fields_of(context, kind);
+  layout.inherited_keys = fields.inherited_keys;
+  for (const boost::json::value& value : fields.definitions) {
     const std::string key = text_of(value.as_object(), "key");
     const std::string label = text_of(value.as_object(), "label");
     std::string title = printable(label.empty() ? key : label);
@@ -47,10 +65,12 @@ ListLayout with_field_columns(Context& context, const std::string& kind, ListLay
 
 boost::json::object with_field_labels(Context& context, const std::string& kind,
                                       boost::json::object object) {
+  const ShownFields fields = shown_fields_of(context, kind);
+  IdNames(context, fields.inherited_keys).add_inherited(object, " (inherited)");
   boost::json::value* const metadata = object.if_contains("metadata");
   if (metadata == nullptr || !metadata->is_object()) return object;
   boost::json::object shown, defined;
-  for (const boost::json::value& value : definitions_for(context, kind)) {
+  for (const boost::json::value& value : fields.definitions) {
     const std::string key = text_of(value.as_object(), "key");
     const std::string label = text_of(value.as_object(), "label");
     const bool adds_nothing = label.empty() || base::equal_ignoring_case(label, key);

@@ -1,10 +1,12 @@
 """Tests the custom fields that hosts and subnets inherit, and the warnings about the others."""
 import pathlib
+import shlex
 from urllib.parse import urlencode
 
 from api.custom_fields import HOST, define, ipam, patch, refused, undo, values_in, with_network
 from cli.standalone import complains, says, start_server
-from harness import Client, check, check_equal, test
+from cli.terminal import on_terminal
+from harness import Client, Environment, check, check_equal, test
 
 PROD = {'stage': 'prod'}
 
@@ -130,3 +132,52 @@ def fields_that_are_not_inherited_warn(env):
         complains(ipam(env, f'field add {line}', expect=None), 1, cause)
     ipam(env, 'field edit zone --not-inherited')
     says(ipam(env, 'list --where zone=dmz'), 'No allocations')
+
+
+@test()
+def inherited_values_appear_on_a_terminal(env: Environment) -> None:
+    start_server(env)
+    for line in ('field add zone --for network --inherited --column',
+                 'network add 10.0.0.0/24 --metadata zone=lab', 'allocate net-1',
+                 'allocate net-1 --metadata zone=office', 'reservation add net-1 10.0.0.9'):
+        ipam(env, line)
+    for scope in [], ['net-1'], ['--subnets']:
+        check_equal(on_terminal(env, 'list', *scope, '--columns=ip,zone', '--sort=zone')[1:],
+                    [['10.0.0.1', 'lab'], ['10.0.0.2', 'office']], f'the list of {scope}')
+    check_equal(on_terminal(env, 'reservation', 'list', 'net-1')[1][-1], 'lab', 'the reservation')
+    shown = on_terminal(env, 'allocation', 'show', '10.0.0.1')
+    check(['lab', '(inherited)'] in [line[1:] for line in shown], str(shown))
+    check('lab' not in ipam(env, 'list --columns=ip,zone').stdout, 'a pipe has only own values')
+
+
+@test()
+def inherited_field_edits_name_the_subnets_that_differ(env: Environment) -> None:
+    _, client = start_server(env)
+    ipam(env, 'vrf add blue')
+    for cidr in '10.0.0.0/16', '10.0.0.0/20', '10.0.1.0/24':
+        ipam(env, f'network add {cidr} --vrf blue')
+    ipam(env, 'network add 10.0.2.0/24')
+    ipam(env, 'field add zone --for network --inherited')
+    for pair, value in ('zone=lab', 'lab'), ('zone=Büro $2', 'Büro $2'), ('zone', None):
+        warning = env.ipam('network', 'edit', 'net-1', '--metadata', pair).stderr
+        check('2 subnets differ' in warning and '10.0.1.0/24 (' in warning, warning)
+        check_equal(ipam(env, 'network edit net-1 -d other').stderr, '', 'an unrelated edit')
+        followed = env.ipam(*shlex.split(warning.split('`')[1])[1:], '--yes')
+        check('differ' not in followed.stderr, followed.stderr)
+        check_equal([one.get('metadata', {}).get('zone') for one in client.get('/networks').json()],
+                    [value, value, value, None], 'the values')
+
+
+@test()
+def inherited_fields_give_a_repeated_import_the_same_result(env: Environment) -> None:
+    _, client = start_server(env)
+    ipam(env, 'field add zone --for network --inherited')
+    ipam(env, 'network add 10.0.0.0/16 --metadata zone=lab')
+    for text, option, value in (('cidr,zone\n10.0.1.0/24,', '--clear-empty', None),
+                                ('cidr,zone\n10.0.2.0/24,', '', 'lab'),
+                                ('cidr,description\n10.0.3.0/24,', '--clear-empty', 'lab')):
+        pathlib.Path(env.path('subnets.csv')).write_text(text, encoding='utf-8')
+        for run in 1, 2:
+            ipam(env, f'import subnets.csv --on-conflict update --strict {option}')
+            check_equal(client.get('/networks').json()[-1].get('metadata', {}).get('zone'), value,
+                        f'run {run} of {text!r} {option}')

@@ -12,6 +12,64 @@
 namespace ipam {
 namespace {
 
+// Compares edited networks with their subnets. One object serves one command.
+class SubnetComparison {
+ public:
+  explicit SubnetComparison(Decision& decision) : decision_(decision) {}
+
+  void review(const CommandBody& body) {
+    const auto* const edit = std::get_if<UpdateNetwork>(&body);
+    if (edit == nullptr || !edit->metadata) return;
+    const NetworkState* const state = decision_.plan.network(edit->id);
+    if (state == nullptr || state->children_count == 0) return;
+    for (const auto* const field : decision_.plan.catalog().custom_fields(ObjectKind::network))
+      if (field->is_inherited &&
+          (edit->metadata->clears || edit->metadata->entries.contains(field->key)))
+        compare(*field, state->network);
+  }
+
+ private:
+  // These keep a command's comparisons fast and its response headers short.
+  static constexpr std::size_t compared_subnets_max = 100'000;
+  static constexpr std::size_t named_subnets_max = 5;
+
+  // Returns the text as an argument for a shell, or the placeholder if it would need escapes.
+  static std::string argument(std::string_view text, const char* placeholder) {
+    if (text.find_first_of("'\",`\\\r\n\t") != text.npos) return placeholder;
+    const bool is_plain = text.find_first_of(" !#$&()*;<>?[]^{|}~") == text.npos;
+    return is_plain ? std::string(text) : fmt::format("'{}'", text);
+  }
+
+  void compare(const CustomField& field, const Network& parent) {
+    if (visits_ >= compared_subnets_max || warnings_ >= named_subnets_max) return;
+    const VrfState& vrf = *decision_.plan.vrf(parent.vrf);
+    const std::string_view value = value_of_field(field, parent);
+    std::size_t count = 0;
+    std::string names;
+    vrf.tree.visit_within(parent.prefix, [&](const NetworkState& subnet) {
+      const std::string_view own = value_of_field(field, subnet.network);
+      if (own != value && ++count <= named_subnets_max)
+        names += fmt::format("{}{} ({:.40})", count > 1 ? ", " : "",
+                             to_string(subnet.network.prefix), own.empty() ? "no value" : own);
+      return ++visits_ < compared_subnets_max;
+    });
+    if (count == 0) return;
+    ++warnings_;
+    const std::string pair = value.empty() ? field.key : fmt::format("{}={}", field.key, value);
+    decision_.warn(fmt::format(
+        "Existing subnets keep their own {0}, so {1}{2} {3} from {4}: {5}{6}. To change all "
+        "subnets, run `ipam network edit --where within={4} --where vrf={7} --metadata {8}`.",
+        field.key, visits_ < compared_subnets_max ? "" : "at least ", count,
+        count == 1 ? "subnet differs" : "subnets differ", to_string(parent.prefix), names,
+        count > named_subnets_max ? " and others" : "", argument(vrf.vrf.name, "VRF"),
+        argument(pair, "KEY=VALUE")));
+  }
+
+  Decision& decision_;
+  std::size_t visits_ = 0;
+  std::size_t warnings_ = 0;
+};
+
 // Finds the outer network of the objects that a command has created, if there are any.
 struct OuterNetworkOfOutcome {
   const AddressPlan& plan;
@@ -108,6 +166,14 @@ void warn_of_contradicting_defaults(Decision& decision, ObjectKind kind, const M
     // The operations of a transaction often share a network.
     if (std::ranges::count(decision.notes.warnings, text) == 0) decision.warn(std::move(text));
   }
+}
+
+void warn_of_differing_subnets(Decision& decision, const CommandBody& body) {
+  if (decision.plan.catalog().custom_fields().empty()) return;
+  SubnetComparison comparison(decision);
+  comparison.review(body);
+  if (const auto* const transaction = std::get_if<Transaction>(&body))
+    for (const Operation& operation : transaction->operations) comparison.review(operation.body);
 }
 
 }  // namespace ipam

@@ -19,4 +19,8 @@ bool has_value_of_parent(const AddressPlan& plan, const CustomField& field, cons
 void warn_of_contradicting_defaults(Decision& decision, ObjectKind kind, const Metadata& given,
                                     const Outcome& created);
 
+// Warns if a successful command has edited an inherited field of a network whose subnets have other
+// values. It must follow the complete command, because a transaction may edit the subnets too.
+void warn_of_differing_subnets(Decision& decision, const CommandBody& body);
+
 }  // namespace ipam
