@@ -5,10 +5,12 @@ after a shell block is the expected standard output. In it, `...` matches any te
 of white space within a line does not matter.
 """
 import contextlib
+import json
 import os
 import re
 import signal
 
+from cli.pictures import in_terminal
 from harness import check, check_equal, test
 from operations.documents import read_document, with_ipam_in_the_path
 from operations.guide import need_ports, start_server, wait_healthy
@@ -98,6 +100,22 @@ def phpipam_guide_prints_what_it_shows(env):
 @test()
 def site_and_vlan_examples_build_on_each_other(env):
     check_equal(follow(env, 'docs/use/vlans.md'), 1, 'outputs that were compared')
+
+
+@test()
+def subnet_guide_assigns_and_takes_back(env):
+    check_equal(follow(env, 'docs/use/subnets.md'), 2, 'outputs that were compared')
+    env.ipam('transaction', 'apply', 'order.json')
+    subnets = json.loads(
+        env.ipam('network', 'list', '--where', 'status!=container', '--output', 'json').stdout)
+    check_equal([one['cidr'] for one in subnets], ['198.51.100.8/31', '2001:db8::/64'],
+                'the subnets after a repeated order')
+    # The date in the guide is older than this database.
+    shown = in_terminal(env, 200, 'address', 'show', '198.51.100.2',
+                        '--at', subnets[0]['created_at'])
+    check('Acme' in shown and 'order-1041' in shown, shown)
+    shown = in_terminal(env, 200, 'history', '198.51.100.2')
+    check('198.51.100.0/29' in shown, shown)
 
 
 @test()
