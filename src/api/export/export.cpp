@@ -92,6 +92,8 @@ void write_field(std::string& out, const ipam::CustomField& field, const Selecti
 
 void write_vrfs(std::string& out, const auto& plan, const Selection& selection, ExportFile& file) {
   if (selection.network || selection.within) return;
+  // A filtered file often goes to one customer, who must not learn the VRFs of the others.
+  if (!selection.vrf && !selection.filter.is_empty()) return;
   plan.visit_vrfs(ipam::vrf_default, [&](const ipam::Vrf& vrf) {
     // The default VRF already exists wherever this file is imported.
     const bool is_needed = vrf.id != ipam::vrf_default || !vrf.description.empty();
