@@ -1,6 +1,6 @@
 // Everyday tasks with the import and the overview. Each result is checked through the API.
 import {readFileSync} from 'node:fs';
-import {api, check, flow} from './browser.mjs';
+import {api, check, flow, way} from './browser.mjs';
 import {checkAccessible, checkEqual, dialog, enter, pane, press, submit,
   untilEqual} from './steps.mjs';
 
@@ -159,3 +159,18 @@ await flow('task: import a sheet of devices without subnets, and copy its rows',
   checkEqual(copied.split('\n').map((line) => line.split('\t').slice(0, 2)),
       [['10.72.2.12', 'Camera 2'], ['10.72.2.15', 'Camera 5']]);
 }, {hash: '#/vrf/Devices'});
+
+await flow('the preview offers to clear the emptied cells of an export', async (page) => {
+  const {id} = await api('networks', {cidr: '10.73.0.0/24', description: 'Obsolete'});
+  const response = await fetch(`${way.api}/api/v1/export?format=csv`,
+      {headers: way.token ? {Authorization: `Bearer ${way.token}`} : {}});
+  const [header, ...rows] = (await response.text()).split('\n');
+  await upload(page, 'plan.csv',
+      `${header}\n${rows.find((row) => row.includes('Obsolete')).replace('Obsolete', '')}\n`);
+  await page.getByLabel('If a record exists').selectOption('update');
+  await press(page, 'Clear those values');
+  await page.getByText('1 network will be updated').waitFor();
+  check(await page.getByLabel('Blank cells clear').isChecked(), 'the option is not shown as set');
+  await submit(page, 'Import');
+  check(!(await api(`networks/${id}`)).description, 'the description remains');
+});

@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
+#include "transfer/rows/blank_cells.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -41,6 +42,8 @@ bool was_mapped_by_user(const transfer::ColumnUse& column, const transfer::ReadO
 }  // namespace
 
 std::string ImportAdvice::detail() const {
+  if (parameter == transfer::clearing_parameter)
+    return fmt::format("{} emptied cell{} ignored", count, count == 1 ? " is" : "s are");
   if (parameter == for_names)
     return fmt::format("no column gives a name to {} {}{}", count,
                        value.ends_with("=name") ? "host" : "network", count == 1 ? "" : "s");

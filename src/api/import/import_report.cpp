@@ -9,6 +9,7 @@
 #include "api/core/text.hpp"
 #include "base/stable_sort.hpp"
 #include "ipam/model/released_text.hpp"
+#include "transfer/rows/blank_cells.hpp"
 
 namespace api {
 namespace {
@@ -272,7 +273,12 @@ void write_import_report(JsonWriter& json, const ipam::ImportReport& report,
   json.end_array();
   write_how_read(json, file, all_row_warnings(report, file));
   // If all objects exist, they may have what the file lacks.
-  if (report.created > 0 || !refused.empty()) write_import_advice(json, file.plan.advice);
+  std::vector<ImportAdvice> advice = file.plan.advice;
+  if (report.created == 0 && refused.empty())
+    std::erase_if(advice, [](const ImportAdvice& one) {
+      return one.parameter != transfer::clearing_parameter;
+    });
+  write_import_advice(json, advice);
   if (file.is_dry_run) {
     const auto changes = applied_changes(with_repeats_compared(file, report), report);
     write_import_changes(json, changes);

@@ -15,6 +15,7 @@
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/derived_fields.hpp"
 #include "ipam/rules/imports/row_review.hpp"
+#include "transfer/rows/blank_cells.hpp"
 
 namespace api {
 namespace {
@@ -122,11 +123,12 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   if (steps.state().has_key(write.command, version)) as_read = file.plan;
   if (!write.early_response)
     write.early_response = prepare_import(file, steps.state(), caller, version, write.command);
+  std::uint64_t emptied = 0;
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
     co_await recognize_own_rows(steps, rows);
-    co_await follow_own_imports(steps, rows, write.command.actor,
-                                !caller.token && !caller.is_person);
+    emptied = co_await count_emptied_cells(steps, rows);
+    co_await follow_own_imports(steps, rows, write.command.actor);
     co_await recognize_returning_hosts(steps, rows);
   }
   const Decided* const decided = co_await propose(steps, write);
@@ -141,6 +143,8 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
       prepare_import(file, **plan, caller, version, unused);
     }
   }
+  if (emptied > 0)
+    file.plan.advice.push_back({std::string(transfer::clearing_parameter), "true", emptied});
   co_return render_import(decided->outcome, file);
 }
 

@@ -3,15 +3,17 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include "base/ascii.hpp"
+#include "base/text.hpp"
+#include "ipam/index/catalog/catalog.hpp"
 #include "ipam/model/addresses/mac.hpp"
 #include "ipam/model/released_text.hpp"
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/imports/row_review.hpp"
+#include "transfer/rows/blank_cells.hpp"
 
 namespace api {
 namespace {
@@ -23,8 +25,6 @@ constexpr std::size_t row_versions_read_max = 1000;
 struct OwnImports {
   const std::string& actor;
   std::map<ipam::Revision, bool> known = {};
-  std::set<ipam::Revision> guessed = {};  // These revisions only resemble an import.
-  bool is_row_guessed = false;            // A cell of the current row comes from one of them.
 };
 
 // Releases up to 1.4.0 did not mark what an import created, and the log does not say which release
@@ -49,10 +49,8 @@ Task<bool> is_own_import(Steps& steps, ipam::ObjectId id, ipam::Revision revisio
     const bool is_creation = ipam::is_creation_of_addresses(entry.action);
     if (!is_creation && !entry.action.ends_with("_updated")) continue;
     bool is_own = entry.user == own.actor && ipam::is_marked_as_imported(entry);
-    if (!is_own && is_creation && entry.user == own.actor) {
+    if (!is_own && is_creation && entry.user == own.actor)
       is_own = co_await resembles_import(steps, revision);
-      if (is_own) own.guessed.insert(revision);
-    }
     co_return own.known[revision] = is_own;
   }
   co_return false;
@@ -80,14 +78,13 @@ Task<ipam::Cells> own_cells_among(Steps& steps, const ipam::PlanObject& now, ipa
       }
       const bool is_own = co_await is_own_import(steps, id, revision, own);
       if (is_own) found.insert(cell);
-      own.is_row_guessed |= own.guessed.contains(revision);
     }
     if (before) revision = ipam::revision_of(*before);
   }
   co_return found;
 }
 
-// Returns the host, network or reservation at the row's first address.
+// Returns the object that has the row's first address, VID or name.
 std::optional<ipam::PlanObject> holder_at_row(const ipam::StateMachine& state,
                                               const ipam::CommandBody& row) {
   if (const auto* const host = std::get_if<ipam::Allocate>(&row)) {
@@ -100,8 +97,43 @@ std::optional<ipam::PlanObject> holder_at_row(const ipam::StateMachine& state,
   } else if (const auto* const range = std::get_if<ipam::CreateReservation>(&row)) {
     if (const ipam::Vrf* const vrf = state.vrf(range->vrf))
       if (const auto* const held = state.reservation_of(range->first, vrf->id)) return *held;
+  } else if (const auto* const vlan = std::get_if<ipam::CreateVlan>(&row)) {
+    if (const auto* const held = state.catalog().vlan(ipam::VlanPlace{vlan->group, vlan->vid}))
+      return *held;
+  } else if (const auto* const named = std::get_if<ipam::CreateVrf>(&row)) {
+    if (const ipam::Vrf* const held = state.vrf(ipam::VrfReference(named->name))) return *held;
+  } else if (const auto* const label = std::get_if<ipam::CreateLabel>(&row)) {
+    if (const auto held = state.catalog().labels().find_name(label->kind, label->name))
+      return *held;
   }
   return std::nullopt;
+}
+
+std::vector<std::string> take_blank_cells(ipam::RowTerms& terms) {
+  std::vector<std::string> names;
+  std::erase_if(terms.derived, [&names](std::string_view mark) {
+    if (!mark.starts_with(transfer::blank_mark)) return false;
+    mark.remove_prefix(transfer::blank_mark.size());
+    const auto bits = base::parse_integer<std::uint32_t>(mark);
+    if (!bits) names.emplace_back(mark);
+    for (std::size_t i = 0; bits && i < transfer::clearable_columns.size(); ++i)
+      if ((*bits >> i & 1u) != 0) names.emplace_back(transfer::clearable_columns[i]);
+    return true;
+  });
+  return names;
+}
+
+// Returns the columns for which the object has a value.
+std::vector<std::string> filled_among(std::vector<std::string> columns,
+                                      const ipam::PlanObject& object) {
+  const ipam::Cells cells = ipam::cells_of(object);
+  std::erase_if(columns, [&cells](const std::string& column) {
+    const auto cell = cells.lower_bound(column);
+    if (cell == cells.end()) return true;
+    if (column == "metadata") return !cell->first.starts_with("metadata.");
+    return cell->first != column || cell->second == ipam::empty_entry_cell;
+  });
+  return columns;
 }
 
 // Returns the cells of `now` whose last writer decides what the row does or reports.
@@ -140,8 +172,7 @@ ipam::AllocationId quarantined_after(const ipam::StateMachine& state, const ipam
 
 }  // namespace
 
-Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor,
-                          bool is_actor_shared) {
+Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor) {
   if (command.on_conflict == ipam::OnConflict::fail) co_return;
   const bool has_one_rule = ipam::rules_of(steps.view().version).imports_have_one_rule;
   const ipam::RowTerms no_terms;
@@ -160,13 +191,41 @@ Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string
     const ipam::Cells found = co_await own_cells_among(steps, held, open, own);
     command.terms.resize(command.rows.size());
     ipam::RowTerms& terms = command.terms[row];
-    for (const auto& [name, value] : found)
+    bool has_revert = false;
+    for (const auto& [name, value] : found) {
       if (terms.seen && terms.seen->contains(name)) terms.seen->at(name) = value;
+      else if (terms.seen) has_revert = true;
+    }
     if (!has_one_rule) continue;
     terms.own = found;
-    // After a guess, the former value is printed as if there were no tokens.
-    terms.is_actor_shared = std::exchange(own.is_row_guessed, false) || is_actor_shared;
+    // Only command version 7 reads this flag, which prints former values but excuses a revert.
+    terms.is_actor_shared = !has_revert;
   }
+}
+
+Task<std::uint64_t> count_emptied_cells(Steps& steps, ipam::Import& command) {
+  std::uint64_t count = 0;
+  for (std::size_t row = 0; row < command.terms.size(); ++row) {
+    const std::vector<std::string> blanks = take_blank_cells(command.terms[row]);
+    const std::optional<ipam::ExportStamp>& stamp = command.terms[row].stamp;
+    if (blanks.empty() || !stamp || !command.terms[row].seen ||
+        command.on_conflict != ipam::OnConflict::update)
+      continue;
+    const ipam::CommandBody& body = command.rows[row].body;
+    const std::optional<ipam::PlanObject> now = holder_at_row(steps.state(), body);
+    if (!now || ipam::object_id_of(*now) != stamp->id) continue;
+    std::vector<std::string> names = filled_among(blanks, *now);
+    if (!names.empty() && ipam::revision_of(*now) != stamp->revision) {
+      ipam::ChangesQuery query;
+      query.objects.emplace_back(stamp->id, stamp->revision);
+      const auto answer = co_await steps.ask<ipam::ObjectChanges>(query);
+      const std::optional<ipam::PlanObject>& exported = answer.changes.at(0).after;
+      if (!exported) continue;
+      names = filled_among(names, *exported);
+    }
+    count += names.size();
+  }
+  co_return count;
 }
 
 Task<> recognize_returning_hosts(Steps& steps, ipam::Import& command) {

@@ -1,5 +1,5 @@
 // Adds to an import what the history says about earlier writers and holders of its rows. The
-// arguments of both coroutines must outlive them.
+// arguments of these coroutines must outlive them.
 #pragma once
 
 #include <string>
@@ -11,8 +11,11 @@ namespace api {
 
 // Puts a cell's current value into RowTerms::own, and for an edited cell into RowTerms::seen, if an
 // import by `actor` was its last change.
-Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor,
-                          bool is_actor_shared);
+Task<> follow_own_imports(Steps& steps, ipam::Import& command, const std::string& actor);
+
+// Removes the marks of blank cells (transfer/rows/blank_cells.hpp). In the mode `update`, it counts
+// those that had a value in the export, if their object still has one.
+Task<std::uint64_t> count_emptied_cells(Steps& steps, ipam::Import& command);
 
 // Sets RowTerms::former_holder for each host whose address is in its own quarantine.
 Task<> recognize_returning_hosts(Steps& steps, ipam::Import& command);

@@ -29,6 +29,7 @@
 #include "cli/support/imports/xls_cells.hpp"
 #include "client/problem.hpp"
 #include "transfer/reader.hpp"
+#include "transfer/rows/blank_cells.hpp"
 #include "transfer/rows/repeated_rows.hpp"
 
 namespace cli {
@@ -93,7 +94,10 @@ class Importer {
     totals_.advice = names_.advice(reader_.findings());
     auto sent = send_rows();
     // If all objects exist, they may have what the file lacks.
-    if (sent && totals_.created == 0 && totals_.refused.empty()) totals_.advice.clear();
+    if (sent && totals_.created == 0 && totals_.refused.empty())
+      std::erase_if(totals_.advice, [](const api::ImportAdvice& one) {
+        return one.parameter != transfer::clearing_parameter;
+      });
     return sent;
   }
 
@@ -232,6 +236,9 @@ class Importer {
     progress_.show_read(reader_.findings().row_count());
     for (transfer::Row& row : reader_.take_rows()) {
       if (has_too_many_errors()) break;
+      if (on_conflict_ != "update")
+        std::erase_if(row.derived,
+                      [](std::string_view one) { return one.starts_with(transfer::blank_mark); });
       check_limits(row);
       auto conflict = repeated_.add(std::move(row), reader_.has_read_table(), reader_.findings());
       if (conflict)
@@ -392,7 +399,7 @@ class Importer {
     }
     const boost::json::value value = client::parse_or_null(answer->body);
     const boost::json::object* report = value.if_object();
-    if (report) totals_.add_subnet_advice(*report);
+    if (report) totals_.add_advice(*report);
     if (answer->status != 200) return base::fail(refusal(*answer, report, body));
     if (!report) return base::fail(failed("the import stopped because the server sent an "
                                           "unexpected response" + so_far()));
@@ -543,9 +550,10 @@ class Importer {
     std::set<std::uint64_t> outdated;
     if (const boost::json::array* const warnings = client::member(*report, "warnings").if_array())
       for (const boost::json::value& one : *warnings)
-        if (one.is_object() && text_of(one.get_object(), "reason") == "VALUE_DIFFERS")
+        if (client::view_of(client::member(one, "detail")).find("after the export, so the row") !=
+            std::string_view::npos)
           outdated.insert(number_of(one.get_object(), "position"));
-    // A row for another holder has the same warning, but it differs from an object that exists.
+    // Such a row has fields only if it differs from an object that exists.
     for (const boost::json::value& row : client::elements_of(client::member(*report, "rows")))
       if (client::member(row, "fields").is_object())
         outdated.erase(number_of(row.get_object(), "position"));

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "ipam/model/imports/export_stamp.hpp"
+#include "ipam/model/plan_limits.hpp"
+#include "transfer/rows/blank_cells.hpp"
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
@@ -55,6 +58,28 @@ bool begins_masked_network(const CsvRecord& row, const TableColumns& columns) {
   const auto network = read_network(cell_of("ip"), cell_of("mask"));
   return network && network->length < ipam::bits_of(network->base.family) - 1 &&
          !cell_of("mask").empty() && cell_of("cidr").empty();
+}
+
+// Returns the marks of the row's blank cells. `fields` has the entries of its cell `metadata`.
+std::vector<std::string> blank_marks(const CsvRecord& row, const TableColumns& columns,
+                                     const std::vector<Field>& fields) {
+  const bool has_json = has_column_for(columns, {"metadata"});
+  std::vector<std::string> marks;
+  std::uint32_t bits = 0;
+  for (std::size_t i = 0; i < std::min(row.cells.size(), columns.size()); ++i) {
+    if (!row.cells[i].empty()) continue;
+    std::string name = columns[i].field;
+    const auto known = std::ranges::find(clearable_columns, std::string_view(name));
+    if (known != clearable_columns.end()) bits |= 1u << (known - clearable_columns.begin());
+    if (is_one_of(name, {"mac", "vlan"})) name = "metadata." + columns[i].field;
+    if (name.empty()) name = "metadata." + metadata_key(columns[i].label);
+    if (!name.starts_with("metadata.") || marks.size() >= ipam::metadata_entries_max) continue;
+    if (!has_json ||
+        (columns[i].header == name && std::ranges::count(fields, name, &Field::name) > 0))
+      marks.push_back(std::string(blank_mark) + name);
+  }
+  marks.push_back(fmt::format("{}{}", blank_mark, bits));
+  return marks;
 }
 
 }  // namespace
@@ -299,6 +324,9 @@ void AddressTable::read_fields(const CsvRecord& row, Findings& findings) {
   }
   clear_empty(fields, findings);
   if (!dialect_rows_.translate(fields, row.line, findings)) return;
+  if (const Field* const revision = filled_field(fields, "revision");
+      revision != nullptr && !findings.clears_empty() && ipam::parse_export_stamp(revision->value))
+    fields.push_back(derived_field(blank_marks(row, columns_, fields)));
   add_netbox_id(header_.cells, fields);
   if (has_unknown_revisions(setting_.dialect, header_.cells))
     fields.push_back(unknown_revision_field());

@@ -1,8 +1,10 @@
 """Tests when an import warns, and when --strict fails."""
 import csv
 import io
+import json
 
-from harness import check, check_equal, test
+from cli.standalone import start_server
+from harness import Environment, check, check_equal, test
 from imports.repeating import MAC, UPDATE, Plan, check_has
 
 STRICT = (*UPDATE, '--strict')
@@ -51,7 +53,7 @@ def strict_imports_keep_omitted_protections(env):
                   f'removes the {column} "{former}"')
     check_has(plan.load('type,range,tags\nreservation,10.0.0.50-10.0.0.60,wifi\n', *STRICT, code=1),
               '"dhcp"')
-    plan.load('cidr,quarantine_seconds\n10.0.0.0/24,0\n', *STRICT)
+    check_has(plan.load('cidr,quarantine_seconds\n10.0.0.0/24,0\n', *STRICT), '"60"')
     check_silent(plan.load('cidr,status\n10.0.0.0/24,active\n', *STRICT))
     check_silent(plan.load(plan.export('csv').replace('10.0.0.1', ''), *STRICT, '--clear-empty'))
 
@@ -68,7 +70,38 @@ def strict_imports_overwrite_their_own_values(env):
     exported = plan.export('csv')
     check_silent(plan.load(exported.replace('spare', 'first'), *STRICT))
     check_has(plan.load(exported.replace('spare', 'second'), *STRICT), '"first"')
-    check_has(plan.load(exported, *STRICT), 'stays "second"')
+    check_has(plan.load(exported, *STRICT, code=1), 'stays "second"')
+    plan.load(exported, '--on-conflict', 'skip', '--strict', code=1)
+
+
+@test()
+def strict_imports_with_a_token_name_their_own_losses(env: Environment) -> None:
+    plan = Plan(env)
+    plan.server.stop()
+    token = env.ipam('token', 'create', 'planner', '--role', 'editor', '--output', 'json')
+    env.variables['IPAM_TOKEN'] = json.loads(token.stdout)['secret']
+    plan.server, plan.client = start_server(env, '--auth', 'required')
+    heading = 'cidr,ip,name,tenant,gateway\n'
+    subnets = [f'10.{number}.0' for number in range(1, 6)]
+    plan.load(heading + ',10.0.0.6,Old printer,,\n'
+              + ''.join(f'{one}.0/24,,,Shop,{one}.1\n' for one in subnets))
+    rows = (heading + ',10.0.0.6,New camera,,\n'
+            + ''.join(f'{one}.0/24,,,Research,\n' for one in subnets))
+    check_has(plan.load(rows, '--on-conflict', 'skip'), 'Old printer', 'Shop')
+    check_has(plan.load(rows, *STRICT, '--clear-empty'), 'Old printer', 'Shop',
+              *(f'"{one}.1"' for one in subnets))
+
+
+@test()
+def strict_imports_may_omit_a_field_with_a_default(env: Environment) -> None:
+    plan = Plan(env)
+    plan.run('field', 'add', 'stage', '--for', 'network,allocation', '--choices', 'prod,test',
+             '--required', '--default', 'test')
+    for rows in ('cidr,description\n10.1.0.0/24,lab\n', 'ip,hostname,stage\n10.0.0.1,db,\n'):
+        check_has(plan.load(rows, *STRICT, '--clear-empty'), '1 created', '"stage" is required')
+    plan.load('cidr,stage\n10.2.0.0/24,other\n', *STRICT, code=1)
+    plan.run('field', 'add', 'rack', '--for', 'network', '--required')
+    plan.load('cidr,stage\n10.2.0.0/24,prod\n', *STRICT, code=1)
 
 
 @test()

@@ -87,14 +87,14 @@ class Office {
         if (row.at(column) == now) continue;
         const bool is_own = importers_[ip + column] == editor.name;
         if (has_revision && row.at(column) == seen) {
-          if (is_own) ++reasons[""];
+          if (is_own) ++reasons["VALUE_DIFFERS"];
           continue;
         }
         if (has_revision && now != seen && !is_own) {
           ++reasons["VALUE_DIFFERS"];
           continue;
         }
-        // The editors have no tokens, so warnings name what their own imports had written.
+        // Warnings also name what the editors' own imports had written.
         if (!has_revision && column != "description") ++reasons["HOLDER_REPLACED"];
         else if (has_revision ? now != seen : !is_identified)
           ++reasons[is_own ? "" : "HOLDER_REPLACED"];

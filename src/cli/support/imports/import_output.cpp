@@ -9,6 +9,7 @@
 
 #include "api/core/warnings.hpp"
 #include "cli/common/shell_quoting.hpp"
+#include "transfer/rows/blank_cells.hpp"
 
 namespace cli {
 namespace {
@@ -62,7 +63,9 @@ boost::json::array described_changes(const ImportTotals& totals) {
 }
 
 bool needs_own_line(const transfer::ReadError& message) {
-  return message.reason == "ADDRESS_UNPROTECTED" || message.reason == "HOLDER_REPLACED";
+  return message.reason == "ADDRESS_UNPROTECTED" || message.reason == "HOLDER_REPLACED" ||
+         message.text.starts_with("the row replaces ") ||
+         message.text.starts_with("the row removes ");
 }
 
 // Returns a text such as "3-7, 9".
@@ -189,16 +192,19 @@ void print_refused_as_csv(Context& context, const boost::json::array& refused) {
 
 }  // namespace
 
-void ImportTotals::add_subnet_advice(const boost::json::object& response) {
-  const std::string parameter(api::ImportAdvice::for_subnets);
+void ImportTotals::add_advice(const boost::json::object& response) {
   for (const boost::json::value& one : client::elements_of(client::member(response, "advice"))) {
-    auto lengths = api::parse_subnet_lengths(client::view_of(client::member(one, "value")));
-    if (!lengths || client::view_of(client::member(one, "parameter")) != parameter) continue;
-    if (advice.empty() || advice.back().parameter != parameter) advice.push_back({parameter, ""});
-    api::ImportAdvice& total = advice.back();
-    if (auto earlier = api::parse_subnet_lengths(total.value)) lengths->merge(*earlier);
-    total.value = api::subnet_lengths_text(*lengths);
-    total.count += client::whole_number_of(client::member(one, "count")).value_or(0);
+    const std::string parameter(client::view_of(client::member(one, "parameter")));
+    if (parameter != api::ImportAdvice::for_subnets && parameter != transfer::clearing_parameter)
+      continue;
+    const std::string value(client::view_of(client::member(one, "value")));
+    auto total = std::ranges::find(advice, parameter, &api::ImportAdvice::parameter);
+    if (total == advice.end()) total = advice.insert(total, api::ImportAdvice{parameter, value});
+    total->count += client::whole_number_of(client::member(one, "count")).value_or(0);
+    if (auto lengths = api::parse_subnet_lengths(value)) {
+      if (auto earlier = api::parse_subnet_lengths(total->value)) lengths->merge(*earlier);
+      total->value = api::subnet_lengths_text(*lengths);
+    }
   }
 }
 
@@ -242,7 +248,8 @@ void print_import_advice(Context& context, const ImportTotals& totals) {
   const bool is_stored = totals.created > 0 && !context.arguments.has("dry-run");
   for (const api::ImportAdvice& one : totals.advice) {
     const std::string remedy =
-        one.parameter == api::ImportAdvice::for_names
+        one.parameter == transfer::clearing_parameter ? "To erase such values, add --clear-empty"
+        : one.parameter == api::ImportAdvice::for_names
             ? fmt::format("To set the names, {} --column {}",
                           is_stored ? "repeat the import with --on-conflict update" : "add",
                           shell_quoted(one.value))

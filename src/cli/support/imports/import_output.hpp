@@ -32,8 +32,8 @@ struct ImportTotals {
   boost::json::array only_in_ipam;
   std::vector<api::ImportAdvice> advice;
 
-  // Adds the server's advice about the subnets of one batch.
-  void add_subnet_advice(const boost::json::object& response);
+  // Adds the server's advice about the subnets and the emptied cells of one batch.
+  void add_advice(const boost::json::object& response);
 };
 
 // Returns the value of --on-conflict, whose default is `update` for a running system.

@@ -305,10 +305,11 @@ std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandB
   return with_corrections(row, review.corrections);
 }
 
-std::optional<CommandBody> settled_row(const Catalog& catalog, const CommandBody& body,
+std::optional<CommandBody> settled_row(const Decision& decision, const CommandBody& body,
                                        const RowTerms& terms, const std::optional<PlanObject>& held,
                                        std::size_t row, std::vector<RowWarning>& warnings) {
   if (!held && terms.rivals.empty()) return std::nullopt;
+  const Catalog& catalog = decision.plan.catalog();
   const GivenValues given = values_given_in(body);
   const auto number = static_cast<std::uint32_t>(row);
   MetadataPatch corrections;
@@ -332,11 +333,16 @@ std::optional<CommandBody> settled_row(const Catalog& catalog, const CommandBody
     const std::string dispute =
         fmt::format("{} of {} is {} in its column, but {} in the cell metadata", cell.name,
                     subject_of_row(body), shown_cell(cell.wanted), shown_cell(rival));
+    std::string remedy;
+    if (decision.rules.imports_name_every_loss && !rival.empty())
+      remedy = fmt::format(". To apply the JSON, ignore that column, as in "
+                           "`--on-conflict update --column {}=ignore`", cell.name);
     if (held)
       keep(key, RowConcern::differs,
-           dispute + ", so it stays " + shown_cell(cell.held) + ": give both the same value");
+           dispute + ", so it stays " + shown_cell(cell.held) + ": give both the same value" +
+               remedy);
     else
-      warnings.push_back({number, dispute + ", so the column applies"});
+      warnings.push_back({number, dispute + ", so the column applies" + remedy});
   }
   for (const CustomField* const field : catalog.custom_fields(given.id.kind)) {
     if (corrections.entries.contains(field->key)) continue;
@@ -362,16 +368,23 @@ void warn_of_row_values(const Decision& decision, const std::optional<PlanObject
   if (report.warnings.size() >= row_value_warnings_max &&
       (!has_concern || report.warnings.back().concern != RowConcern::none))
     return;
-  const char* const lead = has_concern && is_strict ? "" : "the row is imported, although ";
-  const RowConcern concern = has_concern ? RowConcern::invalid_value : RowConcern::none;
   const auto warn = [&]<class Object>([[maybe_unused]] const Object& object) {
     if constexpr (HasCustomFields<Object>)
-      for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>()))
-        if (const std::string broken = broken_rule(plan, *field, held, object); !broken.empty())
-          report.warnings.push_back({.row = static_cast<std::uint32_t>(row),
-                                     .detail = lead + broken,
-                                     .concern = concern,
-                                     .invalid_field = field->key});
+      for (const CustomField* const field : plan.catalog().custom_fields(object_kind<Object>())) {
+        const std::string broken = broken_rule(plan, *field, held, object);
+        if (broken.empty()) continue;
+        // A default exists so that scripts can omit the field.
+        const bool may_lack = decision.rules.imports_name_every_loss &&
+                              !field->default_value.empty() &&
+                              value_of_field(*field, object).empty();
+        if (may_lack && report.warnings.size() >= row_value_warnings_max) continue;
+        const bool stops = has_concern && !may_lack;
+        report.warnings.push_back(
+            {.row = static_cast<std::uint32_t>(row),
+             .detail = (stops && is_strict ? "" : "the row is imported, although ") + broken,
+             .concern = stops ? RowConcern::invalid_value : RowConcern::none,
+             .invalid_field = field->key});
+      }
   };
   std::visit(warn, written);
 }

@@ -27,7 +27,7 @@ std::optional<CommandBody> normalized_row(const Catalog& catalog, const CommandB
 // Returns a copy of a normalized row that is to update `held`, or nullopt if it needs none. The
 // copy has the stored value in place of an invalid or disputed one, for which `warnings` gets an
 // entry. It also normalizes the cells that repeat the stored value.
-std::optional<CommandBody> settled_row(const Catalog& catalog, const CommandBody& body,
+std::optional<CommandBody> settled_row(const Decision& decision, const CommandBody& body,
                                        const RowTerms& terms, const std::optional<PlanObject>& held,
                                        std::size_t row, std::vector<RowWarning>& warnings);
 // Warns of the invalid or missing values that the row has caused in `written`.

@@ -509,8 +509,8 @@ struct RowImport {
   }
   RowReview review_of(const PlanObject& before) const {
     const bool is_identified = age != RowAge::stated && age != RowAge::unknown;
-    return {decision.plan.catalog(), body, terms, before, is_identified,
-            static_cast<std::uint32_t>(row), report.warnings, first_warning};
+    return {decision.plan.catalog(), decision.rules.imports_name_every_loss, body, terms, before,
+            is_identified, static_cast<std::uint32_t>(row), report.warnings, first_warning};
   }
 
   std::optional<Error> run() {
@@ -531,8 +531,9 @@ struct RowImport {
 
   std::optional<Error> skip_outdated() {
     const bool is_same = is_equal();
-    const bool is_expected =
-        is_untouched() && age == RowAge::changed && command.on_conflict == OnConflict::skip;
+    const bool is_revert = decision.rules.imports_name_every_loss && !terms.own.empty();
+    const bool is_expected = is_untouched() && !is_revert && age == RowAge::changed &&
+                             command.on_conflict == OnConflict::skip;
     if (!is_same && !is_expected)
       guard.warn_outdated(body, true, !is_untouched() || age != RowAge::gone);
     ++(is_same && command.on_conflict == OnConflict::update ? report.unchanged : report.skipped);
@@ -632,7 +633,7 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   std::vector<RowWarning> kept;
   if (decision.rules.imports_have_one_rule &&
       (!held || command.on_conflict == OnConflict::update))
-    if (auto settled = settled_row(catalog, normal ? *normal : body, terms, held, row, kept))
+    if (auto settled = settled_row(decision, normal ? *normal : body, terms, held, row, kept))
       normal = std::move(settled);
   const std::uint64_t created = report.created;
   RowImport one{decision, command, report, pools, row, terms, age, normal ? *normal : body};

@@ -75,9 +75,12 @@ std::optional<Cells> RowGuard::merge(const PlanObject& held, const CommandBody& 
       kept.emplace(cell.name, cell.held);
       // Somebody who takes back an imported edit leaves a cell that looks untouched.
       const bool is_own = terms.own.contains(cell.name);
-      warn(is_own && !terms.is_actor_shared ? RowConcern::differs : RowConcern::none,
-           is_own ? kept_cell_text(row, cell) + ", because it was imported after the export" : "",
-           cell.name);
+      const bool is_any_actor = decision_.rules.imports_name_every_loss;
+      const bool is_lost = is_own && (is_any_actor || !terms.is_actor_shared);
+      std::string cause = ", because it was imported after the export";
+      if (is_any_actor) cause += ": export again, and repeat your edit";
+      warn(is_lost ? RowConcern::differs : RowConcern::none,
+           is_own ? kept_cell_text(row, cell) + cause : "", cell.name);
       continue;
     }
     std::string cause = ", because it was changed after the export";
@@ -112,8 +115,9 @@ void RowGuard::review_created(const CommandBody& row, const RowTerms& terms) {
     return;
   warn(RowConcern::none,
        fmt::format("{} is a copy of {}, which stays allocated: to change the address of a host, "
-                   "use `ipam move`",
-                   subject_of_row(row), held_range(original)));
+                   "{}use `ipam move`",
+                   subject_of_row(row), held_range(original),
+                   decision_.rules.imports_name_every_loss ? "remove the copy and " : ""));
 }
 
 void RowGuard::review_updated(const Allocation& before, const Allocate& row,

@@ -108,13 +108,16 @@ void RowReview::updated(const PlanObject& after) const {
   if (cells.empty()) return;
   const Cells result = cells_of(after);
   const auto warn_of_own = [&](const CellDifference& cell) {
-    if (terms.is_actor_shared)
+    if (names_every_loss || terms.is_actor_shared)
       warnings.push_back(
           {number, loss_text(row, cell) + ", which an earlier import may have written"});
   };
   for (const CellDifference& cell : cells) {
     if (cell_in(result, cell.name) != cell.held) {
       if (is_identified && is_own_cell(terms, cell)) warn_of_own(cell);
+      if (names_every_loss && !is_identified && cell.name == "quarantine_seconds" &&
+          has_field(terms.derived, no_quarantine_mark))
+        warnings.push_back({number, loss_text(row, cell)});
       continue;
     }
     const bool is_explained = std::ranges::count(std::span(warnings).subspan(first_warning),
@@ -139,7 +142,7 @@ void RowReview::skipped() const {
   for (const RowLoss& loss : losses_to_row(catalog, before, row, terms)) {
     const CellDifference& cell = loss.cell;
     if (loss.concern != RowConcern::replaces ||
-        (loss.spares_own_imports && is_own_cell(terms, cell)))
+        (!names_every_loss && loss.spares_own_imports && is_own_cell(terms, cell)))
       continue;
     warnings.push_back(
         {number,

@@ -24,6 +24,7 @@ std::vector<RowLoss> losses_to_row(const Catalog& catalog, const PlanObject& hel
 
 struct RowReview {
   const Catalog& catalog;
+  bool names_every_loss;  // Rules::imports_name_every_loss
   const CommandBody& row;
   const RowTerms& terms;
   const PlanObject& before;
