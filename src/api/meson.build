@@ -153,6 +153,7 @@ api_sources = files(
   'core/capacity_json.cpp',
   'query/host_sources.cpp',
   'discovery/finding_sieve.cpp',
+  'import/moved_ranges.cpp',
 )
 api_lib = static_library('api', api_sources,
   dependencies: [usual_api, base, ipam, transfer, http, boost_json])

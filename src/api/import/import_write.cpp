@@ -8,6 +8,7 @@
 #include "api/import/field_columns.hpp"
 #include "api/import/import_rows.hpp"
 #include "api/import/missing_subnets.hpp"
+#include "api/import/moved_ranges.hpp"
 #include "api/import/netbox_rows.hpp"
 #include "api/import/own_rows.hpp"
 #include "api/import/row_history.hpp"
@@ -75,6 +76,7 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   drop_dynamic_names(file.plan, state, caller);
   if (file.is_dry_run) mention_observations(file.plan);
   add_missing_subnets(file.plan, file.subnet_lengths, state, caller);
+  reserve_moved_ranges(file.plan, file.vrf, state, caller);
   refuse_strays(file.plan, state, caller);
   if (on_conflict == ipam::OnConflict::fail && !file.plan.refused.empty()) {
     std::vector<transfer::ReadError> errors;

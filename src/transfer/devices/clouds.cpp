@@ -13,6 +13,7 @@
 #include "ipam/model/plan_limits.hpp"
 #include "transfer/devices/readers.hpp"
 #include "transfer/documents/document_reader.hpp"
+#include "transfer/rows/moved_networks.hpp"
 #include "transfer/rows/row_values.hpp"
 #include "transfer/syntax/lines.hpp"
 
@@ -208,6 +209,7 @@ class CloudReader : public DocumentReader {
       entry.row.gateway = ipam::usable_range(prefix).first;
     std::vector<std::string> derived;
     if (!entry.is_described) derived = {"description"};
+    if (!vrf.empty()) derived.emplace_back(moved_network_mark);
     findings.add(entry.position, std::move(entry.row), {}, std::move(derived));
     if (!has_reserved) return;
     for (const Range& range : reserved_in(prefix))
