@@ -10,6 +10,13 @@
   vars_files: [vars.yml]
   vars:
     state: present
+    # The subnet carries this value in its metadata ansible_subnet.
+    subnet_mark: >-
+      {{ subnet.name }}/{{ subnet.fields.site | default('') | lower
+      }}/{{ subnet.fields.tenant | default('') | lower }}
   tasks:
+    - name: Look for the subnet
+      ansible.builtin.import_tasks: tasks/find.yml
+
     - name: Allocate or release
       ansible.builtin.include_tasks: "tasks/{{ state }}.yml"

@@ -92,7 +92,7 @@ def ansible_example_survives_a_killed_leader(env: Environment) -> None:
     check_equal(hosts(), [('web-01', '10.20.1.2'), ('web-02', '10.20.1.3'), ('db-01', '10.20.1.4')],
                 'the addresses')
     # Ansible would fail if it evaluated these parts of the responses.
-    env.ipam('network', 'edit', '10.20.1.0/24', '--tenant', '{{ 1/0 }}')
+    env.ipam('network', 'edit', '10.20.1.0/24', '--tenant', '{{ 1/0 }}', '-d', 'renamed')
     env.ipam('allocation', 'edit', '10.20.1.2', '--description', '{{ 1/0 }}')
     check_without_effect(provision, 0)
 
@@ -112,6 +112,28 @@ def ansible_example_survives_a_killed_leader(env: Environment) -> None:
                 ['10.20.0.0/16', '10.20.0.0/24'], 'the remaining networks')
     env.ipam('network', 'add', '10.20.2.0/24', '-d', 'shop')
     check_without_effect(release, 0)
+
+
+@test(360)
+def ansible_example_finds_a_changed_subnet(env: Environment) -> None:
+    install_example(env)
+    _, client = start_server(env, '--auth', 'required')
+    shell(env, '\n'.join(guide_commands('ipam ')))
+    _, provision, release = guide_commands('ansible-playbook ')
+    provision += """ -e '{"addresses": [{"hostname": "web-01"}]}'"""
+    # This subnet has no mark, and has grown since an earlier playbook created it.
+    env.ipam('network', 'add', '10.20.0.0/23', '-d', 'shop', '--site', 'London')
+    token = ipam_json(env, 'token', 'create', 'team', '--role', 'allocator')['secret']
+    allocator = f'IPAM_SERVER=http://127.0.0.1:{client.port} IPAM_TOKEN={token}'
+    check_equal(changes_of(env, f'{allocator} {provision}'), 1, 'changes of an allocator')
+    check_equal(changes_of(env, provision), 1, 'changes that mark the subnet')
+    env.ipam('network', 'edit', '10.20.0.0/23', '--cidr', '10.20.0.0/22', '-d', '{{ 1/0 }}')
+    output = env.run(['sh', '-c', provision], seconds_max=180).stdout
+    for expected in ('changed=0', '"10.20.0.0/22"', '"web-01": "10.20.0.1"', '"prefix_length"'):
+        check(expected in output, f'{expected} is not in {output}')
+    check_equal(changes_of(env, release), 2, 'changes of the release')
+    check_equal([one['cidr'] for one in ipam_json(env, 'network', 'list')], ['10.20.0.0/16'],
+                'the remaining networks')
 
 
 @test(360)
