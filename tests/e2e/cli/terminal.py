@@ -182,7 +182,8 @@ def terminal_notes_a_first_address_without_a_gateway(env: Environment) -> None:
             env.ipam(*command.split())
         text = allocate(cidr)
         check(second in text and 'gateway' not in text, text)
-    for network, line in (('10.0.3.0/30', 'net-4'), ('10.0.4.0/24 --pool', 'net-5 -k 2 --scattered'),
+    for network, line in (('10.0.3.0/30', 'net-4'),
+                          ('10.0.4.0/24 --pool', 'net-5 -k 2 --scattered'),
                           ('10.0.5.0/24 --gateway 10.0.5.254', 'net-6'),
                           ('10.0.6.0/24', '10.0.6.1')):
         env.ipam('network', 'add', *network.split())

@@ -45,7 +45,7 @@ def workbook_columns_show_own_values_and_apply_edits(env: Environment) -> None:
     edits = {(NETWORK_ROW, site): 'Leeds', (NETWORK_ROW, vlan): '20', (HOST_ROW, tenant): 'Cafe',
              (HOST_ROW, mac): '0200.0000.00AB'}
     check_equal(import_edits(plan, edits), [{**network, 'site': 'Leeds', 'vlan': '20'},
-                                            {'tenant': 'Cafe', 'mac': '02:00:00:00:00:ab'}], 'edits')
+                                            {'tenant': 'Cafe', 'mac': '02:00:00:00:00:ab'}], 'edit')
     check_equal(import_edits(plan, {(HOST_ROW, 'metadata'): f'{{"mac":"{MAC}"}}'})[1],
                 {'tenant': 'Cafe', 'mac': MAC}, 'an edit of the JSON')
     check_equal(import_edits(plan, {(NETWORK_ROW, vlan): '', (HOST_ROW, mac): ''}, '--clear-empty'),
