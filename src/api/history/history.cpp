@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <memory>
 
 #include "api/core/problems.hpp"
@@ -10,6 +12,7 @@
 #include "api/history/history_feed.hpp"
 #include "api/history/history_items.hpp"
 #include "api/query/pages.hpp"
+#include "ipam/model/records/audit_actions.hpp"
 
 namespace api {
 namespace {
@@ -39,6 +42,34 @@ std::vector<ipam::AuditCondition> indexed_conditions(const HistoryFilter& filter
   return conditions;
 }
 
+// Turns a search for an address into one for the changes of the networks around it. The index finds
+// those for any prefix but a single address, so other queries need no second search.
+std::optional<ipam::AuditQuery> enclosing_search(ipam::AuditQuery query) {
+  if (!query.places || !query.places->prefix) return std::nullopt;
+  ipam::Prefix& prefix = *query.places->prefix;
+  if (prefix.base != prefix.last()) return std::nullopt;
+  --prefix.length;
+  prefix.base.value &= prefix.mask();
+  ipam::AuditCondition changes{ipam::AuditField::action};
+  for (const std::string_view action : ipam::audit_actions)
+    if (is_network_change(action)) changes.any_of.emplace_back(action);
+  query.places->conditions.push_back(std::move(changes));
+  return query;
+}
+
+// Merges the results of two searches, newest first. A search may have more entries after its last
+// one, so the result ends where the first of them has stopped.
+std::vector<ipam::AuditEntry> merge_searches(const std::vector<ipam::AuditEntry>& one,
+                                             const std::vector<ipam::AuditEntry>& other) {
+  if (one.empty() || other.empty()) return one.empty() ? other : one;
+  std::vector<ipam::AuditEntry> merged;
+  std::ranges::set_union(one, other, std::back_inserter(merged), std::greater<>(),
+                         &ipam::AuditEntry::id, &ipam::AuditEntry::id);
+  const ipam::AuditId last = std::max(one.back().id, other.back().id);
+  while (merged.size() > list_objects_max || merged.back().id < last) merged.pop_back();
+  return merged;
+}
+
 class HistoryPage {
  public:
   HistoryPage(HistoryRequest wanted, bool is_by_write, std::optional<ipam::TimeMs> until)
@@ -63,6 +94,11 @@ class HistoryPage {
          before > oldest; count = list_objects_max) {
       const ipam::AuditQuery query = entries_query(steps.state(), oldest, before, count);
       auto audit = co_await steps.ask<std::vector<ipam::AuditEntry>>(query);
+      const auto second = filter.with_enclosing ? enclosing_search(query) : std::nullopt;
+      if (second) {
+        const auto networks = co_await steps.ask<std::vector<ipam::AuditEntry>>(*second);
+        audit = merge_searches(audit, networks);
+      }
       const bool is_exhausted = query.is_search() ? audit.empty() : audit.size() < query.limit;
       before = is_exhausted ? query.from : audit.back().id;
       auto reading = read_for_filter(steps, wanted_, std::move(audit));
@@ -209,7 +245,7 @@ Routes history_routes() {
        .traits = Trait::reads_data,
        .parameters = {"limit", "cursor", "resource", "ip", "within", "vrf", "actor", "revision",
                       "order", "since", "until", "action", "site", "tenant", "q", "objects",
-                      "group"},
+                      "group", "enclosing"},
        .filters = {"action", "site", "tenant"},
        .group = "changes",
        .summary = "List changes with their old and new values",

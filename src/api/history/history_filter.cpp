@@ -59,6 +59,10 @@ std::optional<http::Response> read_history_place(const Query& query, HistoryFilt
     if (filter.prefix) return invalid_parameter("give either ip or within, not both");
     filter.prefix = ipam::Prefix{*address, ipam::bits_of(address->family)};
   }
+  const auto with_enclosing = query.boolean("enclosing");
+  if (!with_enclosing) return with_enclosing.error();
+  if (*with_enclosing && !filter.prefix) return invalid_parameter("enclosing needs ip or within");
+  filter.with_enclosing = *with_enclosing;
   return std::nullopt;
 }
 
@@ -135,10 +139,15 @@ bool HistoryFilter::matches(const HistoryEntry& entry) const {
   const auto is_in_prefix = [&](const ipam::PlanObject& one) {
     return prefix && touches_prefix(one, *prefix);
   };
+  const auto encloses_prefix = [&](const ipam::PlanObject& one) {
+    const auto* const network = std::get_if<ipam::Network>(&one);
+    return with_enclosing && prefix && network != nullptr && network->prefix.contains(*prefix) &&
+           is_network_change(entry.audit.action);
+  };
   return (may_see_change(caller, change) || entry.audit.action == ipam::gap_end_action) &&
          (!vrf || change.vrf_before == vrf || change.vrf_after == vrf) &&
          (!object || entry.id == object || either(is_in_network)) &&
-         (!prefix || either(is_in_prefix)) &&
+         (!prefix || either(is_in_prefix) || either(encloses_prefix)) &&
          (labels.is_empty() || has_wanted_labels(labels, change.before, entry.network_before) ||
           has_wanted_labels(labels, change.after, entry.network_after));
 }

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "api/core/caller.hpp"
@@ -28,9 +29,13 @@ struct HistoryEntry {
   std::optional<ipam::Network> network_before = {}, network_after = {};
 };
 
+// Returns true if the action changes a network. Alerts name a network without changing it.
+inline bool is_network_change(std::string_view action) { return action.starts_with("network_"); }
+
 struct HistoryFilter {
   std::optional<ipam::ObjectId> object;
   std::optional<ipam::Prefix> prefix;  // A single address is stored as a /32 or /128.
+  bool with_enclosing = false;         // Changes of the networks around `prefix` match too.
   std::optional<ipam::VrfReference> vrf_reference;
   ipam::VrfId vrf;  // resolve() sets this from `vrf_reference`.
   std::optional<std::string> actor;

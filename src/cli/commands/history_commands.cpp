@@ -4,7 +4,9 @@
 #include "base/try.hpp"
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
+#include "cli/shared_options.hpp"
 #include "cli/write_message.hpp"
+#include "client/json.hpp"
 #include "ipam/model/history.hpp"
 
 namespace cli {
@@ -38,6 +40,46 @@ std::string changes_text(const boost::json::object& item) {
   return text;
 }
 
+// Returns the tenant of the changed object, or else that of its network.
+std::string changed_tenant(const boost::json::object& item) {
+  const char* const side = client::member(item, "after").is_null() ? "before" : "after";
+  for (const char* const key : {side, "network"}) {
+    const boost::json::value& metadata = client::member(client::member(item, key), "metadata");
+    std::string tenant = client::string_of(client::member(metadata, "tenant"));
+    if (!tenant.empty()) return tenant;
+  }
+  return "";
+}
+
+// A created or deleted network shows its description, which a list of all fields would cut off.
+std::string address_changes_text(const boost::json::object& item) {
+  const std::string action = text_of(item, "action");
+  const std::string description =
+      client::string_of(client::member(client::member(item, "network"), "description"));
+  const bool is_described = action == "network_created" || action == "network_deleted";
+  return is_described && !description.empty() ? description : changes_text(item);
+}
+
+// With `with_networks`, the history of an address includes the networks around it.
+CommandResult print_history(Context& context, Query query, bool with_networks) {
+  std::vector<Column> columns = {{"Revision", field("revision"), Shown::always, false, true},
+                                 {"Time", field("timestamp")},
+                                 {"User", field("user")},
+                                 {"Action", field("action")},
+                                 {"ID", field("resource")},
+                                 {"Object", field("name")}};
+  if (with_networks) {
+    query.emplace_back("enclosing", "true");
+    query.emplace_back("objects", "true");
+    columns.push_back({"Tenant", changed_tenant, Shown::always, false, false, true});
+  }
+  columns.push_back(
+      {"Changes", with_networks ? address_changes_text : changes_text, Shown::always, true});
+  columns.push_back(message_column(Shown::always));
+  const std::uint64_t limit = limit_or(context.arguments, history_limit_default);
+  return print_list(context, {"/history", query, limit}, {columns, "No changes found"});
+}
+
 CommandResult show_history(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
@@ -50,16 +92,13 @@ CommandResult show_history(Context& context) {
   for (const char* filter : {"vrf", "actor", "revision", "action", "site", "tenant", "since"})
     if (const auto value = arguments.get(filter)) query.emplace_back(filter, *value);
   if (const auto text = arguments.get("search")) query.emplace_back("q", *text);
-  return print_list(context, {"/history", query, limit_or(arguments, history_limit_default)},
-                    {{{"Revision", field("revision"), Shown::always, false, true},
-                      {"Time", field("timestamp")},
-                      {"User", field("user")},
-                      {"Action", field("action")},
-                      {"ID", field("resource")},
-                      {"Object", field("name")},
-                      {"Changes", changes_text, Shown::always, true},
-                      message_column(Shown::always)},
-                     "No changes found"});
+  if (is_for_terminal(context) && !query.empty() && query.front().first == "ip") {
+    auto printed = print_history(context, query, true);
+    if (printed || printed.error().reason != "UNKNOWN_PARAMETER") return printed;
+    context.client.warn("the networks around this address are omitted, because the server is older "
+                        "than 1.6.0; `ipam address show IP --at DATE` shows the network of a day");
+  }
+  return print_history(context, query, false);
 }
 
 base::Result<std::string, CommandError> last_own_revision(Client& client) {

@@ -36,13 +36,25 @@ std::string sighting_text(const boost::json::object& observation) {
   return text;
 }
 
+// Replaces the address's network with its name, its tenant and its description.
+boost::json::object with_network_summary(const boost::json::object& address) {
+  boost::json::object shown;
+  for (const auto& member : address) {
+    shown[member.key()] = member.value();
+    if (member.key() != "network" || !member.value().is_object()) continue;
+    const boost::json::object& network = member.value().get_object();
+    shown["network"] = fmt::format("{} ({})", text_of(network, "cidr"), text_of(network, "id"));
+    shown["network_tenant"] = client::member(client::member(member.value(), "metadata"), "tenant");
+    shown["network_description"] = text_of(network, "description");
+  }
+  return shown;
+}
+
 // Prints every field of the address, and then its holders with the period of each.
 void print_address_with_periods(Context& context, boost::json::object address,
                                 const boost::json::array& holders) {
   address.erase("history");
-  if (const auto* network = address.if_contains("network"); network && network->is_object())
-    address["network"] = fmt::format("{} ({})", text_of(network->as_object(), "cidr"),
-                                     text_of(network->as_object(), "id"));
+  address = with_network_summary(address);
   for (const char* const kind : {"allocation", "reservation"})
     if (auto* const holder = address.if_contains(kind); holder != nullptr && holder->is_object())
       *holder = with_field_labels(context, kind, holder->get_object());
