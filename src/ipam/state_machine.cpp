@@ -21,6 +21,7 @@
 #include "ipam/rules/fields/inheritance.hpp"
 #include "ipam/rules/fields/written_values.hpp"
 #include "ipam/rules/limits.hpp"
+#include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/precondition.hpp"
 #include "ipam/state_machine_implementation.hpp"
 
@@ -82,6 +83,7 @@ Outcome decided(Decision& decision, const Command& command) {
   } else {
     decision.finish_operation();
     warn_of_differing_subnets(decision, command.body);
+    warn_of_overlapping_tenants(decision, outcome);
   }
   if (!decision.notes.pools.empty()) warn_of_former_pools(decision);
   decision.plan.forget_notes();

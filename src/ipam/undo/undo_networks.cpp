@@ -6,6 +6,7 @@
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/rules/addresses/gateways.hpp"
 #include "ipam/rules/addresses/moved_observations.hpp"
+#include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/records/change_times.hpp"
 #include "ipam/undo/undoing.hpp"
 
@@ -217,6 +218,7 @@ void Undoing::take_out_networks() {
   for (const Step& step : steps_of(ObjectKind::network)) {
     const Network* const now = step.current<Network>();
     const Network* const earlier = step.earlier<Network>();
+    if (now != nullptr) note_tenancy(decision_, *now);
     if (now == nullptr || (earlier != nullptr && has_same_place(*now, *earlier))) continue;
     const bool changes_vrf = earlier != nullptr && earlier->vrf != now->vrf;
     if (changes_vrf) check_no_later_subnet(*now);

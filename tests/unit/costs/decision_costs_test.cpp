@@ -73,6 +73,7 @@ TEST_CASE("the ordered search chooses the same networks as the search of command
     base::Random random(seed);
     CountingWorld ordered;
     CountingWorld plain;
+    ordered.version = ordered.rules = 7;  // Later versions choose other parents for subnets.
     plain.version = plain.rules = 3;
     const auto on_both = [&](const http::Request& request) {
       const http::Response one = ordered.perform(request);

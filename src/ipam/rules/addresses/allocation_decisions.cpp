@@ -13,6 +13,7 @@
 #include "ipam/rules/addresses/selection.hpp"
 #include "ipam/rules/addresses/taking.hpp"
 #include "ipam/rules/decision.hpp"
+#include "ipam/rules/networks/tenants.hpp"
 
 namespace ipam {
 
@@ -373,6 +374,7 @@ Outcome Decision::decide(const Allocate& command) {
       return grant_refusal(*this, "the role editor is required " + purpose);
     if (!chosen) return with_skipped(chosen.error(), skipped);
     state = chosen.value();
+    if (command.options) warn_of_other_tenant(*this, state->network, command.options->metadata);
   } else if (const auto* id = std::get_if<NetworkId>(&command.network)) {
     state = plan.network(*id);
     if (state == nullptr) return network_not_found(*id);

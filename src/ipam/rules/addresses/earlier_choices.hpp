@@ -20,6 +20,8 @@ struct WantedRoom {
   std::vector<AddressRange> exclude = {};
   std::uint64_t align = 1;
   bool is_scattered = false;
+  // It is set to the request's tenant, which may be empty, if nested matches may become parents.
+  std::optional<std::string> nesting_tenant = {};
 
   friend bool operator==(const WantedRoom&, const WantedRoom&) = default;
 };

@@ -252,6 +252,7 @@ std::optional<Outcome> reuse_allocation(Decision& decision, const Allocate& comm
 std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& command) {
   AddressPlan& plan = decision.plan;
   std::map<NetworkId, SubnetMatch> matches;  // Selected networks can contain each other.
+  const Network* of_other_size = nullptr;
   for (const NetworkState* const parent :
        searched_networks(decision, command.where, plan.network(command.parent))) {
     const Network& whole = parent->network;
@@ -259,11 +260,22 @@ std::optional<Outcome> reuse_subnets(Decision& decision, const CarveNetworks& co
     plan.vrf(whole.vrf)->tree.for_each_within(whole.prefix, [&](const NetworkState& state) {
       const Network& one = state.network;
       plan.note_steps(1);
-      if (one.prefix.length == command.prefix_length && one.description == command.description)
+      if (one.description != command.description) return;
+      if (one.prefix.length == command.prefix_length) {
         if (auto match = compare_subnet(decision, one, whole, command))
           matches.emplace(one.id, *std::move(match));
+      } else if (decision.rules.subnets_have_holders && of_other_size == nullptr &&
+                 &state != parent && command.prefix_length <= bits_of(one.prefix.base.family) &&
+                 compare_subnet(decision, one, whole, command)) {
+        of_other_size = &one;
+      }
     });
   }
+  if (matches.empty() && of_other_size != nullptr)
+    decision.warn(fmt::format("{} has this description but another size, so it was not reused. To "
+                              "use it, delete the new /{} and request a /{}.",
+                              name_in_alert(decision, *of_other_size), command.prefix_length,
+                              of_other_size->prefix.length));
   if (matches.empty()) return std::nullopt;
   keep_closest(matches, command.count);
   if (matches.size() != command.count)

@@ -9,6 +9,7 @@
 #include "ipam/model/versions.hpp"
 #include "ipam/rules/access/covered_networks.hpp"
 #include "ipam/rules/access/grant_check.hpp"
+#include "ipam/rules/networks/tenants.hpp"
 
 namespace ipam {
 namespace {
@@ -317,6 +318,62 @@ Error no_match(const Decision& decision, const NetworkSelector& selector) {
   return {ErrorCode::network_not_found, std::move(detail)};
 }
 
+// Tells the blocks that a filter matches from the subnets that were created in them.
+class MatchNesting {
+ public:
+  MatchNesting(Decision& decision, const NetworkSelector& selector)
+      : decision_(decision), selector_(selector) {}
+
+  // Returns the outermost match that the caller may use around this one, which may be itself.
+  const Network& outermost(const Network& match) {
+    if (last_ != nullptr && last_->vrf == match.vrf && last_->prefix.contains(match.prefix))
+      return *last_;
+    last_ = &match;
+    tree_of(match).for_each_containing(match.prefix, [this](const NetworkState& around) {
+      if (around.network.prefix.length < last_->prefix.length &&
+          is_selected(selector_, around.network, decision_.version) &&
+          has_role_in(decision_, Role::editor, around.network))
+        last_ = &around.network;
+    });
+    return *last_;
+  }
+
+  bool may_divide(const NetworkState& match, std::string_view requested_tenant) {
+    const Network& outer = outermost(match.network);
+    if (&outer == &match.network) return true;
+    if (match.network.status() != NetworkStatus::container && match.children_count == 0)
+      return false;
+    const std::string_view tenant = nearest_tenant(match.network);
+    return tenant == requested_tenant || tenant == nearest_tenant(outer);
+  }
+
+ private:
+  const PrefixTree<NetworkState>& tree_of(const Network& network) const {
+    return decision_.plan.vrf(network.vrf)->tree;
+  }
+
+  std::string_view nearest_tenant(const Network& network) const {
+    std::string_view tenant;
+    tree_of(network).for_each_containing(network.prefix, [&tenant](const NetworkState& around) {
+      if (const auto own = tenant_in(metadata_of(around.network)); !own.empty()) tenant = own;
+    });
+    return tenant;
+  }
+
+  Decision& decision_;
+  const NetworkSelector& selector_;
+  const Network* last_ = nullptr;  // Consecutive matches usually lie in the same block.
+};
+
+// Returns true if an earlier operation of the transaction found no room in the outermost matches.
+bool are_outer_matches_full(const Decision& decision, const CarveNetworks& command) {
+  return decision.earlier_choices != nullptr &&
+         std::ranges::any_of(*decision.earlier_choices, [&](const EarlierChoice& one) {
+           return one.room.nesting_tenant && one.room.count == command.count &&
+                  one.room.prefix_length == command.prefix_length && one.selector == *command.where;
+         });
+}
+
 }  // namespace
 
 base::Result<const NetworkState*, Error> select_network(
@@ -346,6 +403,45 @@ base::Result<const NetworkState*, Error> select_network(
   if (decision.rules.selection_names_unmatched_subnets && room.prefix_length == 0)
     detail += choice.unmatched_subnet_hint();
   return base::fail(Error{ErrorCode::network_full, std::move(detail)});
+}
+
+base::Result<const NetworkState*, Error> select_parent(
+    Decision& decision, const CarveNetworks& command,
+    const std::function<bool(const NetworkState&)>& has_room) {
+  WantedRoom room{.count = command.count, .prefix_length = command.prefix_length};
+  const std::string wanted = fmt::format("{} x /{}", command.count, command.prefix_length);
+  const auto first_that = [&](const std::function<bool(const NetworkState&)>& fits) {
+    return select_network(decision, *command.where, Role::editor, room, wanted, fits);
+  };
+  if (!decision.rules.subnets_have_holders) return first_that(has_room);
+
+  MatchNesting nesting(decision, *command.where);
+  if (!are_outer_matches_full(decision, command)) {
+    auto outer = first_that([&](const NetworkState& match) {
+      return &nesting.outermost(match.network) == &match.network && has_room(match);
+    });
+    if (outer || outer.error().code != ErrorCode::network_full) return outer;
+  }
+
+  const std::string_view tenant = tenant_in(command.metadata);
+  room.nesting_tenant.emplace(tenant);
+  const Network* assigned = nullptr;
+  auto nested = first_that([&](const NetworkState& match) {
+    if (nesting.may_divide(match, tenant)) return has_room(match);
+    if (assigned == nullptr && has_room(match)) assigned = &match.network;
+    return false;
+  });
+  if (nested)
+    decision.warn(fmt::format(
+        "No outermost network that matches the filter has room for {}, so the nested network {} "
+        "was chosen. Check that it is meant to be divided.",
+        wanted, name_in_alert(decision, nested.value()->network)));
+  if (nested || assigned == nullptr) return nested;
+  return base::fail(Error{
+      ErrorCode::network_full,
+      fmt::format("{}, except assigned subnets such as {}: add a network that matches, or name "
+                  "the parent instead of a filter",
+                  nested.error().detail, name_in_alert(decision, *assigned))});
 }
 
 std::vector<const NetworkState*> selected_networks(Decision& decision,

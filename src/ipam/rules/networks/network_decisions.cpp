@@ -14,6 +14,7 @@
 #include "ipam/rules/catalog/vlan_naming.hpp"
 #include "ipam/rules/decision.hpp"
 #include "ipam/rules/networks/holdings.hpp"
+#include "ipam/rules/networks/tenants.hpp"
 #include "ipam/rules/records/change_times.hpp"
 
 namespace ipam {
@@ -143,6 +144,7 @@ void Decision::remove(const Network& network) {
   std::string details = network_sentence("Deleted", plan, network);
   changes.push_back(NetworkDeleted{id, network.vrf});
   note_place(*this, network);
+  note_tenancy(*this, network);
   plan.remove_network(id);
   audit("network_deleted", to_string(id), std::move(details));
 }
@@ -361,6 +363,7 @@ Outcome Decision::decide(const UpdateNetwork& command) {
   }
   if (network.gateway() != state->network.gateway())
     warn_of_leftover_gateway(*this, state->network);
+  note_tenancy(*this, state->network);
   note_change(network, state->network, counters.now, version);
   network.revision = revision;
   if (is_resized || is_moved || network.gateway() != state->network.gateway() ||
@@ -383,6 +386,8 @@ Outcome Decision::decide(const UpdateNetwork& command) {
     note_foreign_gateways(*this, state->network);
     copy_departures(*this, state->network, network.vrf);
     std::vector<Observation> seen = take_observations(*this, state->network);
+    plan.vrf(vrf_before)->tree.for_each_within(
+        network.prefix, [this](const NetworkState& one) { note_tenancy(*this, one.network); });
     plan.move_network(command.id, network.vrf);
     warn_of_hosts_in_pools(*this, network);
     put_observations(*this, network.vrf, std::move(seen));
@@ -423,9 +428,7 @@ base::Result<const NetworkState*, Error> parent_for(Decision& decision,
            free_blocks(decision.plan, state, room_for_subnets(decision, state),
                        command.prefix_length, command.count).size() == command.count;
   };
-  return select_network(decision, *command.where, Role::editor,
-                        {.count = command.count, .prefix_length = command.prefix_length},
-                        fmt::format("{} x /{}", command.count, command.prefix_length), has_room);
+  return select_parent(decision, command, has_room);
 }
 
 }  // namespace

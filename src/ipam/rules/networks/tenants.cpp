@@ -1,0 +1,163 @@
+#include "ipam/rules/networks/tenants.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace ipam {
+namespace {
+
+Tenancy tenancy_of(const Network& network) {
+  return {network.vrf, network.prefix, std::string(tenant_in(metadata_of(network))),
+          network.status() == NetworkStatus::container};
+}
+
+// Returns the innermost network that contains the prefix and has a tenant. A container ends the
+// search with nullptr, because its space is meant for others.
+const Network* tenant_network_at(const VrfState& vrf, const Prefix& prefix) {
+  const Network* found = nullptr;
+  vrf.tree.for_each_containing(prefix, [&found](const NetworkState& around) {
+    if (around.network.status() == NetworkStatus::container)
+      found = nullptr;
+    else if (!tenant_in(metadata_of(around.network)).empty())
+      found = &around.network;
+  });
+  return found;
+}
+
+// Finds the networks that lie in another tenant's network, and did not before the command.
+class TenantOverlaps {
+ public:
+  explicit TenantOverlaps(const Decision& decision) : decision_(decision), plan_(decision.plan) {
+    for (const auto& [id, former] : decision.former_tenancies)
+      former_ids_.emplace(NetworkRank{former.prefix, former.vrf}, id);
+    for (const auto& [id, former] : decision.former_tenancies) {
+      const NetworkState* const state = plan_.network(id);
+      if (state != nullptr && tenancy_of(state->network) == former) continue;
+      if (state != nullptr) check_changed(*state);
+      check_subnets(former.vrf, former.prefix);
+    }
+    const auto& all = plan_.networks();
+    for (auto it = all.lower_bound(decision.first_new_network); it != all.end(); ++it)
+      check_changed(it->second);
+  }
+
+  // Returns an empty string if there are none.
+  std::string summary() const {
+    if (pairs_.empty()) return {};
+    const auto [inner, outer] = pairs_.begin()->second;
+    return fmt::format(
+        "{} of tenant {:.100} lies inside {} of tenant {:.100}{}{}. Correct the CIDR or the "
+        "tenant, or give the outer network the status container if this is intended.",
+        to_string(inner->prefix), tenant_in(metadata_of(*inner)), to_string(outer->prefix),
+        tenant_in(metadata_of(*outer)), in_vrf(plan_.vrf(inner->vrf)->vrf),
+        pairs_.size() > 1 ? fmt::format(" (the first of {} such overlaps)", pairs_.size()) : "");
+  }
+
+ private:
+  void check_changed(const NetworkState& state) {
+    check_network(state.network);
+    if (state.children_count > 0) check_subnets(state.network.vrf, state.network.prefix);
+  }
+
+  void check_subnets(VrfId id, const Prefix& prefix) {
+    const VrfState* const vrf = plan_.vrf(id);
+    if (vrf == nullptr || tenant_network_at(*vrf, prefix) == nullptr) return;
+    vrf->tree.for_each_child_of(prefix, [&](const NetworkState& child) {
+      if (!tenant_in(metadata_of(child.network)).empty())
+        check_network(child.network);
+      else if (child.children_count > 0)
+        check_subnets(id, child.network.prefix);
+    });
+  }
+
+  void check_network(const Network& inner) {
+    const std::string_view tenant = tenant_in(metadata_of(inner));
+    const std::vector<VrfId>& visible = decision_.vrfs;
+    if (tenant.empty() || (!visible.empty() && !std::ranges::binary_search(visible, inner.vrf)))
+      return;
+    const NetworkState* const parent = plan_.parent_of(inner.vrf, inner.prefix);
+    if (parent == nullptr) return;
+    const Network* const outer = tenant_network_at(*plan_.vrf(inner.vrf), parent->network.prefix);
+    if (outer != nullptr && tenant_in(metadata_of(*outer)) != tenant &&
+        !overlapped_before(inner.id, outer->id))
+      pairs_.try_emplace(rank_of(inner), &inner, outer);
+  }
+
+  bool overlapped_before(NetworkId inner_id, NetworkId outer_id) const {
+    if (std::max(inner_id, outer_id) >= decision_.first_new_network) return false;
+    const Tenancy inner = former_tenancy(inner_id);
+    if (inner.tenant.empty()) return false;
+    for (Prefix block = inner.prefix; block.length > 0;) {
+      --block.length;
+      block.base.value &= block.mask();
+      const NetworkId id = former_id(inner.vrf, block);
+      if (!id) continue;
+      const Tenancy around = former_tenancy(id);
+      if (around.is_container) return false;
+      if (!around.tenant.empty()) return id == outer_id && around.tenant != inner.tenant;
+    }
+    return false;
+  }
+
+  Tenancy former_tenancy(NetworkId id) const {
+    const auto noted = decision_.former_tenancies.find(id);
+    return noted != decision_.former_tenancies.end() ? noted->second
+                                                     : tenancy_of(plan_.network(id)->network);
+  }
+
+  // Returns 0 if no network had the prefix before the command.
+  NetworkId former_id(VrfId vrf, const Prefix& prefix) const {
+    if (const auto noted = former_ids_.find({prefix, vrf}); noted != former_ids_.end())
+      return noted->second;
+    const NetworkState* const state = plan_.network(vrf, prefix);
+    const bool is_unchanged = state != nullptr && state->network.id < decision_.first_new_network &&
+                              !decision_.former_tenancies.contains(state->network.id);
+    return is_unchanged ? state->network.id : NetworkId();
+  }
+
+  const Decision& decision_;
+  const AddressPlan& plan_;
+  std::map<NetworkRank, NetworkId> former_ids_;
+  std::map<NetworkRank, std::pair<const Network*, const Network*>> pairs_;
+};
+
+}  // namespace
+
+std::string_view tenant_in(const Metadata& metadata) {
+  const std::string* const tenant = find_value(metadata, tenant_key);
+  return tenant != nullptr ? std::string_view(*tenant) : std::string_view();
+}
+
+void note_tenancy(Decision& decision, const Network& before) {
+  if (before.id < decision.first_new_network)
+    decision.former_tenancies.try_emplace(before.id, tenancy_of(before));
+}
+
+void warn_of_overlapping_tenants(Decision& decision, Outcome& outcome) {
+  const bool changes_networks = !decision.former_tenancies.empty() ||
+                                decision.counters.next_network > decision.first_new_network.value();
+  if (!changes_networks || !decision.rules.subnets_have_holders) return;
+  std::string text = TenantOverlaps(decision).summary();
+  if (text.empty()) return;
+  constexpr std::uint32_t no_single_row = UINT32_MAX;
+  if (auto* const report = std::get_if<ImportReport>(&outcome))
+    report->warnings.push_back({no_single_row, std::move(text)});
+  else
+    decision.warn(std::move(text));
+}
+
+void warn_of_other_tenant(Decision& decision, const Network& chosen, const Metadata& requested) {
+  const std::string_view tenant = tenant_in(requested);
+  if (tenant.empty() || !decision.rules.subnets_have_holders) return;
+  const Network* const held = tenant_network_at(*decision.plan.vrf(chosen.vrf), chosen.prefix);
+  if (held == nullptr || tenant_in(metadata_of(*held)) == tenant) return;
+  decision.warn(fmt::format(
+      "The filter chose {} of tenant {:.100}, but the request names tenant {:.100}. If that is "
+      "not intended, release the allocation and add the tenant to the filter.",
+      to_string(chosen.prefix), tenant_in(metadata_of(*held)), tenant));
+}
+
+}  // namespace ipam

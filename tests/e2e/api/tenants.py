@@ -1,0 +1,122 @@
+"""Tests that a filter spares assigned subnets, and that tenants do not overlap silently."""
+import pathlib
+from typing import Any
+
+from api.custom_fields import ipam, patch, undo
+from cli.standalone import start_server
+from harness import Client, Environment, check, check_equal, test
+
+LEEDS = {'site': 'Leeds'}
+OVERLAP = '10.0.1.0/26 of tenant B lies inside 10.0.0.0/23 of tenant A'
+
+
+def network(cidr: str, tenant: str = '', **more: Any) -> dict[str, Any]:
+    return {'cidr': cidr, 'metadata': {**LEEDS, 'tenant': tenant} if tenant else LEEDS, **more}
+
+
+def order(client: Client, tenant: str, length: int, status: int = 201, **more: Any) -> Any:
+    return client.post('/networks/subnets', {'where': LEEDS, 'prefix_length': length,
+                                             'metadata': {'tenant': tenant}, **more}, status)
+
+
+def warned(response: Any, text: str = OVERLAP) -> Any:
+    check(text in response.headers.get('warning', ''), f'"{text}" is not in {response.headers}')
+    return response
+
+
+def quiet(response: Any) -> Any:
+    check_equal(response.headers.get('warning'), None, 'the warning')
+    return response
+
+
+@test()
+def tenants_get_subnets_from_the_outermost_match(env: Environment) -> None:
+    client = start_server(env)[1]
+    for cidr in ('10.0.0.0/24', '10.0.1.0/28'):
+        client.post('/networks', network(cidr, 'Provider', status='container'))
+    for tenant in ('A', ''):
+        quiet(order(client, tenant, 25))
+    patch(client, '/networks/10.0.0.0/25', status='container')
+    client.post('/networks', network('10.0.0.0/26', status='container'))
+    for tenant, cidr in (('A', '10.0.1.0/29'), ('C', '10.0.1.8/29')):
+        check_equal(quiet(order(client, tenant, 29)).json()[0]['cidr'], cidr, 'the subnet')
+    detail = order(client, 'D', 29, 409).json()['detail']
+    check('assigned subnets such as 10.0.0.0/25' in detail, detail)
+    warned(order(client, 'A', 29), 'the nested network 10.0.0.0/25')
+    ipam(env, 'network carve 10.0.0.128/25 -p 29')
+    warned(order(client, 'D', 29), 'the nested network 10.0.0.128/25')
+    client.post('/networks', network('10.0.2.0/24', status='container'))
+    check_equal(quiet(order(client, 'A', 29)).json()[0]['cidr'], '10.0.2.0/29', 'the subnet')
+
+
+@test()
+def tenants_overlap_with_a_warning_in_every_write(env: Environment) -> None:
+    client = start_server(env)[1]
+    outer, inner = network('10.0.0.0/23', 'A'), network('10.0.1.0/26', 'B')
+    first = quiet(client.post('/networks', inner))
+    quiet(undo(client, warned(client.post('/networks', outer))))
+    undo(client, first)
+    path = '/networks/' + client.post('/networks', outer).json()['id']
+    undo(client, warned(order(client, 'B', 26), '10.0.0.0/26 of tenant B'))
+    undo(client, quiet(order(client, 'A', 26)))
+    create = {'op': 'network.create', **inner}
+    undo(client, warned(client.post('/transactions', {'operations': [create]}, 200)))
+    repair = {'op': 'network.update', 'id': outer['cidr'], 'status': 'container'}
+    undo(client, quiet(client.post('/transactions', {'operations': [create, repair]}, 200)))
+    client.post('/vrfs', {'name': 'blue'})
+    subnet = '/networks/' + quiet(client.post('/networks', {**inner, 'vrf': 'blue'})).json()['id']
+    warned(Client(client.port, root='/api/ipam').post(
+        '/prefixes/', {'prefix': '10.0.0.0/26', 'tenant': {'name': 'B'}}), 'of tenant B lies')
+    quiet(client.expect(204, 'DELETE', '/networks/10.0.0.0/26'))
+    warned(patch(client, subnet, vrf='default'))
+
+    changes: tuple[tuple[str, Any, Any], ...] = (
+        ('cidr', '10.0.0.0/24', outer['cidr']), ('status', 'container', 'active'),
+        ('metadata', {'tenant': 'B'}, {'tenant': 'A'}))
+    for name, apart, overlapping in changes:
+        warned(undo(client, quiet(patch(client, path, **{name: apart}))))
+        patch(client, path, **{name: apart})
+        warned(patch(client, path, **{name: overlapping}))
+    # An overlap that already exists is not reported again.
+    for name, value in (('description', 'reseller'), ('cidr', '10.0.0.0/22'), ('vrf', 'blue')):
+        quiet(undo(client, quiet(patch(client, path, **{name: value}))))
+    between = quiet(client.post('/networks', network('10.0.1.0/24', status='container')))
+    warned(undo(client, between))
+    quiet(client.post('/networks', network('10.0.1.0/24')))
+    warned(undo(client, quiet(client.expect(204, 'DELETE', subnet))))
+
+
+@test()
+def tenants_that_overlap_in_an_import_get_one_summary(env: Environment) -> None:
+    pathlib.Path(env.directory, 'plan.csv').write_text(
+        'cidr,tenant\n10.0.1.64/26,C\n10.0.0.0/23,A\n10.0.1.0/26,B\n10.0.0.0/26,A\n')
+    for option, count in (('--dry-run', 1), ('', 1), ('--on-conflict update', 0)):
+        result = ipam(env, f'import plan.csv --strict {option}')
+        text = result.stdout + result.stderr
+        check_equal([text.count('lies inside'), text.count(f'{OVERLAP} (the first of 2 ')],
+                    [count, count], text)
+
+
+@test()
+def tenants_of_a_request_and_its_chosen_network_are_compared(env: Environment) -> None:
+    client = start_server(env)[1]
+    client.post('/networks', network('10.0.0.0/24', 'A'))
+    client.post('/networks', network('10.0.1.0/24', 'B'))
+    host = {'where': LEEDS, 'metadata': {'tenant': 'B'}}
+    warned(client.post('/allocations', host), 'chose 10.0.0.0/24 of tenant A')
+    quiet(client.post('/allocations', {**host, 'where': {**LEEDS, 'tenant': 'B'}}))
+    quiet(client.post('/allocations', {'where': LEEDS}))
+
+
+@test()
+def tenants_are_warned_if_only_the_size_prevents_reuse(env: Environment) -> None:
+    client = start_server(env)[1]
+    for cidr in ('10.0.0.0/16', '2001:db8::/48'):
+        client.post('/networks', network(cidr, status='container', description='web'))
+    same: dict[str, Any] = {'description': 'web', 'reuse': True}
+    quiet(order(client, 'A', 24, **same))
+    patch(client, '/networks/10.0.0.0/24', cidr='10.0.0.0/23')
+    undo(client, warned(order(client, 'A', 24, **same), '10.0.0.0/23 has this description'))
+    quiet(order(client, 'A', 23, 200, **same))
+    quiet(order(client, 'A', 64, **same))
+    quiet(order(client, 'B', 24, **same))
