@@ -21,6 +21,9 @@
 namespace api {
 namespace {
 
+// From this size on, the phases of an import are separate steps, with heartbeats between them.
+constexpr std::size_t large_import_rows_min = 2000;
+
 void ignore_gateway_marks(ImportPlan& plan) {
   std::uint64_t count = 0;
   for (transfer::Row& row : plan.rows) count += std::erase(row.derived, "gateway");
@@ -119,6 +122,8 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   // An unreadable file does not use up its idempotency key.
   if (write.early_response && !steps.state().has_key(write.command, steps.view().version))
     co_await steps.refuse(*write.early_response);
+  const bool is_large = file.plan.rows.size() >= large_import_rows_min;
+  if (is_large) co_await steps.yield();
   if (!write.early_response) co_await choose_edited_values(steps, file.plan);
   const ipam::CommandVersion version = steps.view().version;
   std::optional<ImportPlan> as_read;  // Only a retry needs a copy of the unchanged rows.
@@ -128,6 +133,7 @@ Task<http::Response> run_import(Steps& steps, Write& write, ImportedFile& file,
   std::uint64_t emptied = 0;
   if (!write.early_response) {
     auto& rows = std::get<ipam::Import>(write.command.body);
+    if (is_large) co_await steps.yield();
     co_await recognize_own_rows(steps, rows);
     emptied = co_await count_emptied_cells(steps, rows);
     co_await follow_own_imports(steps, rows, write.command.actor);
