@@ -32,6 +32,14 @@ void Peer::Link::close() {
   wake.cancel();
 }
 
+bool Peer::Link::write_at_once() {
+  queued.erase(0, connection->try_write(queued));
+  if (!queued.empty() || connection->has_unsent()) return false;
+  queued_messages = 0;
+  release(queued);
+  return true;
+}
+
 Peer::Peer(asio::io_context& io, base::Logger& logger, const TransportLimits& limits,
            std::shared_ptr<const Handshake> self, const Credentials& credentials,
            std::shared_ptr<const TransportTls> tls, NodeId id, std::string address)
@@ -96,15 +104,9 @@ bool Peer::send(const Message& message) {
 
 void Peer::flush() {
   if (!link_ || link_->queued.empty() || !link_->writer_waits) return;  // or the writer has it
-  Link& link = *link_;
-  const std::size_t written = link.connection->try_write(link.queued);
-  link.queued.erase(0, written);
-  if (link.queued.empty() && !link.connection->has_unsent()) {
-    link.queued_messages = 0;
-    return release(link.queued);
-  }
-  link.writer_waits = false;
-  link.wake.cancel();
+  if (link_->write_at_once()) return;
+  link_->writer_waits = false;
+  link_->wake.cancel();
 }
 
 asio::awaitable<void> Peer::run(std::shared_ptr<Peer> self) {
@@ -211,6 +213,9 @@ asio::awaitable<void> Peer::write(std::shared_ptr<Peer> self, std::shared_ptr<Li
         break;
       }
       if (link->queued.empty()) append_frame(link->queued, {});  // a sign of life
+      // An awaited write would block flush() until its handler runs, which a long step delays.
+      if (link->write_at_once()) continue;
+      if (link->queued.empty()) append_frame(link->queued, {});  // It pushes out the rest of TLS.
     }
     const bool written = co_await self->write_queued(*link);
     if (!written) break;

@@ -71,6 +71,8 @@ class Peer : public std::enable_shared_from_this<Peer> {
     std::size_t queued_messages = 0, in_flight_messages = 0;
     bool writer_waits = false;
     void close();
+    // Writes what the socket takes without waiting. Returns true if nothing is left.
+    bool write_at_once();
   };
 
   static asio::awaitable<void> run(std::shared_ptr<Peer> self);

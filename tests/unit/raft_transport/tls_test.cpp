@@ -147,7 +147,11 @@ TEST_CASE_FIXTURE(TlsFixture, "a flushed message leaves although the sender's th
     busy.poll();
     return one.transport->peers().at(0).is_reached;
   }));
-  REQUIRE(one.send(2, 7));
-  one.transport->flush();
-  CHECK(run_until(io, [&] { return !two.received.empty(); }));
+  // The thread becomes busy after each of its handlers, some of which send a keepalive frame.
+  for (std::size_t sent = 1; sent <= 10; ++sent) {
+    REQUIRE(one.transport->send({one.id, two.id, Term{1}, ReadIndexRequest{sent}}));
+    one.transport->flush();
+    REQUIRE(run_until(io, [&] { return two.received.size() == sent; }));
+    busy.run_one();
+  }
 }
