@@ -4,8 +4,8 @@
 The part `screens` records the requests of the web UI in Chromium, and fails if one takes more than
 100 ms of processor time. The part `routes` sends a typical request to every route of both APIs. It
 fails if one takes more than three times as long as on a tenth of the data without being listed, or
-blocks the io thread for more than 250 ms. tools/bench/README.md describes the method. Use a release
-build.
+blocks the io thread for more than 250 ms. The part `customers` allows 100 ms for the former tenants
+of an address. tools/bench/README.md describes the method. Use a release build.
 """
 import argparse
 import math
@@ -21,6 +21,7 @@ sys.path += [os.path.join(ROOT, folder) for folder in ('tests/e2e', 'tests', 'te
 from api.grants import Caller  # noqa: E402
 from api_coverage import row_of  # noqa: E402
 from cluster.own_revisions import netbox_routes  # noqa: E402
+from customers import check_customers  # noqa: E402
 from harness import Environment  # noqa: E402
 from installation import DATA, Installation, environment  # noqa: E402
 from limits_page import Listed, listed_requests  # noqa: E402
@@ -167,7 +168,8 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument('--networks', type=int, default=NETWORKS,
                         choices=(10_000, NETWORKS, 100_000),
                         help='networks in the large plan, which has ten allocations per network')
-    parser.add_argument('--part', choices=('screens', 'routes'), help='run only this part')
+    parser.add_argument('--part', choices=('screens', 'routes', 'customers'),
+                        help='run only this part')
     parser.add_argument('--only', default='', metavar='PATTERN',
                         help='select the visits and typical requests by this regular expression')
     parser.add_argument('--plans', metavar='DIR',
@@ -184,8 +186,8 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
-def main() -> int:
-    options = parse_options()
+def check_sites(options: argparse.Namespace) -> list[str]:
+    """Runs the parts that share the plan of sites."""
     seconds_max = SCREEN_SECONDS_MAX * max(1, options.networks / NETWORKS)
     failures: list[str] = []
     with environment(options.binary) as env:
@@ -200,6 +202,15 @@ def main() -> int:
             server.stop()
         if options.part != 'screens':
             failures += check_routes(env, options)
+    return failures
+
+
+def main() -> int:
+    options = parse_options()
+    failures = [] if options.part == 'customers' else check_sites(options)
+    if options.part == 'customers' or not (options.part or options.only):
+        with environment(options.binary) as env:
+            failures += check_customers(env)
     print(f'\n{len(failures)} failures', *failures, sep='\n')
     return 1 if failures else 0
 
