@@ -160,10 +160,32 @@ await flow('task: see who had an address earlier', async (page) => {
   await page.getByRole('link', {name: 'Show all changes'}).click();
   const rows = page.getByRole('table', {name: 'Changes'}).getByRole('row');
   await rows.filter({hasText: /Released.*for fixed/}).waitFor();
-  await untilEqual(() => rows.count(), (await api('history?ip=10.100.20.2')).length);
+  await untilEqual(() => rows.count(),
+      (await api('history?ip=10.100.20.2&enclosing=true')).length);
   await press(page, 'Restore');
   await dialog(page).getByText('was allocated again').waitFor();
   await checkAccessible(page, 'dialog');
+}, at(users, '?sel=10.100.20.2'));
+
+const assign = (tenant) =>
+  api('networks', {cidr: '10.109.0.8/29', description: `${tenant} uplink`, metadata: {tenant}});
+await api(`networks/${(await assign('Hooli')).id}`, undefined, 'DELETE');
+const reassigned = await assign('Initech');
+await flow('task: see who had the prefix of an address', async (page) => {
+  for (const [term, value] of [['tenant', 'Initech'], ['description', 'Initech uplink']])
+    await sheet(page).locator(`dt:text-is("Network ${term}") + dd`).getByText(value).waitFor();
+  await sheet(page).getByText('deleted 10.109.0.8/29').waitFor();
+  checkEqual(await sheet(page).getByText('Hooli · Hooli uplink').count(), 2);
+  await page.getByRole('link', {name: 'Show all changes'}).click();
+  await page.getByRole('row', {name: /Deleted network.*tenant: Hooli/i}).waitFor();
+}, at(reassigned.cidr, '?sel=10.109.0.9'));
+await api(`networks/${reassigned.id}`, undefined, 'DELETE');
+
+await flow('the history of an address is shown by a node of 1.5.0', async (page) => {
+  await page.route(/enclosing=/, (route) =>
+    route.fulfill({status: 400, json: {reason: 'UNKNOWN_PARAMETER'}}));
+  await page.reload();
+  await sheet(page).getByText('released it').first().waitFor();
 }, at(users, '?sel=10.100.20.2'));
 
 await flow('task: see what changed in a subnet', async (page) => {

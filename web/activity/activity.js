@@ -18,7 +18,7 @@ const namesakesMax = 6; // the maximum number of allocations that are read for o
 function filterFor(text, vrf) {
   if (!text || /^(net|alloc|res|vrf|vlan|label|field|token|node)-\d+$/.test(text))
     return {resource: text};
-  if (parseAddress(text)) return {ip: text, vrf};
+  if (parseAddress(text)) return {ip: text, vrf, enclosing: 'true'};
   const prefix = parsePrefix(text);
   if (prefix) return {within: formatPrefix(prefix), vrf};
   const [, kind, name] = /^(site|tenant)[= ](.+)$/i.exec(text) ?? [];

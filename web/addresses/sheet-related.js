@@ -78,15 +78,26 @@ function synchronizers(vrf, {hostname, mac}) {
  * Describes a change in a short phrase. It omits the address, because the panel already shows it.
  * @param {Api.HistoryItem} item
  */
-function phraseOf({action, kind, changes}) {
+function phraseOf({action, kind, name, changes}) {
   const verb = action.replace(/^[a-z]+_/, '').replaceAll('_', ' ');
   if (kind === 'reservation') return `${verb} a reservation`;
   const fields = (changes ?? []).map(({field}) =>
     field.replace(/^metadata\./, '').replace('expires_at', 'lease')
         .replace(/^mac$/, 'MAC address'));
-  if (verb === 'updated' && fields.length > 0) return `changed the ${fields.join(', ')}`;
+  if (verb === 'updated' && fields.length > 0)
+    return `changed the ${fields.join(', ')}${kind === 'network' ? ` of ${name}` : ''}`;
   if (verb === 'expired') return 'ended the lease';
-  return `${verb} it`;
+  return `${verb} ${kind === 'network' ? name : 'it'}`;
+}
+
+/**
+ * Returns the lines below a change: who had a changed network, and the write's message.
+ * @param {Api.HistoryItem} item
+ */
+function notesOf({kind, network, message}) {
+  const holder = kind === 'network' ? [network?.metadata?.tenant, network?.description] : [];
+  return [holder.filter(Boolean).join(' · '), message].filter(Boolean)
+      .map((text) => make('p', {class: 'quiet small'}, text));
 }
 
 export class Related {
@@ -104,14 +115,15 @@ export class Related {
 
   /** @param {string} vrf @param {Api.AddressInfo} data */
   async show(vrf, data) {
-    const {ip, allocation, history} = data;
+    const {ip, allocation, history, network} = data;
     const host = allocation ?? history[0];
-    const key = JSON.stringify([vrf, ip, isPast(), allocation?.revision, history[0]?.id]);
+    const key = JSON.stringify([vrf, ip, isPast(), allocation?.revision, history[0]?.id,
+      network?.id, network?.updated_at]);
     if (!this.key.startsWith(JSON.stringify([vrf, ip]).slice(0, -1))) fill(this.element);
     if (key !== this.key || Date.now() > this.readAt + keptMs) {
       [this.key, this.readAt] = [key, Date.now()];
-      this.reading = Promise.all([readOthers(host), isPast() || history.length === 0 &&
-        !allocation ? [] : listOf(read('history', {ip, vrf, limit: changesMax}))]);
+      this.reading = Promise.all([readOthers(host), isPast() ? [] : listOf(
+          read('history', {ip, vrf, enclosing: 'true', objects: 'true', limit: changesMax}))]);
     }
     this.redraw = () => this.draw(vrf, data, host);
     await this.redraw();
@@ -137,11 +149,11 @@ export class Related {
         section('History', changes.map((one) => make('div', {},
             line(make('span', {}, make('b', {}, one.user), ` ${phraseOf(one)}`),
                 timeAgo(one.timestamp), one.details),
-            one.message && make('p', {class: 'quiet small'}, one.message)))),
+            ...notesOf(one)))),
         section('Previous holders', holders.map((one) =>
           line(holderName(one),
               `${day(one.allocated_at)} – ${day(one.released_at)}`))),
-        (allocation || history.length > 0) && make('a',
+        (allocation || history.length > 0 || changes.length > 0 || isPast()) && make('a',
             {class: 'all', href: linkTo({vrf, view: 'activity', cidr: ip})}, 'Show all changes'));
     // Unchanged links stay in place, so that they keep the focus.
     if (fresh.textContent !== this.element.textContent) fill(this.element, ...fresh.children);

@@ -32,6 +32,16 @@ function importedStatus(allocation) {
   return null;
 }
 
+/**
+ * Returns the entries that say who has the network of an address.
+ * @param {Api.Network | null} network
+ * @returns {[string, import('../core/elements.js').Child][]}
+ */
+const networkEntries = (network) => [
+  ['Network', network && network.cidr !== place().cidr && networkLink(network)],
+  ['Network tenant', tenantLink(network?.metadata?.tenant)],
+  ['Network description', network?.description && withLinks(network.description)]];
+
 export class Sheet {
   /**
    * @param {{close: () => void, changed: () => Promise<void>}} actions
@@ -168,7 +178,7 @@ export class Sheet {
       }),
       ...Object.entries(metadata).filter(([name]) => !customField('allocation', name))
           .map(([name, value]) => entry(labelOf(name), value)),
-      ['Network', network && network.cidr !== place().cidr && networkLink(network)],
+      ...networkEntries(network),
       ['Allocated on', day(allocation.allocated_at)]]));
   }
 
@@ -184,8 +194,11 @@ export class Sheet {
     const canHave = ['free', 'reserved', 'quarantined'].includes(data.status) && !isPast();
     const missing = missingRole(data.status === 'free' ? 'allocator' : 'editor', this.element);
     const [last] = data.history;
+    const entries = networkEntries(data.network);
+    if (last)
+      entries.push(['Last holder', holderName(last)], ['Held until', day(last.released_at)]);
     return make('section', {class: 'parts'},
-        last && pairs([['Last holder', holderName(last)], ['Held until', day(last.released_at)]]),
+        entries.some(([, value]) => value) && pairs(entries),
         why && make('p', {class: 'quiet'}, why),
         canHave && (missing ?
           make('p', {class: 'quiet'}, `You cannot allocate this address. ${missing}`) :

@@ -373,7 +373,11 @@ export function withQuery(path, query) {
  */
 export function read(path, query = {}, signal) {
   if (moment && knownAt.test(path)) query = {...query, at: moment, ...unknownThen};
-  return get(withQuery(path, query), signal);
+  return get(withQuery(path, query), signal).catch((error) => {
+    // During an upgrade, the request may reach a node of 1.5.0, which lacks this parameter.
+    if (!query.enclosing || error.reason !== 'UNKNOWN_PARAMETER') throw error;
+    return get(withQuery(path, {...query, enclosing: undefined}), signal);
+  });
 }
 
 /**
