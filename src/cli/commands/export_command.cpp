@@ -11,7 +11,7 @@ namespace cli {
 
 namespace {
 
-constexpr std::size_t tail_bytes = 1000;  // more than the remarks on a zone
+constexpr std::size_t tail_bytes = 1000;  // more than the remarks on a zone or an inventory
 
 std::string export_format_of(const Arguments& arguments) {
   return arguments.get("format").value_or(arguments.get("output") == "csv" ? "csv" : "json");
@@ -86,6 +86,8 @@ CommandResult export_rows(Context& context) {
   if (const auto warning = streamed->header("X-Ipam-Warning"))
     context.io.err << "warning: " << printable(*warning) << "\n";
   if (arguments.has("zone")) context.io.err << remarks_of(tail);
+  if (const std::size_t at = tail.rfind("\n# warning: "); format == "ansible" && at != tail.npos)
+    context.io.err << tail.substr(tail.find("warning", at));
   return base::Ok{};
 }
 

@@ -19,6 +19,8 @@ namespace {
 // The buffered sections are written out when their total size reaches this limit. An inventory
 // below the limit therefore lists each group only once.
 constexpr std::size_t pending_sections_bytes_max = 128U << 10U;
+// The warning names no further hosts beyond this size, because the CLI keeps only the file's end.
+constexpr std::size_t ambiguous_examples_bytes = 200;
 
 // Returns whether the character may appear in a group name. Letters and digits are allowed,
 // including non-ASCII letters. Unicode spaces and symbols are not allowed.
@@ -113,7 +115,7 @@ void AnsibleWriter::write(std::string& out, const ipam::Network& network,
   // If a host has both address families, the IPv4 address is used. It can be written after the IPv6
   // address, because in Ansible a later value replaces an earlier one.
   const bool is_ipv4 = allocation.first.family == ipam::Family::ipv4;
-  const auto [known, is_new] = has_ipv4_.try_emplace(std::hash<std::string>()(host), is_ipv4);
+  const auto [known, is_new] = hosts_.try_emplace(std::hash<std::string>()(host));
   InventoryVariables variables{.replaces_earlier_line = !is_new};
   variables.add("prefix_length", std::to_string(network.prefix.length), ipam::FieldType::integer);
   const bool has_gateway = network.extras && network.extras->gateway;
@@ -124,6 +126,7 @@ void AnsibleWriter::write(std::string& out, const ipam::Network& network,
     const std::string_view value = label != nullptr ? *label : std::string_view();
     variables.add(key, value);
     add(key, value, host);
+    compare_label(key, value, host, known->second);
   }
   for (const auto& [field, name] : fields_) {
     std::string_view value = ipam::value_of_field(field, allocation);
@@ -134,15 +137,15 @@ void AnsibleWriter::write(std::string& out, const ipam::Network& network,
     if (field.type == ipam::FieldType::choice) add(name, value, host);
   }
   for (const std::string& tag : allocation.tags) add("tag", tag, host);
-  if (is_new || (is_ipv4 && !known->second)) {
-    known->second = is_ipv4;
+  if (is_new || (is_ipv4 && !known->second.has_ipv4)) {
+    known->second.has_ipv4 = is_ipv4;
     const std::string line =
         fmt::format("{} ansible_host={}{}{}{}\n", host, ipam::to_string(allocation.first),
                     variables.active, variables.commented.empty() ? "" : " #", variables.commented);
     sections_["all"] += line;
     pending_bytes_ += line.size();
   }
-  if (pending_bytes_ >= pending_sections_bytes_max) end(out);
+  if (pending_bytes_ >= pending_sections_bytes_max) write_sections(out);
 }
 
 void AnsibleWriter::add(std::string_view kind, std::string_view name, std::string_view host) {
@@ -151,7 +154,29 @@ void AnsibleWriter::add(std::string_view kind, std::string_view name, std::strin
   pending_bytes_ += host.size() + 1;
 }
 
+void AnsibleWriter::compare_label(std::string_view key, std::string_view value,
+                                  std::string_view host, KnownHost& known) {
+  if (value.empty() || key == ipam::role_key || known.is_ambiguous) return;
+  const std::size_t hash = std::hash<std::string>()(ansible_group(key, value));
+  std::size_t& first = known.group_hashes.at(key == ipam::site_key ? 0 : 1);
+  if (first == 0) first = hash;
+  if (first == hash) return;
+  known.is_ambiguous = true;
+  ++ambiguous_count_;
+  if (ambiguous_examples_.size() < ambiguous_examples_bytes)
+    ambiguous_examples_.append(ambiguous_count_ > 1 ? ", " : "").append(host);
+}
+
 void AnsibleWriter::end(std::string& out) {
+  write_sections(out);
+  if (ambiguous_count_ == 0) return;
+  out += fmt::format("\n# warning: a play can reach the wrong address of a hostname that has "
+                     "several sites or tenants, such as {} (hostnames: {}). Rename these hosts, or "
+                     "export only one site and tenant.\n",
+                     ambiguous_examples_, ambiguous_count_);
+}
+
+void AnsibleWriter::write_sections(std::string& out) {
   for (const auto& [group, lines] : sections_) out += fmt::format("\n[{}]\n{}", group, lines);
   sections_.clear();
   pending_bytes_ = 0;

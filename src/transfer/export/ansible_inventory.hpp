@@ -7,6 +7,7 @@
 // end of its host's line, from which examples/ansible/inventory.py reads it.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <map>
 #include <string>
@@ -28,6 +29,7 @@ class AnsibleWriter {
   void begin(std::string& out) const;
   // Ignores the allocation unless it is a single address with a hostname.
   void write(std::string& out, const ipam::Network& network, const ipam::Allocation& allocation);
+  // Ends with a warning in a comment if a hostname has several sites or tenants.
   void end(std::string& out);
 
  private:
@@ -36,14 +38,24 @@ class AnsibleWriter {
     std::string name;  // It is unique and valid in a variable's name, such as "field_cost_center".
   };
 
+  struct KnownHost {
+    std::array<std::size_t, 2> group_hashes = {};  // of its first site and tenant, or 0
+    bool has_ipv4 = false;                         // Its ansible_host is an IPv4 address.
+    bool is_ambiguous = false;
+  };
+
   void add(std::string_view kind, std::string_view name, std::string_view host);
+  void compare_label(std::string_view key, std::string_view value, std::string_view host,
+                     KnownHost& known);
+  void write_sections(std::string& out);
 
   std::vector<HostField> fields_;
   // The lines of the sections that are not written yet. The section "all" sorts first.
   std::map<std::string, std::string> sections_;
   std::size_t pending_bytes_ = 0;
-  // Maps the hash of each hostname to whether its ansible_host is an IPv4 address.
-  std::unordered_map<std::size_t, bool> has_ipv4_;
+  std::unordered_map<std::size_t, KnownHost> hosts_;  // The key is the hash of the hostname.
+  std::size_t ambiguous_count_ = 0;
+  std::string ambiguous_examples_;
 };
 
 }  // namespace transfer
