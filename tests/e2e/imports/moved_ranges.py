@@ -1,0 +1,70 @@
+"""Tests that a VPC's range does not stay free when an import moves it to its own VRF."""
+import json
+from pathlib import Path
+
+from cli.standalone import start_server
+from harness import Environment, check, check_equal, test
+from imports.ansible_example import ipam_json
+
+PODS = '100.64.0.0/16'
+RANGES = {'a': ['10.26.0.0/21', PODS, '2001:db8::/56'], 'b': ['10.26.8.0/21', PODS]}
+CLOUDS = {
+    'aws': [{'VpcId': name, 'CidrBlock': cidr} for name in RANGES for cidr in RANGES[name]]
+    + [{'VpcId': 'a', 'SubnetId': 's', 'CidrBlock': '10.26.1.0/24'}],
+    'azure': [{'name': name, 'addressSpace': {'addressPrefixes': RANGES[name]}} for name in RANGES],
+    'gcp': [{'network': name, 'ipCidrRange': cidr} for name in RANGES for cidr in RANGES[name]]}
+
+
+def import_cloud(env: Environment, cloud: str, *options: str) -> str:
+    Path(env.path('cloud.json')).write_text(json.dumps(CLOUDS[cloud]))
+    done = env.ipam('import', 'cloud.json', '--strict', *options)
+    return str(done.stdout + done.stderr)
+
+
+def next_subnet(env: Environment, pool: str, length: int, vrf: str = 'default') -> str:
+    return str(ipam_json(env, 'network', 'carve', pool, '-p', str(length), '--vrf', vrf,
+                         '--dry-run')[0]['cidr'])
+
+
+@test()
+def moved_ranges_are_reserved_in_the_intended_vrf(env: Environment) -> None:
+    _, client = start_server(env)
+    env.ipam('vrf', 'add', 'cloud')
+    for vrf, options in (('default', ()), ('cloud', ('--vrf', 'cloud'))):
+        for pool in ('10.26.0.0/16', '2001:db8::/48'):
+            env.ipam('network', 'add', pool, '--status', 'container', '--vrf', vrf)
+        for cloud in CLOUDS:
+            report = import_cloud(env, cloud, *options)
+            revision = client.get('/networks').headers['x-ipam-revision']
+            check(f'is also reserved in 10.26.0.0/16 of the VRF {vrf}' in report, report)
+            check_equal((next_subnet(env, '10.26.0.0/16', 24, vrf),
+                         next_subnet(env, '2001:db8::/48', 64, vrf)),
+                        ('10.26.16.0/24', '2001:db8:0:100::/64'), f'free space after {cloud}')
+            before = env.ipam('export').stdout
+            import_cloud(env, cloud, '--on-conflict', 'update', *options)
+            check_equal(env.ipam('export').stdout, before, 'the data after a second import')
+            env.ipam('undo', revision)
+            check_equal(next_subnet(env, '10.26.0.0/16', 24, vrf), '10.26.0.0/24', 'after the undo')
+
+
+@test()
+def moved_ranges_that_remain_free_are_reported(env: Environment) -> None:
+    _, client = start_server(env, '--auth', 'required')
+    report = import_cloud(env, 'aws')
+    check('10.26.0.0/21 in the VRF a remains free in the VRF default' in report, report)
+    check('10.26.1.0/24' not in report, report)
+    env.ipam('network', 'add', '10.26.0.0/16', '--status', 'container', '--vrf', 'default')
+    for cidr in ('10.26.2.0/24', PODS):
+        env.ipam('network', 'add', cidr, '--vrf', 'default')
+    env.ipam('reservation', 'add', '10.26.0.0/16', '10.26.7.0', '10.26.8.9', '--vrf', 'default')
+
+    token = ipam_json(env, 'token', 'create', 'team', '--role', 'editor', '--vrf', 'a,b')['secret']
+    report = import_cloud(env, 'aws', '--on-conflict', 'skip', '--token', token,
+                          '--server', f'http://127.0.0.1:{client.port}')
+    check('VRF default' not in report, report)
+    check_equal(next_subnet(env, '10.26.0.0/16', 28), '10.26.0.0/28', 'space in a hidden VRF')
+
+    report = import_cloud(env, 'aws', '--on-conflict', 'skip')
+    for cidr in ('10.26.0.0/21', PODS):
+        check(f'{cidr} in the VRF a contains networks of the VRF default' in report, report)
+    check_equal(next_subnet(env, '10.26.0.0/16', 28), '10.26.16.0/28', 'the next subnet')
