@@ -3,7 +3,7 @@ import json
 import re
 import shlex
 from concurrent.futures import ThreadPoolExecutor
-from typing import NamedTuple
+from typing import Any, Callable, NamedTuple, Sequence
 
 from harness import Environment, check, check_equal, test
 from imports.repeating import MAC, Plan, check_has
@@ -99,12 +99,17 @@ def follow(env: Environment, remedy: Remedy, database: str) -> None:
     check_has(env.ipam('export', '--format', 'json', '--db', database).stdout, remedy.result)
 
 
+def follow_all(env: Environment, follow_one: Callable[..., None], remedies: Sequence[Any]) -> None:
+    with ThreadPoolExecutor(4) as pool:
+        runs = [pool.submit(follow_one, env, one, f'plan-{i}') for i, one in enumerate(remedies)]
+    failures = [f'plan-{i}, {remedies[i].words}: {run.exception()!r}'
+                for i, run in enumerate(runs) if run.exception()]
+    check(not failures, '\n'.join(failures))
+
+
 @test()
 def remedies_for_a_file_solve_its_problems(env: Environment) -> None:
-    with ThreadPoolExecutor(4) as pool:
-        runs = {one: pool.submit(follow, env, one, f'plan-{i}') for i, one in enumerate(REMEDIES)}
-    failures = [f'{one}: {run.exception()!r}' for one, run in runs.items() if run.exception()]
-    check(not failures, '\n'.join(failures))
+    follow_all(env, follow, REMEDIES)
 
 
 def gateways(plan: Plan) -> dict[str, str | None]:
