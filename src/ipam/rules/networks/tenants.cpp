@@ -37,7 +37,8 @@ class TenantOverlaps {
       const NetworkState* const state = plan_.network(id);
       if (state != nullptr && tenancy_of(state->network) == former) continue;
       if (state != nullptr) check_changed(*state);
-      check_subnets(former.vrf, former.prefix);
+      if (state == nullptr || rank_of(state->network) != NetworkRank{former.prefix, former.vrf})
+        check_subnets(former.vrf, former.prefix);
     }
     const auto& all = plan_.networks();
     for (auto it = all.lower_bound(decision.first_new_network); it != all.end(); ++it)
@@ -89,7 +90,8 @@ class TenantOverlaps {
   bool overlapped_before(NetworkId inner_id, NetworkId outer_id) const {
     if (std::max(inner_id, outer_id) >= decision_.first_new_network) return false;
     const Tenancy inner = former_tenancy(inner_id);
-    if (inner.tenant.empty()) return false;
+    const Tenancy outer = former_tenancy(outer_id);
+    if (inner.tenant.empty() || outer.tenant.empty() || outer.is_container) return false;
     for (Prefix block = inner.prefix; block.length > 0;) {
       --block.length;
       block.base.value &= block.mask();
