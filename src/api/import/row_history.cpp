@@ -123,6 +123,15 @@ std::vector<std::string> take_blank_cells(ipam::RowTerms& terms) {
   return names;
 }
 
+// Returns whether a new host takes a MAC address from its JSON although its column is blank.
+bool copies_emptied_mac(const ipam::StateMachine& state, const ipam::CommandBody& row,
+                        const std::vector<std::string>& blanks) {
+  const auto* const host = std::get_if<ipam::Allocate>(&row);
+  return host != nullptr && std::ranges::count(blanks, "metadata.mac") > 0 &&
+         ipam::find_value(host->options->metadata, ipam::mac_key) != nullptr &&
+         !holder_at_row(state, row);
+}
+
 // Returns the columns for which the object has a value.
 std::vector<std::string> filled_among(std::vector<std::string> columns,
                                       const ipam::PlanObject& object) {
@@ -207,11 +216,12 @@ Task<std::uint64_t> count_emptied_cells(Steps& steps, ipam::Import& command) {
   std::uint64_t count = 0;
   for (std::size_t row = 0; row < command.terms.size(); ++row) {
     const std::vector<std::string> blanks = take_blank_cells(command.terms[row]);
+    const ipam::CommandBody& body = command.rows[row].body;
+    if (copies_emptied_mac(steps.state(), body, blanks)) ++count;
     const std::optional<ipam::ExportStamp>& stamp = command.terms[row].stamp;
     if (blanks.empty() || !stamp || !command.terms[row].seen ||
         command.on_conflict != ipam::OnConflict::update)
       continue;
-    const ipam::CommandBody& body = command.rows[row].body;
     const std::optional<ipam::PlanObject> now = holder_at_row(steps.state(), body);
     if (!now || ipam::object_id_of(*now) != stamp->id) continue;
     std::vector<std::string> names = filled_among(blanks, *now);

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from harness import Environment, check_equal, test
 from imports.field_columns import SHEET, edited_workbook
-from imports.repeating import UPDATE, Plan
+from imports.repeating import UPDATE, Plan, check_has
 
 APPENDED = ['metadata.site', 'metadata.tenant', 'metadata.vlan', 'metadata.mac']
 MAC = '02:00:00:00:00:01'
@@ -62,3 +62,18 @@ def workbook_columns_give_a_copied_row_its_own_mac(env: Environment) -> None:
         check_equal(import_edits(plan, edits, *options)[1], {'mac': MAC}, 'the original')
         check_equal(plan.client.get(f'/allocations/alloc-{number}').json().get('mac') or '', mac,
                     'the copy')
+
+
+@test()
+def workbook_columns_report_the_emptied_mac_of_a_copied_row(env: Environment) -> None:
+    plan = Plan(env)
+    plan.allocate(hostname='till', mac=MAC)
+    data, rows = exported(plan)
+    Path(env.path('plan.xlsx')).write_bytes(edited_workbook(data, rows[0], {
+        (HOST_ROW, 'ip'): '10.0.0.2', (HOST_ROW, 'hostname'): 'b', (HOST_ROW, 'metadata.mac'): ''}))
+    for options in ['--dry-run'], []:
+        check_has(plan.run('import', 'plan.xlsx', *UPDATE, '--strict', *options),
+                  '1 emptied cell is ignored', 'add --clear-empty')
+    plan.run('import', 'plan.xlsx', *UPDATE, '--clear-empty')
+    check_equal([one.get('mac') or '' for one in plan.client.get('/allocations').json()],
+                [MAC, ''], 'the MAC addresses')
