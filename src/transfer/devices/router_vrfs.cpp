@@ -39,8 +39,8 @@ void RouterVrfs::check() {
     return names_.at(vrf->second);
   };
   constexpr std::string_view advice =
-      "make a copy of the file for each VRF with only its addresses, and import each copy into its "
-      "own VRF (--vrf in the CLI)";
+      "make a copy of the file for each VRF with only its addresses and no VRF definitions, "
+      "create the VRFs, and import each copy into its own VRF (--vrf in the CLI)";
   Findings& findings = inventory_.findings();
   base::stable_sort(attached_,
                     [](const Attached& a, const Attached& b) { return a.network < b.network; });

@@ -169,8 +169,8 @@ void NetboxRecords::report_merged_namespaces(Findings& findings) const {
     if (id != nullptr && *id != *first)
       return findings.warn(record.position,
                            "the addresses belong to several namespaces, but they are imported "
-                           "into one VRF: request the addresses of each namespace separately, and "
-                           "import them into its VRF (--vrf in the CLI)");
+                           "into one VRF: request the addresses of each namespace separately, "
+                           "create its VRF, and import them into it (--vrf in the CLI)");
   }
 }
 

@@ -94,6 +94,8 @@ def follow(env: Environment, remedy: Remedy, database: str) -> None:
     options = remedy.options
     if rows == remedy.rows and not options:
         options = ' '.join(re.findall(r'^advice: .* add (--.*?)(?:, or your.*)?$', report, re.M))
+    for vrf in re.findall(r'--vrf (\S+)', options):
+        env.ipam('vrf', 'add', vrf, '--db', database)
     report = load(rows, '--strict', *shlex.split(options), code=0)
     check(remedy.words not in report, f'the problem remains: {report}')
     check_has(env.ipam('export', '--format', 'json', '--db', database).stdout, remedy.result)

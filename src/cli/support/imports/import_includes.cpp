@@ -45,7 +45,8 @@ base::Result<std::string, std::string> ImportIncludes::read(std::string_view nam
     return base::fail(fmt::format("more than {} files are included", included_files_max));
   const auto file = locate(name, includer);
   if (!file)
-    return base::fail(std::string("the file does not exist; copy it next to the imported file"));
+    return base::fail(std::string("the file does not exist; copy it next to the imported file, "
+                                  "keeping any relative path"));
   std::error_code ec;
   const std::uintmax_t size = std::filesystem::file_size(*file, ec);
   if (ec) return base::fail(std::string("it is not a regular file"));
@@ -63,8 +64,8 @@ base::Result<std::vector<std::string>, std::string> ImportIncludes::list(
     std::string_view name, const std::string& source) const {
   const auto directory = locate(name, includer_of(source));
   if (!directory)
-    return base::fail(
-        std::string("the directory does not exist; copy it next to the imported file"));
+    return base::fail(std::string("the directory does not exist; copy it next to the imported "
+                                  "file, keeping any relative path"));
   std::vector<std::string> files;
   std::error_code ec;
   for (std::filesystem::directory_iterator entry(*directory, ec), end; !ec && entry != end;
