@@ -26,8 +26,8 @@ bool is_wording(std::string_view value) {
 
 // Returns whether the key has a purpose that another mapping would end, or must not be displayed.
 bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
-  return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group", "interface"}) ||
-         transfer::is_secret_name(key) ||
+  return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group"}) ||
+         key.ends_with("interface") || transfer::is_secret_name(key) ||
          (options.custom_fields &&
           std::ranges::count(options.custom_fields(), key, &ipam::CustomField::key) > 0);
 }
@@ -37,6 +37,19 @@ bool was_mapped_by_user(const transfer::ColumnUse& column, const transfer::ReadO
          std::ranges::any_of(options.columns, [&column](const transfer::ColumnUse& use) {
            return base::fold_case(use.header) == base::fold_case(column.header);
          });
+}
+
+// Returns the columns that may give names.
+std::vector<transfer::ColumnUse> name_candidates(const transfer::Findings& findings) {
+  std::vector<transfer::ColumnUse> uses = findings.columns();
+  const auto has_vlan_names = [](const transfer::ColumnUse& use) {
+    return use.field == "metadata" || transfer::squeezed(use.header).ends_with("vlanname");
+  };
+  // The names in cells such as "10 (Office)" can be mapped like a column.
+  const auto vlans = std::ranges::find(uses, "vlan", &transfer::ColumnUse::field);
+  if (vlans != uses.end() && std::ranges::none_of(uses, has_vlan_names))
+    uses.insert(vlans, transfer::ColumnUse{"vlan_name", "metadata.vlan_name"});
+  return uses;
 }
 
 }  // namespace
@@ -65,10 +78,10 @@ void NameAdvisor::add(const transfer::Row& row) {
   for (const auto& [key, value] : host != nullptr ? host->metadata : network->metadata) {
     if (sheet.columns.size() >= sampled_columns_max && !sheet.columns.contains(key)) continue;
     Column& column = sheet.columns[key];
-    if (column.count++ == 0) column.first = sheet.count;
+    if (column.first == 0) column.first = sheet.count;
     column.last = sheet.count;
     column.has_named_rows = column.has_named_rows || is_named;
-    if (!column.has_named_rows && column.count <= sampled_names_max && is_wording(value))
+    if (!is_named && ++column.count <= sampled_names_max && is_wording(value))
       column.text_hashes.insert(std::hash<std::string_view>()(value));
   }
 }
@@ -76,25 +89,39 @@ void NameAdvisor::add(const transfer::Row& row) {
 std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings) const {
   constexpr std::string_view prefix = "metadata.";
   std::map<std::string, ImportAdvice> by_header;
+  const std::vector<transfer::ColumnUse> uses = name_candidates(findings);
+  const bool has_name_column = std::ranges::count(uses, "name", &transfer::ColumnUse::field) > 0;
   for (const auto& [place, sheet] : sheets_) {
     std::vector<const Column*> chosen;
-    for (const transfer::ColumnUse& use : findings.columns()) {
+    const bool has_hosts = place.second == "name";
+    // A second pass accepts a purpose that several networks share.
+    for (std::size_t i = 0; i < (has_hosts ? 1 : 2) * uses.size(); ++i) {
+      const transfer::ColumnUse& use = uses[i % uses.size()];
       if (!use.field.starts_with(prefix) || was_mapped_by_user(use, findings.options())) continue;
       const bool names_vlan = transfer::squeezed(use.header) == "vlanname";
       auto found = sheet.columns.find(use.field.substr(prefix.size()));
       if (found == sheet.columns.end() && names_vlan) found = sheet.columns.find("vlan_name");
-      if (found == sheet.columns.end()) continue;
+      if (found == sheet.columns.end() || (has_hosts && names_vlan)) continue;
       const Column& column = found->second;
       // A list of interfaces repeats the name of each device.
       const bool differs =
           2 * column.text_hashes.size() > std::min(column.count, sampled_names_max) ||
           (column.text_hashes.size() > 1 && sheet.columns.contains("interface"));
+      const bool is_purpose = i >= uses.size() && !column.text_hashes.empty() &&
+                              transfer::is_one_of(found->first, {"purpose", "use", "usage",
+                                                                 "function", "department",
+                                                                 "vlan_name"});
       // Beside rows with names, only an unbroken run of rows counts as a table without names.
-      const bool is_run = column.count > 1 && column.count == column.last - column.first + 1;
+      // A minority of its hosts may have hostnames, for example from a table of DNS records.
+      const std::uint64_t span = column.last - column.first + 1;
+      const bool is_run = column.count > 1 &&
+                          (column.has_named_rows
+                               ? has_hosts && !has_name_column && 2 * column.count > span
+                               : column.count == span);
       const auto shares_rows = [&column](const Column* other) {
         return other->first <= column.last && column.first <= other->last;
       };
-      if (!differs || column.has_named_rows || (sheet.has_names && !is_run) ||
+      if ((!differs && !is_purpose) || (sheet.has_names && !is_run) ||
           std::ranges::any_of(chosen, shares_rows) ||
           has_own_purpose(found->first, findings.options()))
         continue;

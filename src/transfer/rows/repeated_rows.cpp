@@ -281,6 +281,14 @@ std::optional<RepeatedRows::Conflict> RepeatedRows::add(Row&& row, bool is_from_
         "{}, with a different {}: correct one of the two rows{}", repetition_text(first, row),
         combiner.difference,
         std::holds_alternative<NetworkRow>(combined) ? ", or put them into separate VRFs" : "");
+    if (is_from_table && combiner.difference == "hostname") {
+      const std::string& a = std::get<AllocationRow>(combined).hostname;
+      const std::string& b = std::get<AllocationRow>(later).hostname;
+      // A list of devices has short names, and a table of their DNS records has qualified ones.
+      if (const bool is_short = a.find('.') == a.npos; is_short != (b.find('.') == b.npos))
+        text += fmt::format(". If they are the same host, replace the name {:?} with {:?}",
+                            is_short ? a : b, is_short ? b : a);
+    }
     // A conflict between implied objects is only a warning. An object is implied if the file only
     // mentions it, such as a network in a table's title.
     if (refuses_conflicts_ && !is_implied) return Conflict{std::move(row), std::move(text)};

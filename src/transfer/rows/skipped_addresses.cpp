@@ -68,8 +68,10 @@ std::string block_or_range_text(const Range& range) {
   return range_text(range);
 }
 
-std::string skipped_warning_text(std::string_view location, std::string_view addresses,
+// If `place` has a second line, that is a remedy for this place, which ends the warning.
+std::string skipped_warning_text(std::string_view place, std::string_view addresses,
                                  bool is_dropped, bool is_one) {
+  const std::string_view location = base::take_until(place, '\n');
   if (is_dropped)
     return fmt::format(
         "{} uses {}, which {} not imported: add a network or a reservation, so that "
@@ -78,12 +80,12 @@ std::string skipped_warning_text(std::string_view location, std::string_view add
   if (is_one && addresses.find('-') == std::string_view::npos)
     return fmt::format(
         "{} names {}, which is not a host of the file and remains free: allocate "
-        "or reserve it if it is in use",
-        location, addresses);
+        "or reserve it if it is in use{}",
+        location, addresses, place);
   return fmt::format(
       "{} names {}, which are not hosts of the file and remain free: allocate or "
-      "reserve them if they are in use",
-      location, addresses);
+      "reserve them if they are in use{}",
+      location, addresses, place);
 }
 
 void pack_address(base::ByteWriter& out, const ipam::Address& address) {

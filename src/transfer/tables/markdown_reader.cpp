@@ -1,5 +1,7 @@
 #include "transfer/tables/markdown_reader.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -75,7 +77,22 @@ void warn_of_running_text(std::uint64_t line, std::string_view text, Findings& f
   findings.note_skipped(line, "the text outside the tables", text);
   if (mentions_address(text))
     findings.warn(line, "the document has addresses outside its tables, which were not imported: "
-                        "if they are in use, add them to a table");
+                        "if they are in use, add them to a table with the columns Name and IP, or "
+                        "Name and Subnet");
+}
+
+void warn_of_unknown_table(const CsvRecord& header, const CsvRecord& row, Findings& findings) {
+  std::string example;
+  for (std::size_t i = 0; i < std::min(header.cells.size(), row.cells.size()); ++i) {
+    if (header.cells[i].empty() || !is_address_kind(kind_of_cell(row.cells[i]))) continue;
+    const auto network = read_network(row.cells[i]);
+    const bool is_subnet = network && network->base != network->last();
+    example = fmt::format(". If it lists {}, map {:?} to {}", is_subnet ? "subnets" : "hosts",
+                          header.cells[i], is_subnet ? "cidr" : "ip");
+    break;
+  }
+  findings.warn(row.line, "a table with addresses was not imported, because its column names are "
+                          "unknown: map its columns to fields" + example);
 }
 
 }  // namespace
@@ -191,8 +208,7 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
     }
     if (std::ranges::count_if(row.cells, mentions_address) != 1) {
       if (std::ranges::any_of(row.cells, mentions_address))
-        findings.warn(row.line, "a table with addresses was not imported, because its column names "
-                                "are unknown: map its columns to fields");
+        warn_of_unknown_table(*header_, row, findings);
       note_skipped_row(row, findings);
       return findings.ignore("row of a table without addresses");
     }

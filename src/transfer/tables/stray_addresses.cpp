@@ -88,14 +88,22 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
     const std::string text = span && !is_prefix
                                  ? range_text({span->first, span->last})
                                  : cell.value.substr(mention.begin, mention.end - mention.begin);
-    findings.note_skipped(line, place, text, vrf_of_object(object));
+    const bool can_be_reserved = span && !is_prefix && std::holds_alternative<NetworkRow>(object) &&
+                                 cell.name.empty() && table_field_of(cell.label) != "gateway" &&
+                                 !cell.label.ends_with(" note");
+    const std::string remedy =
+        can_be_reserved ? fmt::format("\n. To reserve the addresses of the column, rename it to "
+                                      "{:?} and map it to dhcp_range", "Reserved " + cell.label)
+                        : "";
+    findings.note_skipped(line, place + remedy, text, vrf_of_object(object));
     const bool is_subnet = cell.name != shown_field && !span &&
                            names_other_subnet(mention, cell.label, object);
     if (!is_subnet && (!may_warn || is_prefix)) continue;
     const auto address = ipam::parse_address(mention.first);
+    const auto* const host = std::get_if<AllocationRow>(&object);
+    if (host != nullptr && address == host->first && mention.last.empty()) continue;
     if ((address && is_imported(*address)) || !warned_.insert(cell.label).second) continue;
-    const bool can_be_mapped =
-        address && mention.last.empty() && std::holds_alternative<AllocationRow>(object);
+    const bool can_be_mapped = address && mention.last.empty() && host != nullptr;
     findings.warn(line, fmt::format("the {} in {}, such as {}, are stored only as text, so they "
                                     "can still be allocated: if they are in use, give each one a "
                                     "row of its own{}",

@@ -404,7 +404,7 @@ bool is_mapped_to(std::string_view name, const Field& cell, const Findings& find
 }
 
 // A column that the user chose as the name of networks is displayed, and still names their VLANs.
-void add_chosen_network_names(std::vector<Field>& fields, const Findings& findings) {
+void add_chosen_network_names(std::vector<Field>& fields, Findings& findings) {
   const auto is_name = [](const Field& field) { return metadata_key(field.label) == "name"; };
   if (const Field* cell = filled_field(fields, "name"); cell != nullptr &&
       is_mapped_to("name", *cell, findings) && std::ranges::none_of(fields, is_name))
@@ -412,6 +412,23 @@ void add_chosen_network_names(std::vector<Field>& fields, const Findings& findin
   if (const Field* cell = filled_field(fields, "description");
       cell != nullptr && squeezed(cell->label) == "vlanname")
     fields.push_back({"", cell->value, cell->label});
+  const auto split = std::ranges::find(fields, "vlan_name", &Field::label);
+  if (split == fields.end() || !split->name.empty() ||
+      !is_mapped_to("description", *split, findings))
+    return;
+  findings.note_column({split->label, "description"});
+  if (filled_field(fields, "description") == nullptr)
+    fields.insert(fields.begin(), Field{"description", split->value, {}});
+}
+
+// Returns how to protect the address in a subnet such as 10.0.0.1/24, which its correction loses.
+std::string host_bits_remedy(std::vector<Field>& fields) {
+  const Field* const cidr = filled_field(fields, "cidr");
+  if (cidr == nullptr || network_of_row(fields)) return {};
+  const std::vector<Mention> mentions = mentions_in(cidr->value);
+  if (mentions.empty()) return {};
+  return fmt::format(" If {} is in use, also enter it in a new column \"Reserved range\"",
+                     mentions[0].first);
 }
 
 // Passes the gateway in a host's row on to the server. Returns false if the cell has none.
@@ -590,7 +607,10 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   const bool is_stated = type != nullptr && type->label == "type";
   const bool may_be_pool = may_be_untagged_pool(fields);
   const bool is_pool = may_be_pool && describes_dhcp_pool(fields);
+  const std::string remedy = filled_field(fields, "ip") ? "" : host_bits_remedy(fields);
   Reading reading = object_of(std::move(fields));
+  for (std::string& error : reading.errors)
+    if (error.find("host bits are set") != std::string::npos) error += remedy;
   field_cells_.normalize(reading, line, findings);
   auto* const range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
   if (range != nullptr && may_be_pool) recognize_dhcp_tag(*range);
