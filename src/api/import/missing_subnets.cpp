@@ -69,6 +69,10 @@ class KnownSubnets {
       return stored != nullptr ? stored->status() == ipam::NetworkStatus::container
                                : row->status == "container";
     }
+    std::uint32_t quarantine_seconds() const {
+      return std::max(stored != nullptr ? stored->quarantine_seconds : 0,
+                      row != nullptr ? row->quarantine_seconds : 0);
+    }
   };
 
   KnownSubnets(const ipam::StateMachine& state, const Caller& caller)
@@ -269,7 +273,9 @@ void add_missing_subnets(ImportPlan& plan, const SubnetLengths& lengths,
         continue;
       }
       if (prefix.contains(needed->last)) {
-        const transfer::NetworkRow subnet{.vrf = needed->vrf, .prefix = prefix, .is_implied = true};
+        transfer::NetworkRow subnet{.vrf = needed->vrf, .prefix = prefix, .is_implied = true};
+        // The hosts keep the quarantine that they would have had in the container.
+        if (has_network) subnet.quarantine_seconds = parent->quarantine_seconds();
         added.push_back({.position = row.position, .object = subnet, .source = row.source});
         known.add(std::get<transfer::NetworkRow>(added.back().object), true);
         continue;

@@ -16,6 +16,7 @@ class Remedy(NamedTuple):
     result: str  # a part of the JSON export afterward
     edit: tuple[str, str] = ('', '')  # a regular expression and its replacement
     options: str = ''
+    first_options: str = ''  # the options of the import that has the problem
 
 
 END = r'\Z'
@@ -88,7 +89,7 @@ def follow(env: Environment, remedy: Remedy, database: str) -> None:
         return done.stdout + done.stderr
 
     env.ipam('network', 'add', '10.0.0.0/24', '--db', database)
-    report = load(remedy.rows, '--dry-run', code=None)
+    report = load(remedy.rows, '--dry-run', *remedy.first_options.split(), code=None)
     check_has(report, remedy.words)
     rows = re.sub(*remedy.edit, remedy.rows)
     options = remedy.options
@@ -166,6 +167,17 @@ def listed_hosts_get_subnets_in_free_parts_of_a_container(env: Environment) -> N
     check_has(plan.load(rows, '--create-subnets', '24', '--on-conflict', 'update', '--strict'),
               '7 created', '172.16.2.0/24 overlaps other objects')
     check_equal(set(gateways(plan)) - before, {'172.16.6.0/24'}, 'the new subnets')
+
+
+@test()
+def subnets_for_listed_hosts_keep_the_quarantine_of_a_container(env: Environment) -> None:
+    plan = Plan(env)
+    plan.load('cidr,ip,status,quarantine_seconds\n172.16.0.0/12,,container,3600\n,172.16.1.5,,\n',
+              '--create-subnets', '24', '--strict')
+    plan.load('ip\n172.16.2.5\n', '--create-subnets', '24', '--strict')
+    for subnet in ('172.16.1', '172.16.2'):
+        plan.run('release', f'{subnet}.5')
+        check_has(plan.run('address', 'show', f'{subnet}.5'), f'{subnet}.0/24', 'quarantined')
 
 
 @test()
