@@ -13,7 +13,7 @@ import zipfile
 from harness import Environment, test
 from imports.repeating import MAC
 from imports.table_remedies import END, NINE, Remedy, follow, follow_all
-from imports.workbook_files import archive, compound_file, xlsx
+from imports.workbook_files import TRANSITIONAL, archive, compound_file, ods, xlsx
 
 IN_LAB = '"vrf":"lab"'
 ROWS = [['ip', 'hostname'], ['10.0.0.9', 'a']]
@@ -56,6 +56,13 @@ OF_OTHER_MANAGERS = [
         ('ipam.prefix', 1, PREFIX), ('extras.tag', 1, {'name': 'red', 'slug': 'red'}),
         ('extras.taggeditem', 1, {'content_type': 7, 'object_id': 1, 'tag': 1})), '"tags":["red"]',
         dumped_too('contenttypes.contenttype', 7, app_label='ipam', model='prefix')),
+    Remedy('add contenttypes, dcim and virtualization', dump(
+        ('ipam.prefix', 1, PREFIX), ('ipam.ipaddress', 1, {
+            'address': '10.1.0.9/24', 'assigned_object_type': 7, 'assigned_object_id': 2})),
+        '"interface":"eth0"', (r'\]\Z', ',' + dump(
+            ('contenttypes.contenttype', 7, {'app_label': 'dcim', 'model': 'interface'}),
+            ('dcim.interface', 2, {'name': 'eth0'}),
+            ('virtualization.vminterface', 2, {'name': 'ens3'}))[1:])),
     Remedy('rename that VRF', dump(('ipam.vrf', 1, {'name': 'default'}),
                                    ('ipam.prefix', 1, {**PREFIX, 'vrf': 1})),
            IN_LAB, ('default', 'lab')),
@@ -88,6 +95,7 @@ RANGE = 'range 10.1.0.50 10.1.0.99;\n'
 POOL = '"end":"10.1.0.99"'
 DNSMASQ = 'dhcp-range=10.1.0.50,10.1.0.99,255.255.255.0\n'
 DECLARED = f'host a {{ hardware ethernet {MAC}; fixed-address 10.0.0.9; }}\n'
+TWINS = DECLARED + DECLARED.replace('host a', 'host b').replace(':01', ':02')
 NETSH = ('Dhcp Server \\\\a add scope 10.1.0.0 255.255.255.0 "Lab"\n'
          'Dhcp Server \\\\a Scope 10.1.0.0 ')
 NEW_NETWORK = '"cidr":"10.1.0.0/24"'
@@ -102,6 +110,12 @@ OF_DHCP_SERVERS = [
            NEW_NETWORK, (END, ']}}')),
     Remedy('dhcp-mac=set:TAG,MAC', f'dhcp-host={MAC},set:x,set:y,a,10.0.0.9\n', NINE,
            ('set:x,set:y,(.*)', rf'\1\ndhcp-mac=set:x,{MAC}\ndhcp-mac=set:y,{MAC}')),
+    Remedy('its MAC address identifies the host', f'dhcp-host={MAC},id:01:02,a,10.0.0.9\n', MAC,
+           ('id:01:02,', '')),
+    Remedy('check that they are one device', TWINS, '"ip":"10.0.0.8"', ('(02;.*)9', r'\g<1>8')),
+    Remedy('check that they are one device', TWINS, '53:02', ('host b', 'host a')),
+    Remedy('Import an ARP table as neighbors', f'10.0.0.9 {MAC}\n', MAC,
+           options='--format neighbors', first_options='--format hosts'),
     Remedy('import them separately', DNSMASQ + 'addn-hosts=more\n', NINE,
            ('(?s).+', '127.0.0.1 localhost\n10.0.0.9 a\n')),
     Remedy('import it separately', SUBNET + '}\ninclude "absent";\n', NINE, ('(?s).+', DECLARED)),
@@ -175,6 +189,12 @@ def with_cell(cell: str) -> bytes:
 
 CALCULATED = with_cell('<c r="B2" t="str"><f>LOWER("B")</f><v>b</v></c>'), '"hostname":"b"'
 TWO_SHEETS = xlsx({'First': [ROWS[0], ['10.0.0.5', 'b']], 'Hosts': ROWS})
+with zipfile.ZipFile(io.BytesIO(BOOK)) as parts:
+    STYLED = with_xml('(?=<Relationship Id="rId2")', (
+        f'<Relationship Id="s" Type="{TRANSITIONAL[1]}/styles" Target="styles.xml"/>'), archive({
+            **{name: parts.read(name) for name in parts.namelist()},
+            'xl/styles.xml':
+                '<styleSheet><cellXfs><xf/><xf numFmtId="3"/></cellXfs></styleSheet>'}))
 OF_WORKBOOKS = [
     replaced('unhide it', with_xml('"Hosts"', '"Hosts" state="hidden"', TWO_SHEETS), TWO_SHEETS),
     replaced('fix its formula', with_cell('<c r="B2" t="e"><f>X</f><v>#NAME?</v></c>'),
@@ -183,6 +203,14 @@ OF_WORKBOOKS = [
     replaced('move or delete it', with_cell('<c r="XFD2"><v>1</v></c>')),
     replaced('shorten it', xlsx({'Hosts': [ROWS[0], ['10.0.0.9', 'a' * 70_000]]})),
     replaced('add a row of column names', xlsx({'Hosts': [['a', 'at 10.0.0.9 now']]})),
+    replaced('format addresses as text',
+             with_xml('<c r="A2".*?</c>', '<c r="A2" s="1"><v>192168100109</v></c>', STYLED),
+             xlsx({'Hosts': [ROWS[0], ['192.168.100.109', 'a']]}), '"ip":"192.168.100.109"'
+             )._replace(options='--create-subnets 24', first_options='--create-subnets 24'),
+    replaced('save it again as .xlsx', with_cell('<c r="B2" t="s"><v>99</v></c>')),
+    replaced('(.xlsb): save it as .xlsx', with_xml('workbook.xml', 'workbook.bin')),
+    replaced('save it as .ods', with_xml('office:spreadsheet', 'office:text', ods({})),
+             ods({'Hosts': ROWS})),
     replaced('copy it again', BOOK[:-30]),
     replaced('remove its password', compound_file('EncryptedPackage', b'secret')),
     replaced('copy its table', archive({'word/document.xml': '<document/>'})),
@@ -193,6 +221,7 @@ OF_WORKBOOKS = [
         archive({'hosts.csv': CSV}), gzip.compress(CSV), bz2.compress(CSV), lzma.compress(CSV))),
 ]
 
+CYRILLIC = 'ip,description\n10.0.0.9,Сервер\n'.encode('windows-1251').decode('latin-1')
 OF_VALUES = [
     Remedy('remove the leading zeros', 'ip\n010.0.0.011\n', '"ip":"10.0.0.11"', ('01', '1')),
     Remedy('leave one of them out', 'cidr,mask\n10.1.0.0/24,255.255.0.0\n', NEW_NETWORK,
@@ -206,6 +235,19 @@ OF_VALUES = [
     Remedy('whether it is truncated', '[{"ip":"10.0.0.9"}', NINE, (END, ']')),
     Remedy('save all of it as UTF-8', 'ip,description\n10.0.0.5,B\xfcro\n10.0.0.9,T\xc3\xbcr\n',
            'B\xfcro', ('\xfc', '\xc3\xbc')),
+    Remedy('save the file as UTF-8', CYRILLIC, 'Сервер',
+           ('[\xc0-\xff]+', 'Сервер'.encode().decode('latin-1'))),
+    Remedy('windows-1251 for Cyrillic', CYRILLIC, 'Сервер', options='--encoding windows-1251'),
+    Remedy('check the encoding', CYRILLIC, 'Сервер', options='--encoding windows-1251',
+           first_options='--encoding shift_jis'),
+    replaced('middle of a UTF-16 character', CSV.decode().encode('utf-16')[:-1],
+             CSV.decode().encode('utf-16')),
+    Remedy('add a line of column names', 'a,at 10.0.0.9 now\n', NINE, ('.+', CSV.decode()),
+           first_options='--format csv'),
+    Remedy('or metadata.KEY', 'ip,Place\n10.0.0.9,R1\n', '"rack":"R1"',
+           options='--column Place=metadata.rack', first_options='--column Place=rack'),
+    Remedy('write the prefix length instead', '{"cidr":"0.0.0.0 0.0.0.0"}', '"cidr":"0.0.0.0/0"',
+           (' 0.0.0.0', '/0')),
     Remedy('add a header line', 'a is at 10.0.0.9 now\n', NINE, ('.+', CSV.decode())),
     Remedy('add a table with', '| A | B |\n|---|---|\n| x | y |\n', NINE,
            (END, '\n| IP address |\n|---|\n| 10.0.0.9 |\n')),
