@@ -1,4 +1,5 @@
 """Tests that a filter spares assigned subnets, and that tenants do not overlap silently."""
+import json
 import pathlib
 from typing import Any
 
@@ -120,3 +121,28 @@ def tenants_are_warned_if_only_the_size_prevents_reuse(env: Environment) -> None
     quiet(order(client, 'A', 23, 200, **same))
     quiet(order(client, 'A', 64, **same))
     quiet(order(client, 'B', 24, **same))
+
+
+@test()
+def tenants_with_a_grant_get_the_outermost_match_that_they_may_use(env: Environment) -> None:
+    client = start_server(env, '--auth', 'required')[1]
+    ipam(env, 'vrf add hidden')
+    for options in ('10.0.0.0/8 --tenant Secret --vrf hidden', '10.0.0.0/16 --status container',
+                    '10.0.4.0/24 --tenant A'):
+        ipam(env, f'network add {options} --site Leeds')
+    ipam(env, 'network add 10.0.0.0/24 --tenant Other --vrf hidden')
+    ipam(env, 'grant add resellers --role editor --within 10.0.4.0/24')
+    secret = json.loads(ipam(env, 'token create shop --role viewer --vrf default --group resellers '
+                                  '--output json').stdout)['secret']
+
+    def order_with_grant(tenant: str, length: int, status: int) -> Any:
+        body = {'where': LEEDS, 'prefix_length': length, 'metadata': {'tenant': tenant}}
+        response = client.request('POST', '/networks/subnets', body,
+                                  {'Authorization': f'Bearer {secret}'})
+        check_equal(response.status, status, repr(response))
+        return response
+    check_equal(quiet(order_with_grant('A', 25, 201)).json()[0]['cidr'], '10.0.4.0/25', 'subnet')
+    warned(order_with_grant('B', 25, 201),
+           '10.0.4.128/25 of tenant B lies inside 10.0.4.0/24 of tenant A. ')
+    detail = order_with_grant('C', 29, 409).json()['detail']
+    check('assigned subnets such as 10.0.4.0/25' in detail, detail)
