@@ -149,7 +149,7 @@ OptionSpec where_option(std::string_view purpose) {
 
 OptionSpec choosing_where_option(std::string_view network, std::string_view need) {
   OptionSpec option = where_option("");
-  option.help = fmt::format("instead of naming {}, let ipam choose the lowest one that has enough "
+  option.help = fmt::format("instead of naming {}, let ipam choose the first one that has enough "
                             "{} and matches these KEY=VALUE terms, such as site=London; can be "
                             "repeated", network, need);
   return option;
