@@ -84,7 +84,7 @@ void reserve_moved_ranges(ImportPlan& plan, const std::string& vrf, const ipam::
           plan.rows.push_back({.position = origin.position,
                                .object = transfer::ReservationRow{vrf_in_rows, part.first,
                                                                   part.last, "Used by " + subject},
-                               .derived = {"reason"}});
+                               .derived = {"reason", "metadata"}});
     if (reported.add({block.base, block.last()}).empty()) continue;
     std::string text;
     if (state.network_count_within(intended->id, block) > 0)

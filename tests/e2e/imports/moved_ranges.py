@@ -68,3 +68,14 @@ def moved_ranges_that_remain_free_are_reported(env: Environment) -> None:
     for cidr in ('10.26.0.0/21', PODS):
         check(f'{cidr} in the VRF a contains networks of the VRF default' in report, report)
     check_equal(next_subnet(env, '10.26.0.0/16', 28), '10.26.16.0/28', 'the next subnet')
+
+
+@test()
+def moved_ranges_need_no_value_for_a_required_field(env: Environment) -> None:
+    start_server(env)
+    env.ipam('network', 'add', '10.26.0.0/16', '--status', 'container')
+    env.ipam('field', 'add', 'ticket', '--for', 'reservation', '--required')
+    for options in (('--dry-run',), ()):
+        report = import_cloud(env, 'azure', *options)
+        check('is imported, although the field "ticket" is required' in report, report)
+    check_equal(next_subnet(env, '10.26.0.0/16', 24), '10.26.16.0/24', 'the next subnet')

@@ -640,8 +640,17 @@ std::optional<Error> import_row(Decision& decision, const Import& command, Impor
   if (auto error = one.run()) return error;
   if (age != RowAge::gone) report.warnings.insert(report.warnings.end(), kept.begin(), kept.end());
   if (report.created > created) held.reset();
+  // The file cannot give values to a reservation that the import itself adds.
+  const bool may_lack_values = decision.rules.subnets_have_holders &&
+                               std::holds_alternative<CreateReservation>(body) &&
+                               has_field(terms.derived, "metadata");
+  const std::size_t earlier = report.warnings.size();
   if (const auto written = object_of_row(decision, body, terms))
-    warn_of_row_values(decision, held, *written, row, command.is_strict, report);
+    warn_of_row_values(decision, held, *written, row, command.is_strict && !may_lack_values,
+                       report);
+  if (may_lack_values)
+    for (std::size_t i = earlier; i < report.warnings.size(); ++i)
+      report.warnings[i].concern = RowConcern::none;
   return std::nullopt;
 }
 
