@@ -261,7 +261,8 @@ CommandResult list_allocations(Context& context) {
 }  // namespace
 
 std::vector<Command> allocation_commands() {
-  const OptionSpec where = choosing_where_option("a network", "free addresses");
+  OptionSpec where = choosing_where_option("a network", "free addresses");
+  where.help += ". The lowest match comes first";
   return {
       {{"allocate",
         "Allocate an address or a block of addresses. Without --ip, ipam chooses the next free "
