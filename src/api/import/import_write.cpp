@@ -48,18 +48,6 @@ void ignore_netbox_field_flags(ImportPlan& plan) {
     plan.ignored.push_back({"flag loose or multiple, until all nodes are upgraded", count});
 }
 
-// People who import leases often want to see the use of their pools instead.
-void mention_observations(ImportPlan& plan) {
-  const auto is_lease = [](const transfer::Row& row) {
-    const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
-    return host != nullptr && host->expires_at && ipam::has_field(row.derived, "expires_at");
-  };
-  if (std::ranges::any_of(plan.rows, is_lease))
-    plan.warnings.push_back({0, "leases become allocations. To show how full a DHCP pool is "
-                                "instead, read the DHCP server's lease file with `ipam observation "
-                                "import`"});
-}
-
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.
 std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::StateMachine& state,
                                              const Caller& caller, ipam::CommandVersion version,
@@ -77,7 +65,6 @@ std::optional<http::Response> prepare_import(ImportedFile& file, const ipam::Sta
   if (!ipam::rules_of(version).addresses_fill_gateways) ignore_gateway_marks(file.plan);
   drop_known(file.plan, state, caller);
   drop_dynamic_names(file.plan, state, caller);
-  if (file.is_dry_run) mention_observations(file.plan);
   add_missing_subnets(file.plan, file.subnet_lengths, state, caller);
   reserve_moved_ranges(file.plan, file.vrf, state, caller);
   refuse_strays(file.plan, state, caller);
