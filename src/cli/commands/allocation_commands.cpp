@@ -145,7 +145,7 @@ void note_missing_gateway(Context& context, const boost::json::array& hosts) {
     commands += fmt::format("  ipam release {}\n", text_of(holder->as_object(), "id"));
   context.io.err << fmt::format(
       "Note: {} has no gateway, and a router often has the first address.\n"
-      "If yours has {}, run the following and allocate again:\n{}",
+      "If yours has {}, run this with the same database or server, and allocate again:\n{}",
       ipam::to_string(*prefix), ip, commands);
 }
 
