@@ -8,7 +8,9 @@
 
 #include "tests/unit/raft_node/drivers.hpp"
 
-namespace raft::test {
+using namespace raft;
+using namespace raft::test;
+
 namespace {
 
 TestCluster cluster_at_snapshot() {
@@ -88,5 +90,3 @@ TEST_CASE("a reverted follower does not serve a read with the response to a forg
   CHECK(reverted.reads.front().ok);
   CHECK(reverted.state == cluster.nodes.at(1).state);
 }
-
-}  // namespace raft::test
