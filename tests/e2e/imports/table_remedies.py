@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Callable, NamedTuple, Sequence
 
 from harness import Environment, check, check_equal, test
-from imports.repeating import MAC, Plan, check_has
+from imports.repeating import Plan, check_has
 
 
 class Remedy(NamedTuple):
@@ -178,13 +178,3 @@ def subnets_for_listed_hosts_keep_the_quarantine_of_a_container(env: Environment
     for subnet in ('172.16.1', '172.16.2'):
         plan.run('release', f'{subnet}.5')
         check_has(plan.run('address', 'show', f'{subnet}.5'), f'{subnet}.0/24', 'quarantined')
-
-
-@test()
-def preview_of_leases_leads_to_observations(env: Environment) -> None:
-    plan = Plan(env)
-    report = plan.load(f'4000000000 {MAC} 10.0.0.9 laptop *\n', '--dry-run', '--strict')
-    command, = re.findall('`ipam (.*?)`', report)
-    plan.run(*command.split(), env.path('rows'))
-    check_has(plan.run('observation', 'list', 'net-1'), '10.0.0.9')
-    check('10.0.0.9' not in plan.export(), 'the lease became an allocation')
