@@ -106,8 +106,8 @@ void Findings::warn(std::uint64_t position, std::string text) {
 }
 
 void Findings::note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
-                            std::optional<std::string_view> vrf) {
-  skipped_.add_text({position, source_, place, vrf}, text, false);
+                            std::optional<std::string_view> vrf, std::string_view remedy) {
+  skipped_.add_text({position, source_, place, vrf, remedy}, text, false);
 }
 
 void Findings::note_dropped(std::uint64_t position, std::string_view place, std::string_view text,

@@ -123,9 +123,11 @@ class Findings {
   // Records the addresses in `text`, which is a statement or a cell that is not imported.
   // warn_about_skipped() later warns about each address that lies in a network of the file and is
   // neither allocated nor reserved. The warning never quotes `text`. `place` is the subject of the
-  // warning, such as "a NAT rule". `vrf` is nullopt if the VRF is not known.
+  // warning, such as "a NAT rule". `vrf` is nullopt if the VRF is not known. `remedy` is a
+  // sentence that ends the warning.
   void note_skipped(std::uint64_t position, std::string_view place, std::string_view text,
-                    std::optional<std::string_view> vrf = std::nullopt);
+                    std::optional<std::string_view> vrf = std::nullopt,
+                    std::string_view remedy = {});
   // Like note_skipped(), but for ranges and networks that are known to be in use. They are also
   // reported if they are outside the networks of the file.
   void note_dropped(std::uint64_t position, std::string_view place, std::string_view text,

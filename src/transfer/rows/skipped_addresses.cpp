@@ -68,24 +68,23 @@ std::string block_or_range_text(const Range& range) {
   return range_text(range);
 }
 
-// If `place` has a second line, that is a remedy for this place, which ends the warning.
-std::string skipped_warning_text(std::string_view place, std::string_view addresses,
-                                 bool is_dropped, bool is_one) {
-  const std::string_view location = base::take_until(place, '\n');
+std::string skipped_warning_text(std::string_view location, std::string_view addresses,
+                                 std::string_view remedy, bool is_dropped, bool is_one) {
   if (is_dropped)
     return fmt::format(
         "{} uses {}, which {} not imported: add a network or a reservation, so that "
         "these addresses are not allocated again",
         location, addresses, is_one ? "was" : "were");
+  const std::string ending = remedy.empty() ? "" : fmt::format(". {}", remedy);
   if (is_one && addresses.find('-') == std::string_view::npos)
     return fmt::format(
         "{} names {}, which is not a host of the file and remains free: allocate "
         "or reserve it if it is in use{}",
-        location, addresses, place);
+        location, addresses, ending);
   return fmt::format(
       "{} names {}, which are not hosts of the file and remain free: allocate or "
       "reserve them if they are in use{}",
-      location, addresses, place);
+      location, addresses, ending);
 }
 
 void pack_address(base::ByteWriter& out, const ipam::Address& address) {
@@ -247,7 +246,7 @@ void SkippedAddresses::add_note(const SourceLocation& location, Kind kind, const
   if (!is_new) return;
   ++note_count_;
   const auto known = locations_.try_emplace(
-      {std::string(location.source), std::string(location.name)}, locations_.size());
+      LocationKey(location.source, location.name, location.remedy), locations_.size());
   note->second = {location.position, known.first->second};
 }
 
@@ -272,12 +271,12 @@ SkippedAddresses::FindingsByPlace SkippedAddresses::free_addresses() const {
 }
 
 std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t count_max) const {
-  std::vector<const std::pair<std::string, std::string>*> locations(locations_.size());
+  std::vector<const LocationKey*> locations(locations_.size());
   for (const auto& [location, number] : locations_) locations.at(number) = &location;
   std::vector<Warning> result;
   std::size_t unnamed_count = 0;
   for (auto& [key, found] : free_addresses()) {
-    const auto& [source, name] = *locations.at(key.first);
+    const auto& [source, name, remedy] = *locations.at(key.first);
     base::stable_sort(found,
                       [](const Finding& a, const Finding& b) { return a.position < b.position; });
     const std::size_t step =
@@ -289,9 +288,9 @@ std::vector<SkippedAddresses::Warning> SkippedAddresses::warnings(std::size_t co
       std::string addresses;
       for (const Finding& one : listed)
         addresses += (addresses.empty() ? "" : ", ") + one.addresses;
-      result.push_back({listed.front().position,
-                        skipped_warning_text(name, addresses, key.second, listed.size() == 1),
-                        source});
+      result.push_back(
+          {listed.front().position,
+           skipped_warning_text(name, addresses, remedy, key.second, listed.size() == 1), source});
     }
     unnamed_count += rest.size();
   }

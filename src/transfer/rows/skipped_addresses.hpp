@@ -43,6 +43,7 @@ class SkippedAddresses {
     std::string_view source;
     std::string_view name;                // A noun phrase, such as "a NAT rule".
     std::optional<std::string_view> vrf;  // Unset if the VRF is not known.
+    std::string_view remedy = {};         // A sentence that ends the warning.
   };
   struct Warning {
     std::uint64_t position = 0;
@@ -61,6 +62,7 @@ class SkippedAddresses {
  private:
   class Plan;
   using Vrf = std::optional<std::string>;
+  using LocationKey = std::tuple<std::string, std::string, std::string>;
   struct Note {
     std::uint64_t position = 0;
     // The ID of the location, which is a value in locations_.
@@ -87,8 +89,8 @@ class SkippedAddresses {
   // The imported networks and used addresses, by VRF name.
   std::map<std::string, Rows> rows_;
   std::map<Vrf, Notes> notes_;
-  // Maps each pair of source file and location name to a numeric ID.
-  std::map<std::pair<std::string, std::string>, std::size_t> locations_;
+  // Maps each combination of source file, location name and remedy to a numeric ID.
+  std::map<LocationKey, std::size_t> locations_;
   std::size_t note_count_ = 0;
   bool has_unchecked_ = false;
 };

@@ -92,10 +92,10 @@ void StrayAddresses::check(const Field& cell, const Object& object, std::uint64_
                                  cell.name.empty() && table_field_of(cell.label) != "gateway" &&
                                  !cell.label.ends_with(" note");
     const std::string remedy =
-        can_be_reserved ? fmt::format("\n. To reserve the addresses of the column, rename it to "
+        can_be_reserved ? fmt::format("To reserve the addresses of the column, rename it to "
                                       "{:?} and map it to dhcp_range", "Reserved " + cell.label)
                         : "";
-    findings.note_skipped(line, place + remedy, text, vrf_of_object(object));
+    findings.note_skipped(line, place, text, vrf_of_object(object), remedy);
     const bool is_subnet = cell.name != shown_field && !span &&
                            names_other_subnet(mention, cell.label, object);
     if (!is_subnet && (!may_warn || is_prefix)) continue;
