@@ -8,6 +8,6 @@ executable('bench', 'bench/main.cpp', 'bench/bare_server.cpp', 'bench/clusters.c
   'bench/report.cpp', 'bench/size.cpp', 'bench/steady.cpp', 'bench/workloads.cpp',
   'bench/filters.cpp', 'bench/observations.cpp', 'bench/pgbench_log.cpp', 'bench/postgres.cpp',
   'bench/latency_growth.cpp', 'bench/random_keys.cpp', 'bench/retries.cpp', 'bench/writes.cpp',
-  'bench/control_sync.cpp',
+  'bench/control_sync.cpp', 'bench/host_turnover.cpp', 'bench/sustained.cpp',
   include_directories: include_directories('.'),
   dependencies: [usual, ipam, http, cli, asio, boost_json, fmt])

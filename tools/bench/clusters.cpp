@@ -6,10 +6,14 @@
 #include <asio/ip/tcp.hpp>
 #include <boost/json.hpp>
 #include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <future>
 #include <stdexcept>
 #include <thread>
 
 #include "client/http_connection.hpp"
+#include "net/authority.hpp"
 
 namespace bench {
 namespace {
@@ -17,6 +21,7 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr unsigned wait_seconds_max = 20;
+constexpr unsigned write_seconds_max = 60;
 constexpr milliseconds poll_interval{20};
 
 // The first node that fits; waits for one.
@@ -105,8 +110,9 @@ std::vector<std::uint16_t> Cluster::ports_from(std::size_t node) const {
 // ---- ipam ----
 
 IpamCluster::IpamCluster(std::string binary, std::string folder, std::size_t count,
-                         std::vector<std::string> options)
+                         std::vector<std::string> options, Security security)
     : binary_(std::move(binary)), folder_(std::move(folder)), options_(std::move(options)) {
+  if (security == Security::tls_and_tokens) secure();
   const std::vector<std::uint16_t> all = free_ports(2 * count);
   raft_ports_.assign(all.begin(), all.begin() + static_cast<std::ptrdiff_t>(count));
   ports_.assign(all.begin() + static_cast<std::ptrdiff_t>(count), all.end());
@@ -115,6 +121,40 @@ IpamCluster::IpamCluster(std::string binary, std::string folder, std::size_t cou
     members += fmt::format("{}{}:127.0.0.1:{}", i == 0 ? "" : ",", i + 1, raft_ports_[i]);
   for (std::size_t i = 0; i < count; ++i) start(i, members);
   leader();
+}
+
+// Each node issues its own certificate from a common CA, as after `ipam cluster create`.
+void IpamCluster::secure() {
+  constexpr std::time_t year_seconds = std::time_t{365} * 24 * 3600;
+  const std::time_t now = std::time(nullptr);
+  const auto authority = net::create_authority("bench", now, now + year_seconds);
+  if (!authority) throw std::runtime_error(authority.error());
+  net::ClientTls trust;
+  trust.ca_file = folder_ + "/ca.pem";
+  const std::string key_file = folder_ + "/ca.key";
+  std::ofstream(trust.ca_file) << authority->certificate;
+  std::ofstream(key_file) << authority->key;
+  std::filesystem::permissions(key_file, std::filesystem::perms::owner_read);
+  const auto context = net::TlsContext::client(trust);
+  if (!context) throw std::runtime_error(context.error());
+  tls_ = *context;
+  options_.insert(options_.end(), {"--auth", "required", "--peer-auth", "required", "--peer-tls-ca",
+                                   trust.ca_file, "--peer-tls-ca-key", key_file});
+}
+
+Credentials IpamCluster::admin_of(std::size_t node) const {
+  if (!tls_) return {};
+  const std::string token = read_file(data_of(node) + "/local.token");
+  return {tls_, token.substr(0, token.find('\n'))};
+}
+
+std::optional<Answer> IpamCluster::get(std::size_t node, std::string_view target) const {
+  return ask(ports_[node], "GET", target, {}, {}, admin_of(node));
+}
+
+std::string IpamCluster::create(std::size_t node, std::string_view target,
+                                std::string_view body) const {
+  return ask_for(201, ports_[node], "POST", target, body, admin_of(node));
 }
 
 void IpamCluster::start(std::size_t index, const std::string& members) {
@@ -136,7 +176,7 @@ void IpamCluster::start(std::size_t index, const std::string& members) {
 std::size_t IpamCluster::leader() const {
   return wait_for_node("a leader of ipam", nodes_.size(), [this](std::size_t i) {
     if (!nodes_[i]->runs()) return false;
-    const auto answer = ask(ports_[i], "GET", "/api/v1/cluster/status");
+    const auto answer = get(i, "/api/v1/cluster/status");
     return answer && answer->status == 200 &&
            boost::json::parse(answer->body).at("role").as_string() == "leader";
   });
@@ -144,25 +184,43 @@ std::size_t IpamCluster::leader() const {
 
 void IpamCluster::wait_for_all() const {
   const std::uint64_t wanted = status(leader(), "commit_index");
-  for (std::size_t i = 0; i < nodes_.size(); ++i)
-    wait_until("all nodes of ipam", wait_seconds_max,
-               [&] { return status(i, "applied_index") >= wanted; });
+  for (std::size_t i = 0; i < nodes_.size(); ++i) wait_until_applied(i, wanted);
   // What is still being written would be measured with what comes next.
   for (std::size_t i = 0; i < nodes_.size(); ++i) wait_until_written(i);
 }
 
+void IpamCluster::wait_until_applied(std::size_t node, std::uint64_t index) const {
+  wait_until("all nodes of ipam", wait_seconds_max,
+             [&] { return status(node, "applied_index") >= index; });
+}
+
+void IpamCluster::flush() const {
+  const std::uint64_t wanted = status(leader(), "last_log_index");
+  const auto flush_node = [&](std::size_t node) {
+    wait_until_applied(node, wanted);
+    wait_until("the commit of state.db", write_seconds_max, [&] {
+      const auto answer =
+          ask(ports_[node], "POST", "/api/v1/cluster/snapshot", {}, {}, admin_of(node));
+      return answer && answer->status == 200;
+    });
+  };
+  std::vector<std::future<void>> flushes;
+  for (std::size_t i = 0; i < nodes_.size(); ++i)
+    flushes.push_back(std::async(std::launch::async, flush_node, i));
+  for (std::future<void>& one : flushes) one.get();
+}
+
 std::uint64_t IpamCluster::status(std::size_t node, std::string_view key) const {
-  const auto answer = ask(ports_[node], "GET", "/api/v1/cluster/status");
+  const auto answer = get(node, "/api/v1/cluster/status");
   return answer && answer->status == 200
              ? boost::json::parse(answer->body).at(key).to_number<std::uint64_t>()
              : 0;
 }
 
 void IpamCluster::wait_until_written(std::size_t node) const {
-  constexpr unsigned write_seconds_max = 60;
   constexpr std::string_view queued = "\nipam_state_changes_queued ";
   wait_until("state.db", write_seconds_max, [&] {
-    const auto answer = ask(ports_[node], "GET", "/metrics");
+    const auto answer = get(node, "/metrics");
     if (!answer || answer->status != 200) return false;
     const std::size_t at = answer->body.find(queued);
     if (at == std::string::npos) throw std::runtime_error("/metrics lacks the state.db queue");
@@ -171,7 +229,7 @@ void IpamCluster::wait_until_written(std::size_t node) const {
 }
 
 bool IpamCluster::is_ready(std::size_t node) const {
-  const auto answer = ask(ports_[node], "GET", "/api/v1/health");
+  const auto answer = get(node, "/api/v1/health");
   return answer && answer->status == 200;
 }
 
@@ -203,8 +261,10 @@ std::unique_ptr<Cluster> start_etcd(const std::string& binary, const std::string
 }
 
 std::optional<Answer> ask(std::uint16_t port, std::string_view method, std::string_view target,
-                          std::string_view body, std::string_view idempotency_key) {
-  client::HttpConnection connection(client::ServerUrl{{"127.0.0.1", port}, ""});
+                          std::string_view body, std::string_view idempotency_key,
+                          const Credentials& credentials) {
+  client::HttpConnection connection(
+      client::ServerUrl{{"127.0.0.1", port}, "", credentials.tls != nullptr}, credentials.tls);
   http::Request request;
   request.method = http::parse_method(method);
   const std::size_t question = target.find('?');
@@ -213,6 +273,8 @@ std::optional<Answer> ask(std::uint16_t port, std::string_view method, std::stri
   if (!body.empty()) request.headers.push_back({"Content-Type", "application/json"});
   if (!idempotency_key.empty())
     request.headers.push_back({"Idempotency-Key", std::string(idempotency_key)});
+  if (!credentials.token.empty())
+    request.headers.push_back({"Authorization", "Bearer " + credentials.token});
   request.body = body;
   auto response = connection.perform(request);
   if (!response) return std::nullopt;
@@ -221,8 +283,9 @@ std::optional<Answer> ask(std::uint16_t port, std::string_view method, std::stri
 }
 
 std::string ask_for(int status, std::uint16_t port, std::string_view method,
-                    std::string_view target, std::string_view body) {
-  auto answer = ask(port, method, target, body);
+                    std::string_view target, std::string_view body,
+                    const Credentials& credentials) {
+  auto answer = ask(port, method, target, body, {}, credentials);
   if (!answer || answer->status != status)
     throw std::runtime_error(fmt::format("{} {} did not return {}: {:.300}", method, target,
                                          status, answer ? answer->body : "no answer"));

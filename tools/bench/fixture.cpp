@@ -70,8 +70,9 @@ LoadResult run_round(Rounds& rounds, const LoadOptions& load, Workload& workload
 }
 
 LoadResult run_number(std::uint64_t count, std::uint16_t port, std::size_t clients,
-                      Workload& workload) {
+                      Workload& workload, net::TlsContext::Pointer tls) {
   LoadOptions load;
+  load.tls = std::move(tls);
   load.ports = {port};
   load.clients = clients;
   load.warm_up = std::chrono::milliseconds(0);
@@ -95,7 +96,7 @@ void fill_with_hosts(Bed& bed, std::uint64_t count) {
 }
 
 void finish_background_work(const Cluster& cluster) {
-  cluster.wait_for_all();
+  cluster.flush();
   wait_until("the background work of " + cluster.name(), idle_wait_seconds_max, [&] {
     const auto before = cpu_time_of_cluster(cluster);
     std::this_thread::sleep_for(idle_interval);

@@ -36,7 +36,7 @@ LoadOptions load_of(const Settings& settings, std::uint16_t port, std::size_t cl
 LoadResult run_round(Rounds& rounds, const LoadOptions& load, Workload& workload, CpuMeter meter);
 // Exactly so many requests, however long they take. Throws where one failed for good.
 LoadResult run_number(std::uint64_t count, std::uint16_t port, std::size_t clients,
-                      Workload& workload);
+                      Workload& workload, net::TlsContext::Pointer tls = nullptr);
 // Allocations in transactions of 1,000, at the leader. REQUIRES: `count` is a multiple of it.
 void fill(Bed& bed, std::uint64_t count);
 // Works like fill(), but with the realistic hosts of hosts.hpp.

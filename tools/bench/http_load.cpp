@@ -6,12 +6,14 @@
 #include <asio/ip/tcp.hpp>
 #include <asio/steady_timer.hpp>
 #include <algorithm>
+#include <array>
 #include <asio/write.hpp>
 #include <deque>
 #include <memory>
 #include <optional>
 
 #include "http/response_parser.hpp"
+#include "net/tls_engine.hpp"
 
 namespace bench {
 namespace {
@@ -70,6 +72,7 @@ class Run {
   Clock::time_point begin() const { return begin_; }
   Clock::time_point end() const { return end_; }
   std::chrono::milliseconds deadline() const { return options_.deadline; }
+  const net::TlsContext::Pointer& tls() const { return options_.tls; }
   std::uint16_t port(std::size_t at) const { return options_.ports[at % options_.ports.size()]; }
 
   Workload& workload;
@@ -110,9 +113,41 @@ class Client {
                             std::error_code ignored;
                             socket_.set_option(tcp::no_delay(true), ignored);
                             socket_.non_blocking(true, ignored);
-                            if (is_pending_) send();
-                            else take_next();
+                            if (!run_.tls()) return resume();
+                            tls_ = std::make_unique<net::TlsEngine>(run_.tls());
+                            shake_hands();
                           });
+  }
+
+  void resume() {
+    if (is_pending_) send();
+    else take_next();
+  }
+
+  void shake_hands() {
+    const auto step = tls_->handshake();
+    std::error_code ec;
+    asio::write(socket_, asio::buffer(take_encrypted()), ec);  // It fits into the empty socket.
+    if (ec) return try_elsewhere(ec.message());
+    if (step == net::TlsEngine::Step::done) return resume();
+    feed_tls(step, &Client::shake_hands);
+  }
+
+  std::string_view take_encrypted() {
+    encrypted_.clear();
+    tls_->take_output(encrypted_);
+    return encrypted_;
+  }
+
+  // Reads the input that an unfinished step needs, and then calls `again`.
+  void feed_tls(net::TlsEngine::Step step, void (Client::*again)()) {
+    if (step != net::TlsEngine::Step::need_input) return try_elsewhere("TLS: " + tls_->failure());
+    socket_.async_read_some(asio::buffer(received_),
+                            [this, again](const std::error_code& ec, std::size_t bytes) {
+                              if (ec) return try_elsewhere(ec.message());
+                              tls_->feed({received_.data(), bytes});
+                              (this->*again)();
+                            });
   }
 
   void take_next() {
@@ -140,11 +175,14 @@ class Client {
   void send() {
     if (run_.deadline().count() > 0) set_deadline();
     parser_->expect(request_.starts_with("GET") ? http::Method::get : http::Method::post);
+    if (tls_ && tls_->write(request_) != net::TlsEngine::Step::done)
+      return try_elsewhere("TLS: " + tls_->failure());
+    const std::string_view bytes = tls_ ? take_encrypted() : request_;
     std::error_code ec;
-    const std::size_t sent = socket_.write_some(asio::buffer(request_), ec);
-    if (!ec && sent == request_.size()) return receive();
+    const std::size_t sent = socket_.write_some(asio::buffer(bytes), ec);
+    if (!ec && sent == bytes.size()) return receive();
     if (ec && ec != asio::error::would_block) return try_elsewhere(ec.message());
-    asio::async_write(socket_, asio::buffer(request_.substr(ec ? 0 : sent)),
+    asio::async_write(socket_, asio::buffer(bytes.substr(ec ? 0 : sent)),
                       [this](const std::error_code& failure, std::size_t) {
                         if (failure) return try_elsewhere(failure.message());
                         receive();
@@ -153,6 +191,13 @@ class Client {
 
   void receive() {
     const std::span<char> room = parser_->prepare();
+    if (tls_) {
+      std::size_t decrypted = 0;
+      const auto step = tls_->read(room, decrypted);
+      if (step != net::TlsEngine::Step::done) return feed_tls(step, &Client::receive);
+      parser_->commit(decrypted);
+      return parse();
+    }
     socket_.async_read_some(asio::buffer(room.data(), room.size()),
                             [this](const std::error_code& ec, std::size_t bytes) {
                               if (ec) return try_elsewhere(ec.message());
@@ -208,6 +253,9 @@ class Client {
   asio::steady_timer timer_;
   asio::steady_timer deadline_;
   std::unique_ptr<http::ResponseParser> parser_;
+  std::unique_ptr<net::TlsEngine> tls_;
+  std::string encrypted_;
+  std::array<char, 4096> received_{};
   std::string_view request_;
   Clock::time_point due_;
   bool is_pending_ = false;  // taken, not answered

@@ -13,6 +13,7 @@
 
 #include "bench/histogram.hpp"
 #include "http/message.hpp"
+#include "net/tls_context.hpp"
 
 namespace bench {
 
@@ -28,6 +29,7 @@ class Workload {
 
 struct LoadOptions {
   std::vector<std::uint16_t> ports;  // on 127.0.0.1: client i begins at the i-th, round and round
+  net::TlsContext::Pointer tls;      // If this is set, the clients use HTTPS.
   std::size_t clients = 1;
   std::chrono::milliseconds warm_up{500};  // not counted
   std::chrono::milliseconds duration{3000};

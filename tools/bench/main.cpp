@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "bench/fixture.hpp"
+#include "bench/host_turnover.hpp"
 #include "bench/machine.hpp"
 #include "bench/measurements.hpp"
 #include "bench/report.hpp"
@@ -25,6 +26,8 @@ struct Measurement {
   void (*work)(const bench::Settings&, bench::Report&);
 };
 constexpr Measurement measurements[] = {
+    {"sustained", "random releases and allocations of named hosts, compared with PostgreSQL",
+     bench::measure_sustained},
     {"writes", "allocations with and without idempotency keys, compared with PostgreSQL and etcd",
      bench::measure_writes},
     {"retries", "checks that a retry gets its first response after load, a restart and a snapshot",
@@ -68,16 +71,23 @@ const cli::CommandSpec& spec() {
       "Measures the performance of ipam on clusters that it starts on this machine.",
       {{"WHAT", "one of the measurements below"}},
       {{"ipam", 0, "FILE", "ipam binary (default ./ipam)"},
-       {"baseline", 0, "FILE", "another ipam binary to compare with in writes, memory and import"},
+       {"baseline", 0, "FILE", "another ipam binary to compare with in sustained, writes, memory "
+                               "and import"},
        {"etcd", 0, "FILE", "etcd binary to compare with, or none (default etcd)"},
        {"postgres", 0, "DIR", "directory of the PostgreSQL binaries to compare with, or none "
                               "(default none)"},
        {"leader-only", 0, "", "skip the requests to a follower in writes"},
+       {"hosts", 0, "N", "number of hosts in sustained, 128 for each network (default 64000)"},
+       {"age", 0, "N", "writes before the first round of sustained (default 100000)"},
+       {"late-age", 0, "N", "add a round to sustained after this many writes in total"},
+       {"kills", 0, "N", "number of starts after kill -9 to time in sustained (default 0)"},
+       {"tls", 0, "", "add a cluster with TLS and tokens to sustained"},
        {"retry-after", 0, "S", "duration of the load in retries (default 120)"},
        {"folder", 0, "DIR", "data directory, on the disk to be measured (default /var/tmp)"},
        {"nodes", 0, "N", "number of nodes in each cluster (default 3)"},
-       {"clients", 0, "N,N", "numbers of client connections (default 1,16,64,256)"},
-       {"seconds", 0, "S", "duration of each round (default 3)"},
+       {"clients", 0, "N,N", "numbers of client connections (default 1,16,64,256); sustained "
+                             "uses only the last (default 64)"},
+       {"seconds", 0, "S", "duration of each round (default 3, and 20 in sustained)"},
        {"rate", 0, "N", "requests per second, sent in an open loop (default: closed loop)"},
        {"rounds", 0, "N", "rounds per measurement, alternating between systems (default 3)"},
        {"tries", 0, "N", "number of kills in failover, which also makes a third as many "
@@ -113,6 +123,21 @@ std::uint64_t number(const cli::Arguments& arguments, const std::string& name,
   return *value;
 }
 
+bench::SustainedSettings sustained_of(const cli::Arguments& arguments,
+                                      const bench::Settings& common) {
+  bench::SustainedSettings out;
+  if (arguments.has("clients")) out.clients = common.clients.back();
+  if (arguments.has("seconds")) out.duration = common.duration;
+  const std::uint64_t hosts =
+      number(arguments, "hosts", out.networks * bench::hosts_per_network, out.clients, 8'000'000);
+  out.networks = (hosts + bench::hosts_per_network - 1) / bench::hosts_per_network;
+  out.age = number(arguments, "age", out.age, 1, 10'000'000);
+  out.late_age = number(arguments, "late-age", 0, 1, 10'000'000);
+  out.kills = number(arguments, "kills", 0, 0, 100);
+  out.has_tls = arguments.has("tls");
+  return out;
+}
+
 bench::Settings settings_of(const cli::Arguments& arguments) {
   bench::Settings out;
   // A cluster's nodes do not run in this one's working directory for ever.
@@ -136,6 +161,7 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
       if (!value) wrong(value.error().message);
       out.clients.push_back(*value);
     }
+    if (out.clients.empty()) wrong("--clients needs at least one number");
   }
   out.duration = std::chrono::seconds(number(arguments, "seconds", 3, 1, 3600));
   out.rate = static_cast<double>(number(arguments, "rate", 0, 1, 10'000'000));
@@ -154,6 +180,7 @@ bench::Settings settings_of(const cli::Arguments& arguments) {
   out.burden = number(arguments, "burden", out.burden, 1, 1000);
   if (const auto file = arguments.get("file"))
     out.file = std::filesystem::absolute(*file).string();
+  out.sustained = sustained_of(arguments, out);
   return out;
 }
 

@@ -20,6 +20,16 @@ inline std::int64_t thread_ns() {
   return time.tv_sec * std::int64_t{1'000'000'000} + time.tv_nsec;
 }
 
+struct SustainedSettings {
+  std::size_t networks = 500;
+  std::size_t clients = 64;
+  std::chrono::milliseconds duration{20'000};
+  std::uint64_t age = 100'000;  // The number of writes before the first round.
+  std::uint64_t late_age = 0;   // The number of writes before a further round, or 0 for none.
+  std::size_t kills = 0;
+  bool has_tls = false;  // A cluster with TLS and tokens takes part.
+};
+
 struct Settings {
   std::string ipam;    // the binary
   std::string baseline;  // Another ipam binary to compare with, or empty for no comparison.
@@ -41,8 +51,11 @@ struct Settings {
   std::size_t burden = 1;                   // of the guard: each request asks for so much
   bool is_leader_only = false;              // `writes` skips the requests to a follower.
   std::chrono::seconds retry_delay{120};    // `retries` runs its load for this time.
+  SustainedSettings sustained;
 };
 
+// Measures random releases and allocations of named hosts, in turns with PostgreSQL.
+void measure_sustained(const Settings& settings, Report& report);
 // Measures allocations with and without idempotency keys, at the leader and at a follower. The
 // rounds alternate with those of PostgreSQL and etcd.
 void measure_writes(const Settings& settings, Report& report);

@@ -23,17 +23,6 @@ constexpr std::size_t spare_connections = 20;
 // so each run is extended by clients / connections_per_second seconds.
 constexpr std::size_t connections_per_second = 100;
 
-constexpr const char* postgres_schema =
-    "CREATE SEQUENCE host_numbers;"
-    "CREATE TABLE allocations (address inet PRIMARY KEY, idempotency_key uuid NOT NULL UNIQUE,"
-    " network_id text NOT NULL, hostname text NOT NULL, created_at timestamptz NOT NULL)";
-
-constexpr const char* postgres_insert =
-    "INSERT INTO allocations VALUES ('10.0.0.0'::inet + nextval('host_numbers'),"
-    " gen_random_uuid(), 'net-1', 'bench', now()) RETURNING address;\n";
-
-// The PostgreSQL settings. They postpone checkpoints and autovacuum, which would otherwise run
-// while other systems are measured. This favors PostgreSQL.
 constexpr const char* postgres_settings = R"(
 listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
@@ -41,9 +30,6 @@ fsync = on
 synchronous_commit = on
 shared_buffers = 512MB
 wal_keep_size = 1GB
-max_wal_size = 16GB
-checkpoint_timeout = 1d
-autovacuum = off
 )";
 
 std::optional<Account> unprivileged_account() {
@@ -73,8 +59,9 @@ void append_private(const std::string& file, const std::string& text,
 }  // namespace
 
 Postgres::Postgres(std::string binaries, const std::string& parent, std::size_t nodes,
-                   std::size_t clients_max)
+                   std::size_t clients_max, const PostgresLoad& load)
     : binaries_(std::move(binaries)),
+      before_run_(load.before_run),
       account_(unprivileged_account()),
       ports_(free_ports(nodes)),
       password_(random_password()),
@@ -90,12 +77,12 @@ Postgres::Postgres(std::string binaries, const std::string& parent, std::size_t 
   const std::string password_file = folder_.path() + "/password";
   append_private(password_file, password_ + "\n", account_);
   append_private(folder_.path() + "/pgpass", "*:*:*:*:" + password_ + "\n", account_);
-  append_private(folder_.path() + "/insert.sql", postgres_insert, account_);
+  append_private(folder_.path() + "/script.sql", load.script, account_);
   if (account_ && ::chown(folder_.path().c_str(), account_->user, account_->group) != 0)
     throw std::runtime_error("cannot change the owner of " + folder_.path());
   run_program({"initdb", "--pgdata", data_of(0), "--username=bench", "--auth=md5", "--pwfile",
                password_file, "--no-locale", "--no-sync"});
-  std::string settings = postgres_settings;
+  std::string settings = postgres_settings + load.settings;
   settings += fmt::format("max_connections = {}\n", clients_max + spare_connections);
   if (nodes > 1) settings += fmt::format("synchronous_standby_names = 'ANY {} (*)'\n", nodes / 2);
   append_private(data_of(0) + "/postgresql.conf", settings, account_);
@@ -106,21 +93,17 @@ Postgres::Postgres(std::string binaries, const std::string& parent, std::size_t 
     start_server(node);
   }
   wait_for_standbys();
-  query(postgres_schema);
+  query(load.schema);
 }
 
 LoadResult Postgres::run(const LoadOptions& load) const {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(load.warm_up + load.duration) +
                        std::chrono::seconds(load.clients / connections_per_second);
   const std::string logs = folder_.path() + "/transactions";
-  std::vector<std::string> words{"pgbench", "--no-vacuum", "--protocol=prepared", "--jobs=1",
-                                 fmt::format("--client={}", load.clients),
-                                 fmt::format("--time={}", seconds.count()),
-                                 "--file=" + folder_.path() + "/insert.sql", "--log",
-                                 "--log-prefix=" + logs};
-  if (load.rate > 0) words.push_back(fmt::format("--rate={}", load.rate));
-  words.push_back(connection_);
-  run_program(std::move(words));
+  std::vector<std::string> options{fmt::format("--time={}", seconds.count()), "--log",
+                                   "--log-prefix=" + logs};
+  if (load.rate > 0) options.push_back(fmt::format("--rate={}", load.rate));
+  run_pgbench(load.clients, options);
   // The name of the log ends with the process ID of pgbench.
   for (const auto& entry : std::filesystem::directory_iterator(folder_.path())) {
     if (!entry.path().string().starts_with(logs)) continue;
@@ -129,6 +112,22 @@ LoadResult Postgres::run(const LoadOptions& load) const {
     return read_pgbench_log(log, load.warm_up, load.duration);
   }
   throw std::runtime_error("pgbench wrote no transaction log in " + folder_.path());
+}
+
+void Postgres::age(std::uint64_t count, std::size_t clients) const {
+  run_pgbench(clients, {fmt::format("--transactions={}", (count + clients - 1) / clients)});
+}
+
+void Postgres::run_pgbench(std::size_t clients, const std::vector<std::string>& options) const {
+  if (!before_run_.empty()) query(before_run_);
+  std::vector<std::string> words{"pgbench", "--no-vacuum", "--protocol=prepared", "--jobs=1",
+                                 "--define=step=0", fmt::format("--client={}", clients),
+                                 "--file=" + folder_.path() + "/script.sql"};
+  words.insert(words.end(), options.begin(), options.end());
+  words.push_back(connection_);
+  run_program(std::move(words));
+  wait_for_standbys();
+  ::sync();
 }
 
 void Postgres::wait_for_standbys() const {

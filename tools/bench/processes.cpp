@@ -71,10 +71,14 @@ int Process::wait() {
   return status;
 }
 
-std::uint64_t Process::resident_bytes() const {
-  std::istringstream lines(read_file(fmt::format("/proc/{}/status", pid_)));
+std::uint64_t Process::resident_bytes() const { return proc_number("status", "VmRSS:") * 1024; }
+
+std::uint64_t Process::written_bytes() const { return proc_number("io", "write_bytes:"); }
+
+std::uint64_t Process::proc_number(const std::string& file, const std::string& label) const {
+  std::istringstream lines(read_file(fmt::format("/proc/{}/{}", pid_, file)));
   for (std::string line; std::getline(lines, line);)
-    if (line.starts_with("VmRSS:")) return std::strtoull(line.c_str() + 6, nullptr, 10) * 1024;
+    if (line.starts_with(label)) return std::strtoull(line.c_str() + label.size(), nullptr, 10);
   return 0;
 }
 

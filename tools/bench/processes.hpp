@@ -37,9 +37,12 @@ class Process {
   bool runs() const { return pid_ > 0; }
   pid_t pid() const { return pid_; }  // 0: does not run
   std::uint64_t resident_bytes() const;      // of /proc/PID/status
+  std::uint64_t written_bytes() const;       // The bytes sent to storage, from /proc/PID/io.
   std::chrono::milliseconds cpu_time() const;  // user and system, of /proc/PID/stat
 
  private:
+  std::uint64_t proc_number(const std::string& file, const std::string& label) const;
+
   const std::vector<std::string> words_;
   const std::string log_file_;
   const ProcessOptions options_;

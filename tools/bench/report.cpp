@@ -121,8 +121,8 @@ void Report::begin_rounds(std::string measurement, const std::string& title) {
   std::fflush(stdout);
 }
 
-void Report::add(const std::string& work, const std::string& system, const Rounds& rounds,
-                 double parts) {
+void print_rounds(const std::string& work, const std::string& system, const Rounds& rounds,
+                  double parts) {
   const Spread rate = rounds.rate(), p99 = rounds.p99();
   fmt::print("{:<38} {:<6} {:>9.0f} {:>19} {:>9.2f} {:>17}\n", work, system, rate.median * parts,
              fmt::format("{:.0f} to {:.0f}", rate.least * parts, rate.most * parts),
@@ -137,6 +137,11 @@ void Report::add(const std::string& work, const std::string& system, const Round
   if (rounds.failed() > 0)
     fmt::print("  {} tries failed, the first with: {:.160}\n", rounds.failed(),
                rounds.first_failure());
+}
+
+void Report::add(const std::string& work, const std::string& system, const Rounds& rounds,
+                 double parts) {
+  print_rounds(work, system, rounds, parts);
   boost::json::object result = rounds.json(parts);
   result["work"] = work;
   result["system"] = system;

@@ -85,6 +85,10 @@ class Report {
   std::string series_;  // whose rows come, and whose heads are printed
 };
 
+// Prints the same lines as Report::add(), without keeping them.
+void print_rounds(const std::string& work, const std::string& system, const Rounds& rounds,
+                  double parts = 1);
+
 double milliseconds_of(std::chrono::nanoseconds time);
 
 }  // namespace bench

@@ -24,7 +24,13 @@ std::string base64(std::string_view text) {
   return out;
 }
 
-// The first text under `key`; a parser of JSON would take more time than the server does.
+std::string transaction_request(std::string_view operations) {
+  return request_bytes("POST", "/api/v1/transactions",
+                       fmt::format(R"({{"operations":[{}]}})", operations));
+}
+
+}  // namespace
+
 std::string text_of(std::string_view body, std::string_view key) {
   const std::string quoted = fmt::format("\"{}\":\"", key);
   const std::size_t at = body.find(quoted);
@@ -41,12 +47,11 @@ std::uint32_t address_of(std::string_view body) {
   return ntohl(address.s_addr);
 }
 
-std::string transaction_request(std::string_view operations) {
-  return request_bytes("POST", "/api/v1/transactions",
-                       fmt::format(R"({{"operations":[{}]}})", operations));
+bool is_success_or_throw(const http::Response& response) {
+  if (response.status / 100 == 4 && response.status != 408 && response.status != 429)
+    throw std::runtime_error("a request was rejected: " + response.body);
+  return response.status / 100 == 2;
 }
-
-}  // namespace
 
 void HeldAddresses::take(std::uint32_t address) {
   if (address >> 24 != 10) throw std::runtime_error(fmt::format("{:#x} is outside 10/8", address));
@@ -130,9 +135,7 @@ std::string_view AllocateHosts::request(std::size_t client) {
 }
 
 bool AllocateHosts::accept(std::size_t, const http::Response& response) {
-  if (response.status / 100 == 4 && response.status != 408 && response.status != 429)
-    throw std::runtime_error("the hosts were rejected: " + response.body);
-  return response.status / 100 == 2;
+  return is_success_or_throw(response);
 }
 
 EtcdPut::EtcdPut(std::size_t clients) : requests_(clients) {}

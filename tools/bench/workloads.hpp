@@ -9,6 +9,12 @@
 
 namespace bench {
 
+// Returns the first string under `key`. A JSON parser would take more time than the server does.
+std::string text_of(std::string_view body, std::string_view key);
+std::uint32_t address_of(std::string_view body);
+// Throws if the request was rejected as invalid, because no retry would succeed.
+bool is_success_or_throw(const http::Response& response);
+
 // One and the same request, again and again; done with the status that is wanted.
 class SameRequest : public Workload {
  public:
@@ -87,7 +93,6 @@ class AllocateHosts : public Workload {
  public:
   AllocateHosts(std::string network_id, std::size_t count, std::size_t clients);
   std::string_view request(std::size_t client) override;
-  // Throws if the request is rejected as invalid, because no retry would succeed.
   bool accept(std::size_t client, const http::Response& response) override;
 
  private:

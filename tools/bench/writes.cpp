@@ -12,6 +12,20 @@
 namespace bench {
 namespace {
 
+PostgresLoad postgres_appends() {
+  PostgresLoad out;
+  // Checkpoints and autovacuum would run while other systems are measured. This favors PostgreSQL.
+  out.settings = "max_wal_size = 16GB\ncheckpoint_timeout = 1d\nautovacuum = off\n";
+  out.schema =
+      "CREATE SEQUENCE host_numbers;"
+      "CREATE TABLE allocations (address inet PRIMARY KEY, idempotency_key uuid NOT NULL UNIQUE,"
+      " network_id text NOT NULL, hostname text NOT NULL, created_at timestamptz NOT NULL)";
+  out.script =
+      "INSERT INTO allocations VALUES ('10.0.0.0'::inet + nextval('host_numbers'),"
+      " gen_random_uuid(), 'net-1', 'bench', now()) RETURNING address;\n";
+  return out;
+}
+
 struct WriteRounds {
   Rounds keyed;
   Rounds unkeyed;
@@ -39,7 +53,7 @@ class WriteComparison {
     if (!settings.postgres.empty())
       postgres_ = std::make_unique<Postgres>(
           settings.postgres, settings.parent, settings.nodes,
-          *std::max_element(settings.clients.begin(), settings.clients.end()));
+          *std::max_element(settings.clients.begin(), settings.clients.end()), postgres_appends());
     ::sync();
   }
 
@@ -66,11 +80,8 @@ class WriteComparison {
       rounds_of(bed_, allocate_, out.keyed, out.unkeyed);
       if (baseline_)
         rounds_of(*baseline_, *baseline_allocate_, out.baseline_keyed, out.baseline_unkeyed);
-      if (postgres_ && !at_follower) {  // A standby does not accept writes.
+      if (postgres_ && !at_follower)  // A standby does not accept writes.
         out.postgres.add(postgres_->run(load_of(settings_, 0, clients)));
-        postgres_->wait_for_standbys();
-        ::sync();
-      }
       if (etcd_) round_of(out.etcd, *etcd_, put);
       run_round(out.bare, load_of(settings_, bare_.port(), clients), same_keyed,
                 CpuMeter(BareServer::thread_name));
