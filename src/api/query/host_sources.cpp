@@ -6,6 +6,8 @@
 
 #include "api/filter/candidates.hpp"
 #include "api/query/past_plan.hpp"
+#include "base/unicode.hpp"
+#include "ipam/model/addresses/mac.hpp"
 
 namespace api {
 namespace {
@@ -41,6 +43,21 @@ Task<bool> add_current_hosts(Steps& steps, const Filter& filter, ipam::Revision 
   }
 }
 
+// Returns a comparison and a value that find every spelling which state::former_term() treats as
+// the same. An allocation whose value was only respelled has not lost it according to state.db.
+std::pair<Comparison, std::string> any_spelling_of(std::string_view key, std::string_view value) {
+  std::string text = base::fold_case(value);
+  // The hostname index ignores trailing dots.
+  if (key == ipam::HostTerm::hostname) return {Comparison::same_host, text};
+  if (key == ipam::vlan_key) {
+    text.erase(0, text.find_first_not_of('0'));
+    return {ipam::parse_vid(text) ? Comparison::same_vid : Comparison::ends_folded, text};
+  }
+  if (key == ipam::mac_key)
+    if (const auto mac = ipam::parse_mac(text)) return {Comparison::same_mac, *mac};
+  return {Comparison::equal_folded, text};
+}
+
 // Adds the allocations that have one of the values themselves. Memory knows those that have it
 // now, and state.db those that have lost it. Returns false if one of them has no index for it.
 Task<bool> add_own_values(Steps& steps, Condition own, ipam::Revision at,
@@ -57,10 +74,14 @@ Task<bool> add_own_values(Steps& steps, Condition own, ipam::Revision at,
                                        Comparison::same_host, Comparison::same_mac,
                                        Comparison::same_vid};
   if (std::ranges::count(equalities, own.comparison) == 0) co_return false;
-  for (const FilterValue& value : own.any_of) {
-    const auto* const text = std::get_if<std::string>(&value);
-    if (text == nullptr || text->empty()) co_return false;
-    source.terms.push_back({std::string(key), *text});
+  for (FilterValue& value : own.any_of) {
+    auto* const text = std::get_if<std::string>(&value);
+    if (text == nullptr) co_return false;
+    const auto [comparison, loose] = any_spelling_of(key, *text);
+    // All values of a condition share one comparison.
+    if (loose.empty() || (!source.terms.empty() && comparison != own.comparison)) co_return false;
+    own.comparison = comparison;
+    source.terms.push_back({std::string(key), std::exchange(*text, loose)});
   }
   Filter filter;
   filter.add(std::move(own));

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "counting_world.hpp"
+#include "ipam/model/addresses/mac.hpp"
 #include "sqlite/posix_file_system.hpp"
 #include "state/database/database.hpp"
 #include "tests/unit/temporary_directory.hpp"
@@ -111,6 +112,64 @@ std::string random_host_fields(base::Random& random) {
           random, {R"("site":"Oslo")", R"("site":"Köln")", R"("role":"vip")", R"("vlan":"007")",
                    R"("mac":"02:00:00:00:00:0a")", R"("mac":"0200.0000.000A")",
                    R"("mac":"02:00:00:00:00:0b")", R"("tenant":"pool")"}));
+}
+
+// Spellings of one value that share a term in state.db.
+struct Spellings {
+  std::string key;
+  std::vector<std::string> values;
+
+  bool is_metadata() const { return key != "hostname" && key != "owner"; }
+  std::string field(const std::string& value) const {
+    const std::string member = fmt::format(R"("{}":"{}")", key, value);
+    return is_metadata() ? fmt::format(R"("metadata":{{{}}})", member) : member;
+  }
+  std::vector<std::string> filters(std::string value) const {
+    if (value.ends_with("..")) value.pop_back();  // A write removes one trailing dot.
+    std::vector<std::string> all;
+    if (is_metadata()) {
+      all.push_back(fmt::format("metadata.{}={}", key, value));
+      all.push_back(fmt::format("filter=metadata.{}%3D{}", key, value));
+      all.push_back(fmt::format("metadata.{0}={1}&metadata.{0}=9", key, value));
+    }
+    if (key == "mac" && !ipam::parse_mac(value)) return all;
+    all.push_back(fmt::format("{}={}", key, value));
+    all.push_back(fmt::format("filter={}%3D{}", key, value));
+    return all;
+  }
+};
+
+std::vector<Spellings> host_spellings() {
+  return {{"hostname", {"web", "WEB", "web.", "Web.."}},
+          {"owner", {"ops", "Ops"}},
+          {"tenant", {"acme", "Acme"}},
+          {"site", {"Köln", "KÖLN"}},
+          {"role", {"vip", "VIP"}},
+          {"vlan_group", {"core", "Core"}},
+          {"vlan", {"7", "07", "007"}},
+          {"vlan", {"5000", "05000"}},
+          {"vlan", {"dmz", "DMZ", "0dmz"}},
+          {"vlan", {"0", "00"}},
+          {"mac", {"02:00:00:00:00:0a", "02-00-00-00-00-0A", "0200.0000.000a", "2:0:0:0:0:a"}},
+          {"mac", {"unknown", "Unknown"}}};
+}
+
+// Gives a host one spelling and then another, and looks for it at the revision in between.
+void check_respelled_host(HostsOnDisk& world, const Spellings& spellings, const std::string& before,
+                          const std::string& after) {
+  const std::string id = fmt::format("alloc-{}", world.state.counters().next_allocation);
+  world.must(
+      post("allocations", fmt::format(R"({{"network_id":"net-1",{}}})", spellings.field(before))));
+  const std::uint64_t at = world.revision().value();
+  world.must(patch("allocations/" + id, fmt::format("{{{}}}", spellings.field(after))));
+  for (const std::string& filter : spellings.filters(before)) {
+    const std::string target = fmt::format("allocations?{}&at={}", filter, at);
+    CAPTURE(target);
+    CAPTURE(after);
+    const std::string found = world.from_disk(target);
+    CHECK(found.find(fmt::format(R"("{}")", id)) != std::string::npos);
+    CHECK(found == world.from_scan(target));
+  }
 }
 
 // Sends a random write, and returns its kind if it succeeds.
@@ -245,6 +304,11 @@ TEST_CASE("narrowed reads of past hosts equal a plain scan, before and after the
       REQUIRE_MESSAGE(round < 3000, "a kind of write never succeeds");
       if (const auto kind = write_for_hosts(world, random)) kinds.insert(*kind);
       if (round % 60 == 0) world.churn(400);
+      if (round % 40 == 0) {
+        const Spellings spellings = one_of(random, host_spellings());
+        const std::string before = one_of(random, spellings.values);
+        check_respelled_host(world, spellings, before, one_of(random, spellings.values));
+      }
       if (round >= 250 && round % 125 == 0) world.reopen();
       // This often stops halfway, as the server does between two steps.
       if (round % 110 == 0) {
@@ -269,6 +333,16 @@ TEST_CASE("narrowed reads of past hosts equal a plain scan, before and after the
     CHECK(world.database->connection().integer("SELECT count(*) FROM host_counts") == 1);
   };
   for_each_seed(1, run, costs_program);
+}
+
+TEST_CASE("a corrected spelling does not hide a host from an earlier revision") {
+  HostsOnDisk world;
+  world.reopen();
+  world.must(post("networks", R"({"cidr":"172.16.0.0/20"})"));
+  for (const Spellings& spellings : host_spellings())
+    for (const std::string& before : spellings.values)
+      for (const std::string& after : spellings.values)
+        if (before != after) check_respelled_host(world, spellings, before, after);
 }
 
 TEST_CASE("the work for a few past hosts does not grow with the history of other networks") {
