@@ -7,6 +7,18 @@
 namespace cni {
 namespace {
 
+constexpr std::int64_t fresh_lease_percent_min = 90;
+// The server's time comes from the Date header, which has whole seconds and may be cached for
+// another one. A lease can therefore seem this much longer than it is.
+constexpr std::int64_t date_lag_ms_max = 2000;
+
+// A lease that outlasts the TTL is not fresh, so that a reduced TTL takes effect.
+bool is_fresh_lease(std::int64_t remaining_ms, std::uint64_t ttl_seconds) {
+  const std::int64_t ttl_ms = static_cast<std::int64_t>(ttl_seconds) * 1000;
+  const std::int64_t certain_ms = remaining_ms - date_lag_ms_max;
+  return certain_ms >= ttl_ms / 100 * fresh_lease_percent_min && certain_ms <= ttl_ms;
+}
+
 bool is_quarantined(const Error& error) { return error.reason == "ADDRESS_IN_QUARANTINE"; }
 
 // Rewrites a request for a specific address so that it uses the sticky strategy. That strategy
@@ -57,7 +69,8 @@ Done preview(json::object request, PlanClient& client) {
 
 Done keep(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds,
           PlanClient& client) {
-  if (!allocation.expires) return base::Ok{};
+  if (!allocation.remaining_ms) return base::Ok{};
+  if (ttl_seconds && is_fresh_lease(*allocation.remaining_ms, *ttl_seconds)) return base::Ok{};
   return client.renew(allocation, ttl_seconds);
 }
 

@@ -22,7 +22,8 @@ Result<std::vector<Allocation>> allocate(json::array requests, PlanClient& clien
 Done preview(json::object request, PlanClient& client);
 
 // Prevents an allocation that is in use from expiring. A lease is renewed for `ttl_seconds`, or
-// becomes permanent if `ttl_seconds` is unset. A permanent allocation is not changed.
+// becomes permanent if `ttl_seconds` is unset. A permanent allocation is not changed, and neither
+// is a lease that still has 90% to 100% of that time, because each renewal adds to the history.
 Done keep(const Allocation& allocation, std::optional<std::uint64_t> ttl_seconds,
           PlanClient& client);
 

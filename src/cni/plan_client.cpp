@@ -78,9 +78,12 @@ Result<std::vector<Allocation>> read_allocations(const json::value& list, std::i
     if (!address || !allocated_at) return base::fail(unexpected_response());
     const auto added_at =
         ipam::parse_rfc3339(string_of(member(member(one, "metadata"), added_at_key)));
+    std::optional<std::int64_t> remaining_ms;
+    if (!member(one, "expires_at").is_null())
+      remaining_ms = now_ms == 0 ? 0 : ipam::parse_rfc3339(text("expires_at")).value_or(0) - now_ms;
     allocations.push_back(
         {text("id"), text("network_id"), *address, text("owner"), text("hostname"),
-         member(one, "fence"), member(one, "revision"), !member(one, "expires_at").is_null(),
+         member(one, "fence"), member(one, "revision"), remaining_ms,
          std::max<std::int64_t>(now_ms - std::max(*allocated_at, added_at.value_or(0)), 0)});
   }
   return allocations;

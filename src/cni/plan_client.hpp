@@ -31,7 +31,9 @@ struct Allocation {
   std::string hostname;
   json::value fence;
   json::value revision;
-  bool expires = false;
+  // The time until a lease expires, measured by the server's clock. It is 0 if the server's time is
+  // unknown, and unset for a permanent allocation.
+  std::optional<std::int64_t> remaining_ms;
   // The time since the latest ADD, measured by the server's clock. It is 0 if the server's time is
   // unknown.
   std::int64_t age_ms = 0;

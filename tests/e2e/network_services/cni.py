@@ -118,7 +118,6 @@ def cni_add_takes_requested_addresses_and_gateways(env):
     check_equal((made['hostname'], made['metadata'], made['owner']),
                 ('web-0', {'namespace': 'shop', 'pod': 'web-0'}, 'cni/worker-1/pods/a/eth0'), 'pod')
     runtime.call('CHECK', 'a', prevResult=result)
-    check(client.get('/allocations/alloc-1').json()['revision'] > made['revision'], 'no renewal')
     for address, code in (('10.88.0.9', 102), ('10.88.0.1', 102), ('10.1.0.1', 7)):
         runtime.call('ADD', 'b', code=code, runtimeConfig={'ips': [address]})
     Runtime(env, [client.port], [V6]).call('ADD', 'b', code=7, isDefaultGateway=True)

@@ -10,7 +10,7 @@ import threading
 import time
 
 from cli.standalone import complains, start_server
-from harness import Client, check, check_equal, free_port, test, wait_until
+from harness import Client, Environment, check, check_equal, free_port, test, wait_until
 from network_services.cni_runtime import Runtime, addresses_of
 
 OLD, NEW = '10.88.0.0/24', '10.89.0.0/24'
@@ -60,6 +60,12 @@ def held(client):
 
 def release(client, address):
     client.post(f'/allocations/{held(client)[address]["id"]}/release', {}, expect=204)
+
+
+def set_remaining(client: Client, address: str, seconds: int) -> int:
+    """Makes a lease end after this time, and returns its new revision."""
+    client.post(f'/allocations/{held(client)[address]["id"]}/renew', {'ttl': seconds}, expect=200)
+    return held(client)[address]['revision']
 
 
 def with_network(env, **fields):
@@ -114,13 +120,37 @@ def cni_gc_keeps_the_address_of_a_repeated_add(env):
 
 
 @test()
+def cni_renews_only_leases_that_are_not_fresh(env: Environment) -> None:
+    client = with_network(env)
+    host = Host(env, client.port, [OLD], ttl=100 * HOUR_SECONDS)
+    address = host.start('pod')
+    result = host.runtime.call('ADD', 'pod')
+    valid = {'cni.dev/valid-attachments': [{'containerID': 'pod', 'ifname': 'eth0'}]}
+    calls = {'ADD': lambda: host.runtime.call('ADD', 'pod'),
+             'CHECK': lambda: host.runtime.call('CHECK', 'pod', prevResult=result),
+             'GC': lambda: host.runtime.call('GC', **valid),
+             'ipam cni gc': host.gc}
+
+    def renewals() -> int:
+        return len(client.get('/audit?action=ip_renewed').json())
+
+    for name, call in calls.items():
+        for hours, expected in ((100, 0), (91, 0), (89, 1), (101, 1)):
+            set_remaining(client, address, hours * HOUR_SECONDS)
+            before = renewals()
+            call()
+            call()
+            check_equal(renewals() - before, expected, f'renewals by {name} with {hours} h left')
+
+
+@test()
 def cni_finds_addresses_after_their_network_was_resized(env):
     client = with_network(env)
     host = Host(env, client.port, [OLD], ttl=600)
     running, deleted, dead = (host.start(name) for name in ('running', 'deleted', 'dead'))
     client.expect(200, 'PATCH', '/networks/net-1', {'cidr': '10.88.0.0/23'})
     host.kill('dead')
-    before = held(client)[running]['revision']
+    before = set_remaining(client, running, 300)
     check_equal(host.gc(), {dead: 'released'}, 'the actions')
     check(f'{OLD} does not exist' in host.done.stderr, f'no warning in {host.done.stderr!r}')
     check(held(client)[running]['revision'] > before, 'the lease was not renewed')
@@ -154,7 +184,7 @@ def cni_finds_addresses_after_the_configuration_changed(env):
     check_equal(held(client)[permanent], before[permanent], 'the permanent allocation')
 
     host.configure(client.port, [NEW])
-    before = held(client)[leased]['revision']
+    before = set_remaining(client, leased, 300)
     host.gc()
     after = held(client)[leased]
     check(after['revision'] > before and after['expires_at'], f'without ttl in the file: {after}')

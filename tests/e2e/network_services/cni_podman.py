@@ -138,6 +138,8 @@ def live_through_an_outage_and_a_reboot(env, **section):
         node.start(name)
     web, db, job = (node.address_of(name) for name in ('web', 'db', 'job'))
     check_held({'web': web, 'db': db, 'job': job}, 'after the first ADDs')
+    if 'ttl' in section:
+        client.post(f'/allocations/{held()["db"]["id"]}/renew', {'ttl': 300}, expect=200)
     before = held()['db']
     check_equal(node.gc(), ({}, ''), 'gc while all containers run')
     check_equal(held()['db']['revision'] > before['revision'], 'ttl' in section, 'a renewal')
