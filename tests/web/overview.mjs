@@ -105,3 +105,25 @@ await flow('Undo names the number of changes in its button and in its dialog', a
   await submit(page, 'Undo 1,000 changes');
   checkEqual(await api(`allocations?network_id=${pool}`), []);
 }, at());
+
+const lease = await api('allocations', {network_id: pool, hostname: 'leased-pod', ttl: 3600});
+await api(`allocations/${lease.id}/renew`, {ttl: 7200});
+
+await flow('renewals, and no other actions, are hidden until Activity is filtered',
+    async (page) => {
+  await changes(page).first().getByText('Allocated').waitFor();
+  const sent = page.waitForRequest(/history\?.*limit=50/);
+  await page.evaluate((hash) => (location.hash = hash), at('/activity').hash);
+  const actions = new URL((await sent).url()).searchParams.get('action').split(',');
+  // The error for an unknown action ends with all known ones.
+  const refusal = await fetch(`${way.api}/api/v1/history?action=unknown`,
+      {headers: way.token ? {Authorization: `Bearer ${way.token}`} : {}});
+  const known = (await refusal.json()).detail.split(': ').at(-1).split(', ');
+  checkEqual([...actions, 'ip_renewed'].sort(), known);
+  await page.getByText('To see lease renewals').waitFor();
+  await changes(page).filter({hasText: 'leased-pod'}).waitFor();
+  checkEqual(await changes(page).filter({hasText: 'Renewed'}).count(), 0);
+  await enter(pane(page), {About: lease.ip});
+  await press(pane(page), 'Show');
+  await changes(page).first().getByText('Renewed').waitFor();
+}, at());

@@ -5,7 +5,7 @@ import {fill, icon, make} from '../core/elements.js';
 import {go, linkTo, place} from '../core/place.js';
 import {earlierTimeAction, exportButton, pageHeader} from '../core/widgets.js';
 
-const {showChanges} = await screenOf('activity/changes');
+const {showChanges, withoutRenewals} = await screenOf('activity/changes');
 
 const namesakesMax = 6; // the maximum number of allocations that are read for one hostname
 
@@ -92,7 +92,9 @@ export async function show(element, {place, isCurrent}) {
   if (!isCurrent()) return;
   fill(note, ...earlier.flatMap(({id, ip}, i) => [i > 0 ? ', ' : 'Other addresses with this name: ',
     make('a', {class: 'mono', href: linkTo({cidr: id})}, ip)]));
-  if (query) await showChanges(rows, query);
+  const isFiltered = place.cidr || place.by || place.q;
+  if (!isFiltered) fill(note, 'To see lease renewals, filter by address or user.');
+  if (query) await showChanges(rows, isFiltered ? query : {...query, ...withoutRenewals});
   else fill(rows, make('p', {class: 'changes quiet'}, `No host is named ${place.cidr}.`));
 }
 

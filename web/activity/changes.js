@@ -18,6 +18,22 @@ const phrasesMax = 3; // The summary of a write names this many actions, and onl
 // describes the change already includes them.
 const obvious = ['cidr', 'ip', 'end_ip', 'start', 'end', 'reason', 'hostname', 'network_id',
   'vrf_id', 'status', 'strategy', 'vid', 'group', 'kind', 'slug', 'key'];
+/**
+ * The filter that hides lease renewals, which would bury all other changes. The API cannot exclude
+ * an action, so this names all others. A test compares them with those of the server.
+ */
+export const withoutRenewals = {action: ['allocation_updated', 'allocations_moved', 'audit_cut',
+  'clock_advanced', 'clock_set_back', 'conflict_found', 'custom_field_created',
+  'custom_field_deleted', 'custom_field_updated', 'gap_begin', 'gap_end', 'grace_period',
+  'grant_created', 'grant_deleted', 'grant_updated', 'ip_allocated', 'ip_expired', 'ip_released',
+  'label_created', 'label_deleted', 'label_updated', 'leader_elected', 'network_created',
+  'network_deleted', 'network_merged', 'network_moved', 'network_resized', 'network_split',
+  'network_updated', 'node_added', 'node_demoted', 'node_moved', 'node_promoted', 'node_removed',
+  'observations_forgotten', 'person_resumed', 'person_suspended', 'person_updated',
+  'reservation_created', 'reservation_deleted', 'reservation_updated', 'restored', 'signed_in',
+  'signed_out', 'threshold_cleared', 'threshold_reached', 'token_created', 'token_revoked',
+  'token_updated', 'unknown_hosts_found', 'vlan_created', 'vlan_deleted', 'vlan_updated',
+  'vrf_created', 'vrf_deleted', 'vrf_updated', 'write_undone'].join()};
 /** The filters that can hide some of a write's history entries. */
 const partialFilters = ['resource', 'ip', 'within', 'vrf', 'site', 'tenant'];
 /**
@@ -329,9 +345,10 @@ function row(item, query, isBrief) {
  * @param {Element} element
  * @param {import('../core/api.js').Query} query
  * @param {{at?: string, limit?: number}} options `at` hides later changes. `limit` selects the
- *   short form of the list that cards use.
+ *   short form of the list that cards use, which has no renewals.
  */
 export async function showChanges(element, query, {at = '', limit} = {}) {
+  if (limit) query = {...query, ...withoutRenewals};
   const key = JSON.stringify([query, at]);
   element.setAttribute('data-wanted', key);
   const until = at && new Date(Date.parse(at) + 1).toISOString(); // The time `at` is included.
