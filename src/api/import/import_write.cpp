@@ -45,7 +45,8 @@ void ignore_netbox_field_flags(ImportPlan& plan) {
       one->field.is_loose = one->field.is_multiple = false;
     }
   if (count > 0)
-    plan.ignored.push_back({"flag loose or multiple, until all nodes are upgraded", count});
+    plan.ignored.push_back({"flag loose or multiple, until all nodes are upgraded; then set it "
+                            "with PATCH /api/v1/custom-fields/ID", count});
 }
 
 // Adapts the rows to the address plan and fills in the command, or returns the refusal.

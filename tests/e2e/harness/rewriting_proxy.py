@@ -26,11 +26,13 @@ def without_members(value):
     return {name: one for name, one in value.items() if name not in NEWER_MEMBERS}
 
 
-def start_proxy(env, port, rewrite=without_words):
+def start_proxy(env, port, rewrite=without_words, missing_paths=()):
     """Starts a proxy for the server on `port`, and returns the proxy's port."""
     class Handler(http.server.BaseHTTPRequestHandler):
         def forward(self):
             body = self.rfile.read(int(self.headers.get('Content-Length', 0)))
+            if self.path in missing_paths:  # An older release lacks these routes.
+                return self.send_error(404)
             del self.headers['Accept-Encoding']
             with contextlib.closing(http.client.HTTPConnection('127.0.0.1', port)) as upstream, \
                     contextlib.suppress(ConnectionError, http.client.IncompleteRead):

@@ -7,9 +7,9 @@ from typing import NamedTuple
 from harness import ROOT, Environment, check, test
 from imports.from_netbox import Netbox
 from imports.from_phpipam import Phpipam
-from imports.reader_remedies import DECLARED, DNSMASQ, PFSENSE, SUBNET, UCI, dump
+from imports.reader_remedies import A_RECORD, DECLARED, DNSMASQ, PFSENSE, SOA, SUBNET, UCI, dump
 from imports.repeating import MAC, UPDATE, Plan, check_has
-from imports.table_remedies import follow_all
+from imports.table_remedies import NINE, follow_all
 
 
 class Command(NamedTuple):
@@ -139,3 +139,32 @@ def remedies_by_force_allocate_a_quarantined_address(env: Environment) -> None:
     command = plan.load(rows, code=1).split('`')[1]
     plan.run(*command.replace('NETWORK', '10.0.0.0/24').replace('ADDRESS', '10.0.0.1').split()[1:])
     check_has(plan.load(rows, *UPDATE, '--strict'), '1 updated')
+
+
+@test()
+def remedies_by_restore_read_a_backup(env: Environment) -> None:
+    env.ipam('network', 'add', '10.1.0.0/24', '--db', 'former')
+    env.ipam('backup', 'backup.db', '--db', 'former')
+    check_has(env.ipam('import', 'backup.db', expect=1).stderr, 'use `ipam restore`')
+    env.ipam('restore', 'backup.db')
+    check_has(env.ipam('export').stdout, '10.1.0.0/24')
+
+
+@test()
+def remedies_by_conversion_read_a_raw_zone(env: Environment) -> None:
+    Path(env.path('text')).write_text(SOA + A_RECORD + 'example.com. 60 IN NS a.example.com.\n')
+    env.run('named-compilezone -F raw -o FILE example.com text'.split())
+    env.run(preview(env, 'FILE').split('`')[1].replace('ZONE', 'example.com').split())
+    env.ipam('import', 'zone.txt', '--create-subnets', '24', '--strict')
+    check_has(env.ipam('export').stdout, NINE)
+
+
+@test()
+def remedies_by_standard_input_read_one_lease_file(env: Environment) -> None:
+    leases = ('address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,'
+              f'state\n10.0.0.9,{MAC},,3600,4000000000,1,0,0,a,0\n')
+    Path(env.path('leases.csv')).write_text(leases)
+    Path(env.path('leases.csv.2')).write_text('damaged\n')
+    check_has(preview(env, 'leases.csv'), 'pass leases.csv on standard input')
+    env.run(['sh', '-c', './ipam import - --create-subnets 24 < leases.csv'])
+    check_has(env.ipam('export').stdout, NINE)

@@ -13,7 +13,7 @@ import zipfile
 from harness import Environment, test
 from imports.repeating import MAC
 from imports.table_remedies import END, NINE, Remedy, follow, follow_all
-from imports.workbook_files import TRANSITIONAL, archive, compound_file, ods, xlsx
+from imports.workbook_files import TRANSITIONAL, archive, compound_file, ods, record, xls, xlsx
 
 IN_LAB = '"vrf":"lab"'
 ROWS = [['ip', 'hostname'], ['10.0.0.9', 'a']]
@@ -154,6 +154,9 @@ PFSENSE = ('<pfsense><interfaces><lan><enable/><if>em0</if><ipaddr>10.1.0.1</ipa
            '<subnet>24</subnet><ipaddrv6>track6</ipaddrv6></lan></interfaces>')
 ARP = f'? (10.0.0.5) at {MAC} [ether] on eth0\n'
 OF_ROUTERS = [
+    Remedy('repeat the scan', '<?xml version="1.0"?><nmaprun scanner="nmap"><host><status '
+           'state="up" reason="echo-reply"/><address addr="10.0.0.9" addrtype="ipv4"/></host>',
+           NINE, (END, '</nmaprun>')),
     Remedy('use `arp -n`', 'Address HWtype HWaddress Flags Mask Iface\n'
            f'10.0.0.5 ether {MAC} C eth0\nbox ether 00:00:5e:00:53:02 C eth0\n', NINE,
            ('box', '10.0.0.9')),
@@ -182,6 +185,11 @@ def with_xml(pattern: str, text: str, data: bytes = BOOK) -> bytes:
                         for name in book.namelist()})
 
 
+def with_parts(parts: dict[str, str]) -> bytes:
+    with zipfile.ZipFile(io.BytesIO(BOOK)) as book:
+        return archive({**{name: book.read(name) for name in book.namelist()}, **parts})
+
+
 def with_cell(cell: str) -> bytes:
     """Returns the workbook with this XML in place of its hostname."""
     return with_xml('<c r="B2".*?</c>', cell)
@@ -189,12 +197,9 @@ def with_cell(cell: str) -> bytes:
 
 CALCULATED = with_cell('<c r="B2" t="str"><f>LOWER("B")</f><v>b</v></c>'), '"hostname":"b"'
 TWO_SHEETS = xlsx({'First': [ROWS[0], ['10.0.0.5', 'b']], 'Hosts': ROWS})
-with zipfile.ZipFile(io.BytesIO(BOOK)) as parts:
-    STYLED = with_xml('(?=<Relationship Id="rId2")', (
-        f'<Relationship Id="s" Type="{TRANSITIONAL[1]}/styles" Target="styles.xml"/>'), archive({
-            **{name: parts.read(name) for name in parts.namelist()},
-            'xl/styles.xml':
-                '<styleSheet><cellXfs><xf/><xf numFmtId="3"/></cellXfs></styleSheet>'}))
+STYLED = with_xml('(?=<Relationship Id="rId2")', (
+    f'<Relationship Id="s" Type="{TRANSITIONAL[1]}/styles" Target="styles.xml"/>'), with_parts({
+        'xl/styles.xml': '<styleSheet><cellXfs><xf/><xf numFmtId="3"/></cellXfs></styleSheet>'}))
 OF_WORKBOOKS = [
     replaced('unhide it', with_xml('"Hosts"', '"Hosts" state="hidden"', TWO_SHEETS), TWO_SHEETS),
     replaced('fix its formula', with_cell('<c r="B2" t="e"><f>X</f><v>#NAME?</v></c>'),
@@ -213,6 +218,17 @@ OF_WORKBOOKS = [
              ods({'Hosts': ROWS})),
     replaced('copy it again', BOOK[:-30]),
     replaced('remove its password', compound_file('EncryptedPackage', b'secret')),
+    replaced('save a copy without the password', xls({'Hosts': ROWS}, record(0x2f)),
+             xls({'Hosts': ROWS})),
+    replaced('save the workbook as .xlsx', xls({'Hosts': ROWS}, record(0x06, bytes(22))),
+             *CALCULATED),
+    replaced('save it again as .xlsx', xls({'Hosts': ROWS}, record(0xfd, bytes(6) + b'\x63' * 4))),
+    replaced('save it as .xlsx', compound_file('PowerPoint Document', b'slides')),
+    replaced('save it as .xlsx or .ods', b'<?xml version="1.0"?><office:document/>'),
+    replaced('export its data as CSV', b'\x7fELF' + bytes(range(256)), CSV),
+    replaced('import the original table', b'\x89PNG\r\n'),
+    replaced('save it as plain text', b'{\\rtf1 ' + CSV + b'}', CSV),
+    replaced('omit the format', CSV, CSV)._replace(first_options='--format xlsx'),
     replaced('copy its table', archive({'word/document.xml': '<document/>'})),
     replaced('export it as an Excel workbook', archive({'Index/Document.iwa': ''})),
     replaced('import the spreadsheet', b'%PDF-1.7\n'),
@@ -223,6 +239,8 @@ OF_WORKBOOKS = [
 
 CYRILLIC = 'ip,description\n10.0.0.9,Сервер\n'.encode('windows-1251').decode('latin-1')
 OF_VALUES = [
+    Remedy('check the file and its format', '{"ip":"10.0.0.9"}\n', NINE, options='--format json',
+           first_options='--format netbox'),
     Remedy('remove the leading zeros', 'ip\n010.0.0.011\n', '"ip":"10.0.0.11"', ('01', '1')),
     Remedy('leave one of them out', 'cidr,mask\n10.1.0.0/24,255.255.0.0\n', NEW_NETWORK,
            ('255.*', '')),

@@ -85,7 +85,7 @@ base::Result<http::Response, std::string> ImportSource::perform(http::Request re
   const std::string* const location = response->header("Location");
   return base::fail(failure(request, *response, location != nullptr ? *location : "") +
                     ". Redirects are not followed, so that the secret reaches no other host: "
-                    "give the final URL");
+                    "give the part of the final URL before " + request.path);
 }
 
 std::string ImportSource::failure(const http::Request& request, const http::Response& response,
