@@ -2,12 +2,13 @@
 """Runs a mixed load on an instrumented binary, for scripts/build.sh --optimized.
 
 The compiler optimizes the code that this load uses most. The load therefore resembles what a busy
-cluster does: writes with and without idempotency keys, reads of both APIs, imports and a restart.
-All servers listen only on loopback.
+cluster does: writes with and without idempotency keys, random releases in many networks, reads of
+both APIs, imports and a restart. All servers listen only on loopback.
 """
 import argparse
 import concurrent.futures
 import os
+import random
 import sys
 import uuid
 from collections.abc import Callable
@@ -15,9 +16,11 @@ from collections.abc import Callable
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'e2e'))
 from harness import Client, Cluster, Environment, Node, check_equal  # noqa: E402
+from harness.random_hosts import NETWORKS, network_prefix, random_host  # noqa: E402
 
 CONNECTIONS = 32
-WRITES = 24_000
+WRITES = 16_000
+REPLACEMENTS = 12_000
 READS = 12_000
 TRANSACTIONS = 100
 PREFIXES = 60_000
@@ -35,11 +38,15 @@ def in_parallel(nodes: list[Node], count: int, send: Callable[[Client, int], Non
         list(pool.map(run, range(CONNECTIONS)))
 
 
+def random_key() -> dict[str, str]:
+    return {'Idempotency-Key': str(uuid.uuid4())}
+
+
 def write(client: Client, number: int) -> None:
     body: dict[str, object] = {'network_id': 'net-2' if number % 8 == 7 else 'net-1'}
     if number % 3 == 0:
         body.update(hostname=f'host-{number}.example.com', tags=['web'], metadata={'rack': 'r1'})
-    headers = {'Idempotency-Key': str(uuid.uuid4())} if number % 4 else {}
+    headers = random_key() if number % 4 else {}
     response = client.request('POST', '/allocations', body, headers)
     check_equal(response.status, 201, f'an allocation: {response!r}')
     path = f'/allocations/{response.json()["id"]}'
@@ -47,6 +54,27 @@ def write(client: Client, number: int) -> None:
         client.expect(200, 'PATCH', path, {'description': 'edited'})
     elif number % 10 == 5:
         client.expect(204, 'POST', f'{path}/release')
+
+
+def replace_hosts(leader: Node) -> None:
+    """Sends the load of `bench sustained`."""
+    generator = random.Random(1)
+    networks = [leader.post('/networks', {'cidr': f'{network_prefix(number)}.0/24'}).json()['id']
+                for number in range(NETWORKS)]
+    active: list[list[str]] = [[] for _ in range(CONNECTIONS)]
+
+    def replace(client: Client, number: int) -> None:
+        own = active[number % CONNECTIONS]
+        if number >= REPLACEMENTS // 4:
+            path = f'/allocations/{own.pop(generator.randrange(len(own)))}/release'
+            response = client.request('POST', path, None, random_key())
+            check_equal(response.status, 204, f'a release: {response!r}')
+        body = {'network_id': generator.choice(networks), **random_host(generator)}
+        response = client.request('POST', '/allocations', body, random_key())
+        check_equal(response.status, 201, f'an allocation: {response!r}')
+        own.append(response.json()['id'])
+
+    in_parallel([leader], REPLACEMENTS, replace)
 
 
 def read(client: Client, number: int) -> None:
@@ -104,6 +132,7 @@ def train(env: Environment) -> None:
         operations = [{'op': 'allocation.create', 'network_id': 'net-1'}] * 1000
         for _ in range(TRANSACTIONS):
             client.post('/transactions', {'operations': operations}, expect=200)
+    replace_hosts(leader)
     import_files(env, leader)
     in_parallel(cluster.nodes, READS, read)
     read_as_netbox(leader)

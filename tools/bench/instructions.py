@@ -20,6 +20,7 @@ from collections.abc import Callable
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent.parent / 'tests' / 'e2e'))
 from harness import Client, Environment, check_equal, free_port, wait_until  # noqa: E402
+from harness.random_hosts import NETWORKS, network_prefix, random_host  # noqa: E402
 
 RECORD = HERE / 'instructions.json'
 RISE_MAX = 0.05
@@ -28,6 +29,7 @@ FIELDS_RISE_MAX = 0.10
 ROUNDS = 3
 CONNECTIONS = 64
 REQUESTS = 32 * CONNECTIONS
+RELEASES = 4 * CONNECTIONS
 ROWS = 10_000
 SECONDS_MAX = 300
 # Callgrind slows the server down, so with the real clock, its time slices and timers would make the
@@ -52,6 +54,8 @@ class Server:
             f'--callgrind-out-file=profile{self.port}', f'--vgdb-prefix={env.path("vgdb")}',
             './ipam', 'server', '--address', f'127.0.0.1:{self.port}', '--db', database])
         self.client = Client(self.port, seconds_max=SECONDS_MAX)
+        self.connections = [http.client.HTTPConnection('127.0.0.1', self.port, timeout=SECONDS_MAX)
+                            for _ in range(CONNECTIONS)]
         wait_until('ipam is healthy', self.is_healthy, SECONDS_MAX)
 
     def is_healthy(self) -> bool:
@@ -84,15 +88,14 @@ class Server:
             rounds.append(self.take_counts(name))
         return min(rounds[1:], key=lambda counts: counts.total())
 
-    def send(self, connections: list[http.client.HTTPConnection], requests: list[Request],
-             status: int) -> None:
+    def send(self, requests: list[Request], status: int) -> None:
         """Pauses the server while a batch arrives, so that timing does not change the batches."""
-        for first in range(0, len(requests), len(connections)):
+        for first in range(0, len(requests), CONNECTIONS):
             self.process.popen.send_signal(signal.SIGSTOP)
-            for connection, request in zip(connections, requests[first:]):
+            for connection, request in zip(self.connections, requests[first:]):
                 connection.request(*request)
             self.process.popen.send_signal(signal.SIGCONT)
-            for connection in connections:
+            for connection in self.connections:
                 response = connection.getresponse()
                 check_equal(response.status, status, repr(response.read()))
 
@@ -101,30 +104,30 @@ def per_operation(counts: Counts, operations: int) -> Counts:
     return Counts({thread: round(count / operations) for thread, count in counts.items()})
 
 
+def keyed_post(path: str, body: bytes | None, keys: random.Random) -> Request:
+    return ('POST', f'/api/v1{path}', body,
+            {'Content-Type': 'application/json',
+             'Idempotency-Key': str(uuid.UUID(int=keys.getrandbits(128)))})
+
+
 def allocations(body: bytes, keys: random.Random) -> list[Request]:
-    return [('POST', '/api/v1/allocations', body,
-             {'Content-Type': 'application/json',
-              'Idempotency-Key': str(uuid.UUID(int=keys.getrandbits(128)))})
-            for _ in range(REQUESTS)]
+    return [keyed_post('/allocations', body, keys) for _ in range(REQUESTS)]
 
 
 def count_requests(env: Environment, profiles: str | None,
                    is_searched: bool = False) -> dict[str, Counts]:
     server = Server(env, 'requests', profiles)
     server.client.post('/networks', {'cidr': '10.0.0.0/8'})
-    connections = [http.client.HTTPConnection('127.0.0.1', server.port, timeout=SECONDS_MAX)
-                   for _ in range(CONNECTIONS)]
     keys = random.Random(1)
 
     def allocate(number: int) -> None:
-        server.send(connections,
-                    allocations(b'{"network_id":"net-1","hostname":"bench"}', keys), 201)
+        server.send(allocations(b'{"network_id":"net-1","hostname":"bench"}', keys), 201)
         if is_searched and number == 0:  # The first round is not counted.
             server.client.get('/search?q=nowhere')
 
     def look_up(_: int) -> None:
-        server.send(connections, [('GET', f'/api/v1/addresses/10.0.{n >> 8}.{n & 255}', None, {})
-                                  for n in range(1, REQUESTS + 1)], 200)
+        server.send([('GET', f'/api/v1/addresses/10.0.{n >> 8}.{n & 255}', None, {})
+                     for n in range(1, REQUESTS + 1)], 200)
 
     found = {name: per_operation(server.least_counts(name, work), REQUESTS)
              for name, work in (('allocation', allocate), ('lookup', look_up))}
@@ -143,14 +146,38 @@ def count_values(env: Environment, profiles: str | None, name: str) -> Counts:
         server.client.post('/custom-fields', {
             'key': key, 'kinds': ['allocation'], 'type': key[:-2], 'required': True,
             'choices': ['prod', 'staging', 'test'] if key.startswith('choice') else []})
-    connections = [http.client.HTTPConnection('127.0.0.1', server.port, timeout=SECONDS_MAX)
-                   for _ in range(CONNECTIONS)]
     body = json.dumps({'network_id': 'net-1', 'hostname': 'bench', 'metadata': values}).encode()
     keys = random.Random(1)
     counts = server.least_counts(
-        name, lambda _: server.send(connections, allocations(body, keys), 201))
+        name, lambda _: server.send(allocations(body, keys), 201))
     server.process.kill()
     return per_operation(counts, REQUESTS)
+
+
+def count_turnover(env: Environment, profiles: str | None) -> Counts:
+    """Counts the load of `bench sustained`, with one commit of state.db in each round."""
+    generator = random.Random(1)
+    networks = [f'{network_prefix(n)}.0/24' for n in range(NETWORKS)]
+    hosts = [f'{network_prefix(n % NETWORKS)}.{1 + n // NETWORKS},'
+             + ','.join(random_host(generator).values()) for n in range(ROWS)]
+    for lines in (['cidr', *networks], ['ip,hostname,mac,owner', *hosts]):
+        pathlib.Path(env.path('turnover.csv')).write_text('\n'.join(lines) + '\n')
+        env.ipam('import', 'turnover.csv', '--db', 'turnover', seconds_max=SECONDS_MAX)
+    server = Server(env, 'turnover', profiles)
+    active = generator.sample(range(1, ROWS + 1), ROWS)
+
+    def replace_hosts(_: int) -> None:
+        server.send([keyed_post(f'/allocations/alloc-{active.pop()}/release', None, generator)
+                     for _ in range(RELEASES)], 204)
+        bodies = [{'network_id': f'net-{generator.randint(1, NETWORKS)}', **random_host(generator)}
+                  for _ in range(RELEASES)]
+        server.send([keyed_post('/allocations', json.dumps(body).encode(), generator)
+                     for body in bodies], 201)
+        server.client.expect(200, 'POST', '/cluster/snapshot')
+
+    counts = server.least_counts('turnover', replace_hosts)
+    server.process.kill()
+    return per_operation(counts, 2 * RELEASES)
 
 
 def count_import(env: Environment, profiles: str | None) -> Counts:
@@ -191,6 +218,7 @@ def count(binary: str, profiles: str | None) -> dict[str, Counts]:
     try:
         return {**count_requests(env, profiles), 'imported row': count_import(env, profiles),
                 'loaded row': count_load(env, profiles),
+                'random write': count_turnover(env, profiles),
                 **{f'ten {name}': count_values(env, profiles, name) for name in ('keys', 'fields')}}
     except Exception:
         env.print_logs(print)
