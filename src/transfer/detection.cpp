@@ -176,7 +176,8 @@ std::string undecided_format(std::string_view text, const Candidates& candidates
   names = format_choices();
   names.erase(names.begin());
   return fmt::format("the format of the file was not recognized. If it is a table, add a header "
-                     "line with column names such as cidr, ip and hostname. Otherwise, {}: {}",
+                     "line with column names such as cidr, ip and hostname, and separate the "
+                     "columns with commas. Otherwise, {}: {}",
                      format_advice, one_of_names(names));
 }
 

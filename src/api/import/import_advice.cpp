@@ -59,7 +59,10 @@ std::string ImportAdvice::detail() const {
     return fmt::format("{} emptied cell{} ignored", count, count == 1 ? " is" : "s are");
   if (parameter == for_names)
     return fmt::format("no column gives a name to {} {}{}", count,
-                       value.ends_with("=name") ? "host" : "network", count == 1 ? "" : "s");
+                       value.ends_with("=name")     ? "host"
+                       : value.ends_with("=reason") ? "range"
+                                                    : "network",
+                       count == 1 ? "" : "s");
   return fmt::format("{} row{} a subnet that does not exist yet", count,
                      count == 1 ? " needs" : "s need");
 }
@@ -67,15 +70,17 @@ std::string ImportAdvice::detail() const {
 void NameAdvisor::add(const transfer::Row& row) {
   const auto* const host = std::get_if<transfer::AllocationRow>(&row.object);
   const auto* const network = std::get_if<transfer::NetworkRow>(&row.object);
-  if (host == nullptr && (network == nullptr || network->is_implied)) return;
+  const auto* const range = std::get_if<transfer::ReservationRow>(&row.object);
+  if (host == nullptr && range == nullptr && (network == nullptr || network->is_implied)) return;
   if (!transfer::revision_in(row.object).empty()) return;
-  const bool is_named = host != nullptr
-                            ? !host->hostname.empty() || !host->name.empty()
-                            : !network->description.empty() || network->metadata.contains("name");
-  Sheet& sheet = sheets_[{row.source, host != nullptr ? "name" : "description"}];
+  const auto& metadata = host ? host->metadata : range ? range->metadata : network->metadata;
+  const bool is_named = host    ? !host->hostname.empty() || !host->name.empty()
+                        : range ? !range->reason.empty()
+                                : !network->description.empty() || metadata.contains("name");
+  Sheet& sheet = sheets_[{row.source, host ? "name" : range ? "reason" : "description"}];
   ++sheet.count;
   sheet.has_names = sheet.has_names || is_named;
-  for (const auto& [key, value] : host != nullptr ? host->metadata : network->metadata) {
+  for (const auto& [key, value] : metadata) {
     if (sheet.columns.size() >= sampled_columns_max && !sheet.columns.contains(key)) continue;
     Column& column = sheet.columns[key];
     if (column.first == 0) column.first = sheet.count;
@@ -129,7 +134,9 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
       ImportAdvice& one = by_header[use.header];
       one.parameter = ImportAdvice::for_names;
       // Networks show a name too, so that field serves a heading that both kinds of table have.
-      if (!one.value.ends_with("=name")) one.value = fmt::format("{}={}", use.header, place.second);
+      // Likewise, a description becomes the reason of a range.
+      if (has_hosts || one.value.empty() || one.value.ends_with("=reason"))
+        one.value = fmt::format("{}={}", use.header, place.second);
       one.count += column.count;
     }
   }

@@ -159,6 +159,32 @@ ImportPlan::Refused refused_by_command(const ipam::Error& error, std::uint64_t r
   return {0, problem_of(error.code), detail_for_users(error)};
 }
 
+// Returns the range, if the row overlaps an earlier one and only one of them is a single address.
+template <class Kind>
+std::string range_around_host(const std::vector<transfer::Row>& rows, std::size_t index) {
+  const Kind* const own = index < rows.size() ? std::get_if<Kind>(&rows[index].object) : nullptr;
+  for (std::size_t i = 0; own != nullptr && i < index; ++i) {
+    const Kind* const other = std::get_if<Kind>(&rows[i].object);
+    if (other != nullptr && other->vrf == own->vrf && other->first <= own->last &&
+        own->first <= other->last && (own->first == own->last) != (other->first == other->last))
+      return fmt::format("{}-{}", ipam::to_string(std::min(own->first, other->first)),
+                         ipam::to_string(std::max(own->last, other->last)));
+  }
+  return {};
+}
+
+// Returns the remedy for a file that lists both a range and a host in it.
+std::string enclosing_range_remedy(const ipam::Error& error, const ImportPlan& plan) {
+  const std::size_t index = error.operation.value_or(plan.rows.size());
+  if (error.code == ipam::ErrorCode::reservation_overlaps &&
+      !range_around_host<transfer::ReservationRow>(plan.rows, index).empty())
+    return ". If the file's single addresses are hosts, map their column to ip instead";
+  const std::string range = range_around_host<transfer::AllocationRow>(plan.rows, index);
+  if (error.code != ipam::ErrorCode::address_in_use || range.empty()) return {};
+  return fmt::format(". If {} is a range for several hosts, enter \"reservation\" in a column "
+                     "\"Type\" of its row", range);
+}
+
 // Only the first row for a new object creates it. Later rows are compared with its values.
 std::vector<ImportChange> with_repeats_compared(const ImportedFile& file,
                                                 const ipam::ImportReport& report) {
@@ -324,7 +350,8 @@ std::optional<http::Response> check_strictly(const ipam::ImportReport& report,
 http::Response render_import(const ipam::Outcome& outcome, const ImportedFile& file) {
   if (const auto* error = std::get_if<ipam::Error>(&outcome)) {
     if (!error->operation) return problem(*error);
-    const ImportPlan::Refused row = refused_by_command(*error, file.plan.rows.size(), file.plan);
+    ImportPlan::Refused row = refused_by_command(*error, file.plan.rows.size(), file.plan);
+    row.detail += enclosing_range_remedy(*error, file.plan);
     return problem_with_file(row.problem, {{row.position, row.detail, row.source}}, file);
   }
   const auto* report = std::get_if<ipam::ImportReport>(&outcome);

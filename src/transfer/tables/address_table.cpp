@@ -136,6 +136,12 @@ void AddressTable::start(Findings& findings) {
   if (!is_skipped_) {
     report_columns(columns_, sample, findings);
     warn_if_incomplete(setting_.sheet_name, header_, findings);
+  } else {
+    // The user's mapping may be the reason for skipping the table, and it did find its column.
+    for (const ColumnUse& use : findings.options().columns)
+      for (const TableColumn& column : columns_)
+        if (folded_word(use.header) == folded_word(column.header))
+          findings.note_column({column.header, use.field});
   }
   read_title(findings);
   free_rows_ = FreeRows(columns_, sample_);
@@ -209,7 +215,7 @@ void AddressTable::read(const CsvRecord& row, Findings& findings) {
     if (std::ranges::any_of(row.cells, mentions_address))
       findings.warn(row.line, fmt::format("the table that begins at line {} was not imported, "
                                           "because no column was recognized as complete addresses: "
-                                          "map its columns to fields", header_.line));
+                                          "{}", header_.line, mapping_remedy(header_, row)));
     note_skipped_row(row, findings);
     return findings.ignore("row of a table without addresses");
   }

@@ -59,6 +59,16 @@ void note_skipped_row(const CsvRecord& row, Findings& findings) {
     findings.note_skipped(row.line, "a row that was not imported", cell);
 }
 
+std::string mapping_remedy(const CsvRecord& header, const CsvRecord& row) {
+  constexpr std::string_view remedy = "map its columns to fields";
+  for (std::size_t i = 0; i < std::min(header.cells.size(), row.cells.size()); ++i) {
+    if (header.cells[i].empty() || !is_address_kind(kind_of_cell(row.cells[i]))) continue;
+    return fmt::format("{0}. If it lists hosts, map {1:?} to ip. If it lists only subnets, map "
+                       "{1:?} to cidr", remedy, header.cells[i]);
+  }
+  return std::string(remedy);
+}
+
 void StrayAddresses::add_network(const ipam::Prefix& network) {
   if (networks_.size() >= remembered_networks_max) return;
   networks_.insert(network);

@@ -15,6 +15,8 @@ namespace transfer {
 
 // Passes all cells of a row that is not imported to the check for skipped addresses.
 void note_skipped_row(const CsvRecord& row, Findings& findings);
+// Returns how to import a skipped table, with the column in which this row has an address.
+std::string mapping_remedy(const CsvRecord& header, const CsvRecord& row);
 
 // Warns about addresses in columns that are not imported as addresses. Each column gets at most one
 // warning. SkippedAddresses would miss these addresses, because it checks only inside the file's

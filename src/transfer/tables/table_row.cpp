@@ -431,6 +431,16 @@ std::string host_bits_remedy(std::vector<Field>& fields) {
                      mentions[0].first);
 }
 
+// Returns whether the row's address is unreadable because of other text, as in "10.0.0.50+".
+bool has_text_in_address(std::vector<Field>& fields) {
+  const Field* cell = filled_field(fields, "ip");
+  if (cell == nullptr && filled_field(fields, "cidr") == nullptr)
+    cell = filled_field(fields, "range");
+  return cell != nullptr &&
+         cell->value.find_first_not_of("0123456789abcdefABCDEF.:/-") != std::string::npos &&
+         !read_interface(cell->value, "") && !read_range(cell->value, "");
+}
+
 // Passes the gateway in a host's row on to the server. Returns false if the cell has none.
 bool mark_host_gateway(const Field& cell, Reading& reading, std::uint64_t line,
                        Findings& findings) {
@@ -608,7 +618,11 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   const bool may_be_pool = may_be_untagged_pool(fields);
   const bool is_pool = may_be_pool && describes_dhcp_pool(fields);
   const std::string remedy = filled_field(fields, "ip") ? "" : host_bits_remedy(fields);
+  const bool has_text = has_text_in_address(fields);
   Reading reading = object_of(std::move(fields));
+  if (has_text && !reading.errors.empty())
+    reading.errors.front() += ". Write one address or one range (FIRST-LAST) in each row, and "
+                              "move other text to another column";
   for (std::string& error : reading.errors)
     if (error.find("host bits are set") != std::string::npos) error += remedy;
   field_cells_.normalize(reading, line, findings);
