@@ -61,8 +61,8 @@ class AgedCluster {
   // The round lasts until every node has committed its writes to state.db.
   void measure(const std::string& title, SustainedRounds& into) {
     const std::size_t leader = ipam_.leader();
-    std::vector<std::uint64_t> before;
-    for (std::size_t i = 0; i < ipam_.size(); ++i) before.push_back(ipam_.node(i).written_bytes());
+    std::vector<std::uint64_t> before(ipam_.size());
+    for (std::size_t i = 0; i < ipam_.size(); ++i) before[i] = ipam_.node(i).written_bytes();
     CpuMeter meter(ipam_, leader);
     meter.begin();
     LoadResult result = run_load(load_at(leader), keyed_);
