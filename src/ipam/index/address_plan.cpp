@@ -590,13 +590,16 @@ const LastHeld* AddressPlan::any_last_held(NetworkId id) const {
 }
 
 void AddressPlan::put_last_held(LastHeld held) {
-  if (last_held(held.network_id, held.owner) != nullptr)
-    remove_last_held(held.network_id, held.owner);
   const OwnerKey key(held.network_id, held.owner);
-  last_held_by_age_.emplace(held.revision, key);
-  last_held_.emplace(key, std::move(held));
-  if (journal_.is_open())
+  const auto [it, is_new] = last_held_.try_emplace(key);
+  if (!is_new) last_held_by_age_.erase({it->second.revision, key});
+  last_held_by_age_.emplace_hint(last_held_by_age_.end(), held.revision, key);
+  const LastHeld before = std::exchange(it->second, std::move(held));
+  if (!journal_.is_open()) return;
+  if (is_new)
     journal_.note([key](AddressPlan& plan) { plan.remove_last_held(key.first, key.second); });
+  else
+    journal_.note([before](AddressPlan& plan) { plan.put_last_held(before); });
 }
 
 void AddressPlan::remove_last_held(NetworkId id, const std::string& owner) {

@@ -40,6 +40,14 @@ std::uint64_t first_id_of_block(U128 entry) {
   return (low & ((std::uint64_t{1} << block_bits) - 1)) * ids_per_block;
 }
 
+// Returns whether the entry at `it` or the one before it has the term. Both are usually in the
+// processor's cache, unlike the term's first entry.
+template <class Tree>
+bool borders_on_term(const Tree& entries, typename Tree::Iterator it, Term term) {
+  return (it != entries.end() && is_posting_of(term, *it)) ||
+         (it != entries.begin() && is_posting_of(term, *--it));
+}
+
 }  // namespace
 
 Term::Term(Space space, std::string_view first, std::string_view second) {
@@ -133,11 +141,12 @@ U128 TermIndex::KeyOf::operator()(U128 entry) const { return entry >> ids_per_bl
 
 bool TermIndex::add(Term term, std::uint64_t id) {
   const U128 key = posting_key(term, id);
-  if (const U128 entry = entries_.find(key)) {
-    entries_.replace(entry | posting_bit(id));
+  const auto it = entries_.lower_bound(key);
+  if (it != entries_.end() && KeyOf()(*it) == key) {
+    entries_.replace(*it | posting_bit(id));
     return false;
   }
-  const bool is_first = first(term) == 0;
+  const bool is_first = !borders_on_term(entries_, it, term);
   entries_.insert(key << ids_per_block | posting_bit(id));
   return is_first;
 }
@@ -151,7 +160,7 @@ bool TermIndex::remove(Term term, std::uint64_t id) {
     return false;
   }
   entries_.erase(key);
-  return first(term) == 0;
+  return !borders_on_term(entries_, entries_.lower_bound(key), term);
 }
 
 void TermIndex::begin_batch() { batch_.resize(std::size_t{1} << bucket_bits); }
