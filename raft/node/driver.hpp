@@ -192,6 +192,7 @@ class Driver {
   void on_not_sent(const Message& message);
   // The state of the host is durable up to here: the log before it may be cut.
   void on_state_durable(Index index) { state_durable_ = std::max(state_durable_, index); }
+  void on_state_progress(Index index) { storage_watch_.on_state_progress(index); }
   // Cuts the log up to there now, however few entries it has: an operator wants the room. What a
   // follower that is heard still waits for stays, so that it needs no snapshot for that.
   void cut_log();

@@ -93,6 +93,9 @@ class Proposer {
   virtual std::optional<ProposalId> propose(base::SharedBytes command) = 0;
   // The host's state is durable up to here.
   virtual void on_state_durable(Index index) = 0;
+  // Reports that the storage of the state has kept up to this index, but postpones its sync on
+  // purpose. That wait does not count as a stall, and the log keeps the entries.
+  virtual void on_state_progress(Index /*index*/) {}
   virtual const RaftCore& core() const = 0;
   virtual bool stopping() const = 0;
   // Replicated time: the date that a command would get now, as far as this node knows.

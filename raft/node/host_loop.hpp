@@ -56,6 +56,7 @@ class HostLoop {
   void on_recovery_report(RecoveryReport report) { driver_.on_recovery_report(report); }
   void on_disk_low(bool low) { driver_.on_disk_low(low); }
   void on_state_durable(Index index) { driver_.on_state_durable(index); }
+  void on_state_progress(Index index) { driver_.on_state_progress(index); }
   // See Driver.
   void cut_log();
   // Answers whoever waits.

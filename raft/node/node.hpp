@@ -77,6 +77,7 @@ class Node : public Proposer, private HostLoop::Shell {
   // REQUIRES: `data` is not null.
   void broadcast(const base::SharedBytes& data, std::uint32_t command_version_min = 0);
   void on_state_durable(Index index) override { loop_.on_state_durable(index); }
+  void on_state_progress(Index index) override { loop_.on_state_progress(index); }
   // Cuts the log up to what the host's state holds durably; see Driver.
   void cut_log() { loop_.cut_log(); }
   void send_overdue_heartbeats() override;

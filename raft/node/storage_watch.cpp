@@ -36,7 +36,7 @@ void StorageWatch::tick(const HostState& state, std::vector<Message>& messages) 
 }
 
 void StorageWatch::measure(const HostState& state) {
-  if (std::max(state.durable, loaded_) >= timed_) {
+  if (std::max(state.durable, progress_) >= timed_) {
     timed_ = state.applied;
     timed_since_tick_ = now_ticks_;
     timed_during_snapshot_ = state.has_snapshot_to_send;

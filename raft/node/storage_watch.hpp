@@ -36,10 +36,11 @@ class StorageWatch {
   // `core` must outlive this object. The entries that it has applied so far are assumed to be
   // durable.
   StorageWatch(const RaftCore& core, const Limits& limits)
-      : core_(core), limits_(limits), loaded_(core.applied()) {}
+      : core_(core), limits_(limits), progress_(core.applied()) {}
 
   void on_write_begun() { write_began_tick_ = now_ticks_; }
   void on_write_done() { write_began_tick_.reset(); }
+  void on_state_progress(Index index) { progress_ = index; }
   // Measures the current delays. If a report is due, appends a message for each other member to
   // `messages`.
   void tick(const HostState& state, std::vector<Message>& messages);
@@ -80,7 +81,7 @@ class StorageWatch {
 
   const RaftCore& core_;
   const Limits limits_;
-  const Index loaded_;
+  Index progress_;  // The host has loaded or written its state up to here.
   std::uint64_t now_ticks_ = 0;
 
   std::optional<std::uint64_t> write_began_tick_;

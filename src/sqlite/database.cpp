@@ -48,7 +48,9 @@ void make_durable(FileSystem& files, const fs::path& path) {
   const fs::path log = with_suffix(path, "-wal");
   if (files.exists(log)) {
     const std::unique_ptr<File> file = files.open(log, FileMode::write);
-    file->write_at(0, file->read_at(0, file->size()));
+    constexpr std::size_t piece_bytes = 4 << 20;
+    for (std::uint64_t at = 0, size = file->size(); at < size; at += piece_bytes)
+      file->write_at(at, file->read_at(at, std::min<std::uint64_t>(piece_bytes, size - at)));
     file->sync();
   }
   files.sync_directory(path.parent_path());
@@ -95,7 +97,8 @@ std::string set_up(Connection& connection, const fs::path& path, const Format& f
                                                       : "PRAGMA synchronous=FULL");
   // No PRAGMA wal_autocheckpoint: it would take the place of the hook that counts the log's pages,
   // as the hook takes the place of what checkpoints by itself.
-  connection.execute("PRAGMA cache_size=-16384; PRAGMA journal_size_limit=67108864");
+  connection.execute(
+      fmt::format("PRAGMA cache_size={}; PRAGMA journal_size_limit=67108864", usual_cache_pages));
   if (check == Check::later) return {};
   const std::string found = check_structure(connection);
   if (found != "ok") return describe_damage(path, format, fmt::format("is damaged ({})", found));

@@ -13,6 +13,9 @@
 
 namespace sqlite {
 
+// The page cache of a newly opened file.
+inline constexpr int usual_cache_pages = 4000;  // 16 MiB
+
 // What kind of file it must be.
 struct Format {
   std::string_view kind;             // for texts: "Raft log"

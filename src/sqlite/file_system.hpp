@@ -53,6 +53,12 @@ struct Tuning {
   int backup_pages_per_step = 256;  // 1 MiB: a few milliseconds
   // Like wal_pages_max, but for raft.db, where each checkpoint delays a write.
   int raft_wal_pages_max = 1024;  // 4 MiB
+  // A transaction of state.db stays open while this many changes arrive in each commit_delay.
+  std::size_t busy_changes_min = 100;
+  // The page cache of such a transaction. Further changed pages spill into the write-ahead log.
+  int busy_cache_pages = 12'288;  // 48 MiB
+  // Up to this size, its changes stay in memory, so that a query can run inside it.
+  std::size_t repeatable_changes_max = 20'000;
 };
 
 // Of a disk.

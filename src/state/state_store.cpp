@@ -103,6 +103,12 @@ void StateStore::on_durable(std::function<void(std::uint64_t)> listener) {
   });
 }
 
+void StateStore::on_progress(std::function<void(std::uint64_t)> listener) {
+  implementation_->push([listener = std::move(listener)](Worker& worker) {
+    worker.set_progress_listener(listener);
+  });
+}
+
 void StateStore::on_problems(ProblemListeners listeners) {
   implementation_->push([listeners = std::move(listeners)](Worker& worker) {
     worker.set_problem_listeners(listeners);

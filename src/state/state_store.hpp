@@ -83,7 +83,7 @@ class StateStore {
   // those that carry a Result or a bool get the failure, the others are not called any more.
 
   // Queues what one entry changed, in the order of the log, each once. on_durable() says when it is
-  // on disk: up to commit_delay (250 ms) later, unless flush() hurries it.
+  // on disk: 250 ms later, or some seconds under load (worker.hpp), unless flush() hurries it.
   // `position` is as of this entry (its configuration is empty where it did not change).
   void append(const ipam::Counters& counters, Position position, ipam::SharedChanges changes);
   // Entries and their changes that the thread has not yet taken up; the node refuses proposals
@@ -97,6 +97,8 @@ class StateStore {
   void flush(std::function<void(Flushed index)> done);
   // Called (posted) after each commit with the durable index.
   void on_durable(std::function<void(std::uint64_t index)> listener);
+  // Called (posted) with the last written index whenever a commit is postponed.
+  void on_progress(std::function<void(std::uint64_t index)> listener);
 
   void on_problems(ProblemListeners listeners);
   // From now on, the store checks every second that its files are in place, and slowly verifies all

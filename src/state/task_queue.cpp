@@ -56,12 +56,14 @@ void ThreadQueue::run() {
   ::pthread_setname_np(::pthread_self(), "state.db");  // as `top -H` and the bench show it
   std::deque<Worker::Task> tasks;
   while (take_tasks(tasks)) {
+    // Under a heavy load, yielding would only empty the processor's caches.
+    const bool is_light = queued_changes_ < changes_per_wake;
     for (std::size_t performed = 0; Worker::Task& task : tasks) {
       const std::size_t taken = weight(task);
       worker_->perform(std::move(task), begin_step());
       queued_changes_ -= taken;
       if (taken == 0) --queued_jobs_;
-      if (++performed % tasks_per_yield == 0) yield_unless_awaited();
+      if (is_light && ++performed % tasks_per_yield == 0) yield_unless_awaited();
     }
     tasks.clear();
     worker_->advance(begin_step());
@@ -78,7 +80,7 @@ void ThreadQueue::yield_unless_awaited() const {
 
 Moment ThreadQueue::begin_step() {
   const Moment now = std::chrono::steady_clock::now();
-  step_began_.store(now, std::memory_order_relaxed);
+  step_began_.store(now + worker_->commit_allowance(), std::memory_order_relaxed);
   return now;
 }
 

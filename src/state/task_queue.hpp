@@ -27,8 +27,8 @@ class TaskQueue {
 };
 
 // Entries and changes that wait while the thread sleeps until a commit is due: waking it for each
-// entry costs more than writing it. Few enough to be written in a millisecond or two.
-inline constexpr std::size_t changes_per_wake = 512;
+// entry costs more than writing it. A query waits until they are written.
+inline constexpr std::size_t changes_per_wake = 2048;
 
 class ThreadQueue : public TaskQueue {
  public:

@@ -84,8 +84,9 @@ void Worker::perform(Task task, Moment now) {
 
 void Worker::perform_one(Append append, Moment now) {
   or_poison([&] {
-    if (!database_->in_transaction()) commit_deadline_ = now + commit_delay;
+    time_new_transaction();
     open_changes_ += 1 + append.changes->size();
+    recent_changes_ += 1 + append.changes->size();
     changes_since_forget_ += append.changes->size();
     const std::int32_t format = database_->format();
     if (append.counters.audit_cut.id != database_->counters().audit_cut.id) {
@@ -99,11 +100,12 @@ void Worker::perform_one(Append append, Moment now) {
       forget_due_ = now;
     }
     uncommitted_.push_back(std::move(append));
+    if (!is_repeatable()) uncommitted_.clear();
     if (NODE_MUTANT(durable_before_commit) && durable_listener_)
       post_([listener = durable_listener_, index = database_->position().index] {
         listener(index);
       });
-    if (open_changes_ >= changes_per_commit_max) commit();
+    if (recent_changes_ >= changes_per_delay_max) commit_or_postpone();
   });
 }
 
@@ -112,10 +114,33 @@ void Worker::perform_one(Job job, Moment) {
   if (!poison_.empty() && job.failed) job.failed(*this, poison_);
 }
 
+void Worker::time_new_transaction() {
+  if (database_->in_transaction()) return;
+  transaction_began_ = now_;
+  commit_deadline_ = now_ + commit_delay;
+}
+
 void Worker::commit_if_due(Moment now) {
   if (!database_->in_transaction()) return;
   // A step of a copy needs a committed database; otherwise more may come to share the fsync.
-  if (!copies_.empty() || now >= commit_deadline_) commit();
+  if (!copies_.empty()) return commit();
+  if (now >= commit_deadline_) commit_or_postpone();
+}
+
+void Worker::commit_or_postpone() {
+  const sqlite::Tuning tuning = files_.tuning();
+  if (recent_changes_ < tuning.busy_changes_min) {
+    commit();
+    return database_->resize_cache(sqlite::usual_cache_pages);
+  }
+  if (open_changes_ >= changes_per_commit_max ||
+      now_ >= transaction_began_ + transaction_time_max || !has_room(busy_transaction_bytes))
+    return commit();
+  database_->resize_cache(tuning.busy_cache_pages);
+  recent_changes_ = 0;
+  ++postponements_;
+  commit_deadline_ = now_ + commit_delay;
+  if (progress_listener_) deliver(progress_listener_, database_->position().index);
 }
 
 bool Worker::has_upkeep() const {
@@ -128,7 +153,7 @@ void Worker::forget_if_due(Moment now) {
   const ipam::TimeMs oldest = history_retention_ > 0 ? database_->now() - history_retention_ : 0;
   const std::size_t rows = std::clamp(std::exchange(changes_since_forget_, 0), forget_rows_max,
                                       forget_rows_under_load_max);
-  if (!database_->in_transaction()) commit_deadline_ = now + commit_delay;
+  time_new_transaction();
   bool has_more = (oldest > 0 || has_cut_rows_) && database_->forget_history(oldest, rows);
   has_more = (has_cut_rows_ && database_->forget_audit(rows)) || has_more;
   has_cut_rows_ = has_cut_rows_ && has_more;
@@ -140,7 +165,7 @@ void Worker::commit() {
   if (!database_->in_transaction()) return;
   database_->commit();
   uncommitted_.clear();
-  open_changes_ = 0;
+  open_changes_ = recent_changes_ = 0;
   if (durable_listener_)
     post_([listener = durable_listener_, index = database_->position().index] { listener(index); });
   database_->checkpoint_if_large();

@@ -23,8 +23,17 @@ namespace state {
 // which clients wait for, and a page that many entries change is written once. What is lost in a
 // crash is applied again from the log.
 inline constexpr std::chrono::milliseconds commit_delay{250};
-// Bounds a transaction, and so the write-ahead log and the length of a commit.
-inline constexpr std::size_t changes_per_commit_max = 20'000;
+// A commit is also due after this many changes.
+inline constexpr std::size_t changes_per_delay_max = 20'000;
+// Under load, a due commit is postponed up to these limits, because random releases change most
+// pages of the indexes again and again. They bound the write-ahead log, the length of a commit and
+// the replay after a crash.
+inline constexpr std::chrono::seconds transaction_time_max{10};
+inline constexpr std::size_t changes_per_commit_max = 200'000;
+// This part of a commit's time does not count as a stall.
+inline constexpr std::chrono::microseconds commit_time_per_change{20};
+// The disk must have this much room for the write-ahead log of such a transaction.
+inline constexpr std::uint64_t busy_transaction_bytes = 512 << 20;
 
 // How often what is too old is looked for, and how much of it goes in one step, of some
 // milliseconds; the next step waits, so that appends and queries have most of the time.
@@ -78,6 +87,10 @@ class Worker {
   bool has_open_transaction() const {
     return database_ && poison_.empty() && database_->in_transaction();
   }
+  // Returns how much longer than usual the next step may take, because it may be a large commit.
+  Moment::duration commit_allowance() const {
+    return commit_time_per_change * static_cast<std::int64_t>(open_changes_);
+  }
   // The end: commits, gives up the copies that are being made, and deletes the backups.
   void finish();
 
@@ -95,6 +108,9 @@ class Worker {
   void commit();
   void set_durable_listener(std::function<void(std::uint64_t)> listener) {
     durable_listener_ = std::move(listener);
+  }
+  void set_progress_listener(std::function<void(std::uint64_t)> listener) {
+    progress_listener_ = std::move(listener);
   }
   void set_problem_listeners(ProblemListeners listeners) { listeners_ = std::move(listeners); }
   void watch_files(const WatchSchedule& schedule);
@@ -120,7 +136,9 @@ class Worker {
  private:
   void perform_one(Append append, Moment now);
   void perform_one(Job job, Moment now);
+  void time_new_transaction();
   void commit_if_due(Moment now);
+  void commit_or_postpone();
   bool has_upkeep() const;
   void forget_if_due(Moment now);
   bool index_older_entries();
@@ -129,11 +147,13 @@ class Worker {
 
   void set_damage(std::string what);
   void survive_damage(const std::runtime_error& error);
+  bool is_repeatable() const;
+  void prepare_to_read();
   void repeat_transaction();
   void open_database();
   void watch_if_due();
   void poll_structure_check(bool is_closing);
-  void continue_scan();
+  void scan_if_due();
 
   void begin_verification();
   void verify_without_copy();
@@ -169,11 +189,14 @@ class Worker {
   const Migrations migrations_;
 
   std::unique_ptr<Database> database_;
-  std::function<void(std::uint64_t)> durable_listener_;
+  std::function<void(std::uint64_t)> durable_listener_, progress_listener_;
   std::string poison_;  // why nothing works any more
   Moment now_;          // The time of the current task or advance().
-  std::vector<Append> uncommitted_;  // The open transaction, for repeat_transaction().
+  std::vector<Append> uncommitted_;  // The open transaction, while is_repeatable().
   std::size_t open_changes_ = 0;
+  std::size_t recent_changes_ = 0;  // These have arrived since the deadline was set.
+  std::size_t postponements_ = 0;   // These have happened since the last step of the scan.
+  Moment transaction_began_;
   Moment commit_deadline_;
   ipam::TimeMs history_retention_ = 0;
   Moment forget_due_;

@@ -21,7 +21,7 @@ base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::History
   // The counts come from unverified rows, whereas a walk verifies what it counts.
   if (is_damaged_ && std::holds_alternative<ipam::HostCountsQuery>(query))
     return ipam::HistoryAnswer(ipam::HostCountsAt());
-  database_->flush();  // This is outside the try block, because a failed write must stop the store.
+  prepare_to_read();
   try {
     ipam::HistoryAnswer answer = database_->query(query);
     if (const auto* verified = std::get_if<ipam::Verification>(&answer))
@@ -42,7 +42,7 @@ base::Result<ipam::HistoryAnswer, std::string> Worker::query(const ipam::History
 // be indexed.
 bool Worker::index_older_entries() {
   if (!database_->has_unindexed_entries() || is_damaged_) return false;
-  database_->flush();
+  prepare_to_read();
   try {
     database_->index_older_entries(forget_rows_max);
     return database_->has_unindexed_entries();
@@ -51,6 +51,17 @@ bool Worker::index_older_entries() {
     survive_damage(error);
     return false;
   }
+}
+
+bool Worker::is_repeatable() const {
+  return open_changes_ <= files_.tuning().repeatable_changes_max;
+}
+
+// Call this before a read that may find damage, and outside its try block, because a failed write
+// must stop the store.
+void Worker::prepare_to_read() {
+  if (!is_repeatable()) commit();
+  database_->flush();
 }
 
 void Worker::survive_damage(const std::runtime_error& error) {
@@ -63,6 +74,7 @@ void Worker::survive_damage(const std::runtime_error& error) {
 // transaction in which any statement has read a malformed page.
 void Worker::repeat_transaction() {
   if (!database_->in_transaction()) return;
+  ASSERT(is_repeatable());
   fail_copies("state.db is damaged");
   database_->check_files();
   database_.reset();
@@ -95,8 +107,7 @@ void Worker::watch_if_due() {
     if (now_ >= structure_due_) database_->begin_structure_check();
     watch_due_ = now_ + file_check_interval;
   }
-  // The scan runs between transactions, so a malformed page cannot prevent a commit.
-  if (now_ >= scan_due_ && !database_->in_transaction()) continue_scan();
+  scan_if_due();
 }
 
 void Worker::poll_structure_check(bool is_closing) {
@@ -108,7 +119,13 @@ void Worker::poll_structure_check(bool is_closing) {
   }
 }
 
-void Worker::continue_scan() {
+// The scan runs between transactions, so a malformed page cannot prevent a commit. It makes up for
+// the steps that a long transaction has displaced.
+void Worker::scan_if_due() {
+  if (database_->in_transaction()) return;
+  const std::size_t steps = std::min<std::size_t>(1 + std::exchange(postponements_, 0),
+                                                  transaction_time_max / commit_delay);
+  if (now_ < scan_due_) return;
   if (!scan_) {
     scan_.emplace(database_->schema().tables);
     next_scan_ = now_ + schedule_->scan_interval;
@@ -116,7 +133,8 @@ void Worker::continue_scan() {
   }
   scan_due_ = now_ + schedule_->step_delay;
   try {
-    if (!scan_->step(database_->connection(), scan_rows_per_step, database_->counters().audit_cut))
+    if (!scan_->step(database_->connection(), steps * scan_rows_per_step,
+                     database_->counters().audit_cut))
       return;
     check_audit_end(*scan_, database_->counters());
   } catch (const std::runtime_error& error) {

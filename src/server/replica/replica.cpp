@@ -93,6 +93,10 @@ Replica::Replica(base::Logger& logger, const NodeSpec& spec, std::uint64_t origi
     if (index >= migration_index_) migration_index_ = 0;
     if (node_ != nullptr) node_->on_state_durable(raft::Index(index));
   });
+  store_->on_progress([this](std::uint64_t index) {
+    store_waits_.note_progress();
+    if (node_ != nullptr) node_->on_state_progress(raft::Index(index));
+  });
   state::ProblemListeners listeners;
   listeners.on_damage = [this](const std::string& what) {
     set_problem(state_damage_, what.empty() ? what : explain_state_damage(spec_, what));

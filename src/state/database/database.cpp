@@ -155,6 +155,7 @@ void Database::prepare_statements() {
   delete_network_ = connection_.prepare("DELETE FROM networks WHERE id=?");
   put_quarantine_ = connection_.prepare(put_quarantine_sql);
   put_last_held_ = connection_.prepare(put_last_held_sql);
+  update_last_held_ = connection_.prepare(update_last_held_sql);
   delete_last_held_ =
       connection_.prepare("DELETE FROM last_held WHERE network_id=? AND owner=?");
   put_reservation_ = connection_.prepare(put_reservation_sql);
@@ -164,6 +165,7 @@ void Database::prepare_statements() {
       connection_.prepare("DELETE FROM quarantines WHERE network_id=? AND ip=?");
   delete_quarantines_of_ = connection_.prepare("DELETE FROM quarantines WHERE network_id=?");
   update_allocation_ = connection_.prepare(update_allocation_sql);
+  move_allocation_ = connection_.prepare(move_allocation_sql);
   put_outcome_ = connection_.prepare(put_outcome_sql);
   delete_outcome_ = connection_.prepare("DELETE FROM idempotency WHERE key=?");
   put_token_ = connection_.prepare(put_token_sql);
@@ -426,6 +428,7 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    delete_network_.run(deleted.id.value());
                    delete_quarantines_of_.run(deleted.id.value());
                    delete_last_held_of_.run(deleted.id.value());
+                   count_rows(RowCounts::Table::last_held, -connection_.changes());
                    if (discovery_) discovery_->erase(deleted.id);
                  },
                  [&](const ipam::AllocationPut& put_) {
@@ -434,9 +437,7 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    new_allocations_.flush_around(allocation.id.value());
                    keep(allocation_versions_, allocation.id, counters_.next_allocation,
                         allocation.network_id);
-                   past_hosts_.note(allocation, revision,
-                                    allocation.id.value() <= last_allocation_);
-                   write_allocation(allocation);
+                   write_allocation(allocation, revision);
                    if (!is_new || allocation.status == ipam::AllocationStatus::allocated) return;
                    new_allocations_.flush_around(allocation.id.value());
                    allocation_versions_.note_brief(allocation.id.value(), revision);
@@ -450,9 +451,10 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                  [&](const ipam::QuarantineEnded& ended) {
                    delete_quarantine_.run(ended.network_id.value(), ipam::to_string(ended.first));
                  },
-                 [&](const ipam::LastHeldPut& put_) { put(put_last_held_, put_.held); },
+                 [&](const ipam::LastHeldPut& put_) { write_last_held(put_.held); },
                  [&](const ipam::LastHeldForgotten& gone) {
                    delete_last_held_.run(gone.network_id.value(), gone.owner);
+                   count_rows(RowCounts::Table::last_held, -connection_.changes());
                  },
                  [&](const ipam::ReservationPut& put_) {
                    if (catalog_)
@@ -474,9 +476,13 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
                    observations_.value().write(put_.observation);
                  },
                  [&](const ipam::ObservationsDeleted& gone) { observations_.value().erase(gone); },
-                 [&](const ipam::DeparturePut& put_) { discovery_.value().write(put_.departure); },
+                 [&](const ipam::DeparturePut& put_) {
+                   discovery_.value().write(put_.departure);
+                   count_rows(RowCounts::Table::departures, 1);
+                 },
                  [&](const ipam::DepartureForgotten& gone) {
                    discovery_.value().erase(gone.departure);
+                   count_rows(RowCounts::Table::departures, -connection_.changes());
                  },
                  [&](const ipam::PoolUsePut& put_) { discovery_.value().write(put_.use); },
                  [&](const ipam::TokenPut& put_) {
@@ -499,6 +505,17 @@ void Database::write(const ipam::Change& change, std::uint64_t revision) {
              change);
 }
 
+void Database::count_rows(RowCounts::Table table, std::int64_t rows) {
+  if (row_counts_) row_counts_->add(table, rows);
+}
+
+void Database::write_last_held(const ipam::LastHeld& held) {
+  put(update_last_held_, held);
+  if (connection_.changes() == 1) return;
+  put(put_last_held_, held);
+  count_rows(RowCounts::Table::last_held, 1);
+}
+
 // Where it may wait to be written, its writer was flushed.
 void Database::write_network(const ipam::Network& network) {
   const std::uint64_t id = network.id.value();
@@ -507,10 +524,16 @@ void Database::write_network(const ipam::Network& network) {
   last_network_ = id;
 }
 
-void Database::write_allocation(const ipam::Allocation& allocation) {
+void Database::write_allocation(const ipam::Allocation& allocation, std::uint64_t revision) {
   const std::uint64_t id = allocation.id.value();
-  if (row_counts_) row_counts_->note(allocation, id <= last_allocation_);
+  const auto before = id <= last_allocation_ ? past_hosts_.stored_head(id) : std::nullopt;
+  past_hosts_.note(allocation, revision, before);
+  if (before && before->is_active) count_rows(RowCounts::Table::allocations, -1);
+  if (allocation.status == ipam::AllocationStatus::allocated)
+    count_rows(RowCounts::Table::allocations, 1);
   if (id <= last_allocation_) {
+    if (!before || before->network != allocation.network_id.value())
+      move_allocation_.run(id, allocation.network_id.value());
     put(update_allocation_, allocation);
     if (connection_.changes() == 1) return;
     // A key below the greatest has to be written alone (row_writer.hpp).
@@ -533,6 +556,7 @@ void Database::commit() {
   flush();
   if (keys_) keys_->flush();
   if (audit_) audit_->flush();
+  past_hosts_.flush();
   if (catalog_) catalog_->write_meta(counters_);
   if (grants_) grants_->write_meta(counters_);
   if (row_counts_) row_counts_->flush();
@@ -556,6 +580,11 @@ void Database::check_files() { guard_->check(); }
 void Database::checkpoint_if_large() {
   if (structure_check_) return;
   if (connection_.wal_pages() >= files_.tuning().wal_pages_max) guard_->checkpoint();
+}
+
+void Database::resize_cache(int pages) {
+  if (std::exchange(cache_pages_, pages) != pages)
+    connection_.execute(fmt::format("PRAGMA cache_size={}", pages));
 }
 
 void Database::seal() {

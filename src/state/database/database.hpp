@@ -100,6 +100,7 @@ class Database {
   // commit() also checks that the files are in place.
   void check_files();
   void checkpoint_if_large();
+  void resize_cache(int pages);
   // Folds and removes the write-ahead log, so that the one file is the whole database. The last
   // thing to be done with it. REQUIRES: no open transaction.
   void seal();
@@ -121,8 +122,10 @@ class Database {
   template <class Object>
   ipam::PieceAt<Object> piece_at(const ipam::AtQuery<Object>& query);
   void write(const ipam::Change& change, std::uint64_t revision);
+  void count_rows(RowCounts::Table table, std::int64_t rows);
+  void write_last_held(const ipam::LastHeld& held);
   void write_network(const ipam::Network& network);
-  void write_allocation(const ipam::Allocation& allocation);
+  void write_allocation(const ipam::Allocation& allocation, std::uint64_t revision);
 
   sqlite::FileSystem& files_;
   std::filesystem::path path_;
@@ -147,7 +150,7 @@ class Database {
   sqlite::Statement begin_, commit_, put_vrf_, delete_vrf_, put_network_, delete_network_,
       put_quarantine_, delete_quarantine_, delete_quarantines_of_, put_last_held_,
       delete_last_held_, delete_last_held_of_, put_reservation_, delete_reservation_,
-      update_allocation_,
+      update_allocation_, move_allocation_, update_last_held_,
       put_outcome_, delete_outcome_, put_token_, delete_token_,
       update_meta_, select_allocation_,
       select_cover_, select_cover_from_;
@@ -155,6 +158,7 @@ class Database {
   ipam::Counters counters_;
   std::uint64_t last_network_ = 0, last_allocation_ = 0;  // those with higher ids are new
   ipam::Revision oldest_known_;  // what was there is known from this revision on
+  int cache_pages_ = sqlite::usual_cache_pages;
   bool in_transaction_ = false;
   bool is_structure_unchecked_ = false;
   bool has_changes_ = false;  // since the file was opened

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <span>
 
 #include "base/assert.hpp"
 #include "ipam/model/digest.hpp"
@@ -82,22 +83,19 @@ AuditPlaces::AuditPlaces(sqlite::Connection& connection)
       delete_(connection.prepare("DELETE FROM audit_places WHERE block < ?")) {}
 
 void AuditPlaces::add(ipam::AuditId entry, const AuditKey& place) {
-  if (const std::uint64_t block = entry.value() / AuditBlock::size; block != block_) {
-    flush();
-    block_ = block;
-  }
-  const auto known = std::find_if(waiting_.rbegin(), waiting_.rend(),
-                                  [&place](const auto& one) { return one.first == place; });
-  std::uint64_t& bits =
-      known != waiting_.rend() ? known->second : waiting_.emplace_back(place, 0).second;
-  bits |= std::uint64_t{1} << (entry.value() % AuditBlock::size);
+  const std::uint64_t block = entry.value() / AuditBlock::size;
+  if (waiting_.empty() || waiting_.back().block != block) block_begin_ = waiting_.size();
+  const auto rows = std::span(waiting_).subspan(block_begin_);
+  const auto known = std::ranges::find(rows, place, &WaitingRow::place);
+  WaitingRow& row = known != rows.end() ? *known : waiting_.emplace_back(WaitingRow{place, block});
+  row.bits |= std::uint64_t{1} << (entry.value() % AuditBlock::size);
 }
 
-// Returns the stored bitmap of `place` for the current block of audit entries. If the row is
+// Returns the stored bitmap of `place` for one block of audit entries. If the row is
 // damaged, all bits are set. That is safe because searches tolerate false matches.
-std::uint64_t AuditPlaces::stored_bits(const AuditKey& place) {
+std::uint64_t AuditPlaces::stored_bits(const AuditKey& place, std::uint64_t block) {
   std::uint64_t bits = 0;
-  select_.start(place.kind, place.value, place.network_id, block_, block_);
+  select_.start(place.kind, place.value, place.network_id, block, block);
   try {
     if (select_.step()) {
       check_row("audit_places", select_, place_checksum_column);
@@ -112,16 +110,22 @@ std::uint64_t AuditPlaces::stored_bits(const AuditKey& place) {
 
 // Most rows are new. Inserting them is cheaper than REPLACE, which needs a statement journal.
 void AuditPlaces::flush() {
-  for (const auto& [place, bits] : waiting_) {
-    put_row(insert_, "audit_places", place.kind, place.value, place.network_id, block_, bits);
+  std::ranges::sort(waiting_);
+  for (const auto& [place, block, bits] : waiting_) {
+    put_row(insert_, "audit_places", place.kind, place.value, place.network_id, block, bits);
     if (connection_.changes() == 0)
-      put_row(replace_, "audit_places", place.kind, place.value, place.network_id, block_,
-              bits | stored_bits(place));
+      put_row(replace_, "audit_places", place.kind, place.value, place.network_id, block,
+              bits | stored_bits(place, block));
   }
   waiting_.clear();
 }
 
-void AuditPlaces::forget_before(std::uint64_t entry) { delete_.run(entry / AuditBlock::size); }
+void AuditPlaces::forget_before(std::uint64_t entry) {
+  const std::uint64_t end = entry / AuditBlock::size;
+  if (std::ranges::any_of(waiting_, [end](const WaitingRow& row) { return row.block < end; }))
+    flush();
+  delete_.run(end);
+}
 
 AuditBlocks AuditPlaces::find(const AuditKey& place, std::uint64_t highest, std::size_t count) {
   ASSERT(waiting_.empty());

@@ -9,7 +9,6 @@
 #include <functional>
 #include <optional>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "ipam/model/history.hpp"
@@ -43,7 +42,7 @@ struct AuditKey {
   // share a place.
   static AuditKey of_value(ipam::AuditField field, std::string_view value);
 
-  friend bool operator==(const AuditKey&, const AuditKey&) = default;
+  friend auto operator<=>(const AuditKey&, const AuditKey&) = default;
 };
 
 class AuditPlaces {
@@ -52,6 +51,7 @@ class AuditPlaces {
 
   // Buffers the entry in memory. Call flush() before a commit or a search.
   void add(ipam::AuditId entry, const AuditKey& place);
+  // Writes the buffered rows in the order of the index, so that each page is visited once.
   void flush();
   // Deletes the blocks that lie completely before this entry.
   void forget_before(std::uint64_t entry);
@@ -68,12 +68,20 @@ class AuditPlaces {
                                                        std::size_t count_max);
 
  private:
-  std::uint64_t stored_bits(const AuditKey& place);
+  struct WaitingRow {
+    AuditKey place;
+    std::uint64_t block = 0;
+    std::uint64_t bits = 0;
+
+    friend auto operator<=>(const WaitingRow&, const WaitingRow&) = default;
+  };
+
+  std::uint64_t stored_bits(const AuditKey& place, std::uint64_t block);
 
   sqlite::Connection& connection_;
   sqlite::Statement insert_, replace_, select_, select_next_, select_in_block_, delete_;
-  std::uint64_t block_ = 0;  // The number of the block that the entries in waiting_ belong to.
-  std::vector<std::pair<AuditKey, std::uint64_t>> waiting_;
+  std::vector<WaitingRow> waiting_;
+  std::size_t block_begin_ = 0;  // The rows of the latest entry's block begin at this position.
 };
 
 }  // namespace state

@@ -129,7 +129,6 @@ bool AuditTables::delete_cut_entries(std::size_t rows_max) {
   const std::uint64_t end = std::min(cut_.id.value(), lowest + rows_max);
   if (end <= lowest) return false;
   connection_.prepare("DELETE FROM audit WHERE id < ?").run(end);
-  places_.flush();
   places_.forget_before(end);
   return end < cut_.id.value();
 }

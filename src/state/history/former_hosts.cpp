@@ -68,13 +68,14 @@ void FormerHosts::build() {
   build_ranges();
 }
 
+void FormerHosts::flush() {
+  std::ranges::sort(waiting_);
+  for (const auto& [term, id, until] : waiting_)
+    put_row(put_term_, "former_terms", term, id, until);
+  waiting_.clear();
+}
+
 void FormerHosts::build_terms() {
-  std::vector<std::array<std::int64_t, 3>> rows;
-  const auto write_rows = [&] {
-    std::ranges::sort(rows);
-    for (const auto& [term, id, until] : rows) put_row(put_term_, "former_terms", term, id, until);
-    rows.clear();
-  };
   sqlite::Statement latest = connection_.prepare(
       "SELECT hostname, owner, metadata, id, revision, status<>1 FROM allocations ORDER BY id");
   sqlite::Statement old = connection_.prepare(
@@ -89,13 +90,14 @@ void FormerHosts::build_terms() {
       const auto is_same = [&](int column) { return old.text(column) == latest.text(column); };
       if (is_same(0) && is_same(1) && is_same(2)) continue;
       for (const std::int64_t term : terms_of_row(old))
-        if (std::ranges::count(kept, term) == 0) rows.push_back({term, id, old.integer(4)});
+        if (std::ranges::count(kept, term) == 0) waiting_.push_back({term, id, old.integer(4)});
     }
     if (has_ended)
-      for (const std::int64_t term : kept) rows.push_back({term, id, latest.integer(4)});
-    if (rows.size() >= sorted_terms_max) write_rows();
+      for (const std::int64_t term : kept) waiting_.push_back({term, id, latest.integer(4)});
+    if (waiting_.size() >= sorted_terms_max) flush();
   }
-  write_rows();
+  flush();
+  waiting_.shrink_to_fit();
 }
 
 void FormerHosts::build_ranges() {
@@ -127,7 +129,8 @@ void FormerHosts::note(const ipam::Allocation& allocation, std::uint64_t revisio
     widen_range(allocation.network_id.value(), range_key(allocation.first),
                 range_key(allocation.last));
   }
-  for (const std::int64_t term : lost) put_row(put_term_, "former_terms", term, id, revision);
+  for (const std::int64_t term : lost)
+    waiting_.push_back({term, static_cast<std::int64_t>(id), static_cast<std::int64_t>(revision)});
 }
 
 void FormerHosts::widen_range(std::uint64_t network, std::string first, std::string last) {
@@ -145,6 +148,7 @@ void FormerHosts::widen_range(std::uint64_t network, std::string first, std::str
 }
 
 std::set<std::uint64_t> FormerHosts::forget_terms(std::uint64_t oldest, std::size_t rows_max) {
+  if (!waiting_.empty() && std::cmp_less_equal(waiting_.front().back(), oldest)) flush();
   sqlite::Statement old = connection_.prepare(
       "SELECT hostname, owner, metadata, network_id, id FROM old_allocations "
       "INDEXED BY old_allocations_by_until WHERE until<=? LIMIT ?");

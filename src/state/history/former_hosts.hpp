@@ -11,6 +11,7 @@
 // network. They keep the id of that network when it is split, resized or deleted.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -33,6 +34,8 @@ class FormerHosts {
   void build();
   // Records a new version. REQUIRES: the version of an earlier revision is in `old_allocations`.
   void note(const ipam::Allocation& allocation, std::uint64_t revision);
+  // Writes the buffered terms in the order of the table. Call this before a commit or a search.
+  void flush();
   // Call this before Versions::forget(), with the same arguments. Pass the result to
   // forget_ranges() afterwards. It is empty if there is nothing to forget.
   std::set<std::uint64_t> forget_terms(std::uint64_t oldest, std::size_t rows_max);
@@ -48,6 +51,7 @@ class FormerHosts {
 
   sqlite::Connection& connection_;
   sqlite::Statement select_replaced_, put_term_, select_range_, put_range_;
+  std::vector<std::array<std::int64_t, 3>> waiting_;  // These are rows of `former_terms`.
 };
 
 }  // namespace state

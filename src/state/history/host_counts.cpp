@@ -58,13 +58,12 @@ void HostCounts::end_entry(std::uint64_t revision) {
   latest_->changes = 0;
 }
 
-void HostCounts::note(const ipam::Allocation& allocation, std::uint64_t revision, bool is_stored) {
+void HostCounts::note(const ipam::Allocation& allocation, std::uint64_t revision,
+                      const std::optional<HostHeads::Head>& before) {
   if (!latest_) latest_ = advanced(stored_by(revision - 1), revision - 1);
   ++latest_->changes;
   if (allocation.status == ipam::AllocationStatus::allocated)
     latest_->add(allocation.network_id.value(), 1);
-  if (!is_stored) return;
-  const auto before = heads_.find(allocation.id.value(), ipam::number_max);
   if (before && before->is_active) latest_->add(before->network, -1);
 }
 

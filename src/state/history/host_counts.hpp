@@ -23,7 +23,8 @@ class HostCounts {
   // Fills the empty table from the history, which is complete from `oldest` on.
   void build(std::uint64_t oldest);
   // Call this before the allocation is written.
-  void note(const ipam::Allocation& allocation, std::uint64_t revision, bool is_stored);
+  void note(const ipam::Allocation& allocation, std::uint64_t revision,
+            const std::optional<HostHeads::Head>& before);
   // Writes a row if enough has changed.
   void end_entry(std::uint64_t revision);
   // Call this before the versions that ended by `oldest` are deleted.

@@ -86,11 +86,20 @@ void PastHosts::build_indexes(ipam::Revision oldest) {
   counts_->build(oldest.value());
 }
 
-void PastHosts::note(const ipam::Allocation& allocation, std::uint64_t revision, bool is_stored) {
+std::optional<HostHeads::Head> PastHosts::stored_head(std::uint64_t id) {
+  return heads_.find(id, ipam::number_max);
+}
+
+void PastHosts::note(const ipam::Allocation& allocation, std::uint64_t revision,
+                     const std::optional<HostHeads::Head>& before) {
   if (!former_) return;
-  counts_->note(allocation, revision, is_stored);
-  if (is_stored || allocation.status != ipam::AllocationStatus::allocated)
+  counts_->note(allocation, revision, before);
+  if (before || allocation.status != ipam::AllocationStatus::allocated)
     former_->note(allocation, revision);
+}
+
+void PastHosts::flush() {
+  if (former_) former_->flush();
 }
 
 void PastHosts::end_entry(std::uint64_t revision) {
@@ -196,6 +205,7 @@ bool PastHosts::find_ids(const ipam::HostsQuery& query, const ipam::HostSource& 
   }
   for (const ipam::AllocationId id : source.ids) window.add(id.value());
   for (const ipam::HostTerm& term : source.terms) {
+    former_->flush();
     sqlite::Statement rows = connection_.prepare(
         window.ordered("SELECT * FROM former_terms WHERE term=?3 AND until>?4"));
     rows.start(window.from, window.to, former_term(term.key, term.value),

@@ -22,9 +22,13 @@ class PastHosts {
   // Fills the tables of that format. The history is complete from `oldest` on.
   void build_indexes(ipam::Revision oldest);
 
-  // Call this after Versions::supersede(), and before the row is written. If `is_stored` is false,
-  // the allocation has no row yet.
-  void note(const ipam::Allocation& allocation, std::uint64_t revision, bool is_stored);
+  std::optional<HostHeads::Head> stored_head(std::uint64_t id);
+  // Call this after Versions::supersede(), and before the row is written. `before` describes the
+  // row that is replaced.
+  void note(const ipam::Allocation& allocation, std::uint64_t revision,
+            const std::optional<HostHeads::Head>& before);
+  // Call this before a commit.
+  void flush();
   // Call this after the changes of each entry.
   void end_entry(std::uint64_t revision);
   // Performs Versions::forget() for allocations.

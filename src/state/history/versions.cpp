@@ -42,7 +42,8 @@ Versions<Object>::Versions(sqlite::Connection& connection) : connection_(connect
   select_head_ = prepare(Versioned<Object>::is_never_deleted
                              ? "SELECT revision, crc, network_id FROM {0} WHERE id=?"
                              : "SELECT revision, crc FROM {0} WHERE id=?");
-  insert_ = prepare("INSERT INTO old_{0} SELECT *, ?, ? FROM {0} WHERE id=?");
+  // OR FAIL saves a statement journal, as in row_writer.cpp.
+  insert_ = prepare("INSERT OR FAIL INTO old_{0} SELECT *, ?, ? FROM {0} WHERE id=?");
   select_rows_ = prepare("SELECT * FROM {0} WHERE id>=? AND id<? ORDER BY id LIMIT ?");
   if constexpr (Versioned<Object>::is_never_deleted)
     select_rows_of_network_ =

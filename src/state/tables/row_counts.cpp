@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <array>
 #include <span>
 #include <string_view>
@@ -14,7 +15,6 @@
 namespace state {
 namespace {
 
-// Allocations come first, because they have no triggers.
 constexpr auto counted_tables = std::to_array<std::string_view>(
     {"allocations", "vrfs", "networks", "quarantines", "last_held", "reservations", "vlans",
      "custom_fields", "field_meta",
@@ -26,6 +26,15 @@ constexpr std::size_t tables_before_evidence = 22;
 static_assert(counted_tables[tables_before_evidence] == "observation_evidence");
 constexpr std::size_t tables_before_directory = 25;
 static_assert(counted_tables[tables_before_directory] == "token_accounts");
+
+constexpr std::string_view name_of(RowCounts::Table table) {
+  return counted_tables.at(static_cast<std::size_t>(table));
+}
+constexpr std::array untriggered_tables{name_of(RowCounts::Table::allocations),
+                                        name_of(RowCounts::Table::last_held),
+                                        name_of(RowCounts::Table::departures)};
+static_assert(untriggered_tables ==
+              std::to_array<std::string_view>({"allocations", "last_held", "departures"}));
 
 std::span<const std::string_view> counted_tables_in(sqlite::Connection& connection) {
   const std::int64_t format = connection.integer("PRAGMA user_version");
@@ -65,9 +74,7 @@ std::int64_t stored_count(sqlite::Statement& select, std::string_view table) {
 RowCounts::RowCounts(sqlite::Connection& connection)
     : connection_(connection),
       select_(connection.prepare(select_count_sql)),
-      put_(connection.prepare("INSERT OR REPLACE INTO row_counts VALUES(?,?,?)")),
-      select_active_(connection.prepare("SELECT 1 FROM allocations WHERE id=? AND status=1")),
-      changes_(1) {
+      put_(connection.prepare("INSERT OR REPLACE INTO row_counts VALUES(?,?,?)")) {
   const int code = sqlite3_create_function(connection.handle(), "count_row", 2,
                                            SQLITE_UTF8 | SQLITE_INNOCUOUS, &changes_,
                                            count_row_function, nullptr, nullptr);
@@ -79,24 +86,18 @@ RowCounts::RowCounts(sqlite::Connection& connection)
 void RowCounts::watch_tables() {
   const std::size_t watched = changes_.size();
   changes_.resize(counted_tables_in(connection_).size());
-  for (std::size_t i = watched; i < changes_.size(); ++i)
+  for (std::size_t i = watched; i < changes_.size(); ++i) {
+    if (std::ranges::count(untriggered_tables, counted_tables.at(i)) > 0) continue;
     connection_.execute(fmt::format(
         "CREATE TEMP TRIGGER {0}_in AFTER INSERT ON main.{0} BEGIN SELECT count_row({1},1); END;"
         "CREATE TEMP TRIGGER {0}_out AFTER DELETE ON main.{0} BEGIN SELECT count_row({1},-1); END",
         counted_tables.at(i), i));
+  }
 }
 
 void RowCounts::begin() {
   for (const std::string_view table : counted_tables_in(connection_))
     put_row(put_, "row_counts", table, actual_count(connection_, table));
-}
-
-void RowCounts::note(const ipam::Allocation& allocation, bool may_exist) {
-  if (allocation.status == ipam::AllocationStatus::allocated) ++changes_.front();
-  if (!may_exist) return;
-  select_active_.start(allocation.id.value());
-  if (select_active_.step()) --changes_.front();
-  select_active_.reset();
 }
 
 void RowCounts::flush() {

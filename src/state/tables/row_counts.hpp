@@ -3,21 +3,23 @@
 // the state.db thread.
 //
 // Temporary triggers do the counting, so no statement can be forgotten, and an edit by another
-// program is not counted. Allocations are the exception, because a trigger would add a statement
-// journal to the most frequent write. Only the active ones count.
+// program is not counted. The tables that allocations and releases write are the exception, because
+// a trigger adds a statement journal. Of allocations, only the active ones count.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
-#include "ipam/model/model.hpp"
 #include "sqlite/sqlite.hpp"
 
 namespace state {
 
 class RowCounts {
  public:
+  // These tables have no triggers.
+  enum class Table : std::uint8_t { allocations = 0, last_held = 4, departures = 23 };
+
   // The connection must outlive this object, and must not write after its destruction.
   explicit RowCounts(sqlite::Connection& connection);
   RowCounts(const RowCounts&) = delete;
@@ -27,14 +29,13 @@ class RowCounts {
   void watch_tables();
   // Fills the new table. REQUIRES: all buffered rows are written.
   void begin();
-  // Call this before the allocation is written. Its previous row must not be buffered.
-  void note(const ipam::Allocation& allocation, bool may_exist);
+  void add(Table table, std::int64_t rows) { changes_.at(static_cast<std::size_t>(table)) += rows; }
   // Writes the counts that have changed. Call this before each commit.
   void flush();
 
  private:
   sqlite::Connection& connection_;
-  sqlite::Statement select_, put_, select_active_;
+  sqlite::Statement select_, put_;
   std::vector<std::int64_t> changes_;  // For each table, this is the change since the last flush.
 };
 

@@ -110,13 +110,18 @@ inline constexpr std::string_view put_network_sql = "INSERT OR REPLACE INTO netw
 // for both, for which SQLite keeps a journal of each statement.
 inline constexpr int allocation_columns = 16;
 inline constexpr std::string_view update_allocation_sql =
-    "UPDATE allocations SET network_id=?2, hostname=?5, description=?6, tags=?7, status=?8, "
+    "UPDATE OR FAIL allocations SET hostname=?5, description=?6, tags=?7, status=?8, "
     "allocated_at=?9, expires_at=?10, released_at=?11, revision=?12, owner=?13, metadata=?14, "
     "crc=?16 WHERE id=?1";
+// This is a separate statement, because SQLite rewrites the index entry of an unchanged value too.
+inline constexpr std::string_view move_allocation_sql =
+    "UPDATE OR FAIL allocations SET network_id=?2 WHERE id=?1";
 inline constexpr std::string_view put_quarantine_sql = "INSERT OR REPLACE INTO quarantines "
                                                        "VALUES(?,?,?,?,?,?)";
-inline constexpr std::string_view put_last_held_sql = "INSERT OR REPLACE INTO last_held "
-                                                      "VALUES(?,?,?,?,?,?)";
+inline constexpr std::string_view put_last_held_sql = "INSERT INTO last_held VALUES(?,?,?,?,?,?)";
+inline constexpr std::string_view update_last_held_sql =
+    "UPDATE OR FAIL last_held SET ip=?3, allocation_id=?4, revision=?5, crc=?6 "
+    "WHERE network_id=?1 AND owner=?2";
 inline constexpr std::string_view put_reservation_sql = "INSERT OR REPLACE INTO reservations "
                                                         "VALUES(?,?,?,?,?,?,?,?,?,?)";
 inline constexpr int audit_columns = 10;

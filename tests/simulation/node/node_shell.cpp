@@ -62,6 +62,8 @@ void SimulatedNode::on_state_durable(Index index) {
   process_->loop->on_state_durable(index);
 }
 
+void SimulatedNode::on_state_progress(Index index) { process_->loop->on_state_progress(index); }
+
 bool SimulatedNode::send(const raft::Message& message) {
   observe();
   if (message.to == id_ || message.from != id_ || message.to.value() > nodes_max)

@@ -67,6 +67,11 @@ NodeSettings draw_settings(std::uint64_t seed) {
       settings.first_version == 1 &&
       (settings.is_standalone ? random.chance(70) : draw_size(seed) >= 3 && random.chance(30));
   if (settings.has_opening_drill) settings.update_begins += opening_drill_time_max;
+  if (random.chance(35)) {  // The transactions of state.db stay open, and outgrow their cache.
+    settings.tuning.busy_changes_min = 1 + random.below(5);
+    settings.tuning.busy_cache_pages = static_cast<int>(10 + random.below(40));
+    settings.tuning.repeatable_changes_max = random.below(2000);
+  }
   return settings;
 }
 

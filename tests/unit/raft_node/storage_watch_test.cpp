@@ -64,6 +64,21 @@ TEST_CASE("a leader that cannot save its state transfers leadership to a voter t
   }
 }
 
+TEST_CASE("a leader that postpones the sync of its state stays in office while it makes progress") {
+  TestCluster cluster({1, 2, 3});
+  cluster.elect(1);
+  cluster.nodes.at(1).state_held = true;
+  for (int round = 0; round < 6; ++round) {
+    cluster.write(1, 1);
+    cluster.tick(state_stall_limit / 2);
+    cluster.nodes.at(1).driver->on_state_progress(cluster.nodes.at(1).position.index);
+  }
+  CHECK(leader_in(cluster) == 1);
+  cluster.write(1, 1);
+  cluster.tick(2 * state_stall_limit);
+  CHECK(leader_in(cluster) > 1);
+}
+
 TEST_CASE("a leader that migrates its state stays in office until it falls behind") {
   TestCluster cluster({1, 2, 3});
   cluster.elect(1);
