@@ -164,6 +164,7 @@ struct Rules {
   bool imports_name_every_loss = version >= 8;
   // A filter chooses no assigned subnet as a parent, and overlapping tenants cause a warning.
   bool subnets_have_holders = version >= 8;
+  bool audit_names_changed_groups = version >= 8;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.
