@@ -165,6 +165,8 @@ struct Rules {
   // A filter chooses no assigned subnet as a parent, and overlapping tenants cause a warning.
   bool subnets_have_holders = version >= 8;
   bool audit_names_changed_groups = version >= 8;
+  // A pool keeps the peak of a week instead of two days, and the audit log reports its shortage.
+  bool pools_keep_weekly_peaks = version >= 8;
 };
 
 // No rule holds in version 0, and all of them hold in a version after the latest.

@@ -12,6 +12,7 @@ namespace ipam {
 // resource of these audit entries is the network, although the network itself does not change.
 inline constexpr std::string_view unknown_hosts_action = "unknown_hosts_found";
 inline constexpr std::string_view conflict_action = "conflict_found";
+inline constexpr std::string_view pool_low_action = "pool_low";  // from version 8 on
 
 // The list is in alphabetical order. Never remove an action, because old logs still contain it.
 inline constexpr auto audit_actions = std::to_array<std::string_view>({
@@ -22,7 +23,7 @@ inline constexpr auto audit_actions = std::to_array<std::string_view>({
     "label_updated", "leader_elected", "network_created", "network_deleted", "network_merged",
     "network_moved", "network_resized", "network_split", "network_updated", "node_added",
     "node_demoted", "node_moved", "node_promoted", "node_removed", "observations_forgotten",
-    "person_resumed", "person_suspended", "person_updated", "reservation_created",
+    "person_resumed", "person_suspended", "person_updated", "pool_low", "reservation_created",
     "reservation_deleted", "reservation_updated", "restored", "signed_in", "signed_out",
     "threshold_cleared", "threshold_reached", "token_created", "token_revoked", "token_updated",
     "unknown_hosts_found", "vlan_created", "vlan_deleted", "vlan_updated", "vrf_created",
@@ -35,7 +36,7 @@ constexpr bool is_audit_action(std::string_view action) {
 }
 
 constexpr bool is_discovery_action(std::string_view action) {
-  return action == unknown_hosts_action || action == conflict_action;
+  return action == unknown_hosts_action || action == conflict_action || action == pool_low_action;
 }
 
 }  // namespace ipam
