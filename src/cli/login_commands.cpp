@@ -1,10 +1,10 @@
 #include "cli/login_commands.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
+#include <sstream>
 
 #include "base/try.hpp"
 #include "base/unicode.hpp"
@@ -37,7 +37,34 @@ CommandResult add_tls_to_login(const net::ClientTls& tls, SavedLogin& login) {
   return base::Ok{};
 }
 
-base::Result<std::string, CommandError> read_login_token(const SavedLogin& login,
+using LoginUrls = std::vector<client::ServerUrl>;
+
+// An argument defines the URLs, whereas --server and IPAM_SERVER select a saved login as usual.
+base::Result<LoginUrls, CommandError> choose_login_urls(const Arguments& arguments,
+                                                        const Environment& environment) {
+  if (!arguments.positionals().empty()) return parse_server_urls("URL", arguments.positional(0));
+  const auto current = read_login(environment);
+  const bool has_option = arguments.has("server");
+  if (const auto text = has_option ? arguments.get("server") : environment.get("IPAM_SERVER")) {
+    TRY(const auto urls, parse_server_urls(has_option ? "--server" : "IPAM_SERVER", *text));
+    const SavedLogin* const saved = current ? current->saved_for(urls) : nullptr;
+    return saved != nullptr ? saved->urls : urls;
+  }
+  if (!current) return base::fail(usage("there is no login to renew. Run `ipam login URL`"));
+  if (current->problem.empty()) return current->urls;
+  return base::fail(failed(fmt::format("cannot renew the login in {}: {}. Run `ipam login URL`",
+                                       current->file, current->problem)));
+}
+
+// Returns the saved login of this cluster, or one without URLs.
+SavedLogin former_login(const LoginUrls& urls, const Environment& environment) {
+  for (const SavedLogin& login : read_logins(environment))
+    if (login.shares_url(urls)) return login;
+  return {};
+}
+
+// A secret is shown only once, so a user who replaces the CA may have no other copy than `saved`.
+base::Result<std::string, CommandError> read_login_token(const std::string& saved,
                                                          const Arguments& arguments,
                                                          const Environment& environment, Io& io) {
   if (arguments.has("token")) return choose_token(arguments, environment);
@@ -45,9 +72,6 @@ base::Result<std::string, CommandError> read_login_token(const SavedLogin& login
     io.err << "Note: using the token in IPAM_TOKEN. To enter another one, unset that variable\n";
     return choose_token(arguments, environment);
   }
-  // A secret is shown only once, so a user who replaces the CA may have no other copy.
-  const auto earlier = read_login(environment);
-  std::string saved = earlier && earlier->has_urls(login.urls) ? earlier->token : "";
   const std::string_view hint = saved.empty() ? "" : "; press Enter to keep the saved one";
   TRY(auto token, read_secret_input(io, fmt::format("Token (not shown{}): ", hint)));
   if (token.empty()) return saved;
@@ -56,24 +80,28 @@ base::Result<std::string, CommandError> read_login_token(const SavedLogin& login
   return token;
 }
 
-// Returns the name under which one node knows the token's holder.
-base::Result<std::string, CommandError> user_at(const Hooks& hooks, const net::ClientTls& tls,
-                                                const client::ServerUrl& url,
-                                                const std::string& token) {
+struct TokenHolder {
+  std::string name;
+  std::string expires_at;  // It is empty if the token is permanent, or the server is too old.
+};
+using HolderResult = base::Result<TokenHolder, CommandError>;
+
+HolderResult user_at(const Hooks& hooks, const net::ClientTls& tls, const client::ServerUrl& url,
+                     const std::string& token) {
   TRY(const auto target, connect_to(hooks, tls, "URL", to_string(url)));
   Client node(*target.connection, target.name, token);
   node.set_url_source("this command");
   TRY(const auto response, node.get("/whoami"));
   TRY(const auto caller, node.object(response));
   if (!caller.contains("user")) return base::fail(node.not_ipam());
-  return text_of(caller, "user");
+  return TokenHolder{text_of(caller, "user"), text_of(caller, "expires_at")};
 }
 
 // Checks every URL, because a wrong one would otherwise go unnoticed until a failover. Nodes may be
-// down, provided that one accepts the token. Returns the user's name.
-base::Result<std::string, CommandError> check_login(const Hooks& hooks, const net::ClientTls& tls,
-                                                    const SavedLogin& login, Io& io) {
-  std::optional<std::string> user;
+// down, provided that one accepts the token.
+HolderResult check_login(const Hooks& hooks, const net::ClientTls& tls, const SavedLogin& login,
+                         std::ostream& warnings) {
+  std::optional<TokenHolder> user;
   for (const client::ServerUrl& url : login.urls) {
     const auto found = user_at(hooks, tls, url, login.token);
     if (found) {
@@ -90,9 +118,45 @@ base::Result<std::string, CommandError> check_login(const Hooks& hooks, const ne
       error.message += ". The login was not saved";
       return base::fail(std::move(error));
     }
-    io.err << "Warning: " << error.message << '\n';
+    warnings << "Warning: " << error.message << '\n';
   }
-  return user.value_or("");
+  return user.value_or(TokenHolder());
+}
+
+// Completes `login` with the former CA and client certificate, unless it works only without them.
+// That happens if the server now has a public certificate, so only explicit URLs get a second try.
+HolderResult check_renewal(const Hooks& hooks, const net::ClientTls& given,
+                           const SavedLogin& former, bool has_explicit_urls, SavedLogin& login,
+                           Io& io) {
+  const net::ClientTls tls = former.completed(given);
+  if (tls.ca_file == given.ca_file && tls.certificate_file == given.certificate_file)
+    return check_login(hooks, given, login, io.err);
+  std::ostringstream warnings;
+  auto user = check_login(hooks, tls, login, warnings);
+  if (!user && user.error().status == 0 && has_explicit_urls) {
+    std::ostringstream later_warnings;
+    if (auto second = check_login(hooks, given, login, later_warnings)) {
+      io.err << later_warnings.str() << "Note: the saved certificates are no longer used\n";
+      return second;
+    }
+  }
+  io.err << warnings.str();
+  if (given.ca_file.empty()) login.authorities = former.authorities;
+  if (given.certificate_file.empty()) {
+    login.client_certificate_file = former.client_certificate_file;
+    login.client_key_file = former.client_key_file;
+  }
+  return user;
+}
+
+void report_other_logins(const Environment& environment, const SavedLogin& login,
+                         const SavedLogin& former, Io& io) {
+  for (const SavedLogin& other : read_logins(environment))
+    if (other.file != login.file && other.problem.empty())
+      io.err << fmt::format("Note: your login to {} remains, and --server selects it\n",
+                            other.url_list());
+  if (!login.has_urls(former.urls))
+    io.err << fmt::format("Note: this replaces your login to {}\n", former.url_list());
 }
 
 void report_other_targets(const Environment& environment, const Hooks& hooks,
@@ -113,7 +177,8 @@ CommandResult log_in(const Arguments& arguments, const Environment& environment,
   if (!file)
     return base::fail(
         failed("cannot save a login; set XDG_CONFIG_HOME or HOME to an absolute path"));
-  TRY(auto urls, parse_server_urls("URL", arguments.positional(0)));
+  TRY(auto urls, choose_login_urls(arguments, environment));
+  const SavedLogin former = former_login(urls, environment);
   SavedLogin login{.file = *file, .urls = std::move(urls)};
   net::ClientTls tls;
   if (std::ranges::any_of(login.urls, &client::ServerUrl::tls)) {
@@ -123,27 +188,38 @@ CommandResult log_in(const Arguments& arguments, const Environment& environment,
   for (const client::ServerUrl& url : login.urls)
     if (!url.tls && !net::is_loopback(url.endpoint.host))
       io.err << fmt::format("Warning: a token is sent to {} without encryption\n", to_string(url));
-  TRY(login.token, read_login_token(login, arguments, environment, io));
-  TRY(const auto user, check_login(hooks, tls, login, io));
-  TRY_VOID(write_login(login));
+  const bool has_explicit_urls = !arguments.positionals().empty();
+  if (!has_explicit_urls) io.err << fmt::format("Logging in to {}\n", login.url_list());
+  const std::string saved_token = former.has_urls(login.urls) ? former.token : "";
+  TRY(login.token, read_login_token(saved_token, arguments, environment, io));
+  TRY(const auto user, check_renewal(hooks, tls, former, has_explicit_urls, login, io));
+  TRY_VOID(write_login(login, environment));
   io.out << fmt::format("Logged in to {} as {}\nThe login is saved in {}\n", login.url_list(),
-                        printable(user), printable(login.file));
+                        printable(user.name), printable(login.file));
+  if (!user.expires_at.empty())
+    io.out << fmt::format("The token expires at {}\n", printable(user.expires_at));
+  report_other_logins(environment, login, former, io);
   report_other_targets(environment, hooks, login, io);
   return base::Ok{};
 }
 
-CommandResult log_out(const Environment& environment, Io& io) {
-  const auto login = read_login(environment);
-  if (!login) {
-    io.out << "No login is saved\n";
-    return base::Ok{};
+CommandResult log_out(const Arguments& arguments, const Environment& environment, Io& io) {
+  const auto text = arguments.positionals().empty() ? arguments.get("server")
+                                                    : std::optional(arguments.positional(0));
+  LoginUrls urls;
+  if (text) {
+    TRY(urls, parse_server_urls("URL", *text));
   }
-  std::error_code ec;
-  std::filesystem::remove(login->file, ec);
-  if (ec) return base::fail(failed(fmt::format("cannot remove {}: {}", login->file, ec.message())));
-  ::rmdir(std::filesystem::path(login->file).parent_path().c_str());  // It may hold other files.
-  io.out << fmt::format("Removed the login in {}\n", printable(login->file));
-  if (!login->token.empty()) io.out << "Its token remains valid until it expires or is revoked\n";
+  TRY(const auto removed, remove_logins(urls, environment));
+  if (removed.empty())
+    io.out << "No login is saved" << (text ? " for " + printable(*text) : "") << '\n';
+  for (const SavedLogin& login : removed) {
+    io.out << fmt::format("Removed the login in {}{}\n", printable(login.file),
+                          login.urls.empty() ? "" : " for " + login.url_list());
+    if (!login.token.empty()) io.out << "Its token remains valid until it expires or is revoked\n";
+  }
+  if (const auto current = read_login(environment); current && current->problem.empty())
+    io.out << fmt::format("Your commands default to {}\n", current->url_list());
   return base::Ok{};
 }
 
@@ -154,15 +230,20 @@ CommandSpec login_spec() {
           "Save a server and a token for later commands. The token is read from the terminal or "
           "from standard input, unless --token or IPAM_TOKEN gives it. After a check, it is saved "
           "with the URLs and the CA of --ca-cert in the private file ipam/login below "
-          "XDG_CONFIG_HOME (default ~/.config). This replaces an earlier login.",
-          {{"URL", "URL of the server, or the comma-separated URLs of several cluster nodes"}},
+          "XDG_CONFIG_HOME (default ~/.config). The latest login is the default, and --server "
+          "selects that of another cluster.",
+          {{"URL", "comma-separated URLs of the nodes; omit them to renew the login", true}},
           {},
           {"ipam login https://node1:8080,https://node2:8080 --ca-cert ca.pem",
            "ipam login https://ipam.example.com < token.txt"}};
 }
 
 CommandSpec logout_spec() {
-  return {"logout", "Remove the saved login. Its token is not revoked.", {}, {}, {"ipam logout"}};
+  return {"logout",
+          "Remove saved logins. Their tokens are not revoked.",
+          {{"URL", "remove only this cluster's login", true}},
+          {},
+          {"ipam logout"}};
 }
 
 int run_login(const std::vector<std::string>& args, const Environment& environment,
@@ -173,8 +254,9 @@ int run_login(const std::vector<std::string>& args, const Environment& environme
 }
 
 int run_logout(const std::vector<std::string>& args, const Environment& environment, Io& io) {
-  return run_foreign(logout_spec(), args, io,
-                     [&](const Arguments&) { return log_out(environment, io); });
+  return run_foreign(logout_spec(), args, io, [&](const Arguments& arguments) {
+    return log_out(arguments, environment, io);
+  });
 }
 
 }  // namespace cli

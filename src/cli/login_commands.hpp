@@ -1,4 +1,4 @@
-// `ipam login` and `ipam logout`, which write and remove the file of saved_login.hpp.
+// `ipam login` and `ipam logout`, which write and remove the files of saved_login.hpp.
 #pragma once
 
 #include <string>

@@ -1,7 +1,8 @@
-// The private file in which `ipam login` saves a user's cluster. Its first line is a JSON object
-// with `urls`, `token`, `client_cert` and `client_key`, and the CA's certificates follow in PEM
-// format. OpenSSL skips the first line, so the file also serves as the CA file. Two files could not
-// be replaced atomically.
+// The private files in which `ipam login` saves a user's clusters. The file `login` has the default
+// cluster, and `login.N` have the others, with the highest N for the latest. A file's first line is
+// a JSON object with `urls`, `token`, `client_cert` and `client_key`, and the CA's certificates
+// follow in PEM format. OpenSSL skips the first line, so the file also serves as the CA file. Two
+// files could not be replaced atomically.
 #pragma once
 
 #include <optional>
@@ -28,19 +29,36 @@ struct SavedLogin {
   // A command's first connection sets this before any thread starts. Later connections reuse it,
   // because the file with the CA may have been replaced or removed by then.
   mutable net::TlsContext::Pointer tls_context = {};
+  std::vector<SavedLogin> earlier = {};  // read_login() puts the logins of other clusters here.
 
   // Compares the scheme, the host name, the port and the path.
   bool has_url(const client::ServerUrl& url) const;
   bool has_urls(const std::vector<client::ServerUrl>& others) const;
+  // Logins that share a URL belong to the same cluster.
+  bool shares_url(const std::vector<client::ServerUrl>& others) const;
   std::string url_list() const;
+  // Adds the saved CA and client certificate, unless `tls` has its own.
+  net::ClientTls completed(net::ClientTls tls) const;
+  // Returns this login or an earlier one if it has all of these URLs, and otherwise nullptr.
+  const SavedLogin* saved_for(const std::vector<client::ServerUrl>& others) const;
 };
 
 // Returns the path below XDG_CONFIG_HOME or HOME. The user database is not consulted, so a process
 // without these variables has no login.
 std::optional<std::string> login_file(const Environment& environment);
 
+// Returns the default login.
 std::optional<SavedLogin> read_login(const Environment& environment);
-base::Result<base::Ok, CommandError> write_login(const SavedLogin& login);
+// Returns all logins, including unusable ones, with the latest first.
+std::vector<SavedLogin> read_logins(const Environment& environment);
+// Saves the default login, and removes earlier logins of its cluster.
+// REQUIRES: `login.file` is login_file().
+base::Result<base::Ok, CommandError> write_login(const SavedLogin& login,
+                                                 const Environment& environment);
+// Removes and returns the logins that have one of the URLs, or all if `urls` is empty. The latest
+// remaining login becomes the default.
+base::Result<std::vector<SavedLogin>, CommandError> remove_logins(
+    const std::vector<client::ServerUrl>& urls, const Environment& environment);
 
 // RFC 6750 §2.1 allows fewer characters, but it only matters that none can end the header.
 bool has_only_token_characters(const std::string& token);

@@ -136,13 +136,9 @@ TargetResult chosen_by(std::string_view reason, TargetResult target) {
 TargetResult connect_with_login(const Hooks& hooks, net::ClientTls tls, const SavedLogin* login,
                                 std::string_view source, const std::string& text) {
   TRY(const auto urls, parse_server_urls(source, text));
-  if (login == nullptr || !login->has_urls(urls))
-    return chosen_by(source, connect_to(hooks, tls, source, text));
-  if (tls.ca_file.empty() && !login->authorities.empty()) tls.ca_file = login->file;
-  if (tls.certificate_file.empty()) {
-    tls.certificate_file = login->client_certificate_file;
-    tls.key_file = login->client_key_file;
-  }
+  if (login != nullptr) login = login->saved_for(urls);
+  if (login == nullptr) return chosen_by(source, connect_to(hooks, tls, source, text));
+  tls = login->completed(std::move(tls));
   auto target = chosen_by(source, connect_in_context(hooks, tls, login->tls_context, source, text));
   if (target) {
     target->token = login->token;
@@ -156,7 +152,7 @@ TargetResult saved_cluster(const Hooks& hooks, const net::ClientTls& tls, const 
                            const std::string& data_dir) {
   const std::string source = "the login in " + login.file;
   if (!login.problem.empty())
-    return base::fail(failed(fmt::format("cannot use {}: {}. Run `ipam login` again, or `ipam "
+    return base::fail(failed(fmt::format("cannot use {}: {}. Run `ipam login URL`, or `ipam "
                                          "logout`", source, login.problem)));
   auto target = connect_with_login(hooks, tls, &login, source, login.url_list());
   if (!target) return target;

@@ -133,7 +133,7 @@ base::Result<Findings, cli::CommandError> probe_networks(cli::Io& io, const Scan
           network.cidr));
   if (findings->lacked_arp)
     io.err << "Note: the scan used ping, so it found no MAC addresses and no hosts that ignore "
-              "ping. To use ARP, run it as root or with the capability CAP_NET_RAW.\n";
+              "ping. To use ARP, run it with `sudo -E` or with the capability CAP_NET_RAW.\n";
   return *std::move(findings);
 }
 

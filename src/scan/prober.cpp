@@ -43,7 +43,7 @@ std::string unreachable_reason(const Unreachable& address) {
                        address.link->interface);
   if (address.cause == Unreachable::Cause::no_source_address)
     return fmt::format("the interface '{}' has no IPv4 address from which to send a ping. To use "
-                       "ARP, run the command as root or with the capability CAP_NET_RAW",
+                       "ARP, run the command with `sudo -E` or with the capability CAP_NET_RAW",
                        address.link->interface);
   return fmt::format("{}. Check `ip route get {}`",
                      address.error == EINVAL ? "the route is a blackhole"

@@ -134,14 +134,14 @@ base::Result<base::Ok, std::string> Sockets::open_echo(ipam::Family family,
     }
     if (socket < 0)
       return base::fail(fmt::format(
-          "cannot open a socket for probes: {}. Run the command as root or with the capability "
+          "cannot open a socket for probes: {}. Run the command with `sudo -E` or the capability "
           "CAP_NET_RAW, or include your group ({}) in the sysctl net.ipv4.ping_group_range",
           std::strerror(errno), ::getegid()));
     sockets.emplace_back(socket);
     if (!interface.empty() && ::setsockopt(socket, SOL_SOCKET, SO_BINDTODEVICE, interface.data(),
                                            static_cast<socklen_t>(interface.size())) != 0)
-      return base::fail(fmt::format("cannot use the interface '{}': {}. Run the command as root or "
-                                    "with the capability CAP_NET_RAW",
+      return base::fail(fmt::format("cannot use the interface '{}': {}. Run the command with "
+                                    "`sudo -E` or with the capability CAP_NET_RAW",
                                     interface, std::strerror(errno)));
   }
   return base::Ok{};

@@ -374,6 +374,7 @@ const SchemaText schemas[] = {
 "token":{"type":"object","required":["role","vrfs"],"properties":{"role":{"type":"string"},
 "vrfs":{"type":"array","items":{"type":"string"}}}},
 "credential":{"type":"string","enum":["session","personal_token"]},
+"expires_at":{"$ref":"#/components/schemas/Time"},
 "permission":{"type":"string","enum":["viewer","allocator","editor","admin","backup"]}}})"},
     {"Grant", R"({"type":"object",
 "required":["id","group","role","vrfs","within","site","tenant","created_at"],"properties":{

@@ -131,6 +131,8 @@ CommandResult show_whoami(Context& context) {
     if (const auto network = context.arguments.get("network"))
       print_field(context.io, "Network", *network + " as " + text_of(caller, "permission"));
     print_field(context.io, "Target", context.target);
+    if (const std::string end = text_of(caller, "expires_at"); !end.empty())
+      print_field(context.io, "Expires", end);
     if (rows.empty()) return base::Ok{};
     context.io.out << "\n";
   }

@@ -220,6 +220,8 @@ std::string caller_json(const Caller& caller, const ipam::StateMachine& state,
     write_own_grant(json, state.token(caller.token));
   if (!caller.identity.empty())
     json.text("credential", caller.is_session ? "session" : "personal_token");
+  const ipam::Token* const token = caller.token ? state.token(caller.token) : nullptr;
+  if (token != nullptr && token->expires_at) json.moment("expires_at", *token->expires_at);
   if (position)
     json.text("permission",
               ipam::to_string(caller.has_grants ? permissions.role_at(*position) : caller.role));
