@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "base/text.hpp"
 #include "base/unicode.hpp"
@@ -24,6 +25,25 @@ bool is_wording(std::string_view value) {
          !transfer::mentions_address(value);
 }
 
+// How well a column serves as a name, from best to worst.
+enum class NameRank : std::uint8_t { device, distinct, purpose, repeated, none };
+constexpr std::array name_ranks = {NameRank::device, NameRank::distinct, NameRank::purpose,
+                                   NameRank::repeated};
+
+// `texts` is the number of different texts in the sample of the column's values.
+NameRank rank_as_name(std::string_view key, std::size_t texts, std::uint64_t rows, bool has_hosts) {
+  if (texts == 0) return NameRank::none;
+  const std::string word = transfer::squeezed(key.substr(0, key.find('/')));
+  if (has_hosts && transfer::is_one_of(word, {"device", "devicename", "host", "router", "vm"}) &&
+      texts > 1)
+    return NameRank::device;
+  if (2 * texts > std::min(rows, sampled_names_max)) return NameRank::distinct;
+  if (transfer::is_one_of(word, {"device", "purpose", "use", "usage", "function", "department",
+                                 "vlanname"}))
+    return NameRank::purpose;
+  return texts > 1 ? NameRank::repeated : NameRank::none;
+}
+
 // Returns whether the key has a purpose that another mapping would end, or must not be displayed.
 bool has_own_purpose(const std::string& key, const transfer::ReadOptions& options) {
   return transfer::is_one_of(key, {"site", "location", "tenant", "vlan_group"}) ||
@@ -42,6 +62,13 @@ bool was_mapped_by_user(const transfer::ColumnUse& column, const transfer::ReadO
 // Returns the columns that may give names.
 std::vector<transfer::ColumnUse> name_candidates(const transfer::Findings& findings) {
   std::vector<transfer::ColumnUse> uses = findings.columns();
+  // A mapping applies to every table, so it must not take a heading that has a field in another.
+  std::set<std::string> taken;
+  for (const transfer::ColumnUse& use : uses)
+    if (!use.field.starts_with("metadata.")) taken.insert(base::fold_case(use.header));
+  std::erase_if(uses, [&taken](const transfer::ColumnUse& use) {
+    return use.field.starts_with("metadata.") && taken.contains(base::fold_case(use.header));
+  });
   const auto has_vlan_names = [](const transfer::ColumnUse& use) {
     return use.field == "metadata" || transfer::squeezed(use.header).ends_with("vlanname");
   };
@@ -83,11 +110,13 @@ void NameAdvisor::add(const transfer::Row& row) {
   for (const auto& [key, value] : metadata) {
     if (sheet.columns.size() >= sampled_columns_max && !sheet.columns.contains(key)) continue;
     Column& column = sheet.columns[key];
-    if (column.first == 0) column.first = sheet.count;
-    column.last = sheet.count;
-    column.has_named_rows = column.has_named_rows || is_named;
-    if (!is_named && ++column.count <= sampled_names_max && is_wording(value))
+    if (++column.rows <= sampled_names_max && is_wording(value))
       column.text_hashes.insert(std::hash<std::string_view>()(value));
+    if (is_named) continue;
+    ++column.unnamed;
+    if (column.first == 0 && column.unnamed <= sampled_names_max && is_wording(value))
+      column.first = sheet.count;
+    column.last = sheet.count;
   }
 }
 
@@ -95,12 +124,12 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
   constexpr std::string_view prefix = "metadata.";
   std::map<std::string, ImportAdvice> by_header;
   const std::vector<transfer::ColumnUse> uses = name_candidates(findings);
-  const bool has_name_column = std::ranges::count(uses, "name", &transfer::ColumnUse::field) > 0;
   for (const auto& [place, sheet] : sheets_) {
     std::vector<const Column*> chosen;
     const bool has_hosts = place.second == "name";
-    // A second pass accepts a purpose that several networks share.
-    for (std::size_t i = 0; i < (has_hosts ? 1 : 2) * uses.size(); ++i) {
+    const bool is_field_used =
+        sheet.has_names && std::ranges::count(uses, place.second, &transfer::ColumnUse::field) > 0;
+    for (std::size_t i = 0; i < name_ranks.size() * uses.size(); ++i) {
       const transfer::ColumnUse& use = uses[i % uses.size()];
       if (!use.field.starts_with(prefix) || was_mapped_by_user(use, findings.options())) continue;
       const bool names_vlan = transfer::squeezed(use.header) == "vlanname";
@@ -108,36 +137,29 @@ std::vector<ImportAdvice> NameAdvisor::advice(const transfer::Findings& findings
       if (found == sheet.columns.end() && names_vlan) found = sheet.columns.find("vlan_name");
       if (found == sheet.columns.end() || (has_hosts && names_vlan)) continue;
       const Column& column = found->second;
-      // A list of interfaces repeats the name of each device.
-      const bool differs =
-          2 * column.text_hashes.size() > std::min(column.count, sampled_names_max) ||
-          (column.text_hashes.size() > 1 && sheet.columns.contains("interface"));
-      const bool is_purpose = i >= uses.size() && !column.text_hashes.empty() &&
-                              transfer::is_one_of(found->first, {"purpose", "use", "usage",
-                                                                 "function", "department",
-                                                                 "vlan_name"});
-      // Beside rows with names, only an unbroken run of rows counts as a table without names.
-      // A minority of its hosts may have hostnames, for example from a table of DNS records.
-      const std::uint64_t span = column.last - column.first + 1;
-      const bool is_run = column.count > 1 &&
-                          (column.has_named_rows
-                               ? has_hosts && !has_name_column && 2 * column.count > span
-                               : column.count == span);
+      const NameRank rank = name_ranks[i / uses.size()];
+      if (rank != rank_as_name(found->first, column.text_hashes.size(), column.rows, has_hosts))
+        continue;
+      // A mapping also applies to the named rows, and may displace the column that names them.
+      const bool is_mostly_unnamed = 2 * column.unnamed > column.rows;
+      const bool is_specific = rank <= NameRank::distinct;
+      const bool helps = is_field_used ? is_mostly_unnamed && column.unnamed > 1 &&
+                                             (is_specific || column.unnamed == column.rows)
+                                       : is_mostly_unnamed || is_specific;
       const auto shares_rows = [&column](const Column* other) {
         return other->first <= column.last && column.first <= other->last;
       };
-      if ((!differs && !is_purpose) || (sheet.has_names && !is_run) ||
-          std::ranges::any_of(chosen, shares_rows) ||
+      if (column.first == 0 || !helps || std::ranges::any_of(chosen, shares_rows) ||
           has_own_purpose(found->first, findings.options()))
         continue;
       chosen.push_back(&column);
       ImportAdvice& one = by_header[use.header];
       one.parameter = ImportAdvice::for_names;
-      // Networks show a name too, so that field serves a heading that both kinds of table have.
+      // A name also serves networks and ranges, if their tables have the same heading.
       // Likewise, a description becomes the reason of a range.
       if (has_hosts || one.value.empty() || one.value.ends_with("=reason"))
         one.value = fmt::format("{}={}", use.header, place.second);
-      one.count += column.count;
+      one.count += column.unnamed;
     }
   }
   std::vector<ImportAdvice> all;

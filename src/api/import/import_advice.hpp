@@ -25,8 +25,7 @@ struct ImportAdvice {
   std::string detail() const;
 };
 
-// If the hosts or networks of a table lack names, proposes its first unmapped text column whose
-// values mostly differ.
+// If hosts, ranges or networks lack names although their rows have text, proposes the best column.
 class NameAdvisor {
  public:
   void add(const transfer::Row& row);
@@ -34,11 +33,11 @@ class NameAdvisor {
 
  private:
   struct Column {
-    std::uint64_t count = 0;
-    // The numbers of the first and the last row with a value, which tell a sheet's tables apart.
-    std::uint64_t first = 0;
+    std::uint64_t rows = 0;  // with a value
+    std::uint64_t unnamed = 0;
+    // The numbers of the first and the last unnamed row, which tell a sheet's tables apart.
+    std::uint64_t first = 0;  // 0 if no such row has text
     std::uint64_t last = 0;
-    bool has_named_rows = false;
     std::set<std::size_t> text_hashes;  // from the first values only
   };
   struct Sheet {

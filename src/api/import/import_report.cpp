@@ -240,6 +240,9 @@ std::vector<ImportPlan::Refused> all_refused_rows(const ipam::ImportReport& repo
     refused.push_back(refused_by_command(error, decided_rows(report), file.plan));
     // A missing grant refuses only this row, so the others may have changed something.
     refused.back().detail = ipam::detail_for_row(error);
+    // The limit bounds the work, because each remedy searches the rows.
+    if (refused.size() <= transfer::Findings::errors_max)
+      refused.back().detail += enclosing_range_remedy(error, file.plan);
   }
   return refused;
 }

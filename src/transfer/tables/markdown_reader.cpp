@@ -1,13 +1,12 @@
 #include "transfer/tables/markdown_reader.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "base/text.hpp"
 #include "transfer/rows/values.hpp"
 #include "transfer/tables/cell_values.hpp"
+#include "transfer/tables/stray_addresses.hpp"
 #include "transfer/tables/table_stack.hpp"
 #include "transfer/tables/table_words.hpp"
 #include "transfer/text/limits.hpp"
@@ -79,20 +78,6 @@ void warn_of_running_text(std::uint64_t line, std::string_view text, Findings& f
     findings.warn(line, "the document has addresses outside its tables, which were not imported: "
                         "if they are in use, add them to a table with the columns Name and IP, or "
                         "Name and Subnet");
-}
-
-void warn_of_unknown_table(const CsvRecord& header, const CsvRecord& row, Findings& findings) {
-  std::string example;
-  for (std::size_t i = 0; i < std::min(header.cells.size(), row.cells.size()); ++i) {
-    if (header.cells[i].empty() || !is_address_kind(kind_of_cell(row.cells[i]))) continue;
-    const auto network = read_network(row.cells[i]);
-    const bool is_subnet = network && network->base != network->last();
-    example = fmt::format(". If it lists {}, map {:?} to {}", is_subnet ? "subnets" : "hosts",
-                          header.cells[i], is_subnet ? "cidr" : "ip");
-    break;
-  }
-  findings.warn(row.line, "a table with addresses was not imported, because its column names are "
-                          "unknown: map its columns to fields" + example);
 }
 
 }  // namespace
@@ -208,7 +193,8 @@ void MarkdownReader::read_row(CsvRecord row, Findings& findings) {
     }
     if (std::ranges::count_if(row.cells, mentions_address) != 1) {
       if (std::ranges::any_of(row.cells, mentions_address))
-        warn_of_unknown_table(*header_, row, findings);
+        findings.warn(row.line, "a table with addresses was not imported, because its column names "
+                                "are unknown: " + mapping_remedy(*header_, row));
       note_skipped_row(row, findings);
       return findings.ignore("row of a table without addresses");
     }

@@ -10,6 +10,7 @@
 #include "transfer/rows/columns.hpp"
 #include "transfer/rows/host_gateways.hpp"
 #include "transfer/rows/range_set.hpp"
+#include "transfer/rows/row_values.hpp"
 #include "transfer/rows/source_texts.hpp"
 #include "transfer/rows/tag_lists.hpp"
 #include "transfer/rows/values.hpp"
@@ -441,6 +442,18 @@ bool has_text_in_address(std::vector<Field>& fields) {
          !read_interface(cell->value, "") && !read_range(cell->value, "");
 }
 
+// Returns the remedy for a subnet cell with a host, a range or words. A mistyped prefix needs none.
+std::string_view no_subnet_remedy(std::vector<Field>& fields) {
+  const Field* const cell = filled_field(fields, "cidr");
+  if (cell == nullptr || filled_field(fields, "ip") || filled_field(fields, "mask") ||
+      filled_field(fields, "start") || filled_field(fields, "range") || network_of_row(fields))
+    return {};
+  const std::size_t slash = cell->value.find('/');
+  if (slash != std::string::npos && cell->value.find_first_of("-\xe2 ") > slash) return {};
+  return ". If this is not a subnet, move addresses to a column \"IP\" and other text to a column "
+         "\"Notes\"";
+}
+
 // Passes the gateway in a host's row on to the server. Returns false if the cell has none.
 bool mark_host_gateway(const Field& cell, Reading& reading, std::uint64_t line,
                        Findings& findings) {
@@ -619,7 +632,12 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
   const bool is_pool = may_be_pool && describes_dhcp_pool(fields);
   const std::string remedy = filled_field(fields, "ip") ? "" : host_bits_remedy(fields);
   const bool has_text = has_text_in_address(fields);
+  const std::string_view subnet_remedy = no_subnet_remedy(fields);
+  const Field* const name = filled_field(fields, "name");
+  const std::string chosen_name =
+      name != nullptr && is_mapped_to("name", *name, findings) ? name->value : "";
   Reading reading = object_of(std::move(fields));
+  if (!reading.errors.empty()) reading.errors.front() += subnet_remedy;
   if (has_text && !reading.errors.empty())
     reading.errors.front() += ". Write one address or one range (FIRST-LAST) in each row, and "
                               "move other text to another column";
@@ -627,6 +645,12 @@ void RowInterpreter::add_plain(std::vector<Field> fields, std::uint64_t line, Fi
     if (error.find("host bits are set") != std::string::npos) error += remedy;
   field_cells_.normalize(reading, line, findings);
   auto* const range = reading.object ? std::get_if<ReservationRow>(&*reading.object) : nullptr;
+  // A range is displayed by its reason. As a derived field, this never replaces a recorded one.
+  if (range != nullptr && range->reason.empty() && !chosen_name.empty() &&
+      std::ranges::count(reading.resets, "reason") == 0) {
+    range->reason = description_from(chosen_name);
+    reading.derived.emplace_back("reason");
+  }
   if (range != nullptr && may_be_pool) recognize_dhcp_tag(*range);
   if (range != nullptr && is_pool) {
     if (range->tags.empty() && std::erase(reading.resets, "tags") == 0)

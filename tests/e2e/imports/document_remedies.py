@@ -92,9 +92,54 @@ def document_keeps_the_address_of_a_subnet_with_host_bits(env: Environment) -> N
 def document_gets_hosts_from_unknown_tables_and_text(env: Environment) -> None:
     document = Document(env, table('Name,Subnet', 'a,10.1.0.0/24') + 'The till has 10.1.0.9.\n\n' +
                         table('Box,Lo1,BGP ID', 'edge,10.1.0.1/32,10.1.0.1'))
-    mapping, = document.remedies(r'If it lists hosts, map "(.*)" to (\w+)')
+    mapping, = document.remedies(r'If it lists hosts, map "(.*?)" to (\w+)')
     document.options += ['--column', '='.join(mapping)]
     document.add_advised_options()
     columns, = document.remedies(r'a table with the columns (\w+) and (\w+)')
     document.text += table(','.join(columns), 'till,10.1.0.9')
     check_equal(document.imported('allocation', 'hostname'), ['edge', 'till'], 'the hosts')
+
+
+@test()
+def document_names_devices_that_repeat_across_tables(env: Environment) -> None:
+    document = Document(env, ''.join(
+        table('Link,Device,IP', f'up{i},hub,10.{i}.0.1', f'down{i},spoke,10.{i}.0.2')
+        for i in range(3)))
+    document.options += ['--create-subnets', '24']
+    document.add_advised_options()
+    check_equal(document.imported('allocation', 'hostname'), ['hub', 'spoke'] * 3, 'the names')
+
+
+@test()
+def document_names_hosts_beside_a_table_of_settings(env: Environment) -> None:
+    document = Document(env, table('Item,Value', 'relay,10.0.0.1') +
+                        table('Host / VM,IP', 'relay,10.0.0.1', 'nas,10.0.0.2', 'cam,10.0.0.3'))
+    document.options += ['--column', 'Value=ip', '--column', 'Item=name']
+    document.add_advised_options()
+    check_equal(document.imported('allocation', 'hostname'), ['relay', 'nas', 'cam'], 'the names')
+
+
+@test()
+def document_names_subnets_by_any_text_that_varies(env: Environment) -> None:
+    kinds = ['Inside', 'Outside'] * 3
+    document = Document(env, table(
+        'Subnet,Side', *(f'10.1.{i}.0/24,{kind}' for i, kind in enumerate(kinds))))
+    document.add_advised_options()
+    check_equal(document.imported('network', 'description'), kinds, 'the names')
+
+
+@test()
+def document_keeps_the_recorded_reason_of_a_named_range(env: Environment) -> None:
+    document = Document(env, table('Range,Notes', '10.0.0.8-10.0.0.16,Tills'))
+    document.load('--strict', 0)
+    document.text = table('Range,Use', '10.0.0.8-10.0.0.16,Phones')
+    document.options += ['--column', 'Use=name', '--on-conflict', 'update']
+    check_equal(document.imported('reservation', 'reason'), ['Tills'], 'the reason')
+
+
+@test()
+def document_advice_spares_a_heading_that_has_subnets_elsewhere(env: Environment) -> None:
+    document = Document(env, table('Name,Network,Gateway', 'a,10.1.0.0/24,10.1.0.1') +
+                        table('Network,Address,Details', 'Office,10.0.0.9,Printer'))
+    document.add_advised_options()
+    check_equal(document.imported('network', 'gateway'), ['10.1.0.1'], 'the gateways')

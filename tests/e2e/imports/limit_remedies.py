@@ -129,3 +129,27 @@ def limit_remedies_bring_a_refused_upload(env: Environment) -> None:
         check_has(env.run([*curl, '-d', '@file']).stdout, 'use --data-binary @FILE')
         env.run([*curl, '--data-binary', '@file'])
         check_host()
+
+
+@test()
+def limit_remedies_end_a_long_cycle_of_includes(env: Environment) -> None:
+    plan, main = Plan(env), 'authoritative;\ninclude "part-0";\n'
+    for i in range(16):
+        Path(env.path(f'part-{i}')).write_text(f'include "part-{(i + 1) % 16}";\n')
+    check_has(plan.load(main, code=1), 'includes itself')
+    Path(env.path('part-15')).write_text(DECLARED)
+    plan.load(main, '--strict')
+    check_has(plan.export(), NINE)
+
+
+@test()
+def limit_remedies_bring_a_file_larger_than_a_request(env: Environment) -> None:
+    plan = Plan(env)
+    halves = [f'10.{i}.0.0/24\n{comments(4096)}' for i in (1, 2)]
+    Path(env.path('file')).write_text(''.join(halves))
+    url = f'http://127.0.0.1:{plan.client.port}/api/v1/import?format=auto'
+    check_has(env.run(['curl', '-si', '--noproxy', '*', '--data-binary', '@file', url]).stdout,
+              'HTTP/1.1 413')
+    for half in halves:
+        upload(plan, half.encode(), 200)
+    check_has(plan.run('import', 'file', '--on-conflict', 'skip'), '2 skipped')

@@ -1,8 +1,5 @@
 """Follows the advice for tables that mix hosts, ranges and text in one column."""
-import re
-
 from harness import Environment, test
-from imports.repeating import Plan, check_has
 from imports.table_remedies import MARKDOWN, NINE, Remedy, follow, follow_all
 
 BLOCK = '10.0.0.8-10.0.0.16,Phones\n'
@@ -10,9 +7,19 @@ PHONE = '10.0.0.9,Lobby\n'
 TYPED = (r'(?s)Notes(.*Phones)', r'Notes,Type\1,reservation')
 SETTINGS = MARKDOWN + '\n| Item | Value |\n|---|---|\n| Relay | 10.0.0.9 |\n'
 REMEDIES = [
-    Remedy('If 10.0.0.8-10.0.0.16 is a range for several hosts', f'IP,Notes\n{BLOCK}{PHONE}',
-           '"reason":"Phones"', TYPED),
+    *(Remedy('If 10.0.0.8-10.0.0.16 is a range for several hosts', f'IP,Notes\n{rows}',
+             '"reason":"Phones"', TYPED) for rows in (BLOCK + PHONE, PHONE + BLOCK)),
+    Remedy('map their column to ip', f'Range,Notes\n{PHONE}10.0.0.8-10.0.0.16,DHCP\n', NINE,
+           options='--column Range=ip'),
     Remedy('a name to 1 range', f'Range,Use\n{BLOCK}', '"reason":"Phones"'),
+    Remedy('To set the names', f'IP,Use,Type\n{PHONE}{BLOCK[:-1]},reservation\n',
+           '"reason":"Phones"'),
+    Remedy('a name to 1 host', 'Hostname,IP,Use\na,10.0.0.5,Mail\n,10.0.0.9,Front desk\n',
+           '"name":"Front desk"'),
+    Remedy('move addresses to a column "IP"', 'Subnet\n10.1.0.0/24\n10.0.0.9\n', NINE,
+           (r'\n(.*)\n', r',IP\n\1,\n,')),
+    Remedy('other text to a column "Notes"', 'Subnet,Use\n10.1.0.0/24,Lab\nfrom the ISP,WAN\n',
+           '"cidr":"10.1.0.0/24"', (r'(?s)Use(.*)(from the ISP),WAN', r'Use,Notes\1,WAN,\2')),
     Remedy('one range (FIRST-LAST)', 'IP,Notes\n10.0.0.9+,Guests\n', '"10.0.0.40"',
            (r'\+', '-10.0.0.40')),
     Remedy('Write one address', 'Range,Notes\n10.0.0.7 / .9,Relay\n', '"start":"10.0.0.9"',
@@ -33,20 +40,3 @@ REMEDIES = [
 @test()
 def remedies_for_mixed_tables_solve_their_problems(env: Environment) -> None:
     follow_all(env, follow, REMEDIES)
-
-
-@test()
-def api_has_remedies_for_mixed_tables_with_a_range_after_its_host(env: Environment) -> None:
-    plan = Plan(env)
-
-    def preview(rows: str, query: str = '') -> str:
-        return plan.client.request('POST', f'/import?format=csv&dry_run=true{query}', rows.encode(),
-                                   {'Content-Type': 'application/octet-stream'}).body.decode()
-
-    objects = ('allocation 10.0.0.9', 'reservation 10.0.0.8-10.0.0.16')
-    rows = f'IP,Notes\n{PHONE}{BLOCK}'
-    check_has(preview(rows), 'If 10.0.0.8-10.0.0.16 is a range for several hosts')
-    check_has(preview(re.sub(*TYPED, rows)), *objects)
-    rows = f'Range,Notes\n{PHONE}10.0.0.8-10.0.0.16,DHCP\n'
-    check_has(preview(rows), 'map their column to ip')
-    check_has(preview(rows, '&column=Range%3Dip'), *objects)

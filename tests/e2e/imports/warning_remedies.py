@@ -156,3 +156,33 @@ def remedies_by_copy_bring_an_included_directory(env: Environment) -> None:
     Path(env.path('more/hosts')).write_text(f'dhcp-host={mac(1)},10.1.0.9\n')
     env.ipam('import', 'main', '--strict')
     only_row(exported(env), ip='10.1.0.9')
+
+
+@test()
+def remedies_by_export_bring_the_leases_of_windows(env: Environment) -> None:
+    plan, file = Plan(env), Path(env.path('leases.xml'))
+    export = '<DHCPServer><IPv4><Scopes><Scope>{}</Scope></Scopes></IPv4></DHCPServer>'
+    file.write_text(export.format(''))
+    check_has(plan.run('observation', 'import', file.name, code=None),
+              'run Export-DhcpServer with -Leases')
+    file.write_text(export.format('<Leases><Lease><IPAddress>10.0.0.9</IPAddress><AddressState>'
+                                  f'Active</AddressState><ClientId>{mac(1)}</ClientId>'
+                                  '</Lease></Leases>'))
+    check('-Leases' not in plan.run('observation', 'import', file.name), 'the warning remains')
+    check_has(plan.run('address', 'show', '10.0.0.9'), mac(1))
+
+
+@test()
+def remedies_by_new_id_find_a_site_after_earlier_labels(env: Environment) -> None:
+    box = netbox.Netbox(start_server(env)[1].port)
+    sites = netbox.PREFIXES.replace('ipam/prefixes', 'dcim/sites')
+    env.ipam('network', 'add', '10.0.0.0/24', '--metadata', 'site=Depot')
+    Path(env.path('rows')).write_text(json.dumps([{
+        'id': 7, 'url': '/api/ipam/prefixes/7/', 'prefix': '10.1.0.0/24',
+        'site': {'name': 'Shop', 'slug': 'shop'}}]))
+    check_has(env.ipam('import', 'rows').stdout, 'labels existed before this import',
+              'update the clients that use these IDs')
+    for number, cidr in (1, '10.0.0.0/24'), (only_row(box.all(sites), name='Shop')['id'],
+                                             '10.1.0.0/24'):
+        found = box.all(f'{netbox.PREFIXES}?site_id={number}')
+        check_equal(netbox.column(found, 'prefix'), [cidr], f'the prefixes of site {number}')
