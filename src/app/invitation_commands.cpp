@@ -234,7 +234,9 @@ cli::CommandResult invite_node(cli::Context& context) {
 
   // The output is prepared first, so that a wrong path adds no member.
   const std::string file = arguments.get("file").value_or(
-      context.io.is_terminal ? fmt::format("node{}.invitation", config.node_id) : "-");
+      context.io.is_terminal && context.io.width > 0
+          ? fmt::format("node{}.invitation", config.node_id)
+          : "-");
   std::optional<cli::DraftFile> draft;
   if (file == "-") {
     TRY_VOID(make_output_private());

@@ -66,9 +66,12 @@ int run_server(const std::vector<std::string>& args, const cli::Environment& env
     std::cout << server::explain_config(*options, *options->explain);
     return 0;
   }
-  if (options->checked_user)
-    return static_cast<int>(
-        server::check_directory(options->ldap, *options->checked_user, std::cout, std::cerr));
+  if (options->checked_user) {
+    const cli::Hints hints{(options->cluster ? " --cluster" : "") +
+                           cli::shell_option("db", options->data_dir)};
+    return static_cast<int>(server::check_directory(options->ldap, *options->checked_user, hints,
+                                                    std::cout, std::cerr));
+  }
   return server::serve(*options);
 }
 

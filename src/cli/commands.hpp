@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "cli/client/client.hpp"
+#include "cli/common/hints.hpp"
 #include "cli/common/output.hpp"
 #include "cli/run.hpp"
 
@@ -27,6 +28,7 @@ struct Context {
   // The login is read once, so that a later `ipam login` cannot redirect a running command.
   const SavedLogin* login = nullptr;
   std::string target = {};  // The server or directory and what chose it, for `ipam whoami`.
+  Hints hints = {};
 };
 
 using CommandResult = base::Result<base::Ok, CommandError>;
@@ -82,6 +84,8 @@ std::vector<Command> plan_commands();
 
 // ---- what they share ----
 
+// Prints a line on standard error, and adds the target to each `ipam ...` in it.
+void print_message(Context& context, const std::string& message);
 // Prints a body as --output json promises: as it came, and a newline.
 void print_json(Io& io, const std::string& body);
 // Prints rows as table or csv, and applies --sort and --columns. REQUIRES: the format is not json.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string_view>
 
@@ -86,6 +87,7 @@ std::string global_value_pattern() {
   for (const OptionSpec& option : global_options()) {
     if (option.value_name.empty()) continue;
     pattern += fmt::format("{}--{}", pattern.empty() ? "" : "|", option.name);
+    if (option.short_name != 0) pattern += fmt::format("|-{}", option.short_name);
   }
   return pattern;
 }
@@ -119,7 +121,8 @@ std::string tables(const std::vector<CommandSpec>& commands) {
     for (const OptionSpec& option : command.options) add_values(command.words, option);
   for (const OptionSpec& option : global_options()) {
     if (option.value_name.empty()) continue;
-    text += fmt::format("    *' --{}') echo {} ;;\n", option.name,
+    text += fmt::format("    *' --{}'{}) echo {} ;;\n", option.name,
+                        option.short_name == 0 ? "" : fmt::format("|*' -{}'", option.short_name),
                         shell_quoted(values_of(option.value_name, option.choices)));
   }
   text += "  esac\n}\n__ipam_argument() {\n  case $1 in\n";
@@ -278,9 +281,8 @@ std::string fish_script(const std::vector<CommandSpec>& commands) {
     for (const Word& word : following)
       text += " " + fish_quoted(words.empty() ? word.word : words + " " + word.word);
   std::string helper(fish_command);
-  std::string patterns;
-  for (const OptionSpec& option : global_options())
-    if (!option.value_name.empty()) patterns += fmt::format(" --{}", option.name);
+  std::string patterns = " " + global_value_pattern();
+  std::ranges::replace(patterns, '|', ' ');
   constexpr std::string_view mark = " @VALUE_OPTIONS@";
   helper.replace(helper.find(mark), mark.size(), patterns);
   text += "\n" + helper + "complete -c ipam -f\n";

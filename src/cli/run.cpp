@@ -27,6 +27,10 @@ namespace cli {
 // What anybody would look at.
 constexpr std::uint64_t list_limit_max = 1'000'000'000;
 
+void print_message(Context& context, const std::string& message) {
+  context.io.err << printable(context.hints.in_message(message)) << '\n';
+}
+
 void print_json(Io& io, const std::string& body) {
   io.out << body;
   if (!body.ends_with('\n')) io.out << '\n';
@@ -141,10 +145,10 @@ struct Split {
 };
 
 bool takes_value(const std::string& token) {
-  return std::any_of(global_options().begin(), global_options().end(),
-                     [&token](const OptionSpec& option) {
-                       return !option.value_name.empty() && token == "--" + option.name;
-                     });
+  return std::ranges::any_of(global_options(), [&token](const OptionSpec& option) {
+    return !option.value_name.empty() &&
+           (token == "--" + option.name || token == std::string{'-', option.short_name});
+  });
 }
 
 Split split(const std::vector<std::string>& args, const CommandNames& names) {
@@ -180,20 +184,54 @@ int fail_with(Io& io, const CommandError& error) {
 
 base::Result<OutputFormat, CommandError> choose_format(const Arguments& arguments) {
   const std::string name = arguments.get("output").value_or("table");
-  if (name == "table") return OutputFormat::table;
+  if (name == "table" || name == "wide") return OutputFormat::table;
   if (name == "json") return OutputFormat::json;
   if (name == "csv") return OutputFormat::csv;
-  return base::fail(usage(fmt::format("--output must be table, json or csv, not '{}'", name)));
+  return base::fail(
+      usage(fmt::format("--output must be table, wide, json or csv, not '{}'", name)));
 }
 
-void print_undo_hint(Io& io, const Client& client) {
-  const std::vector<std::string>& revisions = client.written_revisions();
+bool has_tls(const Target& target) {
+  return base::lower_case(target.name).find("https://") != std::string::npos;
+}
+
+// Variables become options, because they may have been set for only this command.
+void aim_hints(Hints& hints, const Target& target, const Arguments& arguments,
+               const Environment& environment) {
+  hints.selector = target.selector;
+  // The shell that gets the hint may have a login that this command did not see.
+  if (target.selector.empty() && environment.get("XDG_CONFIG_HOME") == "/dev/null")
+    hints.launcher = "XDG_CONFIG_HOME=/dev/null ";
+  else if (target.selector.empty() && environment.get("SUDO_UID"))
+    hints.launcher = environment.get("USER").value_or("root") == "root"
+                         ? "sudo "
+                         : "sudo" + shell_option("user", *environment.get("USER")) + " ";
+  const auto tls = choose_tls(arguments, environment);
+  if (!tls || !has_tls(target)) return;
+  if (!tls->ca_file.empty()) hints.selector += shell_option("ca-cert", tls->ca_file);
+  if (!tls->key_file.empty())
+    hints.selector += shell_option("client-cert", tls->certificate_file) +
+                      shell_option("client-key", tls->key_file);
+}
+
+// The note precedes the write, so that the user sees it before any question.
+void print_target_note(Io& io, const Target& target, DataUse use) {
+  if (!target.note.empty())
+    io.err << "Note: " << printable(target.note) << '\n';
+  else if (io.is_err_terminal && use == DataUse::write &&
+           target.login_use == LoginUse::urls_and_credentials)
+    io.err << "Note: using your login at " << printable(target.name) << '\n';
+}
+
+void print_undo_hint(Context& context) {
+  const std::vector<std::string>& revisions = context.client.written_revisions();
   if (revisions.size() == 1)
-    io.err << "To reverse this change, run: ipam undo " << revisions.front() << '\n';
+    print_message(context,
+                  "To reverse this change, run: " + context.hints.command("undo " + revisions[0]));
   else if (!revisions.empty())
-    io.err << fmt::format("This took {} writes, from revision {} to {}. To reverse them, run `ipam "
-                          "undo` for each one, newest first.\n",
-                          revisions.size(), revisions.front(), revisions.back());
+    print_message(context, fmt::format("This took {} writes, from revision {} to {}. To reverse "
+                                       "them, run `ipam undo REVISION` for each one, newest first.",
+                                       revisions.size(), revisions.front(), revisions.back()));
 }
 
 // Without this check, the parser would suggest a similar option, such as --status.
@@ -234,13 +272,13 @@ int finish_command(const CommandSpec& spec, const Arguments& arguments, const Co
 
 // choose_target() reads the TLS options before it knows whether the server uses TLS.
 void forget_unused_tls_options(const Arguments& arguments, const Target& target) {
-  if (base::lower_case(target.name).find("https://") != std::string::npos) return;
+  if (has_tls(target)) return;
   for (const char* const option : {"ca-cert", "client-cert", "client-key"})
     arguments.forget_read(option);
 }
 
 int run_command(const Command& command, const std::vector<std::string>& rest,
-                const Environment& environment, const Hooks& hooks, Io& io) {
+                const Environment& environment, const Hooks& hooks, Io io) {
   const auto arguments = parse_arguments(command.spec, rest);
   if (const auto checked = check_stale(command.spec, rest, arguments.ok()); !checked)
     return fail_with(io, checked.error());
@@ -257,6 +295,8 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   }
   warn_of_missing_format(command.spec, *arguments, io.err);
   warn_of_empty_vrf(*arguments, io.err);
+  if (arguments->get("output") == "wide") io.is_terminal = true;
+  Hints hints{.vrf = arguments->get("vrf").value_or(""), .typed = rest};
   arguments->forget_reads();  // An option that was only checked has had no effect yet.
   const auto token = choose_token(*arguments, environment);
   if (!token) return fail_with(io, token.error());
@@ -276,7 +316,8 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   const auto target = choose_target(*arguments, environment, hooks, login, command.cluster_command,
                                     needs_server, use);
   if (!target) return fail_with(io, target.error());
-  if (!target->note.empty()) io.err << "Note: " << printable(target->note) << '\n';
+  print_target_note(io, *target, use);
+  aim_hints(hints, *target, *arguments, environment);
   Client client(*target->connection, target->name, token->empty() ? target->token : *token);
   if (target->login_use == LoginUse::urls_and_credentials) client.set_url_source("your login");
   client.name_options_of(*arguments);
@@ -284,17 +325,20 @@ int run_command(const Command& command, const std::vector<std::string>& rest,
   if (const auto used = use_message(*arguments, client); !used) return fail_with(io, used.error());
   Context context{*arguments, client, *format, io, hooks, environment, login};
   context.target = fmt::format("{} (from {})", target->name, target->reason);
+  context.hints = std::move(hints);
   const auto done = command.perform(context);
   // A command that fails may have made some of its writes, such as the batches of an import.
   for (const std::string& warning : client.warnings(done.ok()))
-    io.err << "Warning: " << printable(warning) << '\n';
-  if (!done)
-    return fail_with(io, with_login_advice(with_stale_advice(done.error(), command, context),
-                                           *target, !token->empty()));
+    print_message(context, "Warning: " + warning);
+  if (!done) {
+    CommandError error = with_stale_advice(done.error(), command, context);
+    error.message = context.hints.in_message(error.message);
+    return fail_with(io, with_login_advice(std::move(error), *target, !token->empty()));
+  }
   io.out.flush();
   forget_unused_tls_options(*arguments, *target);
   warn_of_unread_options(command.spec, *arguments, io.err);
-  if (io.has_user && *format == OutputFormat::table) print_undo_hint(io, client);
+  if (io.has_user && *format == OutputFormat::table) print_undo_hint(context);
   // A full disk behind a redirection must not look like success.
   return io.out.good() ? 0 : fail_with(io, failed("cannot write the output"));
 }

@@ -22,8 +22,8 @@ bool is_read_command(const CommandSpec& spec);
 // they would publish outdated data.
 bool only_reads(const CommandSpec& spec, const Arguments& arguments);
 
-// Returns true if the output is a table on a terminal. Only such output may use a different layout,
-// because scripts depend on the layout of piped output.
+// Returns true if the output is a table on a terminal or with --output wide. Only such output may
+// use a different layout, because scripts depend on the layout of piped output.
 bool is_for_terminal(const Context& context);
 // Returns true if --sort or --columns is given.
 bool is_arranged(const Arguments& arguments);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/try.hpp"
+#include "cli/common/hints.hpp"
 #include "client/failover_connection.hpp"
 #include "net/loopback.hpp"
 
@@ -52,14 +53,23 @@ TargetResult client_of(const Hooks& hooks, net::ClientTls tls, const RunningServ
   return target;
 }
 
+TargetResult selected_with(std::string selector, TargetResult target) {
+  if (target) target->selector = std::move(selector);
+  return target;
+}
+
 // A server that runs says best where it listens (--port may differ from the file's api_addr).
 TargetResult cluster_node_of_config(const Hooks& hooks, const net::ClientTls& tls,
                                     const std::string& file) {
   const auto config = hooks.read_cluster_config(file);
   if (!config) return base::fail(failed(config.error()));
   const auto running = hooks.server_of(config->data_dir);
-  if (running) return client_of(hooks, tls, *running);
-  return connect_to(hooks, tls, "api_addr", config->url);
+  // Hints cannot repeat --config, because only the cluster commands accept it.
+  if (running)
+    return selected_with(" --cluster" + shell_option("db", config->data_dir),
+                         client_of(hooks, tls, *running));
+  return selected_with(shell_option("server", config->url),
+                       connect_to(hooks, tls, "api_addr", config->url));
 }
 
 TargetResult cluster_node_of_directory(const Hooks& hooks, const net::ClientTls& tls,
@@ -137,10 +147,13 @@ TargetResult connect_with_login(const Hooks& hooks, net::ClientTls tls, const Sa
                                 std::string_view source, const std::string& text) {
   TRY(const auto urls, parse_server_urls(source, text));
   if (login != nullptr) login = login->saved_for(urls);
-  if (login == nullptr) return chosen_by(source, connect_to(hooks, tls, source, text));
+  const std::string selector = shell_option("server", text);
+  if (login == nullptr)
+    return selected_with(selector, chosen_by(source, connect_to(hooks, tls, source, text)));
   tls = login->completed(std::move(tls));
   auto target = chosen_by(source, connect_in_context(hooks, tls, login->tls_context, source, text));
   if (target) {
+    target->selector = selector;
     target->token = login->token;
     target->login_use = LoginUse::credentials;
   }
@@ -186,9 +199,13 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   if (is_local_node) login = nullptr;
   const bool cluster = is_local_node || cluster_command;
   TRY(const net::ClientTls tls, choose_tls(arguments, environment));
+  const std::string mode = cluster ? " --cluster" : "";
+  const std::string_view by_default = "the default directory";
   const auto directory = [&](std::string_view reason, const std::string& data_dir) {
-    return chosen_by(reason, cluster ? cluster_node_of_directory(hooks, tls, data_dir)
-                                     : standalone(hooks, tls, data_dir, needs_server, use));
+    return selected_with(
+        reason == by_default ? mode : mode + shell_option("db", data_dir),
+        chosen_by(reason, cluster ? cluster_node_of_directory(hooks, tls, data_dir)
+                                  : standalone(hooks, tls, data_dir, needs_server, use)));
   };
   if (const auto url = arguments.get("server"))
     return connect_with_login(hooks, tls, login, "--server", *url);
@@ -207,12 +224,12 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
   const std::string data_dir = cluster ? cluster_data_dir_default : data_dir_default;
   if (login != nullptr) return saved_cluster(hooks, tls, *login, data_dir);
   if (hooks.has_database(data_dir)) {
-    auto target = directory("the default directory", data_dir);
+    auto target = directory(by_default, data_dir);
     if (target) target->note = note_of_hidden_service(hooks, data_dir);
     return target;
   }
   if (auto service = service_of_machine(hooks, tls, cluster))
-    return chosen_by("this machine's service", std::move(*service));
+    return selected_with(mode, chosen_by("this machine's service", std::move(*service)));
   // A database that was created here during a restart would hide the service from then on.
   // A cluster command also gets here while a standalone service runs.
   if (const auto unit = hooks.enabled_unit(); unit && hooks.machine_servers().empty()) {
@@ -222,7 +239,7 @@ TargetResult choose_target(const Arguments& arguments, const Environment& enviro
                     "with `systemctl start {0}`, or use --server URL or --db DIR",
                     *unit)});
   }
-  return directory("the default directory", data_dir);
+  return directory(by_default, data_dir);
 }
 
 base::Result<std::vector<client::ServerUrl>, CommandError> parse_server_urls(

@@ -23,6 +23,7 @@ struct Target {
   std::string note = {};   // This is shown to the user if the choice may be unexpected.
   std::string reason = {};  // What chose this target, such as "--server".
   LoginUse login_use = LoginUse::none;
+  std::string selector = {};  // The options that choose it again. A default target has none.
 };
 
 // The command line goes before the environment, and within each a server before a file before a

@@ -28,7 +28,7 @@ void warn_of_missing_format(const CommandSpec& spec, const Arguments& arguments,
   const std::string format = arguments.get("output").value_or("table");
   const bool has_only_text = std::ranges::count(commands_with_only_text, spec.words) > 0;
   const bool lacks_csv = std::ranges::count(commands_without_csv, spec.words) > 0;
-  if ((has_only_text && format != "table") || (lacks_csv && format == "csv"))
+  if ((has_only_text && format != "table" && format != "wide") || (lacks_csv && format == "csv"))
     err << fmt::format("Warning: --output {} is not available, because 'ipam {}' prints only {}\n",
                        format, spec.words, has_only_text ? "text" : "text or JSON");
 }

@@ -49,8 +49,7 @@ base::Result<Range, cli::CommandError> find_range(cli::Context& context, const i
         cli::printable(others.networks.begin()->first))));
   return base::fail(cli::failed(fmt::format(
       "the network {0} is not in the address plan. If it was resized or deleted, correct the "
-      "scan's list of networks. If it is new, add it with `ipam network add {0}{1}`",
-      cidr, vrf == "default" ? "" : " --vrf " + vrf)));
+      "scan's list of networks. If it is new, add it with `ipam network add {0}`", cidr)));
 }
 
 cli::CommandResult visit_rows(cli::Client& client, const cli::ListRequest& request,

@@ -123,9 +123,8 @@ of their URLs are saved ones. `--token`, `--ca-cert` and their variables overrid
 `config`, and the `cluster` commands that work on a node's files ignore the login. To hide it from a
 script, set `XDG_CONFIG_HOME=/dev/null`.
 
-**New databases.** The first command that changes data creates the database and prints the location
-of the database on standard error. A read-only command does not create a database, and it never
-upgrades a database that an earlier version wrote.
+**New databases.** The first command that changes data creates the database and prints its location
+on standard error. A read-only command neither creates nor upgrades a database.
 
 **Outages.** If the cluster has no leader, add `--stale` to a command that shows or saves data. The
 node then responds with its local data, which may lack recent writes.
@@ -142,9 +141,8 @@ connect to the server. If a write was sent but no attempt got a response, the co
 code 1 and reports that the write may have been applied.
 
 **Output.** `--output json` prints the API response unchanged. `--output csv` prints the table as
-CSV with a header row and never truncates values. On a terminal, tables are truncated to fit the
-width of the terminal. Diagrams on a terminal use color, unless `NO_COLOR` is set or `TERM` is
-`dumb`. Output to a file or a pipe is neither truncated nor colored.
+CSV with a header row and never truncates values. Only a terminal truncates tables to its width and
+colors diagrams. `NO_COLOR` or `TERM=dumb` turns colors off.
 """
     return text
 

@@ -75,7 +75,7 @@ std::string growth_advice(const ClusterConfig& cluster, const std::string& direc
 }
 
 std::string node_selector(const ClusterConfig& cluster, const std::string& directory) {
-  if (unit_of_directory(cluster.node_id, directory)) return {};
+  if (unit_of_directory(cluster.node_id, directory)) return " --cluster";
   return " --cluster --db " + cli::shell_word(directory);
 }
 

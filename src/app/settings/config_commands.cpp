@@ -197,7 +197,8 @@ void print_remaining_steps(const ConfigEdits& edits, const ClusterConfig& before
   if (edits.contains("cluster_secret_file"))
     out << "Do not wait for /health, because a node needs a majority with the same secret.\n";
   if (edits.contains("raft_addr"))
-    out << fmt::format("Then run this on another member:\n  ipam cluster set-address {} {}\n",
+    out << fmt::format("Then run this on another member:\n"
+                       "  ipam cluster set-address {} {} --cluster\n",
                        config.node_id, cli::shell_word(config.raft_addr));
   if (is_shared && config.has_authority())
     out << "Then save a new invitation (`ipam cluster invite`), because a restore uses its "

@@ -140,12 +140,14 @@ void note_missing_gateway(Context& context, const boost::json::array& hosts) {
     return text_of(host.as_object(), "ip") == ip && !host.as_object().contains("reused");
   });
   if (holder == hosts.end()) return;
-  std::string commands = fmt::format("  ipam network edit {} --gateway {}\n", id, ip);
-  if (!arguments.has("dry-run"))
-    commands += fmt::format("  ipam release {}\n", text_of(holder->as_object(), "id"));
+  const auto line = [&context](const std::string& words) {
+    return "  " + printable(context.hints.command(words)) + "\n";
+  };
+  std::string commands = line(fmt::format("network edit {} --gateway {}", id, ip));
+  if (!arguments.has("dry-run")) commands += line("release " + text_of(holder->as_object(), "id"));
   context.io.err << fmt::format(
       "Note: {} has no gateway, and a router often has the first address.\n"
-      "If yours has {}, run this with the same database or server, and allocate again:\n{}",
+      "If yours has {}, run this and allocate again:\n{}",
       ipam::to_string(*prefix), ip, commands);
 }
 

@@ -208,10 +208,10 @@ void warn_of_localhost(Context& context, const boost::json::object& status) {
   }
   if (hidden.size() == members) return;  // all on this machine
   for (const boost::json::object* member : hidden)
-    context.io.err << fmt::format(
-        "Warning: node {} has the address {}, which other machines cannot reach. Change it with "
-        "`ipam cluster set-address` (see docs/run/membership.md)\n",
-        text_of(*member, "node_id"), printable(text_of(*member, "addr")));
+    print_message(context, fmt::format(
+        "Warning: node {0} has the address {1}, which other machines cannot reach. Change it with "
+        "`ipam cluster set-address {0} HOST:PORT` (see docs/run/membership.md)",
+        text_of(*member, "node_id"), text_of(*member, "addr")));
 }
 
 // Returns an empty string unless the status lists the node as a learner.

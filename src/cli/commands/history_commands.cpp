@@ -5,9 +5,11 @@
 #include "cli/commands.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/shared_options.hpp"
+#include "cli/support/lookup.hpp"
 #include "cli/write_message.hpp"
 #include "client/json.hpp"
 #include "ipam/model/history.hpp"
+#include "ipam/model/plan_object.hpp"
 
 namespace cli {
 namespace {
@@ -80,7 +82,7 @@ CommandResult print_history(Context& context, Query query, bool with_networks) {
   return print_list(context, {"/history", query, limit}, {columns, "No changes found"});
 }
 
-CommandResult show_history(Context& context) {
+CommandResult list_changes(Context& context) {
   const Arguments& arguments = context.arguments;
   Query query;
   if (!arguments.positionals().empty()) {
@@ -99,6 +101,13 @@ CommandResult show_history(Context& context) {
                         "than 1.6.0; `ipam address show IP --at DATE` shows the network of a day");
   }
   return print_history(context, query, false);
+}
+
+CommandResult show_history(Context& context) {
+  auto listed = list_changes(context);
+  const std::vector<std::string>& subjects = context.arguments.positionals();
+  if (listed || subjects.empty() || ipam::parse_object_id(subjects[0])) return listed;
+  return base::fail(with_search_advice(listed.error(), subjects[0]));
 }
 
 base::Result<std::string, CommandError> last_own_revision(Client& client) {
@@ -145,7 +154,7 @@ CommandResult send_undo(Context& context, const std::string& revision, bool dry_
   if (rows.size() < count) context.io.out << "and " << count - rows.size() << " more\n";
   if (const auto* const warnings = report.if_contains("warnings"); warnings != nullptr)
     for (const boost::json::value& warning : warnings->as_array())
-      context.io.err << "Warning: " << printable(std::string(warning.as_string())) << ".\n";
+      print_message(context, "Warning: " + std::string(warning.as_string()) + ".");
   return base::Ok{};
 }
 

@@ -223,8 +223,8 @@ class Importer {
       if (is_strict_ && !warning.reason.empty()) errors_.push_back(warning);
     if (errors_.empty()) return base::Ok{};
     base::stable_sort(errors_, std::cref(findings.source_order()));
-    print_how_read(context_.io.err, reader_);
-    print_import_errors(context_.io.err, errors_);
+    print_how_read(context_.io.err, context_.hints, reader_);
+    print_import_errors(context_.io.err, context_.hints, errors_);
     return base::fail(failed(fmt::format("nothing was imported: the {} has {}{} error{}",
                                          is_file_ ? "file" : "source",
                                          is_incomplete ? "at least " : "", errors_.size(),
@@ -525,7 +525,7 @@ class Importer {
     } else if (!find_all_refused(body, add)) {
       add(place_of(*problem), text_of_row(client::read_problem(response)), is_taken(*problem));
     }
-    print_import_errors(context_.io.err, rows, transfer::Findings::errors_max);
+    print_import_errors(context_.io.err, context_.hints, rows, transfer::Findings::errors_max);
     const std::size_t count = rows.size();
     if (is_unclean) {
       error.message = fmt::format("--strict found {}{} problem{}{}",
@@ -661,7 +661,7 @@ CommandResult report_import(Context& context, const Importer& importer, const Co
   if (done || !importer.totals().refused.empty())
     print_import_report(context, importer.totals(), importer.reader());
   else if (importer.totals().rows > 0)  // The warnings concern the batches that were imported.
-    print_how_read(context.io.err, importer.reader());
+    print_how_read(context.io.err, context.hints, importer.reader());
   if (!done || context.format != OutputFormat::json)
     print_import_advice(context, importer.totals());
   if (!done) return done;

@@ -176,11 +176,14 @@ void warn_about_other_vlan(Context& context, const boost::json::value& network) 
     if (site.empty() || its_site.empty() || its_site == site) other = text_of(vlan, "id");
   }
   if (other.empty()) return;
+  const boost::json::object& own = network.as_object();
   context.client.warn(fmt::format(
       "--vlan {0} means an unnamed VLAN {1}, not the VLAN {0} that exists as {2}. To use that one, "
       "run `ipam network edit {3} --vlan {2}`",
       vid, site.empty() ? "without a site" : "of the site " + site, other,
-      text_of(network.as_object(), context.arguments.has("dry-run") ? "cidr" : "id")));
+      context.arguments.has("dry-run")
+          ? text_of(own, "cidr") + shell_option("from-vrf", text_of(own, "vrf"))
+          : text_of(own, "id")));
 }
 
 // A VID is unique in the network's own site. Users expect the site of an enclosing network to
@@ -303,8 +306,9 @@ CommandResult network_free(Context& context) {
     layout.columns.push_back({"/64s", subnets, Shown::always, false, true, true});
   if (is_for_terminal(context) && context.arguments.get("prefix-length") == "32" &&
       context.arguments.positional(0).find(':') == std::string::npos)
-    context.io.err << "Note: these blocks are free for subnets, and may include network and "
-                      "broadcast addresses. 'ipam map' shows what is free for hosts.\n";
+    print_message(context, fmt::format("Note: these blocks are free for subnets, and may include "
+                                       "network and broadcast addresses. `ipam map {}` shows what "
+                                       "is free for hosts.", *id));
   constexpr std::uint64_t limit_default = 100;
   return print_unpaged_list(context, {"/networks/" + *id + "/free", query}, limit_default, layout);
 }

@@ -77,11 +77,11 @@ std::uint64_t observed_ips_of(const boost::json::object& stats) {
 }
 
 // This explains the column Observed, and replaces it in a pipe.
-void note_observed_ips(Context& context, std::uint64_t count) {
+void note_observed_ips(Context& context, std::uint64_t count, const std::string& network) {
   if (count == 0 || context.format != OutputFormat::table) return;
-  context.io.err << fmt::format(
+  print_message(context, fmt::format(
       "Note: automatic allocation skips {} of the available addresses, because hosts were observed "
-      "there. `ipam observation list` shows them.\n", count);
+      "there. `ipam observation list {}` shows them.", count, network));
 }
 
 CommandResult stats_of_all_networks(Context& context) {
@@ -97,7 +97,7 @@ CommandResult stats_of_all_networks(Context& context) {
   };
   auto printed = print_list(context, {"/stats"}, layout);
   if (printed && count == 1) print_used_share(context, first);
-  if (printed) note_observed_ips(context, observed);
+  if (printed) note_observed_ips(context, observed, "NETWORK");
   return printed;
 }
 
@@ -115,7 +115,7 @@ CommandResult stats(Context& context) {
   rows.emplace_back(*row);
   print_rows(context, stats_columns(context), rows);
   print_used_share(context, *row);
-  note_observed_ips(context, observed_ips_of(*row));
+  note_observed_ips(context, observed_ips_of(*row), *id);
   return base::Ok{};
 }
 
@@ -160,7 +160,7 @@ CommandResult verify_audit(Context& context) {
     print_field(context.io, "Hash of the last entry", text_of(*found, "hash"));
   }
   if (const std::string warning = text_of(*found, "warning"); !warning.empty())
-    context.io.err << "Warning: " << printable(warning) << ".\n";
+    print_message(context, fmt::format("Warning: {}.", warning));
   if (whole) return base::Ok{};
   return base::fail(failed("state.db failed verification: " + text_of(*found, "problem")));
 }

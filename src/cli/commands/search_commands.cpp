@@ -119,7 +119,9 @@ CommandResult address_show(Context& context) {
   if (vrf) query.emplace_back("vrf", *vrf);
   add_at(context.arguments, query);
   auto answer = context.client.get("/addresses/" + context.arguments.positional(0), query);
-  if (!answer) return base::fail(answer.error());
+  if (!answer)
+    return base::fail(with_search_advice(answer.error(), context.arguments.positional(0)));
+  context.hints.vrf = vrf.value_or("");
   warn_of_older_holders(context, client::parse_or_null(*answer));
   if (context.format == OutputFormat::json) {
     print_json(context.io, *answer);

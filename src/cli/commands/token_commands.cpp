@@ -4,6 +4,7 @@
 
 #include "base/ascii.hpp"
 #include "cli/commands.hpp"
+#include "cli/common/shell_quoting.hpp"
 #include "cli/lists/list.hpp"
 #include "cli/support/access_columns.hpp"
 #include "ipam/model/model.hpp"
@@ -109,10 +110,10 @@ void warn_about_groups(Context& context, const boost::json::array& groups) {
     granted.insert(text_of(grant.as_object(), "group"));
   for (const boost::json::value& group : groups)
     if (const std::string name(group.as_string()); granted.insert(name).second)
-      context.io.err << fmt::format(
+      print_message(context, fmt::format(
           "Warning: the group {} has no grants, so it adds no permissions yet. Check its spelling "
-          "and letter case with 'ipam grant list', or run 'ipam grant add'.\n",
-          printable(name));
+          "and letter case with `ipam grant list`, or run `ipam grant add {} --role ROLE`.",
+          name, shell_word(name)));
 }
 
 CommandResult token_create(Context& context) {

@@ -255,10 +255,13 @@ class TreePrinter {
       TRY_VOID(add_network(depth + 1));
     }
     add_free([](const ipam::Prefix&) { return true; });
+    const Hints piped;
+    const Hints& hints = context_.io.is_terminal ? context_.hints : piped;
     if (free.others > 0)
       add_row({depth + 1, "…", std::nullopt,
-               fmt::format("{}{} smaller free blocks: ipam network free {}", free.others,
-                           free.are_all ? "" : " or more", id)});
+               fmt::format("{}{} smaller free blocks: {}", free.others,
+                           free.are_all ? "" : " or more",
+                           hints.command("network free " + id))});
     return base::Ok{};
   }
 

@@ -49,7 +49,8 @@ class Printer {
     if (!server_error_.empty()) why = server_error_;
     if (!error_.empty()) why = error_;
     if (last_id_.empty()) return why;
-    return fmt::format("{} (resume with: ipam watch --since {})", why, last_id_);
+    return fmt::format("{} (resume with: {})", why,
+                       context_.hints.command("watch --since " + last_id_));
   }
 
  private:

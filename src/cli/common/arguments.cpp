@@ -30,8 +30,9 @@ const std::vector<OptionSpec>& global_options() {
        "client certificate to present to the server", {}, "", "IPAM_CLIENT_CERT"},
       {"client-key", 0, "FILE", "private key for --client-cert", {}, "", "IPAM_CLIENT_KEY"},
       {"token", 0, "TOKEN", "API token to authenticate with", {}, "", "IPAM_TOKEN"},
-      {"output", 0, "FORMAT",
-       "output format: table, json or csv", {"table", "json", "csv"}, "table"},
+      {"output", 'o', "FORMAT",
+       "output format: table, wide (a terminal's table, also in a pipe), json or csv",
+       {"table", "wide", "json", "csv"}, "table"},
       {"help", 'h', "", "show this help"},
       {"version", 0, "", "show the version"},
   };
@@ -122,7 +123,11 @@ std::string suggested_option(const std::string& name, const std::vector<std::str
       {"--name,--description,-d,--desc,--comment,--note,--reason", "--reason,--description"},
       {"--host,--fqdn", "--hostname"},
       {"--address", "--ip"},
+      {"--format", "--output"},
+      {"--user,--username,--author,--by", "--actor"},
       {"--filter", "--where"}};
+  if (name == "--json" || name == "--csv" || name == "--wide" || name == "--table")
+    return "--output " + name.substr(2);
   std::string near = name.starts_with("--") ? nearest(name, known) : "";
   for (const auto& [typed, meant] : synonyms) {
     if (near.starts_with(name) || std::ranges::count(split_list(typed), name) == 0) continue;

@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/try.hpp"
+#include "cli/common/shell_quoting.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "ipam/model/address.hpp"
 
@@ -84,12 +85,16 @@ bool narrows_allocation(const Arguments& arguments) {
   return arguments.has("network-id") || arguments.has("vrf");
 }
 
+std::string search_advice(const std::string& name) {
+  return fmt::format("; to find the address of a host, run `ipam search {}`",
+                     shell_quoted(printable(name)));
+}
+
 FoundObject find_holder(Context& context, const std::string& name, bool is_release) {
   const auto address = ipam::parse_address(name);
   if (!address)
-    return base::fail(failed(fmt::format(
-        "invalid IP address '{0}'; to find the address of a host, run `ipam search '{0}'`",
-        printable(name))));
+    return base::fail(
+        failed(fmt::format("invalid IP address '{}'{}", printable(name), search_advice(name))));
   const std::string ip = ipam::to_string(*address);
   Query query = {{"ip", ip}};
   std::optional<std::string> vrf = context.arguments.get("vrf");
@@ -185,13 +190,19 @@ FoundId find_network_in(Context& context, const std::string& name,
   return base::fail(failed("network not found: " + cidr + in_vrf_text(vrf)));
 }
 
+CommandError with_search_advice(CommandError error, const std::string& subject) {
+  if (error.status == 400 && !ipam::parse_address(subject) && subject.find('/') == subject.npos)
+    error.message += search_advice(subject);
+  return error;
+}
+
 FoundId find_network_of_address(Context& context, const std::string& ip) {
   TRY_VOID(read_address_argument(ip));
   const auto vrf = context.arguments.get("vrf");
   TRY(const VrfMatch match, find_vrf(context, ip, vrf));
   if (!match.networks.empty()) return sole_network(context, match, "vrf");
   return base::fail(failed(fmt::format(
-      "no network contains {}{}; create one with `ipam network add`", ip, in_vrf_text(vrf))));
+      "no network contains {}{}; create one with `ipam network add CIDR`", ip, in_vrf_text(vrf))));
 }
 
 CommandResult add_block(Context& context, const std::string& name, Query& query) {

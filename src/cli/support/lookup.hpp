@@ -40,6 +40,9 @@ base::Result<VrfMatch, CommandError> find_vrf(Context& context, const std::strin
 base::Result<std::optional<std::string>, CommandError> vrf_or_default(Context& context,
                                                                       const std::string& subject);
 
+// Points to `ipam search` if the server has refused `subject`, which may be a hostname.
+CommandError with_search_advice(CommandError error, const std::string& subject);
+
 // Returns the most specific network that contains the address. Fails if several VRFs have one.
 FoundId find_network_of_address(Context& context, const std::string& ip);
 // Adds `within` and `vrf` for a network's ID, or for a CIDR that need not be a network.

@@ -191,8 +191,8 @@ void print_report_totals(Context& context, std::size_t found, const ReportTotals
       context.arguments.has("dry-run") ? "would be recorded" : "recorded", totals.unchanged,
       totals.outside);
   if (found > 0 && totals.outside == found)
-    context.io.err << "Note: no network contains these hosts. Create their networks with `ipam "
-                      "network add`, or name their VRF with --vrf.\n";
+    print_message(context, "Note: no network contains these hosts. Create their networks with "
+                           "`ipam network add CIDR`, or name their VRF with --vrf.");
 }
 
 CommandResult judge_suspects(const Arguments& arguments, const boost::json::array& suspects,

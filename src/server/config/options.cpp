@@ -246,10 +246,11 @@ Step check_tls(const ServerOptions& options) {
 
 base::Result<cli::OutputFormat, CommandError> read_format(const cli::Arguments& arguments) {
   const std::string name = arguments.get("output").value_or("table");
-  if (name == "table") return cli::OutputFormat::table;
+  if (name == "table" || name == "wide") return cli::OutputFormat::table;
   if (name == "json") return cli::OutputFormat::json;
   if (name == "csv") return cli::OutputFormat::csv;
-  return base::fail(usage(fmt::format("--output must be table, json or csv, not '{}'", name)));
+  return base::fail(
+      usage(fmt::format("--output must be table, wide, json or csv, not '{}'", name)));
 }
 
 }  // namespace

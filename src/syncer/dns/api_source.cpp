@@ -144,7 +144,7 @@ base::Result<Plan, SourceError> ApiSource::current() {
   if (is_limited)
     return base::fail(SourceError{SourceError::Kind::failed,
                                   "the token is limited to some VRFs. Create one without --vrf: "
-                                  "ipam token create dns --role viewer"});
+                                  "`ipam token create dns --role viewer`"});
   TRY(const auto vrf, get("/vrfs/" + vrf_, {}));
   TRY(const auto newest, get("/networks", {{"sort", "-id"}, {"limit", "1"}}));
   const auto vrf_id = read_id(vrf.body, "id");

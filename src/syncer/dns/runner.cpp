@@ -48,6 +48,7 @@ class Runner {
  public:
   Runner(cli::Context& context, const Configuration& configuration)
       : io_(context.io),
+        hints_(context.hints),
         configuration_(configuration),
         follows_(configuration.options.mode == Mode::follow),
         follower_(context.client),
@@ -152,7 +153,7 @@ class Runner {
     // Errors during shutdown are ignored, because the stop signal interrupts the requests to ipam.
     if (follower_.is_stopping()) return;
     const std::string line = follows_ ? message : std::exchange(last_error_, message);
-    if (!line.empty()) io_.err << "Error: " << line << '\n' << std::flush;
+    if (!line.empty()) io_.err << "Error: " << hints_.in_message(line) << '\n' << std::flush;
     has_new_error_ = has_unreported_error_ = true;
     std::erase(recent_errors_, message);
     recent_errors_.push_front(message);
@@ -197,6 +198,7 @@ class Runner {
   }
 
   cli::Io& io_;
+  const cli::Hints& hints_;
   const Configuration& configuration_;
   const bool follows_;
   Follower follower_;

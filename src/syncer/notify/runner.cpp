@@ -40,14 +40,15 @@ std::string events_text(const Batch& batch) {
                      batch.last_id());
 }
 
-std::string reset_command(const Options& options, std::string_view start) {
-  return fmt::format("ipam notify --reset --once --since {} {}", start, options.repeated_options);
-}
-
 // Converts an unsuccessful history response to an error. Its exit code is `usage` if a retry cannot
 // help.
-cli::CommandError history_error(const cli::Client& client, const http::Response& response,
+cli::CommandError history_error(const cli::Context& context, const http::Response& response,
                                 const Options& options) {
+  const cli::Client& client = context.client;
+  const auto reset_command = [&](const std::string& start) {
+    return context.hints.command("notify --reset --once --since " + start) + " " +
+           options.repeated_options;
+  };
   const Refusal refusal = classify_refusal(response);
   const client::Problem problem = client::read_problem(response);
   const std::string detail = as_one_line(problem.detail);
@@ -59,18 +60,18 @@ cli::CommandError history_error(const cli::Client& client, const http::Response&
     return cli::usage(fmt::format(
         "events were lost, because --audit-retention deleted them before they were delivered. To "
         "continue with the oldest remaining event, run: {}",
-        reset_command(options, "start")));
+        reset_command("start")));
   if (refusal == Refusal::history_expired) {
     const std::string& event = problem.last_expired_event;
     return cli::usage(
         fmt::format("{}. To do that, run: {}", detail,
-                    reset_command(options, parse_start(event) ? event : "EVENT_ID")));
+                    reset_command(parse_start(event) ? event : "EVENT_ID")));
   }
   if (refusal == Refusal::other_database)
     return cli::usage(fmt::format(
         "the position in {} or in --since does not belong to this database ({}). Check --server. "
         "To begin with the changes from now on, run: {}",
-        options.state_file, detail, reset_command(options, "now")));
+        options.state_file, detail, reset_command("now")));
   cli::CommandError error = response.status == 200 ? client.not_ipam() : client.refused(response);
   error.code = refusal == Refusal::permanent ? cli::ExitCode::usage : cli::ExitCode::not_reachable;
   return error;
@@ -160,14 +161,14 @@ class Notifier {
     const bool is_position_refused =
         response->status == 410 && classify_refusal(*response) != Refusal::temporary;
     if (!reporter_ && (page || is_position_refused)) start_reports();
-    if (!page) return base::fail(history_error(context_.client, *response, options_));
+    if (!page) return base::fail(history_error(context_, *response, options_));
     // The labels are checked after the page was read, so that no rename within it goes unnoticed.
     if (!has_start_ || page->next != read_position_) {
       const auto warning = check_label_filters(context_.client, options_);
       if (!warning)
         return base::fail(cli::CommandError{cli::ExitCode::not_reachable, warning.error().message});
       if (std::exchange(filter_warning_, *warning) != *warning && !warning->empty())
-        context_.io.err << fmt::format("Warning: {}\n", *warning) << std::flush;
+        cli::print_message(context_, "Warning: " + *warning);
     }
     return *std::move(page);
   }

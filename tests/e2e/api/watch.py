@@ -123,6 +123,6 @@ def watch_command_shows_what_happens(env):
     # A full disk: the server is not blamed, and what was not written is not passed over.
     full = env.run(['sh', '-c', f'./ipam watch --server {server} --since 0 --count 3 > /dev/full'],
                    expect=1)
-    check_equal(full.stderr, 'Error: cannot write the output (resume with: ipam watch --since 0)\n',
-                'a watch onto a full disk')
+    check_equal(full.stderr, 'Error: cannot write the output '
+                f'(resume with: ipam watch --since 0 --server {server})\n', 'a watch onto a full disk')
     check('Intact' in env.ipam('audit', 'verify', '--server', server).stdout, 'audit verify')

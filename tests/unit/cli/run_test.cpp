@@ -125,7 +125,7 @@ TEST_CASE("global options may stand before, between and after the command's word
 TEST_CASE("an unknown format is wrong usage") {
   World world;
   CHECK(world.run({"list", "--output", "xml"}) == 2);
-  CHECK(world.err == "Error: --output must be table, json or csv, not 'xml'\n");
+  CHECK(world.err == "Error: --output must be table, wide, json or csv, not 'xml'\n");
 }
 
 TEST_CASE("a server that cannot be reached gives exit code 3 and a hint") {

@@ -84,19 +84,21 @@ std::string row_ranges_text(const std::set<std::uint64_t>& rows) {
 }
 
 // Repeated warnings become one line, unless each names an address that needs attention.
-void print_import_warnings(std::ostream& out, const std::vector<transfer::ReadError>& warnings) {
+void print_import_warnings(std::ostream& out, const Hints& hints,
+                           const std::vector<transfer::ReadError>& warnings) {
   std::vector<std::string> texts;
   texts.reserve(warnings.size());
   for (const transfer::ReadError& warning : warnings) texts.push_back(warning.text);
   for (const std::vector<std::size_t>& group : api::group_warnings(texts)) {
     transfer::ReadError first = warnings[group.front()];
     if (group.size() == 1 || needs_own_line(first)) {
-      for (const std::size_t index : group) out << "warning: " << import_message(warnings[index]);
+      for (const std::size_t index : group)
+        out << "warning: " << hints.in_message(import_message(warnings[index]));
       continue;
     }
     first.text += fmt::format(" (and {} more such warnings, which --output json lists)",
                               group.size() - 1);
-    out << "warning: " << import_message(first);
+    out << "warning: " << hints.in_message(import_message(first));
   }
 }
 
@@ -220,7 +222,8 @@ std::string import_message(const transfer::ReadError& message) {
                      with_import_advice(message.text));
 }
 
-void print_import_errors(std::ostream& out, const std::vector<transfer::ReadError>& errors,
+void print_import_errors(std::ostream& out, const Hints& hints,
+                         const std::vector<transfer::ReadError>& errors,
                          std::size_t lines_max) {
   // Each sheet has its own groups, so that their row numbers are unambiguous.
   std::map<std::string, std::size_t> sheets;
@@ -235,7 +238,7 @@ void print_import_errors(std::ostream& out, const std::vector<transfer::ReadErro
   std::size_t line_count = 0;
   for (const std::vector<std::size_t>& group : api::group_warnings(texts)) {
     if (++line_count > lines_max) break;
-    out << import_message(errors[group.front()]);
+    out << hints.in_message(import_message(errors[group.front()]));
     std::set<std::uint64_t> rows;
     for (std::size_t i = 1; i < group.size(); ++i) rows.insert(errors[group[i]].position);
     if (!rows.empty())
@@ -260,14 +263,14 @@ void print_import_advice(Context& context, const ImportTotals& totals) {
   }
 }
 
-void print_how_read(std::ostream& out, const transfer::Reader& reader) {
+void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reader& reader) {
   if (reader.format() != transfer::Format::automatic)
     out << "format: " << transfer::to_string(reader.format()) << "\n";
   std::string columns;
   for (const transfer::ColumnUse& column : reader.findings().columns())
     columns += fmt::format("{}{}={}", columns.empty() ? "" : ", ", column.header, column.field);
   if (!columns.empty()) out << "columns: " << printable(columns) << "\n";
-  print_import_warnings(out, reader.findings().warnings());
+  print_import_warnings(out, hints, reader.findings().warnings());
 }
 
 void print_import_report(Context& context, const ImportTotals& totals,
@@ -278,7 +281,7 @@ void print_import_report(Context& context, const ImportTotals& totals,
                       boost::json::serialize(import_report_json(totals, reader, dry_run)));
   if (context.format == OutputFormat::csv) {
     print_source_report(context.io.err, totals, dry_run);
-    print_how_read(context.io.err, reader);
+    print_how_read(context.io.err, context.hints, reader);
     return print_refused_as_csv(context, totals.refused);
   }
   if (!totals.changes.empty() || !totals.outcomes.empty())
@@ -304,15 +307,15 @@ void print_import_report(Context& context, const ImportTotals& totals,
                               text_of(row, "source")};
     // A script gets one line for each row.
     if (context.io.is_terminal) errors.push_back(std::move(error));
-    else context.io.out << import_message(error);
+    else context.io.out << context.hints.in_message(import_message(error));
   }
-  print_import_errors(context.io.out, errors);
+  print_import_errors(context.io.out, context.hints, errors);
   print_source_report(context.io.out, totals, dry_run);
   for (const boost::json::value& kind : totals.ignored)
     context.io.out << fmt::format("ignored: {} (count: {})\n",
                                   printable(text_of(kind.as_object(), "kind")),
                                   text_of(kind.as_object(), "count"));
-  print_how_read(context.io.out, reader);
+  print_how_read(context.io.out, context.hints, reader);
 }
 
 }  // namespace cli

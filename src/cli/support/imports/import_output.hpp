@@ -42,11 +42,12 @@ std::string import_conflict_mode(const Arguments& arguments);
 // Returns a line such as "Berlin, row 3: the text".
 std::string import_message(const transfer::ReadError& message);
 // Prints one line for each error, or for many errors that differ only in their addresses.
-void print_import_errors(std::ostream& out, const std::vector<transfer::ReadError>& errors,
+void print_import_errors(std::ostream& out, const Hints& hints,
+                         const std::vector<transfer::ReadError>& errors,
                          std::size_t lines_max = SIZE_MAX);
 void print_import_advice(Context& context, const ImportTotals& totals);
 // Prints how the file was interpreted: its format, its columns, and the reader's warnings.
-void print_how_read(std::ostream& out, const transfer::Reader& reader);
+void print_how_read(std::ostream& out, const Hints& hints, const transfer::Reader& reader);
 void print_import_report(Context& context, const ImportTotals& totals,
                          const transfer::Reader& reader);
 

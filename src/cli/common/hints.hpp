@@ -1,0 +1,26 @@
+// Builds the commands that messages suggest. When it is pasted, such a command acts on the same
+// database, cluster and VRF as the command that printed it. It never contains a token. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace cli {
+
+// Returns an option with a leading space and a value that is quoted for a shell: " --db 'a b'".
+std::string shell_option(std::string_view name, std::string_view value);
+
+struct Hints {
+  std::string selector = {};  // The options that select the target, such as " --db rehearsal".
+  std::string launcher = {};  // The text that must precede "ipam", such as "sudo ".
+  std::string vrf = {};
+  std::vector<std::string> typed = {};  // The user's arguments, which a message may quote.
+
+  // Turns "undo 9" into "ipam undo 9 --db rehearsal".
+  std::string command(std::string_view words) const;
+  // Applies command() to each `ipam ...` in backticks. Call it once, when the message is printed.
+  std::string in_message(std::string_view message) const;
+};
+
+}  // namespace cli
