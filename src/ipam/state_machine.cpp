@@ -75,6 +75,7 @@ std::optional<Error> check_if_match(Decision& decision, const Command& command) 
 }
 
 Outcome decided(Decision& decision, const Command& command) {
+  decision.plan.forget_pool_notes();
   const auto mismatch = check_if_match(decision, command);
   Outcome outcome = mismatch ? Outcome(*mismatch) : decide_with_fields(decision, command.body);
   if (mismatch) return outcome;
@@ -82,6 +83,7 @@ Outcome decided(Decision& decision, const Command& command) {
     decision.notes = {};
   } else {
     decision.finish_operation();
+    audit_low_pools(decision);
     warn_of_differing_subnets(decision, command.body);
     warn_of_overlapping_tenants(decision, outcome);
   }

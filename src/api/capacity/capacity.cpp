@@ -3,51 +3,20 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/capacity/host_network.hpp"
+#include "ipam/index/usage/shortage.hpp"
 #include "ipam/state_machine.hpp"
 
 namespace api {
 namespace {
 
-constexpr std::uint32_t low_percent_default = 90;
 constexpr double low_forecast_days = 30;
-constexpr ipam::Day low_history_days_min = 7;
-constexpr double low_growth_min = 20;
-constexpr ipam::Day pool_report_days = 7;
-// Fewer static addresses beside a pool are usually meant for routers, and all in use.
-constexpr ipam::U128 static_remainder_min = 8;
+// Fewer static addresses are usually meant for routers, and all in use.
+constexpr ipam::U128 static_supply_min = 8;
 
-bool is_capacity_silenced(const ipam::Network& network) {
-  if (!network.extras) return false;
-  const auto entry = network.extras->metadata.find("capacity.warn");
-  return entry != network.extras->metadata.end() && entry->second == "no";
-}
-
-// Leases take precedence over scans, which give only an estimate.
-std::optional<std::uint64_t> recent_pool_peak(const ipam::PoolUse& peaks, ipam::Day today) {
-  const ipam::PoolPeak* best = nullptr;
-  for (const ipam::PoolPeak* const peak : {&peaks.latest, &peaks.earlier}) {
-    if (peak->day == 0 || peak->day + pool_report_days < today || peak->day > today + 1) continue;
-    if (best == nullptr ||
-        std::pair(peak->is_from_leases, peak->count) > std::pair(best->is_from_leases, best->count))
-      best = peak;
-  }
-  return best != nullptr ? std::optional(best->count) : std::nullopt;
-}
-
-// The hosts that move into a new network say little about its growth. A forecast therefore warns
-// only if a week, or many addresses, after their first day confirm it.
+// Deleted subnets leave no history, so their turnover would look like growth.
 bool runs_out_soon(const Supply& supply) {
-  if (!supply.forecast || supply.forecast->days_left > low_forecast_days) return false;
-  if (!supply.use.history.began_empty) return true;
-  ipam::UsageHistory later{.changes = supply.use.history.changes};
-  later.days = std::ranges::max(later.changes, {}, &ipam::UsageHistory::Change::age).age;
-  std::erase_if(later.changes, [&later](const auto& change) { return change.age == later.days; });
-  const auto forecast =
-      forecast_exhaustion(later, static_cast<double>(supply.use.size - supply.use.used));
-  return forecast && forecast->days_left <= low_forecast_days &&
-         (later.days >= low_history_days_min ||
-          forecast->growth_per_day * later.days >= low_growth_min);
+  return supply.kind != SupplyKind::subnets && supply.forecast &&
+         supply.forecast->days_left <= low_forecast_days;
 }
 
 CapacityState state_of_supply(const Supply& supply, std::uint32_t low_percent) {
@@ -62,16 +31,13 @@ CapacityState state_of_supply(const Supply& supply, std::uint32_t low_percent) {
 }  // namespace
 
 Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
-  const std::uint32_t threshold = network.extras ? network.extras->threshold_percent : 0;
-  const std::uint32_t low_percent = threshold > 0 ? threshold : low_percent_default;
-  const bool is_meant_to_fill = use.subnets.size > 0 || is_link(network.prefix);
-  const bool is_remainder = use.pools.size > 0 && use.hosts.size < static_remainder_min;
-  const bool is_silenced = is_capacity_silenced(network);
+  const std::uint32_t low_percent = ipam::low_percent_of(network);
+  const bool are_hosts_meant_to_fill = use.subnets.size > 0 || use.hosts.size < static_supply_min;
 
-  Capacity capacity{.today = use.today};
-  const auto add = [&](Supply supply, bool needs_threshold) {
+  Capacity capacity{.today = use.today, .is_silenced = ipam::is_capacity_silenced(network)};
+  const auto add = [&](Supply supply, bool is_meant_to_fill) {
     if (supply.use.size == 0) return;
-    supply.can_warn = !is_silenced && (threshold > 0 || !needs_threshold);
+    supply.can_warn = ipam::can_warn_of_shortage(network, is_meant_to_fill);
     supply.forecast = forecast_exhaustion(supply.use.history,
                                           static_cast<double>(supply.use.size - supply.use.used));
     supply.state = state_of_supply(supply, low_percent);
@@ -83,14 +49,14 @@ Capacity judge_capacity(const ipam::Network& network, ipam::MeasuredUse use) {
   add({SupplyKind::subnets, std::move(use.subnets)}, true);
   // A container allocates no addresses automatically.
   if (network.status() != ipam::NetworkStatus::container)
-    add({SupplyKind::hosts, std::move(use.hosts)}, is_meant_to_fill || is_remainder);
+    add({SupplyKind::hosts, std::move(use.hosts)}, are_hosts_meant_to_fill);
   if (use.pools.size == 0) return capacity;
 
-  const auto peak = recent_pool_peak(use.peaks, use.today);
+  const auto peak = ipam::recent_pool_peak(use.peaks, use.today);
   use.pools.used = std::clamp<ipam::U128>(peak.value_or(0), use.pools.used, use.pools.size);
   // Allocations can prove a shortage without a report, but never that there is room.
   const bool is_known = peak || ipam::reaches(use.pools.used, use.pools.size, low_percent);
-  add({SupplyKind::pools, std::move(use.pools), is_known}, is_meant_to_fill);
+  add({SupplyKind::pools, std::move(use.pools), is_known}, ipam::is_link(network.prefix));
   return capacity;
 }
 
@@ -114,8 +80,8 @@ double Supply::share() const {
 }
 
 Urgency Supply::urgency() const {
-  return {can_warn, is_known ? state : CapacityState::ok, forecast ? 1 / forecast->days_left : 0,
-          share()};
+  return {can_warn || forecast.has_value(), is_known ? state : CapacityState::ok,
+          forecast ? 1 / forecast->days_left : 0, share()};
 }
 
 // Observed and quarantined addresses have no history, so the weeks are counted back from today.
@@ -143,7 +109,7 @@ std::optional<Urgency> Capacity::urgency() const {
   Urgency greatest;
   for (const Supply& supply : supplies)
     if (supply.use.used > 0 || !supply.is_known) greatest = std::max(greatest, supply.urgency());
-  return greatest.can_warn ? std::optional(greatest) : std::nullopt;
+  return greatest.is_ranked && !is_silenced ? std::optional(greatest) : std::nullopt;
 }
 
 const Supply* Capacity::find(SupplyKind kind) const {

@@ -23,7 +23,7 @@ std::string_view supply_name(SupplyKind kind);
 
 // A greater value needs attention sooner.
 struct Urgency {
-  bool can_warn = false;
+  bool is_ranked = false;
   CapacityState shortage = CapacityState::ok;  // This is never `unknown`.
   double pace = 0;                             // This is 1 / Forecast::days_left, or else 0.
   double share = 0;
@@ -48,10 +48,11 @@ struct Supply {
 struct Capacity {
   ipam::Day today = 0;
   std::vector<Supply> supplies = {};  // The one that decides the state comes first.
+  bool is_silenced = false;
 
   CapacityState state() const { return supplies.empty() ? CapacityState::ok : supplies[0].state; }
   bool is_running_out() const { return state() >= CapacityState::low; }
-  // Returns nullopt for a network that is not worth ranking, because it cannot warn or is unused.
+  // Returns nullopt for a network that is silenced or unused, or neither can warn nor grows.
   std::optional<Urgency> urgency() const;
   const Supply* find(SupplyKind kind) const;
 };

@@ -2,44 +2,73 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <functional>
 #include <numeric>
 #include <span>
 
 namespace api {
 namespace {
 
-constexpr ipam::Day forecast_month_days = 30;
-constexpr ipam::Day forecast_year_days = 12 * forecast_month_days;
-// Growth in fewer days or months than this is not a trend.
-constexpr std::size_t forecast_growth_periods_min = 3;
+// A stretch of recent history in which growth is looked for. Only complete periods count, so that
+// the result does not sink between two batches.
+struct Timescale {
+  std::size_t period_days = 0;
+  std::size_t periods = 0;
+  std::size_t growing_periods_min = 0;  // Growth in fewer periods is not a trend.
+};
+
+// Daily growth must outlast a working week. Four months notice a trend that a year would dilute.
+constexpr std::array<Timescale, 4> timescales = {{{1, 14, 6}, {7, 4, 3}, {30, 4, 3}, {30, 12, 3}}};
+constexpr std::size_t forecast_periods_max = 14;
+constexpr std::size_t forecast_batches_min = 3;
+// These days include the last cleanup, even if that happens only once a month.
+constexpr std::size_t forecast_cleanup_days = 35;
 // A year of history says little about a more distant time.
 constexpr double forecast_horizon_days = 3650;
 
-// Returns the growth per day of the last `days`, or 0 if they show no trend. Only complete periods
-// count, so that the result does not sink between monthly batches.
-// REQUIRES: the days have no more periods than a month has days.
-double lasting_growth(const ipam::UsageHistory& history, ipam::Day days, ipam::Day period_days) {
-  days -= days % period_days;
-  std::array<double, forecast_month_days> storage{};
-  const auto periods = std::span(storage).first(days / period_days);
-  if (periods.empty()) return 0;
-  for (const auto& change : history.changes)
-    if (change.age < days) periods[periods.size() - 1 - change.age / period_days] += change.count;
-  const auto rises = [&periods] {
-    return std::accumulate(periods.begin(), periods.end(), 0.0,
-                           [](double sum, double one) { return sum + std::max(0.0, one); });
-  };
-  // A period with more growth than all others together is ignored as a one-time event, such as an
-  // import.
-  if (const auto peak = std::ranges::max_element(periods); 2 * *peak > rises()) *peak = 0;
+// The net change of each day or period, beginning with the latest.
+using NetChanges = std::span<const double>;
 
-  const auto grown = std::ranges::count_if(periods, [](double one) { return one > 0; });
-  if (static_cast<std::size_t>(grown) < forecast_growth_periods_min) return 0;
-  const double growth = std::accumulate(periods.begin(), periods.end(), 0.0);
-  const auto second_half = periods.subspan(periods.size() / 2);
-  const bool has_stopped = std::accumulate(second_half.begin(), second_half.end(), 0.0) <= 0;
-  const bool only_fluctuates = 3 * growth < rises();
-  return has_stopped || only_fluctuates ? 0 : growth / days;
+double net_growth(NetChanges changes) { return std::reduce(changes.begin(), changes.end()); }
+
+// Returns the growth that occurred at least `times` times, or 0.
+double repeated_growth(NetChanges changes, std::size_t times) {
+  std::array<double, forecast_periods_max> storage{};
+  const auto greatest = std::span(storage).first(times);
+  std::ranges::partial_sort_copy(changes, greatest, std::greater());
+  return std::max(0.0, greatest.back());
+}
+
+// Returns the growth of all `days`, or 0 if they show no trend.
+double lasting_growth(NetChanges days, const Timescale& scale) {
+  std::array<double, forecast_periods_max> storage{};
+  const auto periods = std::span(storage).first(days.size() / scale.period_days);
+  for (std::size_t i = 0; i < periods.size(); ++i)
+    periods[i] = net_growth(days.subspan(i * scale.period_days, scale.period_days));
+  // An import or a rollout is capped. If it were dropped, more hosts could mean less growth.
+  const double cap = 2 * repeated_growth(periods, scale.growing_periods_min);
+  double gains = 0;
+  double growth = 0;
+  for (const double change : periods) {
+    gains += std::clamp(change, 0.0, cap);
+    growth += std::min(change, cap);
+  }
+  return 3 * growth < gains ? 0 : growth;
+}
+
+// Returns `rate`, or the recent rate if growth has slowed to less than half. The recent time has
+// room for several of the usual batches, and consists of whole weeks.
+double current_rate(NetChanges days, const Timescale& scale, double rate) {
+  const double batch = repeated_growth(days, forecast_batches_min);
+  const auto batches = std::ranges::count_if(days, [&](double one) { return 2 * one >= batch; });
+  const double batch_days = static_cast<double>(days.size()) / static_cast<double>(batches);
+  const double wanted =
+      std::clamp(forecast_batches_min * batch_days, static_cast<double>(scale.period_days),
+                 static_cast<double>(days.size()) / 2);
+  const auto count = std::min(7 * static_cast<std::size_t>(std::ceil(wanted / 7)), days.size());
+  const double recent = net_growth(days.first(count)) / static_cast<double>(count);
+  return 2 * recent < rate ? recent : rate;
 }
 
 // The first addresses of a network record what already existed, so that day is not growth.
@@ -51,15 +80,25 @@ ipam::Day days_after_initial_import(const ipam::UsageHistory& history) {
 }  // namespace
 
 std::optional<Forecast> forecast_exhaustion(const ipam::UsageHistory& history, double available) {
-  if (history.changes.size() < forecast_growth_periods_min || available <= 0) return std::nullopt;
-  const auto estimate = [&](ipam::Day days, ipam::Day period_days) -> std::optional<Forecast> {
-    const double per_day = lasting_growth(history, days, period_days);
-    if (available > per_day * forecast_horizon_days) return std::nullopt;
-    return Forecast{per_day, available / per_day};
-  };
-  if (const auto recent = estimate(std::min(history.days, forecast_month_days), 1)) return recent;
-  return estimate(std::min(days_after_initial_import(history), forecast_year_days),
-                  forecast_month_days);
+  if (history.changes.size() < forecast_batches_min || available <= 0) return std::nullopt;
+  std::array<double, ipam::usage_days_max> by_age{};
+  for (const auto& change : history.changes) by_age.at(change.age) += change.count;
+  const std::size_t known_days = days_after_initial_import(history);
+  // Growth that only makes up for one day's releases is turnover.
+  const double cleanup =
+      std::max(0.0, -std::ranges::min(NetChanges(by_age).first(forecast_cleanup_days)));
+
+  double per_day = 0;
+  for (const Timescale& scale : timescales) {
+    const std::size_t periods = std::min(scale.periods, known_days / scale.period_days);
+    const NetChanges days = NetChanges(by_age).first(periods * scale.period_days);
+    const double growth = lasting_growth(days, scale);
+    if (growth <= cleanup) continue;
+    const double average = growth / static_cast<double>(days.size());
+    if (average > per_day) per_day = std::max(per_day, current_rate(days, scale, average));
+  }
+  if (available > per_day * forecast_horizon_days) return std::nullopt;
+  return Forecast{per_day, available / per_day};
 }
 
 }  // namespace api

@@ -13,9 +13,8 @@ struct Forecast {
   double days_left = 0;
 };
 
-// Estimates when the `available` addresses run out, from the last 30 days or else from the last
-// twelve months. Returns nullopt if there is too little data, no lasting growth, or no free
-// address.
+// Estimates when the `available` addresses run out, at the fastest of the daily, weekly and monthly
+// trends. Returns nullopt if there is too little data, no lasting growth, or no free address.
 std::optional<Forecast> forecast_exhaustion(const ipam::UsageHistory& history, double available);
 
 }  // namespace api

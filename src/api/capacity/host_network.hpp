@@ -2,6 +2,7 @@
 // does no I/O.
 #pragma once
 
+#include "ipam/index/usage/shortage.hpp"
 #include "ipam/model/model.hpp"
 
 namespace api {
@@ -12,9 +13,6 @@ inline bool is_for_hosts(const ipam::Network& network, const ipam::NetworkStats&
   return network.status() != ipam::NetworkStatus::container && stats.delegated == 0;
 }
 
-// Returns true for a network of at most four addresses, such as a point-to-point link.
-inline bool is_link(const ipam::Prefix& prefix) {
-  return ipam::bits_of(prefix.base.family) - prefix.length <= 2;
-}
+using ipam::is_link;
 
 }  // namespace api

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ipam/model/records/audit_actions.hpp"
 #include "ipam/model/records/kinds.hpp"
 
 namespace api {
@@ -18,6 +19,8 @@ bool is_undoable_action(std::string_view action) {
   return is_undoable;
 }
 
-bool is_threshold_action(std::string_view action) { return action.starts_with("threshold_"); }
+bool is_threshold_action(std::string_view action) {
+  return action.starts_with("threshold_") || action == ipam::pool_low_action;
+}
 
 }  // namespace api

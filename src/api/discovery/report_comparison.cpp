@@ -121,7 +121,8 @@ void ReportComparison::locate(const ipam::StateMachine& state, ipam::Sighting si
   sighting.day = std::min(sighting.day, today_);
   // A released host that had many addresses is no proxy.
   const auto former = former_holder(sighting, reported.context);
-  if (!report_.is_trusted && !allocation && !reported.is_gateway && !(former && former->mac != 0)) {
+  const bool is_trusted = report_.is_trusted || sighting.evidence == ipam::Evidence::lease;
+  if (!is_trusted && !allocation && !reported.is_gateway && !(former && former->mac != 0)) {
     NetworkAnswers& answers = answers_[reported.network_id];
     answers.all.add(sighting, reported.context.is_leasable);
     if (sighting.evidence == ipam::Evidence::reply)
@@ -170,7 +171,7 @@ std::uint64_t ReportComparison::count_unconfirmed(const ipam::Network& network) 
 
 bool ReportComparison::drop_if_false(const Reported& reported, const ipam::Sighting& sighting) {
   const auto suspect = suspects_.find({reported.network_id, sighting.mac});
-  if (suspect == suspects_.end()) return false;
+  if (suspect == suspects_.end() || sighting.evidence == ipam::Evidence::lease) return false;
   if (sighting.mac != 0 &&
       (reported.is_gateway || std::ranges::count(reported.context.recorded_macs, sighting.mac) > 0))
     return false;
@@ -187,8 +188,10 @@ void ReportComparison::compare(const ipam::StateMachine& state, const ipam::Addr
   const bool shows_stored_host = std::ranges::any_of(
       sightings, [&](const ipam::Sighting& one) { return stored && one.mac == stored->mac; });
   std::erase_if(sightings, [&](const ipam::Sighting& one) { return drop_if_false(reported, one); });
+  // A quarantined address already counts as used.
+  const bool fills_pool = reported.context.is_leasable && !state.quarantine_of(address, vrf_);
   if (shows_stored_host || !sightings.empty())
-    coverage_.add(reported.network_id, address, sightings, reported.context.is_leasable);
+    coverage_.add(reported.network_id, address, sightings, fills_pool);
   arrange_sightings(sightings, has_evidence_ && reported.context.is_leasable);
   if (follows_devices_) put_holder_first(sightings, reported.context);
   merge(stored, reported);

@@ -13,7 +13,7 @@ namespace {
 // A network may have several DHCP servers. Each has a whole day to report a lease again.
 constexpr ipam::Day lease_trace_days = 2;
 
-std::uint64_t allocated_in_pools(const ipam::StateMachine& state, ipam::NetworkId id) {
+std::uint64_t held_in_pools(const ipam::StateMachine& state, ipam::NetworkId id) {
   const ipam::U128 count = state.usage().measure(id).pools.used;
   return static_cast<std::uint64_t>(std::min<ipam::U128>(count, UINT32_MAX));
 }
@@ -85,7 +85,7 @@ Task<> ReportCoverage::conclude(Steps& steps, ipam::Day today, bool is_split,
     ipam::PoolPeak peak{today, true, covered.leased};
     if (covered.leased == 0)
       peak = {covered.scanned.rbegin()->first, false, covered.scanned.rbegin()->second};
-    peak.count += allocated_in_pools(steps.state(), id);
+    peak.count += held_in_pools(steps.state(), id);
     if (steps.state().pool_use(id).raise(peak, today)) changes.pools.push_back({id, peak});
   }
 }

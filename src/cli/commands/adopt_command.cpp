@@ -8,13 +8,13 @@
 #include <set>
 #include <span>
 
+#include "base/switch_word.hpp"
 #include "base/try.hpp"
 #include "cli/commands/observation_commands.hpp"
 #include "cli/support/allocation_options.hpp"
 #include "cli/support/lookup.hpp"
 #include "cli/support/records.hpp"
 #include "transfer/export/dhcp_writer.hpp"
-#include "transfer/text/switch_word.hpp"
 
 namespace cli {
 namespace {
@@ -138,16 +138,15 @@ void warn_of_pool_lease(Context& context, const PoolLeases& leases,
   const std::string ip = text_of(adoption, "ip");
   const auto found = leases.find(text_of(adoption, "mac"));
   if (found == leases.end()) return;
-  if (transfer::means_off(text_of(member_object(adoption, "metadata"), "dhcp.sync"))) return;
+  if (base::means_off(text_of(member_object(adoption, "metadata"), "dhcp.sync"))) return;
   std::set<std::string> others = found->second;
   others.erase(ip);
   if (others.empty()) return;
-  context.io.err << printable(fmt::format(
-                        "Warning: {1}, the MAC address of {0}, also has {2} in a DHCP pool, so "
-                        "`ipam dhcp sync` can move that host to {0}. To prevent this, run `ipam "
-                        "allocation edit {0} --metadata dhcp.sync=off`.",
-                        ip, found->first, fmt::join(others, " and ")))
-                 << '\n';
+  print_message(context, fmt::format(
+      "Warning: {1}, the MAC address of {0}, also has {2} in a DHCP pool, so `ipam dhcp sync` can "
+      "move that host to {0}. To prevent this, run `ipam allocation edit {0} --network-id {3} "
+      "--metadata dhcp.sync=off`.",
+      ip, found->first, fmt::join(others, " and "), text_of(adoption, "network_id")));
 }
 
 CommandResult adopt_one(Context& context) {
@@ -165,7 +164,7 @@ CommandResult adopt_one(Context& context) {
   const std::string network_id = text_of(member_object(address, "network"), "id");
   if (network_id.empty())
     return base::fail(failed(fmt::format(
-        "no network contains {}; create one with `ipam network add`, or check --vrf", ip)));
+        "no network contains {}; create one with `ipam network add CIDR`, or check --vrf", ip)));
   const boost::json::object seen = member_object(address, "observation");
   if (text_of(seen, "last_seen").empty())
     return base::fail(failed(fmt::format("{0} has not been seen, so it was not adopted; scan its "
@@ -211,8 +210,8 @@ CommandResult select_adoptable(Context& context, Adoptions operations,
     body.erase("op");
     body["dry_run"] = true;
     const auto alone = post_allocations(context, "/allocations", body);
-    context.io.err << fmt::format("{} was not adopted: {}\n", printable(text_of(body, "ip")),
-                                  (alone ? tried : alone).error().message);
+    print_message(context, fmt::format("{} was not adopted: {}", text_of(body, "ip"),
+                                       (alone ? tried : alone).error().message));
     return base::Ok{};
   }
   const std::size_t half = operations.size() / 2;
@@ -276,8 +275,8 @@ CommandResult adopt_all(Context& context) {
   print_adopted(context, adopted);
   if (adopted.size() == operations.size()) return base::Ok{};
   return base::fail(failed(fmt::format(
-      "{} of {} unknown hosts cannot be adopted; use `ipam allocate --ip` for these addresses",
-      operations.size() - adopted.size(), operations.size())));
+      "{} of {} unknown hosts cannot be adopted; use `ipam allocate {} --ip ADDRESS` for each",
+      operations.size() - adopted.size(), operations.size(), id)));
 }
 
 CommandResult adopt(Context& context) {

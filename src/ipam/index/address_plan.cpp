@@ -308,6 +308,7 @@ const Network& AddressPlan::replace_network(Network network) {
   NetworkState& state = networks_.at(network.id);
   Network& there = state.network;
   ASSERT(there.prefix == network.prefix && there.vrf == network.vrf);
+  if (pool_uses_.contains(state.network.id)) note_pools(state);
   before_change(&state);
   if (journal_.is_open())
     journal_.note([old = there](AddressPlan& plan) { plan.replace_network(old); });
@@ -480,6 +481,7 @@ const Reservation& AddressPlan::add_reservation(Reservation reservation) {
   const ReservationId id = reservation.id;
   NetworkState& state = networks_.at(reservation.network_id);
   before_change(&state);
+  if (pool_uses_.contains(state.network.id)) note_pools(state);
   const auto [it, is_new] = reservations_.try_emplace(id, std::move(reservation));
   ASSERT(is_new);
   const Reservation& added = it->second;
@@ -500,6 +502,7 @@ const Reservation& AddressPlan::replace_reservation(Reservation reservation) {
   Reservation& there = reservations_.at(reservation.id);
   ASSERT(there.network_id == reservation.network_id && there.first == reservation.first &&
          there.last == reservation.last);
+  if (pool_uses_.contains(there.network_id)) note_pools(networks_.at(there.network_id));
   superseded_->keep(there);
   catalog_.replace_terms(there, reservation);
   note_changed(ObjectKind::reservation, networks_.at(there.network_id), there.first);
@@ -515,8 +518,9 @@ const Reservation& AddressPlan::replace_reservation(Reservation reservation) {
 void AddressPlan::remove_reservation(ReservationId id) {
   const auto it = reservations_.find(id);
   ASSERT(it != reservations_.end());
+  NetworkState& state = networks_.at(it->second.network_id);
+  if (pool_uses_.contains(state.network.id)) note_pools(state);
   const Reservation removed = std::move(it->second);
-  NetworkState& state = networks_.at(removed.network_id);
   before_change(&state);
   superseded_->keep(removed);
   catalog_.remove_terms(removed);
@@ -546,6 +550,7 @@ void AddressPlan::add_quarantine(Quarantine quarantine) {
   NetworkState& state = networks_.at(id);
   before_change(&state);
   take(state, first, quarantine.last.value);
+  if (state.first_reservation_in(first, quarantine.last.value)) state.usage.reserved.reset();
   state.quarantined += quarantine.last.value - first + 1;
   quarantine_ends_.insert({quarantine.ends_at, id, first});
   const bool is_new = quarantines_.emplace(std::pair(id, first), std::move(quarantine)).second;
@@ -562,6 +567,7 @@ Quarantine AddressPlan::remove_quarantine(NetworkId id, U128 first) {
   ++steps_;
   quarantine_ends_.erase({removed.ends_at, id, first});
   NetworkState& state = networks_.at(id);
+  if (state.first_reservation_in(first, removed.last.value)) state.usage.reserved.reset();
   state.quarantined -= removed.last.value - first + 1;
   give_back(state, first, removed.last.value);
   journal_.note([removed](AddressPlan& plan) { plan.add_quarantine(removed); });

@@ -268,6 +268,12 @@ class AddressPlan {
     thresholds_.clear();
     catalog_.forget_touched();
   }
+  // Call this before a change that may make the pools of a network low.
+  void note_pools(const NetworkState& state);
+  // The networks that were passed to note_pools(), and whether their pools were low before.
+  const std::map<NetworkId, bool>& pool_notes() const { return pool_notes_; }
+  // Each command begins with this, because loading and rolling back also leave notes.
+  void forget_pool_notes() { pool_notes_.clear(); }
 
   // Each add_, put_, remove_ and replace_ notes its inverse in it, so that all can be taken back.
   // Nothing else changes the plan.
@@ -345,6 +351,7 @@ class AddressPlan {
   GrantTable grants_;
   Catalog catalog_;
   std::map<NetworkId, bool> thresholds_;
+  std::map<NetworkId, bool> pool_notes_;
   UndoJournal<AddressPlan> journal_;
   std::shared_ptr<Superseded> superseded_ = std::make_shared<Superseded>();
   std::shared_ptr<RecentChanges> recent_changes_ = std::make_shared<RecentChanges>();

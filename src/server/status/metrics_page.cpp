@@ -313,7 +313,7 @@ void write_supplies(TextWriter& page, const ipam::StateMachine& plan,
   for (const ipam::NetworkId id : fullest.most_urgent()) {
     api::Capacity capacity = api::capacity_of(plan, id);
     for (api::Supply& supply : capacity.supplies)
-      if (supply.can_warn) rows.emplace_back(plan.network(id), std::move(supply));
+      if (supply.urgency().is_ranked) rows.emplace_back(plan.network(id), std::move(supply));
   }
   const auto sample = [&](const ipam::Network& network, api::SupplyKind kind, auto value) {
     page.sample(value, {{"network", ipam::to_string(network.id)},

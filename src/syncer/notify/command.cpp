@@ -75,7 +75,7 @@ cli::CommandSpec notify_spec() {
         "send a test notification and print the response; the --state file is not changed"},
        {"metrics-file", 0, "FILE", "write Prometheus metrics to this file"}},
       {"ipam notify --state chat.state --url-file slack.url --format slack --action "
-       "threshold_reached",
+       "pool_low,threshold_reached",
        "ipam notify --state cmdb.state --url https://cmdb.example.com/ipam --secret-file "
        "cmdb.secret",
        "ipam notify --state mail.state --format text -- mail -s ipam noc@example.com"}};
@@ -86,7 +86,9 @@ cli::CommandSpec notify_spec() {
 // fills them in. If such an option were omitted, the command could print the waiting events instead
 // of delivering them.
 std::string repeated_options(const cli::Arguments& arguments) {
-  constexpr std::array<std::string_view, 3> replaced = {"since", "reset", "once"};
+  // cli::Hints supplies the options that select the server.
+  constexpr std::string_view replaced[] = {
+      "since", "reset", "once", "db", "cluster", "server", "ca-cert", "client-cert", "client-key"};
   std::vector<std::string> words;
   for (const cli::OptionSpec& option : cli::all_options(notify_spec())) {
     const auto value = arguments.get(option.name);

@@ -40,15 +40,17 @@ std::string events_text(const Batch& batch) {
                      batch.last_id());
 }
 
+std::string reset_command(const cli::Context& context, const Options& options,
+                          const std::string& start) {
+  return context.hints.command("notify --reset --once --since " + start) + " " +
+         options.repeated_options;
+}
+
 // Converts an unsuccessful history response to an error. Its exit code is `usage` if a retry cannot
 // help.
 cli::CommandError history_error(const cli::Context& context, const http::Response& response,
                                 const Options& options) {
   const cli::Client& client = context.client;
-  const auto reset_command = [&](const std::string& start) {
-    return context.hints.command("notify --reset --once --since " + start) + " " +
-           options.repeated_options;
-  };
   const Refusal refusal = classify_refusal(response);
   const client::Problem problem = client::read_problem(response);
   const std::string detail = as_one_line(problem.detail);
@@ -60,18 +62,18 @@ cli::CommandError history_error(const cli::Context& context, const http::Respons
     return cli::usage(fmt::format(
         "events were lost, because --audit-retention deleted them before they were delivered. To "
         "continue with the oldest remaining event, run: {}",
-        reset_command("start")));
+        reset_command(context, options, "start")));
   if (refusal == Refusal::history_expired) {
     const std::string& event = problem.last_expired_event;
     return cli::usage(
         fmt::format("{}. To do that, run: {}", detail,
-                    reset_command(parse_start(event) ? event : "EVENT_ID")));
+                    reset_command(context, options, parse_start(event) ? event : "EVENT_ID")));
   }
   if (refusal == Refusal::other_database)
     return cli::usage(fmt::format(
         "the position in {} or in --since does not belong to this database ({}). Check --server. "
         "To begin with the changes from now on, run: {}",
-        options.state_file, detail, reset_command("now")));
+        options.state_file, detail, reset_command(context, options, "now")));
   cli::CommandError error = response.status == 200 ? client.not_ipam() : client.refused(response);
   error.code = refusal == Refusal::permanent ? cli::ExitCode::usage : cli::ExitCode::not_reachable;
   return error;
@@ -221,7 +223,7 @@ class Notifier {
     if (attempt.is_rejected)
       advice = fmt::format(". To skip {}, {}run: {}", batch_.count() == 1 ? "it" : "them",
                            options_.is_single_run ? "" : "stop this process and ",
-                           reset_command(options_, batch_.last_id()));
+                           reset_command(context_, options_, batch_.last_id()));
     if (options_.is_single_run) return end_with(cli::failed(problem + advice));
     const auto delay =
         std::max<std::chrono::milliseconds>(delivery_backoff_.next(), attempt.retry_after);

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/ascii.hpp"
+#include "base/switch_word.hpp"
 #include "base/text.hpp"
 #include "transfer/export/zone.hpp"
-#include "transfer/text/switch_word.hpp"
 
 namespace transfer::dhcp {
 namespace {
@@ -45,7 +45,7 @@ std::optional<std::string> parse_next_server(std::string_view text) {
 }
 
 std::optional<std::string> parse_sync_switch(std::string_view text) {
-  if (means_off(text)) return "off";
+  if (base::means_off(text)) return "off";
   for (const std::string_view word : {"on", "true", "yes", "1", "enabled"})
     if (base::equal_ignoring_case(text, word)) return "";
   return std::nullopt;

@@ -6,8 +6,8 @@
 
 #include "base/ascii.hpp"
 #include "base/sha256.hpp"
+#include "base/switch_word.hpp"
 #include "base/text.hpp"
-#include "transfer/text/switch_word.hpp"
 
 namespace transfer::dns {
 namespace {
@@ -28,7 +28,7 @@ void Settings::inherit(const Settings& outer) {
 
 Publication publication_of(std::string_view sync) {
   if (sync.empty() || is_word_for_on(sync)) return Publication::on;
-  if (means_off(sync)) return Publication::off;
+  if (base::means_off(sync)) return Publication::off;
   return base::equal_ignoring_case(base::trim(sync), "keep") ? Publication::keep
                                                              : Publication::unknown_word;
 }

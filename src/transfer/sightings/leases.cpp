@@ -90,6 +90,10 @@ std::string_view cell_named(const CsvRecord& record, const std::vector<std::stri
   return {};
 }
 
+// A server cannot offer a declined address, because an unknown host uses it. The client in the
+// record is not that host.
+Lease as_declined(const Lease& lease) { return {.end_seconds = lease.end_seconds}; }
+
 void read_kea_record(const CsvRecord& record, const std::vector<std::string>& header, LeaseLog& log,
                      Findings& findings) {
   const auto cell = [&](std::string_view name) { return cell_named(record, header, name); };
@@ -100,11 +104,10 @@ void read_kea_record(const CsvRecord& record, const std::vector<std::string>& he
   if (is_one_of(cell("lease_type"), {"2", "IA_PD"})) return findings.ignore("delegated prefix");
   if (is_one_of(cell("lease_type"), {"1", "IA_TA"})) return findings.ignore("temporary address");
   if (cell("valid_lifetime") == dhcp::kea_infinite_lifetime) lease.end_seconds.reset();
-  if (dhcp::is_ended_kea_lease(cell("state"), cell("valid_lifetime")) ||
-      dhcp::is_declined_kea_lease(cell("state")))
-    lease.is_cancelled = true;
+  lease.is_cancelled = dhcp::is_ended_kea_lease(cell("state"), cell("valid_lifetime"));
   lease.mac = cell("hwaddr");
   lease.hostname = cell("hostname");
+  if (!lease.is_cancelled && dhcp::is_declined_kea_lease(cell("state"))) lease = as_declined(lease);
   log.add(record.line, cell("address"), lease);
 }
 
@@ -131,7 +134,7 @@ void read_windows_lease(std::uint64_t line, const auto& field, LeaseLog& log, Fi
     else
       findings.warn(line, "a LeaseExpiryTime could not be read, so only the state was checked");
   }
-  log.add(line, field("IPAddress"), lease);
+  log.add(line, field("IPAddress"), state == "declined" ? as_declined(lease) : lease);
 }
 
 bool is_windows_lease_element(std::string_view parent, std::string_view name) {
@@ -252,6 +255,7 @@ void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHos
   dhcp::DhcpdLexer lexer;
   dhcp::Statement block;  // The statement that opened the outermost open block.
   Lease lease;
+  bool is_abandoned = false;
   std::size_t depth = 0;
   const auto skip_block = [&](std::uint64_t line, const std::string& problem) {
     log.skip(line, problem);
@@ -264,8 +268,11 @@ void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHos
       if (depth++ > 0) continue;
       block = *std::move(statement);
       lease = {};
+      is_abandoned = false;
     } else if (statement->end == ';') {
       if (depth != 1 || !begins_dhcpd_lease(block) || statement->words.empty()) continue;
+      if (statement->keyword(statement->keyword(0) == "binding" ? 2 : 0) == "abandoned")
+        is_abandoned = true;
       Findings problems(0);
       dhcp::read_lease_statement(*statement, lease, problems);
       if (problems.errors().empty()) continue;
@@ -274,7 +281,7 @@ void parse_dhcpd_leases(std::string_view text, Findings& findings, const TakeHos
     } else if (depth == 0 || !statement->words.empty()) {
       skip_block(statement->line, "the record that ends here lacks a semicolon or a {");
     } else if (--depth == 0 && begins_dhcpd_lease(block)) {
-      log.add(block.line, block.text(1), lease);
+      log.add(block.line, block.text(1), is_abandoned ? as_declined(lease) : lease);
     } else if (depth == 0 && block.keyword(0).starts_with("ia-")) {
       findings.ignore("IPv6 lease");
     }

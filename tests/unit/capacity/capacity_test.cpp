@@ -69,8 +69,10 @@ TEST_CASE("static addresses are low from the threshold or from 90%, unless they 
   CHECK(world.judged(1) == "ok, static 90/100");
   world.allocate(1, 10);
   CHECK(world.judged(1) == "full, static 100/100");
-  world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":"no"}})"));
-  CHECK(world.judged(1) == "ok, static 100/100");
+  for (const std::string word : {"no", "No", "false", "off"}) {
+    world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":")" + word + R"("}})"));
+    CHECK(world.judged(1) == "ok, static 100/100");
+  }
 }
 
 TEST_CASE("links, parents and small remainders warn only with a threshold") {
@@ -89,6 +91,66 @@ TEST_CASE("links, parents and small remainders warn only with a threshold") {
     world.must(patch(fmt::format("networks/net-{}", network), R"({"threshold_percent":80})"));
   CHECK(world.listed("networks?filter=capacity%3Dfull") == "net-1 net-2 net-3");
   CHECK(world.judged(4) == "ok");
+}
+
+TEST_CASE("transit subnets and deprecated networks warn only with a threshold") {
+  Planner world;
+  for (const char* cidr : {"10.0.1.0/29", "10.0.2.0/28"}) add_network(world, cidr);
+  world.allocate(1, 6);
+  world.allocate(2, 14);
+  CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-2");
+  world.must(patch("networks/net-2", R"({"status":"deprecated"})"));
+  CHECK(world.listed("networks?filter=capacity%3Dlow").empty());
+  for (const char* path : {"networks/net-1", "networks/net-2"})
+    world.must(patch(path, R"({"threshold_percent":80})"));
+  CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-1 net-2");
+}
+
+TEST_CASE("reserved space fills a container") {
+  Planner world;
+  world.must(
+      post("networks", R"({"cidr":"10.0.0.0/23","status":"container","threshold_percent":80})"));
+  CHECK(world.judged(1) == "ok, subnets 0/512");
+  world.must(post("networks/net-1/reservations", R"({"start":"10.0.1.0","end":"10.0.1.255"})"));
+  CHECK(world.judged(1) == "ok, subnets 256/512");
+  add_network(world, "10.0.0.0/24");
+  CHECK(world.judged(1) == "full, subnets 512/512");
+}
+
+TEST_CASE("a forecast of subnets ranks their parent, but does not change its state") {
+  Planner world;
+  world.must(post("networks", R"({"cidr":"10.0.0.0/20","status":"container"})"));
+  for (int day = 0; day < 9; ++day, world.wait(1))
+    add_network(world, fmt::format("10.0.{}.0/24", day));
+  CHECK(world.listed("stats/fullest?order=capacity", "network_id") == "net-1");
+  world.must(patch("networks/net-1", R"({"threshold_percent":80})"));
+  CHECK(world.usage("exhaustion_date") == "2024-02-01");
+  CHECK(world.judged(1) == "ok, subnets 2304/4096");
+  world.must(patch("networks/net-1", R"({"metadata":{"capacity.warn":"no"}})"));
+  CHECK(world.listed("stats/fullest?order=capacity", "network_id").empty());
+}
+
+TEST_CASE("a pool's shortage outlasts weekends, and has one event, from command version 8 on") {
+  Planner world;
+  SUBCASE("the latest version") {}
+  SUBCASE("version 7") { world.version = world.rules = 7; }
+  const bool is_old = world.rules == 7;
+  add_network(world, "10.0.1.0/24");
+  world.add_pool(1, 100, 199);
+  const auto live = [&world](std::initializer_list<int> days) {
+    for (const int leases : days) {
+      world.wait(1);
+      world.report(1, 100, 101, "lease");
+      world.report(1, 100, 99 + leases, "lease");
+    }
+    return world.listed("networks?filter=capacity%3Dlow");
+  };
+  live({100});
+  for (int week = 0; week < 3; ++week)
+    CHECK(live({95, 94, 93, 92, 50, 10, 10}) == (is_old ? "" : "net-1"));
+  CHECK(live({10, 10, 10, 10, 10}).empty());
+  CHECK(live({90}) == "net-1");
+  CHECK(parsed(world.perform(get("audit?action=pool_low"))).as_array().size() == (is_old ? 0 : 2));
 }
 
 TEST_CASE("a pool is judged by its recent peaks, and leases take precedence") {
@@ -179,8 +241,8 @@ TEST_CASE("the ranking, its totals, the filter and the map agree, also on a fore
   world.allocate(2, 240);
   world.allocate(4, 254);
   world.allocate(5, 200);
-  for (int day = 0; day < 5; ++day, world.wait(1)) world.allocate(3, 10);
-  CHECK(world.judged(3) == "low, static 50/254");
+  for (int day = 0; day < 8; ++day, world.wait(1)) world.allocate(3, 10);
+  CHECK(world.judged(3) == "low, static 80/254");
   CHECK(world.listed("stats/fullest?order=capacity", "network_id") ==
         "net-4 net-3 net-2 net-5 net-1");
   CHECK(world.listed("networks?filter=capacity%3Dlow") == "net-2 net-3 net-4");

@@ -19,22 +19,63 @@ double days_left(const std::vector<double>& changes, double available = 100) {
   return forecast ? forecast->days_left : -1;
 }
 
-TEST_CASE("steady growth gives a forecast, and a single import does not distort it") {
-  CHECK(days_left({2, 2, 2, 2}) == 50);
-  CHECK(days_left({4, 0, 4, 0, 4, 0}) == 50);
-  CHECK(days_left({500, 5, 5, 5, 5}) == 25);
+// Returns the changes of so many days. The first day has the number 0.
+std::vector<double> days_of(int count, const auto& change_on) {
+  std::vector<double> changes;
+  changes.reserve(static_cast<std::size_t>(count));
+  for (int day = 0; day < count; ++day) changes.push_back(change_on(day));
+  return changes;
+}
+
+TEST_CASE("steady growth gives a forecast, and a single import hardly changes it") {
+  CHECK(days_left({2, 2, 2, 2, 2, 2}) == 50);
+  CHECK(days_left({500, 5, 5, 5, 5, 5, 5, 5, 5, 5}, 110) == 20);
+  for (int days = 21; days < 60; ++days) {
+    CAPTURE(days);
+    CHECK(days_left(days_of(days, [](int day) { return day % 7 < 5 ? 7 : 0; })) == 20);
+    CHECK(days_left(days_of(days, [](int day) { return day % 7 == 0 ? 14 : 0; })) == 50);
+  }
+}
+
+TEST_CASE("single hosts between monthly batches never postpone the forecast") {
+  const auto batches = [](int day) { return day % 30 == 0 ? 15 : 0; };
+  for (int days = 90; days <= 365; ++days) {
+    CAPTURE(days);
+    CHECK(days_left(days_of(days, batches)) == 200);
+    const double left =
+        days_left(days_of(days, [&](int day) { return batches(day) + (day % 8 == 0 ? 1 : 0); }));
+    CHECK((150 < left && left < 200));
+  }
+}
+
+TEST_CASE("a short rollout never gives a forecast, and a long one only until it has ended") {
+  const auto rollout = [](int length) {
+    return [length](int day) { return day >= 100 && day < 100 + length ? 30 : 0; };
+  };
+  for (int days = 100; days <= 365; ++days) {
+    CAPTURE(days);
+    CHECK(days_left(days_of(days, rollout(5))) == -1);
+    if (days >= 128) CHECK(days_left(days_of(days, rollout(21))) == -1);
+    if (days >= 235) CHECK(days_left(days_of(days, rollout(100))) == -1);
+  }
+}
+
+TEST_CASE("hosts that a weekly or monthly cleanup releases are not growth") {
+  for (const int cycle : {7, 30, 31})
+    for (int days = cycle; days <= 365; ++days) {
+      CAPTURE(days);
+      const auto change_on = [cycle](int day) { return (day + 1) % cycle == 0 ? 1 - cycle : 1; };
+      CHECK(days_left(days_of(days, change_on)) == -1);
+    }
 }
 
 TEST_CASE("there is no forecast without a lasting trend") {
   CHECK(days_left({}) == -1);
-  CHECK(days_left({9, 9}) == -1);
-  CHECK(days_left({0, 0, 0, 0}) == -1);
-  CHECK(days_left({0, 0, 0, 90, 0}) == -1);
-  CHECK(days_left({5, -5, 5, -5, 5, -5, 5, -4}) == -1);
-  CHECK(days_left({5, 5, 5, 0, 0, 0}) == -1);
-  CHECK(days_left({-3, -3, -3, -3}) == -1);
-  CHECK(days_left({2, 2, 2, 2}, 0) == -1);
-  CHECK(days_left({2, 2, 2, 2}, 1e19) == -1);
+  CHECK(days_left(std::vector(30, 0.0)) == -1);
+  CHECK(days_left(days_of(60, [](int day) { return day % 2 == 0 ? 5 : -5; })) == -1);
+  CHECK(days_left(std::vector(30, -3.0)) == -1);
+  CHECK(days_left(std::vector(30, 2.0), 0) == -1);
+  CHECK(days_left(std::vector(30, 2.0), 1e19) == -1);
 }
 
 TEST_CASE("the fullest networks include reservations, and only growth gives a date") {
@@ -78,8 +119,8 @@ TEST_CASE("a forecast counts the days on which nobody wrote") {
     return list.at(0).at("exhaustion_date");
   };
   CHECK(date_after(0) == "2024-02-08");
-  // At a rate of 100 addresses in 12 days, the 154 free addresses will last for 18.5 days.
-  CHECK(date_after(2) == "2024-02-13");
+  // At a rate of 90 addresses in 11 days, the 154 free addresses will last for 18.8 days.
+  CHECK(date_after(2) == "2024-02-14");
   CHECK(date_after(90).is_null());
 }
 

@@ -62,6 +62,7 @@ http::Request random_write(base::Random& random, const World& world) {
       patch(any, cidr),
       patch(any, random.chance(30) ? R"({"vrf":"blue"})" : R"({"vrf":"default"})"),
       patch(path, fmt::format(R"({{"gateway":"10.0.0.{}"}})", host)),
+      patch(path, R"({"quarantine_seconds":2000000})"),
       del(any + "?allocations=to_parent"),
       post(path + "/split", fmt::format(R"({{"prefix_length":{}}})", prefix.length)),
       post(path + "/reservations",

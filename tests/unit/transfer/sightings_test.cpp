@@ -165,7 +165,7 @@ TEST_CASE("only the active leases of Windows DHCP are seen, in CSV and in XML") 
   std::string table = "#TYPE x\n\"IPAddress\",AddressState,ClientId,HostName,LeaseExpiryTime\n"
                       "10.0.0.1,Active,00-00-5e-00-53-01,a,5/25/2033 1:00:00 PM\n"
                       "10.0.0.2,ActiveReservation,,,\n10.0.0.3,InactiveReservation,,,\n"
-                      "10.0.0.4,Declined,,,\n10.0.0.5,Active,,,25.01.2020 09:00:00\n";
+                      "10.0.0.4,Expired,,,\n10.0.0.5,Active,,,25.01.2020 09:00:00\n";
   CHECK(seen_in(table + table) == expected + "10.0.0.2|||0\n");
   std::ranges::replace(table, ',', ';');
   CHECK(seen_in(table) == expected + "10.0.0.2|||0\n");

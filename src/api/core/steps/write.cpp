@@ -244,7 +244,10 @@ void acknowledge(const Decided& decided, http::Response& response) {
   set_revision_header(response, "X-Ipam-Revision", decided.revision);
   if (decided.first_revision)
     set_revision_header(response, "X-Ipam-Original-Revision", decided.first_revision);
-  if (ends_undoable_write(decided.last_action) && response.header(undo_revision_header) == nullptr)
+  // A report of observations can make a pool low, but it changes no object.
+  if (ends_undoable_write(decided.last_action) &&
+      !std::holds_alternative<ipam::ObservationReport>(decided.outcome) &&
+      response.header(undo_revision_header) == nullptr)
     set_revision_header(response, undo_revision_header, decided.revision);
   add_warnings(response, decided.warnings);
 }

@@ -7,6 +7,7 @@
 #include "ipam/index/address_plan.hpp"
 #include "ipam/index/observations/finding_index.hpp"
 #include "ipam/index/texts/text_index.hpp"
+#include "ipam/index/usage/shortage.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 #include "ipam/model/addresses/host_macs.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
@@ -172,6 +173,12 @@ void AddressPlan::remove_departure(const Departure& departure) {
 PoolUse AddressPlan::pool_use(NetworkId id) const {
   const auto found = pool_uses_.find(id);
   return found != pool_uses_.end() ? found->second : PoolUse{id};
+}
+
+void AddressPlan::note_pools(const NetworkState& state) {
+  const NetworkId id = state.network.id;
+  if (!pool_notes_.contains(id))
+    pool_notes_.emplace(id, pool_shortage(state, pool_use(id), today_).has_value());
 }
 
 void AddressPlan::put_pool_use(const PoolUse& use) {

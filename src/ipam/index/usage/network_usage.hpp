@@ -45,7 +45,7 @@ using SubnetChanges = DailyChanges<U128>;
 struct ReservedSums {
   U128 all = 0;
   U128 in_pools = 0;
-  U128 allocated_in_pools = 0;
+  U128 held_in_pools = 0;  // These are allocated or quarantined.
 };
 
 // Frequent writes update these sums. The others discard them, and the next read counts again.

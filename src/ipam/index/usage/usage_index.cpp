@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "ipam/index/occupancy.hpp"
+#include "ipam/index/address_plan.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
 
 namespace ipam {
@@ -44,11 +44,24 @@ UsageHistory empty_history(Day first, Day today) {
   return {.days = today - std::clamp(first, first_usage_day(today), today) + 1};
 }
 
-SupplyUse measure_subnets(const NetworkState& state, Day today) {
+// Counts the addresses that a new subnet can cover. The first and the last address, which hosts
+// cannot use, are free together with their neighbors.
+U128 free_for_subnets(const NetworkState& state, const AddressSet& free) {
+  const Prefix& prefix = state.network.prefix;
+  const U128 first = state.usable.first.value;
+  const U128 last = state.usable.last.value;
+  U128 ends = 0;
+  if (free.is_free(first, first)) ends += first - prefix.base.value;
+  if (free.is_free(last, last)) ends += prefix.last().value - last;
+  return free.free_count() + std::min(ends, saturated_size(prefix) - free.free_count());
+}
+
+SupplyUse measure_subnets(const NetworkState& state, const AddressSet& free, Day today) {
   SupplyUse use{.size = saturated_size(state.network.prefix)};
+  use.used = use.size - free_for_subnets(state, free);
   if (state.children_count == 0) return use;
   const SubnetChanges& changes = *state.usage.subnets;
-  use.used = changes.total() != 0 ? changes.total() : use.size;  // All of ::/0 wraps around.
+  use.used = std::max(use.used, changes.total());  // A subnet can consist of the first address.
   Day first = usage_day(state.network.created_at);
   if (!changes.entries().empty()) first = std::min(first, changes.entries().front().day);
   use.history = empty_history(first, today);
@@ -56,7 +69,7 @@ SupplyUse measure_subnets(const NetworkState& state, Day today) {
   return use;
 }
 
-ReservedSums sum_reservations(const AddressPlan& plan, const NetworkState& state) {
+ReservedSums sum_reservations(const NetworkState& state) {
   ReservedSums sums;
   for (const auto& [begin, reservation] : state.withheld->reservations) {
     const U128 first = std::max(begin, state.usable.first.value);
@@ -65,7 +78,7 @@ ReservedSums sum_reservations(const AddressPlan& plan, const NetworkState& state
     sums.all += size;
     if (size == 0 || !is_dhcp_pool(*reservation)) continue;
     sums.in_pools += size;
-    sums.allocated_in_pools += uses_of_parts(plan, state, first, last, size).front().allocated;
+    sums.held_in_pools += size - state.withheld_in(first, last);
   }
   return sums;
 }
@@ -81,7 +94,7 @@ MeasuredUse UsageIndex::measure(NetworkId id) const {
   use.hosts.history = history_of_hosts(state, use.today);
   if (use.pools.size > 0) use.peaks = plan_.pool_use(id);
   if (state.children_count > 0 || state.network.status() == NetworkStatus::container)
-    use.subnets = measure_subnets(state, use.today);
+    use.subnets = measure_subnets(state, plan_.allocatable(state), use.today);
   return use;
 }
 
@@ -90,7 +103,7 @@ void UsageIndex::measure_addresses(const NetworkState& state, MeasuredUse& use) 
   use.hosts.size = state.usable.count - reserved.all;
   if (state.children_count > 0) use.hosts.size -= plan_.stats(state).delegated;
   use.pools.size = reserved.in_pools;
-  use.pools.used = reserved.allocated_in_pools;
+  use.pools.used = reserved.held_in_pools;
   if (state.withheld && state.withheld->gateway) {
     const Address gateway{state.network.prefix.base.family, *state.withheld->gateway};
     const Reservation* const around = state.first_reservation_in(gateway.value, gateway.value);
@@ -99,7 +112,7 @@ void UsageIndex::measure_addresses(const NetworkState& state, MeasuredUse& use) 
         --use.hosts.size;
     } else if (is_dhcp_pool(*around)) {
       --use.pools.size;
-      if (state.first_allocation_in(gateway.value, gateway.value)) --use.pools.used;
+      if (state.withheld_in(gateway.value, gateway.value) == 0) --use.pools.used;
     }
   }
   use.hosts.used = use.hosts.size - plan_.allocatable(state).free_count();
@@ -139,7 +152,7 @@ void UsageIndex::complete(const NetworkState& state) const {
     plan_.vrf(state.network.vrf)->tree.for_each_child_of(state.network.prefix, add);
   }
   if (!usage.reserved && state.reservation_count() > 0)
-    usage.reserved = std::make_unique<ReservedSums>(sum_reservations(plan_, state));
+    usage.reserved = std::make_unique<ReservedSums>(sum_reservations(state));
 }
 
 void UsageIndex::count_all() const {

@@ -40,7 +40,7 @@ struct SupplyUse {
 struct MeasuredUse {
   Day today = 0;
   SupplyUse hosts;    // the usable addresses outside reservations and subnets
-  SupplyUse pools;    // Only allocations count as used, and there is no history.
+  SupplyUse pools;    // Only allocations and quarantines count as used, and there is no history.
   SupplyUse subnets;  // This is empty unless the network is a container or has subnets.
   PoolUse peaks;
 };

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "ipam/index/usage/shortage.hpp"
 #include "ipam/model/addresses/sighting_rules.hpp"
 #include "ipam/model/records/audit_actions.hpp"
 #include "ipam/rules/decision.hpp"
@@ -163,7 +164,11 @@ void record_pool_count(Decision& decision, VrfId vrf, PoolCount count) {
   if (state == nullptr || state->network.vrf != vrf) return;
   count.peak.day = std::min(count.peak.day, plan.today());
   PoolUse use = plan.pool_use(count.network_id);
-  if (!use.raise(count.peak, plan.today())) return;
+  const bool is_raised = decision.rules.pools_keep_weekly_peaks
+                             ? raise_weekly_peak(*state, use, count.peak, plan.today())
+                             : use.raise(count.peak, plan.today());
+  if (!is_raised) return;
+  plan.note_pools(*state);
   plan.put_pool_use(use);
   decision.changes.emplace_back(PoolUsePut{use});
 }

@@ -6,7 +6,9 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "ipam/index/usage/shortage.hpp"
 #include "ipam/model/addresses/dhcp_pool.hpp"
+#include "ipam/model/records/audit_actions.hpp"
 
 namespace ipam {
 namespace {
@@ -100,6 +102,21 @@ void warn_of_hosts_in_pools(Decision& decision, const Network& moved) {
     for (const auto& entry : state.withheld->reservations)
       if (is_dhcp_pool(*entry.second)) warn_of_hosts_in_pool(decision, *entry.second, nullptr);
   });
+}
+
+void audit_low_pools(Decision& decision) {
+  if (!decision.rules.pools_keep_weekly_peaks) return;
+  const AddressPlan& plan = decision.plan;
+  for (const auto& [id, was_low] : plan.pool_notes()) {
+    const NetworkState* const state = plan.network(id);
+    if (was_low || state == nullptr) continue;
+    if (const auto shortage = pool_shortage(*state, plan.pool_use(id), plan.today()))
+      decision.audit(
+          std::string(pool_low_action), to_string(id),
+          fmt::format("The DHCP pools of {} are running out: {} of {} addresses are in use",
+                      name_in_alert(decision, state->network), to_string(shortage->used),
+                      to_string(shortage->size)));
+  }
 }
 
 }  // namespace ipam

@@ -9,14 +9,14 @@
 #include "base/ascii.hpp"
 #include "base/text.hpp"
 
-namespace transfer {
+namespace base {
 
 // Returns whether the value is one of the words for "off", in any letter case.
 inline bool means_off(std::string_view value) {
   constexpr std::array<std::string_view, 5> words = {"off", "false", "no", "0", "disabled"};
-  return std::ranges::any_of(words, [trimmed = base::trim(value)](std::string_view word) {
-    return base::equal_ignoring_case(trimmed, word);
+  return std::ranges::any_of(words, [trimmed = trim(value)](std::string_view word) {
+    return equal_ignoring_case(trimmed, word);
   });
 }
 
-}  // namespace transfer
+}  // namespace base
