@@ -85,7 +85,7 @@ TEST_CASE("the last record of an address in Kea's lease file decides whether it 
                 "10.0.0.2,00:00:5e:00:53:02,0,2000000001,,0\n"
                 "10.0.0.3,00:00:5e:00:53:03,60,2000000000,,0\n"
                 "10.0.0.4,,60,2000000001,,1\n10.0.0.5,,4294967295,5,,0") ==
-        "kea\n10.0.0.1|00:00:5e:00:53:01|a.example|0\n10.0.0.5|||0\n");
+        "kea\n10.0.0.1|00:00:5e:00:53:01|a.example|0\n10.0.0.4|||0\n10.0.0.5|||0\n");
 }
 
 TEST_CASE("an unreadable lease is skipped with a warning, and makes the others partial") {
