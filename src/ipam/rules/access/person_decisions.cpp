@@ -1,8 +1,10 @@
 // Decides the commands for the sessions and personal tokens of people, and for what the directory
 // says about them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/assert.hpp"
 #include "ipam/rules/decision.hpp"
@@ -68,6 +70,18 @@ Token issue_person_token(Decision& decision, Token token, std::uint64_t ttl_seco
   return token;
 }
 
+// Lists the groups that only `token` has. Quotes separate DNs, which have commas.
+std::string group_difference(std::string_view title, const Token& token, const Token& other) {
+  constexpr std::size_t named_max = 20;  // A person can have a thousand groups.
+  std::vector<std::string> groups;
+  std::ranges::set_difference(token.groups, other.groups, std::back_inserter(groups));
+  if (groups.empty()) return {};
+  const std::size_t unnamed = groups.size() - std::min(groups.size(), named_max);
+  groups.resize(groups.size() - unnamed);
+  return fmt::format(". {}: '{}'{}", title, fmt::join(groups, "', '"),
+                     unnamed == 0 ? "" : fmt::format(" and {} more", unnamed));
+}
+
 void audit_person(Decision& decision, const Token& before, const Token& after) {
   const std::string tokens =
       fmt::format("The tokens of {} (subject {})", before.owner->name, before.owner->subject);
@@ -82,6 +96,15 @@ void audit_person(Decision& decision, const Token& before, const Token& after) {
   if (before.is_suspended())
     decision.audit("person_resumed", id, tokens + " work again, because the account is active");
   if (before.groups == after.groups && before.owner->name == after.owner->name) return;
+  if (decision.rules.audit_names_changed_groups) {
+    const bool is_renamed = before.owner->name != after.owner->name;
+    decision.audit("person_updated", id,
+                   fmt::format("{} now have {}{}{}", tokens,
+                               is_renamed ? "the name " + after.owner->name : "other groups",
+                               group_difference("Added groups", after, before),
+                               group_difference("Removed groups", before, after)));
+    return;
+  }
   decision.audit("person_updated", id,
                  fmt::format("{} now have the name {} and {} of the groups with grants, instead "
                              "of {}",
