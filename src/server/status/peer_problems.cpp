@@ -62,7 +62,8 @@ std::string cause_of_no_leader(const Surroundings& now) {
     if (peer.reports_recovery)
       return fmt::format(
           "node {0} reported that `ipam cluster recover` has dropped this node, so it has stopped "
-          "serving and kept its data. Save any writes that only it has with `ipam backup --stale`, "
+          "serving and kept its data. Save any writes that only it has with "
+          "`ipam backup FILE --stale --cluster`, "
           "and then empty this node and add it again. If the recovery was a mistake, stop node {0} "
           "and restart this node instead (see docs/run/recovery.md)",
           peer.node_id);

@@ -143,7 +143,8 @@ std::string StatusReporter::two_histories() const {
   if (is_second_cluster())
     return fmt::format("this node has bootstrapped a second cluster, although it is a voter in the "
                        "cluster of {}. It accepts no writes. Save its data with `ipam backup "
-                       "--stale`, and then repair the node (see docs/run/recovery.md)",
+                       "FILE --stale --cluster`, and then repair the node (see "
+                       "docs/run/recovery.md)",
                        node_.claimed_by());
   if (node_.core().leader() && !node_.is_set_back()) return {};
   const std::vector<raft::Fork> forks = node_.forks();
