@@ -33,7 +33,7 @@ void print_directory_entry(std::ostream& out, const std::string& url, const ldap
 }  // namespace
 
 cli::ExitCode check_directory(const ldap::Settings& settings, const std::string& user,
-                              std::ostream& out, std::ostream& err) {
+                              const cli::Hints& hints, std::ostream& out, std::ostream& err) {
   bool has_failed = false;
   const auto report = [&err, &has_failed](const std::string& problem) {
     err << "Error: " << cli::printable(problem) << '\n';
@@ -48,6 +48,7 @@ cli::ExitCode check_directory(const ldap::Settings& settings, const std::string&
       print_directory_entry(out, ldap::url_of(endpoint), *person);
       if (!person->obstacle.empty())
         report(fmt::format("{} cannot sign in, because {}", person->name, person->obstacle));
+      if (!person->doubt.empty()) report(person->doubt);
       continue;
     }
     report(person.error().detail);
@@ -56,8 +57,9 @@ cli::ExitCode check_directory(const ldap::Settings& settings, const std::string&
   }
   if (has_failed) return cli::ExitCode::failed;
   out << "The settings work. The user's password was not tried, so the account may still be "
-         "locked or expired.\n"
-         "To give one of the groups access, run: ipam grant add 'GROUP' --role ROLE\n";
+         "locked, or its password expired.\n"
+         "To give one of the groups access, run: "
+      << hints.command("grant add 'GROUP' --role ROLE") << '\n';
   return cli::ExitCode::ok;
 }
 

@@ -13,6 +13,7 @@
 #include "base/ascii.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
+#include "ldap/account_status.hpp"
 
 namespace ldap {
 namespace {
@@ -21,7 +22,6 @@ constexpr std::string_view active_directory_capability = "1.2.840.113556.1.4.800
 // The order in which the bytes of a GUID are printed, with -1 for a hyphen.
 constexpr std::array guid_layout{
     3, 2, 1, 0, -1, 5, 4, -1, 7, 6, -1, 8, 9, -1, 10, 11, 12, 13, 14, 15};
-constexpr std::uint32_t disabled_account_flag = 2;
 constexpr const char* no_attributes = "1.1";  // RFC 4511 §4.5.1.8
 // By default, Active Directory returns at most 1,000 entries for one search.
 constexpr std::size_t values_per_search = 500;
@@ -167,15 +167,7 @@ std::string guid_bytes(const std::string& subject) {
   return guid_text(bytes) == subject ? bytes : subject;
 }
 
-// An administrator of OpenLDAP sets this impossible time, whereas a lockout sets the current one.
-bool is_disabled(const Entry& user) {
-  const auto flags = base::parse_integer<std::uint32_t>(user.value("userAccountControl"));
-  return (flags.value_or(0) & disabled_account_flag) != 0 ||
-         user.value("pwdAccountLockedTime").starts_with("000001010000") ||
-         base::equal_ignoring_case(user.value("nsAccountLock"), "true");
-}
-
-Outcome<base::Ok> AccountLookup::find(std::string_view typed_name) {
+Outcome<base::Ok> AccountLookup::find(std::string_view typed_name, std::int64_t now_seconds) {
   TRY_VOID(identify_server());
   std::string_view name = base::trim(typed_name);
   if (person_.is_in_active_directory && name.find('\\') != std::string_view::npos)
@@ -183,6 +175,9 @@ Outcome<base::Ok> AccountLookup::find(std::string_view typed_name) {
   if (name.empty()) return refused("the name is empty");
   TRY(const Entry entry, only_entry_named({std::string(name)}));
   TRY_VOID(adopt(entry));
+  const AccountStatus status = status_of(entry, person_.is_in_active_directory);
+  person_.obstacle = status.obstacle_at(now_seconds);
+  person_.doubt = status.doubt;
   // Otherwise, a second uid could claim the name and the POSIX groups of another person.
   if (account_names_.size() > 1) TRY_VOID(only_entry_named(account_names_));
   return base::Ok{};
@@ -192,7 +187,7 @@ Outcome<std::vector<Entry>> AccountLookup::users_with(const Names& attributes,
                                                       const Names& values, int entries_max) {
   Search request{settings_.search_base, Search::Scope::subtree, any_equal(attributes, values),
                  {"uid", "entryUUID", "pwdReset", "pwdAccountLockedTime", "pwdEndTime",
-                  "nsAccountLock"},
+                  "nsAccountLock", "shadowExpire"},
                  entries_max};
   if (person_.is_in_active_directory) {
     request.attributes = {"sAMAccountName", "objectGUID", "userAccountControl", "accountExpires"};
@@ -293,10 +288,6 @@ Outcome<base::Ok> AccountLookup::adopt(const Entry& entry) {
   if (person_.dn.empty()) return step_failed(step, "it has no distinguished name");
   if (person_.name.empty()) return attribute_missing(step, name_key);
   if (person_.subject.empty()) return attribute_missing(step, subject_key);
-  // OpenLDAP accepts a bind with such a password, so that the person can change it.
-  if (base::equal_ignoring_case(entry.value("pwdReset"), "TRUE"))
-    person_.obstacle = "the password must be changed";
-  if (is_disabled(entry)) person_.obstacle = "the account is disabled";
   return base::Ok{};
 }
 
@@ -307,8 +298,8 @@ Outcome<AccountLookup::Names> AccountLookup::active_directory_groups() {
   TRY(const auto entries, search(step, request));
   Names sids = entries.empty() ? Names() : entries.front().values("tokenGroups");
   if (sids.empty())  // Every user has at least a primary group.
-    return step_failed(step, "the directory returned no tokenGroups. Add the service account to "
-                             "the Windows Authorization Access Group");
+    return step_failed(step,
+                       "the directory returned no tokenGroups. " + std::string(domain_read_remedy));
   const std::string domain = domain_of(entries.front().value("objectSid"));
   if (domain.empty()) return attribute_missing(step, "objectSid");
   TRY(const auto groups, groups_with({"objectSid"}, sids));

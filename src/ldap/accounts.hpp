@@ -1,8 +1,8 @@
-// The steps of a sign-in at one server. Only this code and survey.cpp know the attributes of
-// Active Directory and of other directories. All I/O goes through the Connection.
+// The steps of a sign-in at one server. All I/O goes through the Connection.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,8 +24,6 @@ inline constexpr std::string_view user_account_type = "805306368";
 
 // Returns the objectGUID that a subject stands for, or the subject itself if it is no GUID.
 std::string guid_bytes(const std::string& subject);
-// A lockout after wrong passwords does not count, because anybody can cause one.
-bool is_disabled(const Entry& user);
 
 class AccountLookup {
  public:
@@ -37,7 +35,7 @@ class AccountLookup {
 
   Outcome<base::Ok> bind_as_service();
   // Finds the only entry with this name. REQUIRES: bind_as_service() has succeeded.
-  Outcome<base::Ok> find(std::string_view typed_name);
+  Outcome<base::Ok> find(std::string_view typed_name, std::int64_t now_seconds);
   // Binds as that entry, and then as the service account again.
   // REQUIRES: find() has succeeded, and the password is not empty.
   Outcome<base::Ok> verify(std::string_view password);

@@ -126,7 +126,8 @@ Outcome<Person> Directory::read_person(std::string_view name,
                                        std::optional<std::string_view> password,
                                        Deadline deadline) {
   Person person;
-  const auto begin = [name](AccountLookup& lookup) { return lookup.find(name); };
+  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::seconds(1);
+  const auto begin = [name, now](AccountLookup& lookup) { return lookup.find(name, now); };
   const auto finish = [&](AccountLookup& lookup) -> Outcome<base::Ok> {
     if (password) TRY_VOID(lookup.verify(*password));
     TRY(person, lookup.read_person());

@@ -17,6 +17,8 @@ struct Person {
   std::vector<std::string> groups = {};  // These are the sorted names that grants must use.
   // Says why the person cannot sign in, if the entry shows a cause.
   std::string obstacle = {};
+  // See AccountStatus. It does not prevent a sign-in, because the bind refuses a disabled account.
+  std::string doubt = {};
   bool is_in_active_directory = false;
   bool has_skipped_referrals = false;  // Groups on the servers that they name are missing.
 };

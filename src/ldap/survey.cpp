@@ -1,12 +1,12 @@
 #include "ldap/survey.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "base/ascii.hpp"
 #include "base/text.hpp"
 #include "base/try.hpp"
+#include "ldap/account_status.hpp"
 
 namespace ldap {
 namespace {
@@ -31,37 +31,7 @@ std::string bare_name(std::string_view name) {
   return std::string(base::take_until(name, ','));
 }
 
-// Reads a time such as 20300115103000Z or 203001151130+0100 (RFC 4517 §3.3.13), without fractions.
-std::optional<std::int64_t> generalized_time_seconds(std::string_view text) {
-  const std::size_t zone_at = text.find_first_of("Z+-");
-  std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
-  if (zone_at == std::string_view::npos || digits.size() < 10) return std::nullopt;
-  const auto take = [&digits](std::size_t count) {
-    const std::string_view part = digits.substr(0, count);
-    digits.remove_prefix(part.size());
-    return base::parse_integer<int>(part).value_or(0);
-  };
-  const std::chrono::year year(take(4));
-  const int month = take(2);
-  const std::chrono::year_month_day date = year / month / take(2);
-  if (!date.ok()) return std::nullopt;
-  std::int64_t seconds = std::chrono::sys_days(date).time_since_epoch() / std::chrono::seconds(1);
-  for (const int unit : {3600, 60, 1}) seconds += unit * take(2);
-  digits = text.substr(zone_at + 1);
-  for (const int unit : {3600, 60}) seconds += (text[zone_at] == '-' ? unit : -unit) * take(2);
-  return seconds;
-}
-
 }  // namespace
-
-// accountExpires counts units of 100 ns since 1601. Both 0 and the highest value mean "never".
-std::optional<std::int64_t> expiry_seconds_of(const Entry& user) {
-  constexpr std::int64_t units_per_second = 10'000'000;
-  constexpr std::int64_t seconds_before_1970 = 11'644'473'600;
-  const auto units = base::parse_integer<std::int64_t>(user.value("accountExpires")).value_or(0);
-  if (units > 0 && units < INT64_MAX) return units / units_per_second - seconds_before_1970;
-  return generalized_time_seconds(user.value("pwdEndTime"));
-}
 
 Outcome<base::Ok> Surveyor::begin() {
   TRY_VOID(lookup_.identify_server());
@@ -114,13 +84,13 @@ Outcome<base::Ok> Surveyor::read_account(const Entry& user, const SurveyRequest&
   const auto adopted = lookup_.adopt(user);
   if (lookup_.person_.subject.empty()) return base::fail(adopted.error());
   Account& account = survey_.accounts[lookup_.person_.subject];
-  account = {lookup_.person_.name, {}, is_disabled(user), expiry_seconds_of(user)};
+  const AccountStatus status = status_of(user, is_domain());
+  account = {lookup_.person_.name, {}, status.is_disabled, status.expires_at_seconds};
+  account.doubt = status.doubt;
   if (account.is_disabled) return base::Ok{};
   if (const auto read = adopted ? read_groups(account) : adopted; !read) {
     if (lookup_.connection_.is_broken()) return base::fail(read.error());
     account.failure = read.error().detail;
-  } else if (is_domain() && user.value("userAccountControl").empty()) {
-    account.failure = "the service account cannot read userAccountControl";
   }
   std::erase_if(account.groups,
                 [&request](const std::string& group) { return !request.groups.contains(group); });

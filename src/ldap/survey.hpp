@@ -25,6 +25,7 @@ struct Account {
   std::optional<std::int64_t> expires_at_seconds = {};  // This is a Unix time.
   bool shares_name = false;  // The name, and the POSIX groups of it, may be another person's.
   std::string failure = {};  // If this is set, the groups are unknown.
+  std::string doubt = {};    // If this is set, the account may be disabled after all.
 };
 
 struct Survey {
@@ -34,9 +35,6 @@ struct Survey {
   bool shows_accounts = true;  // The base has a visible account besides the service account.
   bool shows_groups = true;
 };
-
-// Returns the time at which the entry says that the account ends.
-std::optional<std::int64_t> expiry_seconds_of(const Entry& user);
 
 class Surveyor {
  public:

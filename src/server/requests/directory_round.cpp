@@ -67,8 +67,11 @@ class RoundJudge {
       const std::string& subject = token->owner->subject;
       const std::string& name = token->owner->name;
       const ipam::AccountState state = state_of(subject);
-      if (state == active && !survey_.accounts.at(subject).failure.empty())
-        unreadable[subject] = fmt::format("{}: {}", name, survey_.accounts.at(subject).failure);
+      if (state == active) {
+        const ldap::Account& account = survey_.accounts.at(subject);
+        const std::string& problem = account.failure.empty() ? account.doubt : account.failure;
+        if (!problem.empty()) unreadable[subject] = fmt::format("{}: {}", name, problem);
+      }
       if (token->is_suspended()) continue;
       people.insert(subject);
       if (state == missing) without_account[subject] = name + ": the account is missing";
@@ -110,6 +113,7 @@ class RoundJudge {
     if (state != active) return {owner.identity, state, owner.name, {}};
     const ldap::Account& account = survey_.accounts.at(owner.subject);
     if (!account.failure.empty()) return unchanged(token);
+    if (!account.doubt.empty() && token.is_suspended()) return unchanged(token);
 
     std::set<std::string> groups;
     for (const std::string& group : token.groups)

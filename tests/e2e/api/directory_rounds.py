@@ -7,11 +7,11 @@ from concurrent.futures import ThreadPoolExecutor
 from api import active_directory
 from api.active_directory import USERS, change, start_domain
 from api.browsers import NETWORK, Site, at, check_refused, personal_token
-from api.directory import FAILED, LAB, LAB_ENTRY, PasswordSite, configure, rounds_of
+from api.directory import FAILED, LAB, LAB_ENTRY, PasswordSite, configure, look_up, rounds_of
 from api.grants import bearer, create_token
-from cli.standalone import says
+from cli.standalone import complains, says
 from compat.rolling_update import MixedCluster, install, released_program
-from harness import Cluster, check, check_equal, samba, test, wait_until
+from harness import Cluster, Environment, check, check_equal, samba, test, wait_until
 from harness.openldap import BASE, LOCKOUT_THRESHOLD, NETOPS, PASSWORD, OpenLdap, group, user
 from harness.schema import complaint
 
@@ -152,6 +152,35 @@ def directory_round_suspends_a_person_but_not_their_automation(env):
     check_equal(writes(site, alice), [201], 'the write after a sign-in')
     site.run_round()
     check('creator_account' not in site.admin.get('/tokens/ci').json(), 'the mark has stayed')
+
+
+@test()
+def directory_round_sign_in_and_check_agree_on_an_expired_unix_account(env: Environment) -> None:
+    directory = OpenLdap(env, user('carol'))
+    directory.modify(change(f'uid=carol,{BASE}', 'objectClass',
+                            'inetOrgPerson\nobjectClass: shadowAccount'))
+    site = PasswordSite(env, directory.settings, '*')
+    token, today = personal_token(site.sign_in('carol')), int(time.time()) // 86400
+    for day, status in ((today, 401), (today + 2, 201), (1, 401), (-1, 201)):
+        directory.modify(change(f'uid=carol,{BASE}', 'shadowExpire', day))
+        site.run_round()
+        if status == 401:
+            site.check_refused('carol', 'the account has expired')
+            complains(look_up(env, 'carol'), 1, 'the account has expired')
+        check_equal(writes(site, token), [status], f'the write with shadowExpire {day}')
+    site.sign_in('carol')
+
+
+@test()
+def directory_round_names_changed_groups_in_the_audit_log(env: Environment) -> None:
+    directory, staff = OpenLdap(env, group('staff', 'uid=bob')), f'cn=staff,{BASE}'
+    site = PasswordSite(env, directory.settings, staff)
+    site.admin.post('/grants', {'group': NETOPS, 'role': 'admin'})
+    site.sign_in('bob')
+    directory.modify(change(staff, 'member', ALICE) + change(NETOPS, 'member', f'uid=bob,{BASE}'))
+    site.run_round()
+    entry, = site.admin.get('/audit?action=person_updated').json()
+    check(entry['details'].endswith(f"Added groups: '{NETOPS}'. Removed groups: '{staff}'"), entry)
 
 
 @test()

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "ldap/account_status.hpp"
 #include "ldap/directory.hpp"
 #include "scripted_sign_in.hpp"
 
@@ -182,6 +183,46 @@ TEST_CASE("an incomplete entry or incomplete groups fail the sign-in") {
   const std::string foreign =
       found(6, "cn=a", {{"tokenGroups", "else0513"}, {"objectSid", "ours1000"}});
   CHECK(sign_in(responses(6, foreign)).ok());
+}
+
+TEST_CASE("the end of an account is read in the formats of both kinds of directory") {
+  const auto end = [](const std::string& attribute, const std::string& value) {
+    ldap::Entry entry;
+    entry.attributes[attribute] = {value};
+    return ldap::status_of(entry, false).expires_at_seconds.value_or(-1);
+  };
+  CHECK(end("accountexpires", "116444736010000000") == 1);
+  for (const char* never : {"0", "9223372036854775807", "x"})
+    CHECK(end("accountexpires", never) == -1);
+  for (const char* time :
+       {"19700102010000Z", "1970010201Z", "197001020230+0130", "19700102000000.5-01"})
+    CHECK(end("pwdendtime", time) == 90'000);
+  for (const char* invalid : {"", "1970Z", "19701302010000Z"})
+    CHECK(end("pwdendtime", invalid) == -1);
+  CHECK(end("shadowexpire", "99999") == 8'639'913'600);
+  for (const char* never : {"-1", "0", "9223372036854775807"})
+    CHECK(end("shadowexpire", never) == -1);
+}
+
+TEST_CASE("an account expires at the earlier of its two ends") {
+  for (const auto& [days, seconds] : {std::pair{"1", 86'400}, std::pair{"2", 90'000}}) {
+    ldap::Entry entry;
+    entry.attributes["pwdendtime"] = {"1970010201Z"};
+    entry.attributes["shadowexpire"] = {days};
+    const ldap::AccountStatus status = ldap::status_of(entry, false);
+    const bool expires_then =
+        status.obstacle_at(seconds - 1).empty() && !status.obstacle_at(seconds).empty();
+    CHECK(expires_then);
+  }
+}
+
+TEST_CASE("the attributes that a hardened domain hides are reported with a remedy") {
+  check_failure(responses(6, found(6, "cn=a", {})), "Pre-Windows 2000");
+  CHECK(sign_in(responses())->doubt.starts_with("userAccountControl is unreadable"));
+  const std::string complete = found(
+      3, "cn=a",
+      {{"sAMAccountName", "a"}, {"objectGUID", "0123456789abcdef"}, {"userAccountControl", "512"}});
+  CHECK(sign_in(responses(3, complete))->doubt.empty());
 }
 
 TEST_CASE("the responses of a connection have a size limit") {

@@ -39,7 +39,7 @@ inline ldap::Outcome<ldap::Person> sign_in(std::string_view responses,
   ldap::Connection connection(wire);
   ldap::AccountLookup account(connection, settings, "battery staple");
   TRY_VOID(account.bind_as_service());
-  TRY_VOID(account.find("alice"));
+  TRY_VOID(account.find("alice", 1'800'000'000));
   TRY_VOID(account.verify(password));
   return account.read_person();
 }

@@ -171,20 +171,14 @@ TEST_CASE("the tokens of command version 6 keep their issuer and learn their cre
   CHECK(world.state.token(id)->created_by->account == ipam::AccountState::missing);
 }
 
-TEST_CASE("the end of an account is read in the formats of both kinds of directory") {
-  const auto end = [](const std::string& attribute, const std::string& value) {
-    ldap::Entry entry;
-    entry.attributes[attribute] = {value};
-    return ldap::expiry_seconds_of(entry).value_or(-1);
-  };
-  CHECK(end("accountexpires", "116444736010000000") == 1);
-  for (const char* never : {"0", "9223372036854775807", "x"})
-    CHECK(end("accountexpires", never) == -1);
-  for (const char* time :
-       {"19700102010000Z", "1970010201Z", "197001020230+0130", "19700102000000.5-01"})
-    CHECK(end("pwdendtime", time) == 90'000);
-  for (const char* invalid : {"", "1970Z", "19701302010000Z"})
-    CHECK(end("pwdendtime", invalid) == -1);
+TEST_CASE_FIXTURE(FollowedPeople, "a possibly disabled account loses groups, and never resumes") {
+  survey.accounts["0"].is_disabled = true;
+  CHECK(run_round());
+  for (const char* name : {"0", "1"})
+    survey.accounts[name] = {.name = name, .groups = {"lab"}, .doubt = "unreadable"};
+  CHECK_FALSE(run_round());
+  CHECK(session(0).is_suspended());
+  CHECK(session(1).groups == std::vector<std::string>{"lab"});
 }
 
 TEST_CASE("a provider that merely responds ends the warning of a failed sign-in only later") {
