@@ -7,6 +7,7 @@ import re
 import shlex
 import shutil
 import subprocess
+import tempfile
 import termios
 import threading
 from pathlib import Path
@@ -15,7 +16,8 @@ from api.tls import Server, make_certificates
 from cli.shells import specifications
 from cli.standalone import (EXIT_FAILED, EXIT_NOT_REACHABLE, EXIT_USAGE, complains, says,
                             start_server)
-from harness import ROOT, check, check_equal, free_port, test, wait_until
+from compat.rolling_update import released_program
+from harness import ROOT, Environment, check, check_equal, free_port, test, wait_until
 from harness.programs import need_root
 from network_services.cni_runtime import Runtime, url
 from operations.deployed import secret_in
@@ -106,7 +108,8 @@ def login_checks_and_saves_the_urls_the_ca_and_the_token(env):
                 'modes')
     saved = file.read_text()
     for arguments, code, text in (
-            ((token, server.url), EXIT_NOT_REACHABLE, '--ca-cert'),
+            ((token, server.url.replace('127.0.0.1', 'localhost')), EXIT_NOT_REACHABLE,
+             '--ca-cert'),
             ((token, down, *ca), EXIT_NOT_REACHABLE, 'not saved'),
             ((token, server.url, '--ca-cert', 'missing.pem'), EXIT_FAILED, 'missing.pem'),
             ((token, f'{server.url},{server.url}/typo', *ca), EXIT_FAILED, '/typo'),
@@ -146,9 +149,112 @@ def login_remembers_a_client_certificate_below_the_home_directory(env):
     env.variables.update(HOME=env.path('home'), XDG_CONFIG_HOME='relative')
     log_in(env, '', server.url, '--ca-cert', server.ca, '--client-cert', 'keys/client.pem',
            '--client-key', 'keys/client.key')
+    log_in(env, '')
     says(env.run([env.binary, 'whoami'], cwd=env.path('home')), env.path('home', FILE))
     del env.variables['HOME']
     complains(log_in(env, '', server.url, expect=None), EXIT_FAILED, 'XDG_CONFIG_HOME')
+
+
+def user_of(env: Environment, *options: str) -> str:
+    return str(json.loads(env.ipam('whoami', '--output', 'json', *options).stdout)['user'])
+
+
+@test()
+def login_is_renewed_as_advised_with_the_saved_ca(env: Environment) -> None:
+    server = Server(env, make_certificates(env, 'keys'), '--auth', 'required')
+    end, urls = '2100-01-01T00:00:00', f'{server.url},https://localhost:{server.port}'
+
+    def token(name: str) -> str:
+        return str(secret_in(env.ipam('token', 'create', name, '--role', 'viewer', '--expires',
+                                      end + 'Z', '--db', server.data).stdout))
+    complains(log_in(env, '', expect=None), EXIT_USAGE, 'ipam login URL')
+    says(log_in(env, token('first'), urls, '--ca-cert', server.ca), f'expires at {end}')
+    says(env.ipam('whoami'), f'Expires: {end}')
+    os.rename(server.ca, env.path('moved.pem'))
+    for old, new, options in (('first', 'second', ()),
+                              ('second', 'third', ('--server', server.url))):
+        env.ipam('token', 'revoke', old, '--db', server.data)
+        error = env.ipam('list', *options, expect=EXIT_FAILED).stderr
+        advice = shlex.split(re.findall('`ipam login(.*?)`', error)[-1])
+        complains(log_in(env, token(new), *advice), 0, f'Logging in to {urls}')
+        check_equal(user_of(env), new, 'the user after the renewal')
+        log_in(env, 'other', recorder(env).url)
+    check_equal(user_of(env, '--server', server.url), 'third', 'the user of the earlier login')
+    complains(log_in(env, token('fourth'), server.url), 0, f'replaces your login to {urls}')
+    check_equal(user_of(env), 'fourth', 'the user after a renewal with a URL')
+
+    # The saved CA is now outdated, and the system trusts the server instead.
+    make_certificates(env, 'outdated')
+    file = Path(env.path(FILE))
+    file.write_text(file.read_text().splitlines(True)[0]
+                    + Path(env.path('outdated/ca.pem')).read_text())
+    env.variables['SSL_CERT_FILE'] = env.path('moved.pem')
+    log_in(env, '', expect=EXIT_NOT_REACHABLE)
+    complains(log_in(env, '', server.url), 0, 'no longer used')
+    check_equal(user_of(env), 'fourth', "the user with the system's CAs")
+
+
+@test()
+def login_is_kept_for_each_cluster(env: Environment) -> None:
+    servers = a, b, c = [recorder(env) for _ in range(3)]
+
+    def tokens() -> str:
+        """Returns the token that each server gets with --server, and then the default token."""
+        for server in servers:
+            user_of(env, '--server', server.url)
+        sent = [server.credentials[-1] for server in servers]
+        for server in servers:
+            server.credentials.clear()
+        user_of(env)
+        sent += set(a.credentials + b.credentials + c.credentials)
+        return ' '.join(str(one).removeprefix('Bearer ') for one in sent)
+    for server, token in zip(servers, 'abc'):
+        log_in(env, token, server.url)
+    check_equal(tokens(), 'a b c c', 'the tokens')
+    user_of(env, '--server', f'{a.url},{b.url}')
+    check_equal(set(a.credentials + b.credentials), {None}, 'the tokens for mixed clusters')
+    log_in(env, '', a.url)
+    check_equal(tokens(), 'a b c a', 'the tokens after a switch')
+    env.run(['env', f'IPAM_SERVER={b.url}', 'IPAM_TOKEN=new', './ipam', 'login'])
+    check_equal(tokens(), 'a new c new', 'the tokens after a renewal through variables')
+    says(env.ipam('logout', b.url), f'default to {a.url}')
+    says(env.ipam('logout', '--server', b.url), 'No login')
+    env.ipam('logout', '', expect=EXIT_USAGE)
+    check_equal(tokens(), 'a None c a', 'the tokens after a logout')
+    log_in(env, '', f'{a.url},{b.url}')
+    check_equal(tokens(), 'None None c None', 'the tokens after a URL was added')
+    env.ipam('logout')
+    check(not Path(env.path(FILE)).parent.exists(), 'the logout has left files')
+
+
+@test()
+def login_file_is_shared_with_the_previous_release(env: Environment) -> None:
+    released, first, second = released_program(env, 'ea5902b'), recorder(env), recorder(env)
+    env.run([released, 'login', first.url, '--token', 'old'])
+    user_of(env)
+    log_in(env, 'new', second.url)
+    user_of(env, '--server', first.url)
+    env.run([released, 'whoami', '--output', 'json'])
+    check_equal(first.credentials + second.credentials, ['Bearer old'] * 3 + ['Bearer new'] * 2,
+                'credentials')
+
+
+@test()
+def login_under_sudo_belongs_to_the_caller(env: Environment) -> None:
+    need_root()
+    first, second, caller = recorder(env), recorder(env), 64001
+    with tempfile.TemporaryDirectory(dir='/tmp') as home:
+        os.chown(home, caller, caller)
+        env.variables.update(XDG_CONFIG_HOME=f'{home}/.config', SUDO_UID=str(caller))
+        for arguments in ((first.url,), (), (second.url,)):
+            log_in(env, 'saved', *arguments)
+        check_equal([(path.stat().st_uid, path.stat().st_gid) for path in Path(home).rglob('*')],
+                    [(caller, caller)] * 4, 'the owners of two directories and two files')
+        env.ipam('logout', second.url)
+        user_of(env)
+        check_equal(first.credentials, ['Bearer saved'] * 3, 'credentials')
+        env.variables['SUDO_UID'] = str(caller + 1)
+        complains(env.ipam('whoami', expect=None), EXIT_FAILED, 'another user')
 
 
 @test()

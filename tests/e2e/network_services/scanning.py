@@ -131,7 +131,7 @@ def scan_without_privileges_uses_ping_or_explains_why_not(env):
                         *capabilities, './public-ipam', 'scan', *target,
                         '--server', f'http://127.0.0.1:{client.port}'], expect=None)
     refused = as_nobody()
-    for advice in ('CAP_NET_RAW', 'net.ipv4.ping_group_range'):
+    for advice in ('sudo -E', 'CAP_NET_RAW', 'net.ipv4.ping_group_range'):
         complains(refused, 1, advice)
     check_equal(observed(client), {}, 'hosts after a refused scan')
 

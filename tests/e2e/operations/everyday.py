@@ -2,6 +2,7 @@
 import re
 from pathlib import Path
 
+from cli.login import recorder
 from harness import Environment, check, check_equal, test, wait_until
 from operations.deployed import Deployment, blocks, secret_in
 from operations.documents import read_document
@@ -49,6 +50,13 @@ def everyday_token_is_replaced_without_an_outage(env: Environment) -> None:
         return [cluster.request(1, 'GET', '/networks', None,
                                 {'Authorization': f'Bearer {secret}'}).status for secret in secrets]
     check_equal(statuses(), [200, 200], 'the old and the new token during the switch')
+
+    def load(site: str, secret: str, option: str = '--strict') -> str:
+        Path(env.path(f'{site}.csv')).write_text(f'cidr,site\n10.5.0.0/24,{site}\n')
+        return f'ipam import {site}.csv --on-conflict update --token {secret} {option}'
+    old, new = secrets
+    cluster.at_client(load('Oslo', old), '! ' + load('Rome', new), load('Rome', new, ''),
+                      load('Bern', new))
     cluster.at_client(revoke)
     check_equal(statuses(), [401, 200], 'the old and the new token afterward')
 
@@ -56,12 +64,11 @@ def everyday_token_is_replaced_without_an_outage(env: Environment) -> None:
 @test(120)
 def everyday_second_login_keeps_the_first(env: Environment) -> None:
     cluster = one_node(env)
-    secret = secret_in(cluster.at_client('ipam token create tester --role viewer'))
     script, = blocks(QUESTIONS, 'How do I work with a second cluster?')
-    script = script.replace('lab.example', 'node1.example').replace('lab-ca.pem', 'ca.pem')
-    second = cluster.at_client(f'exec <<< {secret}\n{script}\nipam-lab whoami --output json')
-    check('"tester"' in second, second)
-    first = cluster.at_client('ipam whoami --output json')
+    script = script.replace('https://lab.example.com:8080', recorder(env).url)
+    second = cluster.at_client(f'exec <<< lab\n{script}\nipam whoami --output json')
+    check('"alice"' in second, second)
+    first = cluster.at_client('ipam whoami --server https://node1.example.com:8080 --output json')
     check('"root"' in first, first)
 
 
