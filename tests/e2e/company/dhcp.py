@@ -1,7 +1,8 @@
 """The DHCP pools, their changing clients, and the lease files in Kea's format."""
 import itertools
 
-from company.layout import BRANCH, DAY, GUESTS, OFFICE, WIFI, WIFI_6, unix_time
+from company.layout import (BRANCH, CLASSROOM, DAY, GUESTS, OFFICE, WIFI, WIFI_6, is_working_day,
+                            unix_time)
 from company.world import Host, World
 
 RESERVED_LEASE_HOURS = DAY
@@ -62,6 +63,7 @@ def create_pools(world):
             Pool(world, WIFI, 1, 0.95, between(34, 40)),
             Pool(world, WIFI_6, 1, 0.9, between(4, 8)),
             Pool(world, GUESTS, 1, 0.9, guests),
+            Pool(world, CLASSROOM, 1, 1, lambda: 10 if is_working_day(world.now // DAY) else 1),
             Pool(world, BRANCH, 8, 0.2, between(6, 12))]
 
 

@@ -2,6 +2,7 @@
 import dataclasses
 import functools
 import ipaddress
+import time
 
 DAY, WEEK, MONTH = 24, 7 * 24, 30 * 24
 FIRST_DAY_SECONDS = 1_930_348_800  # This is the start of 4 March 2031 in UTC.
@@ -10,6 +11,10 @@ ROUTERS = {'campus': '10.1.0.1', 'datacenter': '10.2.0.1', 'branch': '10.3.0.1'}
 
 def unix_time(hours):
     return FIRST_DAY_SECONDS + int(hours * 3600)
+
+
+def is_working_day(day: int) -> bool:
+    return time.gmtime(unix_time(day * DAY)).tm_wday < 5
 
 
 @dataclasses.dataclass(eq=False)
@@ -48,6 +53,9 @@ NETWORKS = (
     WIFI_6 := Network('Wi-Fi IPv6', 'campus', '2001:db8:1:2::/64', 0, range(0x1000, 0x10000),
                       is_scanned=False),
     GUESTS := Network('Guests', 'campus', '10.1.3.0/26', 2, range(30, 50), is_scanned=False),
+    CLASSROOM := Network('Classroom', 'campus', '10.1.4.0/28', 0, range(5, 15), is_scanned=False),
+    WEEKDAYS := Network('Desks', 'campus', '10.1.5.0/26', 25, is_scanned=False),
+    FINISHED := Network('Cameras', 'campus', '10.1.6.0/26', 3, is_scanned=False),
     BUILDS := Network('Builds', 'datacenter', '10.2.0.0/25', 3, has_reserved_hosts=True),
     MONTHLY := Network('Databases', 'datacenter', '10.2.1.0/25', 10),
     DAILY := Network('Customers', 'datacenter', '10.2.2.0/25', 84, is_scanned=False),
@@ -55,6 +63,8 @@ NETWORKS = (
     WEB_6 := Network('Web IPv6', 'datacenter', '2001:db8:2:3::/64', 6),
     Network('Storage', 'datacenter', '10.2.4.0/27', 28, is_scanned=False),
     Network('Consoles', 'datacenter', '10.2.5.0/27', 23, is_scanned=False),
+    MIXED := Network('Applications', 'datacenter', '10.2.6.0/25', 10, is_scanned=False),
+    SLOWING := Network('Analytics', 'datacenter', '10.2.7.0/25', 10, is_scanned=False),
     BRANCH := Network('Branch', 'branch', '10.3.0.0/26', 6, range(40, 60)),
     *(LINKS := [Network(f'Link to {site}', site, f'10.0.0.{4 * number}/30', 1)
                 for number, site in enumerate(ROUTERS)]),

@@ -1,12 +1,17 @@
 """The ordinary life of the company, in which nothing deserves a warning."""
 from company.dhcp import create_pools, renew_reserved_leases
-from company.layout import (BUILDS, DAILY, DAY, LAB, MONTH, MONTHLY, NETWORKS, OFFICE, OFFICE_6,
-                            WEB, WEB_6, WEEK)
+from company.layout import (BUILDS, DAILY, DAY, FINISHED, LAB, MIXED, MONTH, MONTHLY, NETWORKS,
+                            OFFICE, OFFICE_6, SLOWING, WEB, WEB_6, WEEK, WEEKDAYS, is_working_day)
 from company.wire import SCANNER_MAC
 from company.world import Host
 
-# These networks gain so many servers at this interval, until they are full.
-GROWTH = {DAILY: (1, DAY), MONTHLY: (8, MONTH)}
+# These networks gain so many servers on a given day, until they are full.
+GROWTH = {DAILY: lambda day: 1,
+          WEEKDAYS: lambda day: int(is_working_day(day)),
+          MONTHLY: lambda day: 8 * (day % 30 == 0),
+          MIXED: lambda day: 8 * (day % 30 == 0) + (day % 9 == 0),
+          SLOWING: lambda day: (16 if day <= 150 else 2) * (day % 30 == 0),
+          FINISHED: lambda day: 15 * (day in (7, 8, 9)) + (day in (14, 22, 30))}
 LEASE_HOURS = 2
 
 
@@ -36,14 +41,14 @@ class Life:
                 self.team.record(world.plug_in(scanner))
             for _ in range(network.servers):
                 self.team.install(network)
-        for network, (_, interval) in GROWTH.items():
-            world.after(interval - world.now % DAY, self.grow, network)
+        world.after(DAY - world.now % DAY, self.grow)
 
-    def grow(self, network):
-        count, interval = GROWTH[network]
-        for _ in range(min(count, len(self.world.vacant(network)))):
-            self.team.install(network)
-        self.world.after(interval - self.world.now % DAY, self.grow, network)
+    def grow(self) -> None:
+        world = self.world
+        for network, count_on in GROWTH.items():
+            for _ in range(min(count_on(world.now // DAY), len(world.vacant(network)))):
+                self.team.install(network)
+        world.after(DAY - world.now % DAY, self.grow)
 
     def change_servers(self) -> None:
         """Each week, two servers get new hardware and one gets a new address."""

@@ -90,6 +90,11 @@ class Product:
         return {network['cidr']: self.capacity(network['cidr'])['state']
                 for network in self.get('/networks?filter=capacity%3Dlow')}
 
+    def low_pool_events(self) -> list[str]:
+        """Returns the network of each event since the first day."""
+        return [re.findall(r'\S+/\d+', entry['details'])[0]
+                for entry in self.get('/audit?action=pool_low&limit=10000')]
+
     def forecast(self, network):
         capacity = self.capacity(network.cidr)
         date = capacity and capacity['supplies'][0]['exhaustion_date']

@@ -61,7 +61,8 @@ def notify_reports_a_low_pool_once_for_each_episode(env: Any) -> None:
     client = start_with_pool(env)
     lease(client, 89)
     check_equal(notified(env), [], 'events below the threshold')
-    check(not lease(client, 90).header('X-Ipam-Undo-Revision'), 'a report offers an undo')
+    check('x-ipam-undo-revision' not in map(str.lower, lease(client, 90).headers),
+          'a report offers an undo')
     lease(client, 95)
     env.ipam('reservation', 'edit', '10.1.0.0/24', 'res-1', '--end', '10.1.0.200')
     events = notified(env)
