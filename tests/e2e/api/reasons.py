@@ -58,7 +58,10 @@ def reasons_decide_the_advice_of_the_cli(env):
         for way, error in errors.items():
             check_equal([one for one in ADVICE if one in error], [advice] if advice else [],
                         f'the advice of {line}, {way}: {error}')
-        check_equal(errors['without members'], errors['direct'], line)
+        # A suggested command names the server that was asked.
+        check_equal(errors['without members'],
+                    errors['direct'].replace(f':{client.port}', f':{ways["without members"]}'),
+                    line)
         check(REPLACED in errors['without words'] or line == 'import networks.csv', f'{errors}')
     warning = ipam_at(env, ways['without words'], 'label add site YORK', expect=0)
     check(REPLACED in warning, f'the warning is missing: {warning}')

@@ -137,7 +137,7 @@ def remedies_by_force_allocate_a_quarantined_address(env: Environment) -> None:
     plan.run('release', '10.0.0.1')
     rows = 'ip,hostname\n10.0.0.1,new\n'
     command = plan.load(rows, code=1).split('`')[1]
-    plan.run(*command.replace('NETWORK', '10.0.0.0/24').replace('ADDRESS', '10.0.0.1').split()[1:])
+    env.ipam(*command.replace('NETWORK', '10.0.0.0/24').replace('ADDRESS', '10.0.0.1').split()[1:])
     check_has(plan.load(rows, *UPDATE, '--strict'), '1 updated')
 
 

@@ -57,9 +57,9 @@ def check_says(text, *phrases):
         check(phrase in text, f'{phrase} is not in:\n{text}')
 
 
-def run_suggested_commands(env, text, *options):
+def run_suggested_commands(env, text):
     for command in re.findall(r'`ipam (field edit .*?)`', text):
-        env.ipam(*shlex.split(command), *options)
+        env.ipam(*shlex.split(command))
 
 
 def check_second_run(env, source, *options):
@@ -103,7 +103,7 @@ def moved_fields_arrive_from_netbox(env):
             'gateway': '10.200.1.1/24', 'dns_servers': '10.200.1.2/24;10.200.1.3/24',
             'options': '{"ntp":["10.200.1.2"],"name":"x","weight":0.5}',
             'zones': '["pci","dmz, outer"]'}, 'the values')
-        run_suggested_commands(env, text, *db)
+        run_suggested_commands(env, text)
         only_row(defined(env, *db), key='stage', required=True)
         check_second_run(env, source, *db)
 

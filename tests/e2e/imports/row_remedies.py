@@ -96,9 +96,11 @@ def row_remedies_change_reservations(env: Environment) -> None:
     plan.load(POOL_ROW)
     pool = plan.client.get('/networks/net-1/reservations').json()[0]['id']
     smaller = plan.export('csv').replace('.109', '.105')
-    check_has(plan.load(smaller, *STRICT, code=1), 'change its range, use `ipam reservation edit`')
+    check_has(plan.load(smaller, *STRICT, code=1),
+              'change its range, use `ipam reservation edit --server ')
     plan.run('reservation', 'edit', 'net-1', pool, '--reason', 'guests')
-    check_has(plan.load(smaller, *STRICT, code=1), 'to shrink it, use `ipam reservation edit`')
+    check_has(plan.load(smaller, *STRICT, code=1),
+              'to shrink it, use `ipam reservation edit --server ')
     plan.run('reservation', 'edit', 'net-1', pool, '--end', '10.0.0.105')
     check_silent(plan.load(smaller, *STRICT))
     check_has(plan.load('ip,hostname\n10.0.0.101,laptop\n'), 'or release them')
@@ -132,7 +134,7 @@ def row_remedies_move_a_host_and_add_its_network(env: Environment) -> None:
     check_has(plan.load(rows, *UPDATE, code=1), 'Create the network first, or add a row for it')
     check_has(plan.load(rows + 'network,,,10.1.0.0/24\n', *UPDATE, '--dry-run'), '0 refused')
     plan.run('network', 'add', '10.1.0.0/24')
-    check_has(plan.load(rows, *UPDATE), 'remove the copy and use `ipam move`')
+    check_has(plan.load(rows, *UPDATE), 'remove the copy and use `ipam move --server ')
     plan.run('release', '10.1.0.9')
     plan.run('move', '10.0.0.1', '--to', '10.1.0.9')
     check_equal([(one['ip'], one['hostname']) for one in plan.client.get('/allocations').json()],

@@ -1,0 +1,177 @@
+"""Pastes the commands that the CLI suggests into a shell that is logged in to another cluster."""
+import contextlib
+import json
+import os
+import pty
+import re
+import subprocess
+from pathlib import Path
+from typing import NamedTuple
+
+from api.tls import Server, make_certificates
+from cli.login import log_in
+from cli.standalone import EXIT_FAILED, EXIT_USAGE, complains, says, start_server
+from cli.terminal import add_networks, terminal_output
+from harness import Environment, check, check_equal, test
+from operations.deployed import secret_in
+
+VRF = "--vrf 'my lab'"
+FILES = {
+    'hosts.csv': 'ip,hostname\n10.1.0.7,trial\n',
+    'outside.arp': '? (10.8.0.1) at 02:00:00:00:00:08 on eth0\n',
+    'seen.arp': ''.join(f'? (10.1.0.{host}) at 02:00:00:00:00:0{mac} on eth0\n'
+                        for host, mac in ((40, 1), (100, 1), (50, 2)))}
+# The VRF default has the same network and host, so a hint without its VRF goes wrong.
+SETUP = ("vrf add 'my lab'", 'network add 10.1.0.0/24', 'allocate 10.1.0.40',
+         'network add 10.1.0.0/16', f'network add 10.1.0.0/16 {VRF}',
+         f'network add 10.1.0.0/24 -t dhcp {VRF}', 'field add zone --for network --inherited',
+         f'reservation add 10.1.0.100-10.1.0.199 -t dhcp {VRF}',
+         f'reservation add 10.1.0.50-10.1.0.50 {VRF}', f'observation import seen.arp {VRF}',
+         'label add vlan_group campus', 'vlan add 30 --name voice --group campus')
+
+
+class Hint(NamedTuple):
+    line: str  # This command prints the hint.
+    words: str  # The hint starts with this pattern.
+    query: str  # This command shows the effect.
+    result: str  # The query prints this only after the hint was pasted.
+    placeholder: tuple[str, str] = ('', '')
+
+
+HINTS = (
+    Hint(f'allocate 10.1.0.0/24 {VRF}', 'network edit|release', f'list {VRF}', '[]'),
+    Hint(f'import hosts.csv {VRF}', 'undo', f'list {VRF}', '[]'),
+    Hint(f'adopt 10.1.0.9 {VRF}', 'allocate', f'list {VRF}', '10.1.0.9'),
+    Hint('undo </dev/null', 'undo', f'list {VRF}', '[]'),
+    Hint(f'adopt 10.1.0.50 {VRF}', 'allocate', f'list {VRF}', '10.1.0.50'),
+    Hint(f'adopt 10.1.0.40 {VRF}', 'allocation edit', f'list {VRF}', '"dhcp.sync":"off"'),
+    Hint(f'adopt 10.1.0.40 {VRF}', 'allocation edit', f'list {VRF}', 'renamed',
+         (' edit ', ' edit --hostname renamed ')),
+    Hint(f'lease renew 10.1.0.40 --ttl 1d {VRF}', 'allocation edit', 'history --limit 1',
+         'allocation_updated'),
+    Hint("network edit 10.1.0.0/16 --from-vrf 'my lab' --metadata 'zone=a b'", 'network edit',
+         f'network show 10.1.0.0/24 {VRF}', '"zone":"a b"'),
+    Hint("network edit 10.1.0.0/24 --from-vrf 'my lab' --vlan 30 --dry-run", 'network edit',
+         f'network show 10.1.0.0/24 {VRF}', 'campus'),
+    Hint(f'network add 10.2.0.0/24 --vlan 30 {VRF}', 'network edit',
+         f'network show 10.2.0.0/24 {VRF}', 'campus'),
+    *(Hint(f'{line} {VRF}', 'network add', f'network list {VRF}', cidr, ('CIDR', cidr))
+      for line, cidr in (('allocate 10.6.0.1', '10.6.0.0/24'), ('adopt 10.7.0.1', '10.7.0.0/24'),
+                         ('observation import outside.arp', '10.8.0.0/24'),
+                         ('scan 127.0.0.0/30 --interface lo', '127.0.0.0/30'))),
+    Hint("token create team --role viewer --group 'net ops'", 'grant add', 'grant list', 'net ops',
+         ('ROLE', 'viewer')))
+
+
+def shell(env: Environment, line: str) -> str:
+    return env.run(['sh', '-c', f'PATH=$PWD:$PATH; {line}']).stdout
+
+
+def type_in(env: Environment, line: str, expect: int | None = None) -> str:
+    """Runs the line on a terminal, and confirms if it asks."""
+    ours, theirs = pty.openpty()
+    os.write(ours, b'y\n')
+    output = b''
+    with subprocess.Popen(['sh', '-c', f'PATH=$PWD:$PATH; {line}'], cwd=env.directory,
+                          env=env.variables, stdin=theirs, stdout=theirs, stderr=theirs) as process:
+        os.close(theirs)
+        with contextlib.suppress(OSError):  # Linux reports the end of the output as EIO.
+            while chunk := os.read(ours, 4096):
+                output += chunk
+    os.close(ours)
+    check(expect in (None, process.returncode), f'{line} gave {process.returncode}: {output!r}')
+    return output.decode().replace('\r', '')
+
+
+def hints_in(text: str, words: str) -> list[str]:
+    found = re.findall(rf'(?:`|: |^  )((?:\S+=\S+ |sudo )?ipam (?:{words}) [^`\n]*)', text, re.M)
+    check(found, f'no hint for {words} in {text}')
+    return found
+
+
+def production(env: Environment) -> str:
+    """Starts a server, logs in to it, and returns its URL."""
+    _, client = start_server(env, '--db', 'production', '--auth', 'required')
+    url = f'http://127.0.0.1:{client.port}'
+    log_in(env, secret_in(shell(env, 'ipam token create me --role admin --db production')), url)
+    return url
+
+
+@test()
+def hints_change_the_database_and_vrf_that_printed_them(env: Environment) -> None:
+    production(env)
+    ipam = 'ipam --db "Bob\'s trial"'
+    for name, text in FILES.items():
+        Path(env.path(name)).write_text(text)
+    for line in SETUP:
+        shell(env, f'{ipam} {line} && ipam {line}')
+    others = f'ipam audit -o json && {ipam} history --vrf default -o json'
+    untouched = shell(env, others)
+    for hint in HINTS:
+        commands = hints_in(type_in(env, f'{ipam} {hint.line}'), hint.words)
+
+        def has_result() -> bool:
+            text = shell(env, f'{ipam} {hint.query} -o json').strip()
+            return text == '[]' if hint.result == '[]' else hint.result in text
+        check(not has_result(), f'{hint} has its result too early')
+        for command in commands:
+            type_in(env, command.replace(*hint.placeholder), expect=0)
+        check(has_result(), f'{commands} had no effect')
+        check_equal(shell(env, others), untouched, f'other data after {commands}')
+
+
+@test()
+def hints_repeat_every_kind_of_target_but_no_token(env: Environment) -> None:
+    url = production(env)
+    other = Server(env, make_certificates(env, 'keys'))
+    secret = secret_in(env.ipam('token', 'create', 'me', '--role', 'admin', '--db',
+                                other.data).stdout)
+    for line in ('grant add netops --role admin', 'network add 10.0.0.0/24'):
+        text = type_in(env, f'ipam {line}', expect=0)
+        check(f'using your login at {url}' in text, text)
+    undo_in_production, = hints_in(text, 'undo')
+    check(url not in type_in(env, 'ipam network list'), 'a read has a note')
+    check_equal(env.ipam('vrf', 'add', 'blue').stderr, '', 'notes in a pipe')
+    untouched = shell(env, 'ipam audit')
+    for ipam in ('IPAM_DB_PATH=trial ipam', 'XDG_CONFIG_HOME=/dev/null ipam',
+                 f'ipam --cluster --db {other.data}',
+                 f'ipam --server {other.url} --ca-cert keys/ca.pem --token {secret}',
+                 f'IPAM_SERVER={other.url} IPAM_CA_CERT=keys/ca.pem IPAM_TOKEN={secret} ipam'):
+        text = type_in(env, f'{ipam} network add 10.5.0.0/24', expect=0)
+        check(secret not in text, text)
+        type_in(env, hints_in(text, 'undo')[0], expect=0)
+        check_equal(json.loads(shell(env, f'{ipam} network list -o json')), [], ipam)
+    check_equal(shell(env, 'ipam audit'), untouched, 'production')
+    text = type_in(env, 'XDG_CONFIG_HOME=$PWD/root SUDO_UID=1000 USER=root ipam vrf add red')
+    check(hints_in(text, 'undo')[0].startswith('sudo ipam undo'), text)
+    log_in(env, secret, other.url, '--ca-cert', 'keys/ca.pem')
+    type_in(env, undo_in_production, expect=0)
+    says(env.ipam('network', 'list', '--db', 'production'), 'No networks found')
+
+
+@test()
+def hints_name_the_right_option_or_a_search(env: Environment) -> None:
+    shell(env, 'export IPAM_DB_PATH=trial; ipam network add 10.0.0.0/24 && '
+               'ipam allocate net-1 -H web.example.com -d "Bob\'s"')
+    for line, meant in (('list --json', '--output json'), ('list --format json', '--output'),
+                        ('history --user bob', '--actor')):
+        complains(env.ipam(*line.split(), expect=None), EXIT_USAGE, f"did you mean '{meant}'?")
+    for command in ('history', 'address show', 'release'):
+        for name in ('web', 'web.example.com', "Bob's"):
+            done = env.ipam(*command.split(), name, '--db', 'trial', expect=EXIT_FAILED)
+            check('10.0.0.1' in shell(env, hints_in(done.stderr, 'search')[0]), done.stderr)
+    complains(env.ipam('release', '`ipam list`', '--db', 'trial', expect=None), EXIT_FAILED,
+              "address '`ipam list`'; to find the address of a host, run "
+              "`ipam search '`ipam list`' --db trial`")
+
+
+@test()
+def wide_output_is_the_view_of_a_terminal(env: Environment) -> None:
+    add_networks(env)
+    for line in ('network list', 'list', 'network show net-1', 'network fullest', 'stats',
+                 'address show 10.0.10.1', 'history 10.0.10.1'):
+        words = line.split()
+        wide = env.ipam('-o', 'wide', *words)
+        check_equal((wide.stdout, wide.stderr),
+                    (terminal_output(env, words, 1000).replace('\r', ''), ''), line)
+        check(wide.stdout != env.ipam(*words).stdout, f'{line} has only one view')
