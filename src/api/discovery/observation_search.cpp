@@ -49,6 +49,10 @@ bool ObservationSearch::advance(const ipam::PinnedView& plan) {
 
 bool ObservationSearch::search_vrf(const ipam::PinnedView& plan, const ipam::Vrf& vrf) {
   const ipam::StateMachine& state = plan.current();
+  if (address_) {
+    if (const auto seen = state.observation(*address_, vrf.id)) consider(plan, vrf, *seen);
+    return true;
+  }
   while (step_visits_ <= observation_step_visits) {
     bool has_next = false;
     state.visit_observations(vrf.id, next_, [&](const ipam::Observation&) {
@@ -85,7 +89,8 @@ void ObservationSearch::consider(const ipam::PinnedView& plan, const ipam::Vrf& 
     return word.in(seen.hostname) || is_in_observed_mac(word, seen.mac) ||
            is_in_observed_mac(word, seen.other_mac);
   };
-  if (!terms_.matches_words(has_word, [](const Filter&) { return true; })) return;
+  const auto assumed = [](const auto&) { return true; };
+  if (!address_ && !terms_.matches_words(has_word, assumed, assumed)) return;
 
   step_visits_ += observation_lookup_visits;
   const ipam::StateMachine& state = plan.current();
@@ -98,10 +103,14 @@ void ObservationSearch::consider(const ipam::PinnedView& plan, const ipam::Vrf& 
     return !filter.has(object_fields::object_type) &&
            admits_finding(filter, state, *network, finding, status);
   };
-  if (!passes(filter_) || !terms_.matches_words(has_word, passes)) return;
+  const auto network_has = [network](const TextMatch& word) {
+    return inherits_word(Subject{network, network}, word);
+  };
+  if (!passes(filter_)) return;
+  if (!address_ && !terms_.matches_words(has_word, network_has, passes)) return;
   // A host is not listed twice if its allocation is among the results.
   const auto held = state.allocation_of(seen.address, vrf.id);
-  if (held && terms_.matches(plan, *held)) return;
+  if (held && (address_ || terms_.matches(plan, *held))) return;
 
   has_more_ = matches_.size() == limit_;
   if (has_more_) return;

@@ -1,8 +1,9 @@
-// Finds observed hosts by hostname or MAC address for GET /search, in bounded steps. Observations
-// have no history, so each step reads the current state. This code does no I/O.
+// Finds observed hosts by address, hostname or MAC address for GET /search, in bounded steps.
+// Observations have no history, so each step reads the current state. This code does no I/O.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,10 +16,10 @@ namespace api {
 
 class ObservationSearch {
  public:
-  // REQUIRES: the arguments outlive this object.
+  // An address replaces the terms. REQUIRES: the references outlive this object.
   ObservationSearch(const SearchTerms& terms, const Filter& filter, const Caller& caller,
-                    std::size_t limit)
-      : terms_(terms), filter_(filter), caller_(caller), limit_(limit) {}
+                    std::size_t limit, std::optional<ipam::Address> address)
+      : terms_(terms), filter_(filter), caller_(caller), limit_(limit), address_(address) {}
 
   // Takes one step, and returns true when the search has finished. `plan` is the view in which the
   // allocations were searched. REQUIRES: the terms and the filter are resolved.
@@ -46,6 +47,7 @@ class ObservationSearch {
   const Filter& filter_;
   const Caller& caller_;
   std::size_t limit_;
+  std::optional<ipam::Address> address_;
   Clue clue_ = terms_.clue_of_observations();
   // The next step continues at this VRF and address.
   ipam::VrfId vrf_ = ipam::vrf_default;

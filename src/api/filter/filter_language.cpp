@@ -13,6 +13,7 @@
 #include "api/filter/clue.hpp"
 #include "api/filter/field_terms.hpp"
 #include "api/filter/filter_names.hpp"
+#include "api/filter/inherited_words.hpp"
 #include "api/filter/matching.hpp"
 #include "base/unicode.hpp"
 
@@ -155,8 +156,7 @@ bool has_filter_word(const Subject& subject, const TextMatch& word, bool is_past
   };
   for (const ipam::Network* const network : subject.linked)
     if (word.in(ipam::to_string(network->prefix))) return true;
-  for (const std::string_view key : {ipam::site_key, ipam::tenant_key})
-    if (word.in(text_of(object_fields::inherited, key))) return true;
+  if (inherits_word(subject, word)) return true;
   return !is_past && (word.in(text_of(object_fields::observed_hostname, "")) ||
                       word.in_mac(text_of(object_fields::observed_mac, "")));
 }
@@ -164,13 +164,7 @@ bool has_filter_word(const Subject& subject, const TextMatch& word, bool is_past
 // This must cover every place in which has_filter_word() looks.
 Clue clue_of_filter_word(const TextMatch& word) {
   if (word.in(std::string_view())) return {};
-  const auto passes_on = [word](const ipam::Network& network) {
-    return std::ranges::any_of(ipam::metadata_of(network), [&word](const auto& entry) {
-      return (entry.first == ipam::site_key || entry.first == ipam::tenant_key) &&
-             word.in(entry.second);
-    });
-  };
-  return Clue::any_of({word.clue(), Clue::of_network(passes_on), word.clue_of_observations()});
+  return Clue::any_of({clue_with_inherited(word), word.clue_of_observations()});
 }
 
 TermCondition condition_of_word(const FilterTerm& term, const FilterScope& scope) {

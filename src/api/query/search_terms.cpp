@@ -26,6 +26,8 @@ base::Result<SearchTerms::Meaning, std::string> meaning_of(const FilterTerms& te
       meaning.words.emplace_back(term.value);
   }
   if (is_broad) {
+    // A site's name by itself finds its networks. All of their hosts would bury the other results.
+    meaning.inherits = terms.size() > 1;
     if (auto cause = add_filter_terms(comparisons, scope, meaning.filter))
       return base::fail(*std::move(cause));
     return meaning;
@@ -95,7 +97,8 @@ Clue SearchTerms::clue() const {
     std::vector<Clue> terms(1, Clue::of_places(meaning.filter.conditions()));
     for (const Condition& one : meaning.filter.conditions())
       terms.push_back(Clue::of_condition(one));
-    for (const TextMatch& word : meaning.words) terms.push_back(word.clue());
+    for (const TextMatch& word : meaning.words)
+      terms.push_back(meaning.inherits ? clue_with_inherited(word) : word.clue());
     readings.push_back(Clue::all_of(std::move(terms)));
   }
   return Clue::any_of(std::move(readings));
@@ -107,7 +110,8 @@ Clue SearchTerms::clue_of_observations() const {
     std::vector<Clue> words;
     words.reserve(meaning.words.size());
     for (const TextMatch& word : meaning.words) words.push_back(word.clue_of_observations());
-    if (!words.empty()) readings.push_back(Clue::all_of(std::move(words)));
+    const auto join = meaning.inherits ? Clue::any_of : Clue::all_of;
+    if (!words.empty()) readings.push_back(join(std::move(words)));
   }
   return Clue::any_of(std::move(readings));
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "api/filter/filter.hpp"
+#include "api/filter/inherited_words.hpp"
 #include "api/filter/matching.hpp"
 #include "ipam/pinned_view.hpp"
 
@@ -20,6 +21,7 @@ class SearchTerms {
   struct Meaning {
     std::vector<TextMatch> words;
     Filter filter;
+    bool inherits = false;  // The words also match an inherited site or tenant.
   };
 
   // If `is_broad` is true, terms have the operators and comparisons of a filter. Otherwise only
@@ -43,24 +45,38 @@ class SearchTerms {
 
   template <class Object>
   bool matches(const ipam::PinnedView& plan, const Object& object) const {
-    const auto is_in = [&object](const TextMatch& word) { return word.in(object); };
     const auto fits = [&](const Meaning& meaning) {
+      const auto is_in = [&](const TextMatch& word) {
+        return word.in(object) || (meaning.inherits && is_in_network_of(plan, object, word));
+      };
       return meaning.filter.admits_in(plan, object) && std::ranges::all_of(meaning.words, is_in);
     };
     return whole_.in(object) || std::ranges::any_of(meanings_, fits);
   }
 
-  // Like matches(), but for something that only words can find. `has_word` takes a TextMatch, and
-  // `passes` takes the Filter of the other terms.
-  bool matches_words(const auto& has_word, const auto& passes) const {
+  // Like matches(), but for something that only a word of its own can find. `has_word` and
+  // `network_has` take a TextMatch, and `passes` takes the Filter of the other terms.
+  bool matches_words(const auto& has_word, const auto& network_has, const auto& passes) const {
     const auto fits = [&](const Meaning& meaning) {
-      return !meaning.words.empty() && std::ranges::all_of(meaning.words, has_word) &&
-             passes(meaning.filter);
+      const auto is_in = [&](const TextMatch& word) {
+        return has_word(word) || (meaning.inherits && network_has(word));
+      };
+      return std::ranges::any_of(meaning.words, has_word) &&
+             std::ranges::all_of(meaning.words, is_in) && passes(meaning.filter);
     };
     return has_word(whole_) || std::ranges::any_of(meanings_, fits);
   }
 
  private:
+  template <class Object>
+  static bool is_in_network_of(const ipam::PinnedView& plan, const Object& object,
+                               const TextMatch& word) {
+    if constexpr (requires { object.network_id; })
+      return inherits_word(Subject{&object, plan.network(object.network_id)}, word);
+    else
+      return false;
+  }
+
   TextMatch whole_;
   std::string complaint_;
   std::vector<Meaning> meanings_;  // If this is empty, only the complete search text can match.

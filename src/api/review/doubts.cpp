@@ -89,7 +89,7 @@ std::vector<FilterCorrection> FilterDoubt::corrections() const {
   const FilterTerm& own = term();
   if (own.is_word()) return corrections_of_word(own.value);
   std::vector<FilterCorrection> all;
-  if (is_exact) add_inexact_readings(own, all);
+  if (is_exact && own.key != "q") add_inexact_readings(own, all);
   const FilterKey* const key = find_filter_key(own.key);
   const std::string name = is_field ? own.key : qualified_key_of(own);
   const std::string like = own.is_exclusion() ? "!~" : "~";

@@ -1,5 +1,5 @@
 // GET /search: the VLANs, networks, reservations and active allocations that an address, a CIDR, an
-// id, words or filters find. Words also find observed hosts.
+// id, words or filters find. Words and addresses also find observed hosts.
 #include <fmt/format.h>
 
 #include <type_traits>
@@ -371,8 +371,10 @@ Task<http::Response> read_search_results(Steps& steps, WantedSearch& wanted) {
     co_await steps.yield();
   }
   // Only the last page has observations, so a common word costs no walk through them.
-  ObservationSearch observed(search.terms(), wanted.filter, wanted.caller, wanted.limit);
-  if (search.is_at_end() && is_search_for_words(wanted.text))
+  std::optional<ipam::Address> address;
+  if (const auto parsed = ipam::parse_address(wanted.text)) address = *parsed;
+  ObservationSearch observed(search.terms(), wanted.filter, wanted.caller, wanted.limit, address);
+  if (search.is_at_end() && (address || is_search_for_words(wanted.text)))
     while (!observed.advance(plan)) co_await steps.yield();
   co_return search.response(observed);
 }

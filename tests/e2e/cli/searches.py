@@ -31,3 +31,30 @@ def search_says_if_the_format_changes_its_results(env):
             complains(env.ipam('search', text, '--output', output), 0, '--broad')
         for words in (['site=London'], ['db-3'], ['site=london', '--exact']):
             check_equal(env.ipam('search', *words, '--output', output).stderr, '', repr(words))
+
+
+@test()
+def search_finds_observed_addresses_and_inherited_sites(env):
+    client = start_server(env)[1]
+    client.post('/vrfs', {'name': 'lab'})
+    for vrf, site in (('default', 'London'), ('lab', 'Paris')):
+        place = {'vrf': vrf, 'cidr': '10.1.0.0/24'}
+        client.post('/networks', {**place, 'metadata': {'site': site, 'tenant': 'Acme'}})
+        client.post('/allocations', {**place, 'hostname': f'printer-{vrf}'})
+        client.post('/observations', {'vrf': vrf, 'hosts': [
+            {'ip': '10.1.0.1', 'hostname': 'printer-again'},
+            {'ip': '10.1.0.50', 'hostname': f'printer-seen-{vrf}'}]}, expect=200)
+    client.post('/allocations', {'network_id': 'net-1', 'hostname': 'printer-moved',
+                                 'metadata': {'site': 'Leeds'}})
+    for words, expected in (
+            (['10.1.0.50'], ['seen-default', 'seen-lab']),
+            (['10.1.0.50', '--where', 'vrf=lab'], ['seen-lab']),
+            (['10.1.0.5'], []),
+            (['10.1.0.1'], ['default', 'lab']),
+            (['printer', 'london'], ['default', 'seen-default']),
+            (['acme', 'printer', 'paris'], ['lab', 'seen-lab']),
+            (['printer', 'london', '--exact'], []),
+            (['printer', 'rome'], [])):
+        result = env.ipam('search', *words)
+        check_equal(re.findall(r'printer-([\w-]+)', result.stdout), expected, repr(words))
+        check_equal('q=' in result.stderr, False, result.stderr)
