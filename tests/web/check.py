@@ -33,21 +33,6 @@ from imports import workbook_files  # noqa: E402
 # Versions that run on Node.js 18, which Debian 12 has.
 PACKAGES = ('typescript@5.9.3', 'eslint@9.39.5', '@eslint/js@9.39.5', 'playwright-core@1.61.0',
             'axe-core@4.14.1')
-TYPES = {'compilerOptions': {
-    'strict': True, 'checkJs': True, 'allowJs': True, 'noEmit': True, 'target': 'es2023',
-    'module': 'es2022', 'moduleResolution': 'bundler', 'lib': ['es2023', 'dom', 'dom.iterable'],
-    'types': []}, 'include': ['web/**/*.js', 'web/generated.d.ts']}
-LINT = """import js from '@eslint/js';
-export default [js.configs.recommended, {languageOptions: {globals: Object.fromEntries(
-  NAMES.split(' ').map((name) => [name, 'readonly']))}}];
-"""
-GLOBALS = ('document window location localStorage sessionStorage fetch URL URLSearchParams '
-           'crypto setTimeout setInterval clearInterval Node Element HTMLElement ResizeObserver '
-           'matchMedia FormData getComputedStyle devicePixelRatio console process AbortController '
-           'performance MutationObserver Blob File DataTransfer Event TextDecoderStream Buffer '
-           'PerformanceObserver KeyboardEvent TextDecoder clearTimeout history HTMLButtonElement '
-           'BroadcastChannel HTMLInputElement HTMLSelectElement HTMLTextAreaElement '
-           'HTMLAnchorElement TextEncoder CustomEvent requestAnimationFrame navigator Response')
 
 
 def way(node, nodes, pages, **signed_in):
@@ -188,17 +173,15 @@ def choose_parts(arguments):
 
 def start_lint(env, scripts):
     """Starts the type check and the linter, and returns their processes."""
-    shutil.copytree(os.path.join(ROOT, 'web'), env.path('web'))
+    shutil.copytree(os.path.join(ROOT, 'web'), env.path('web'),
+                    ignore=shutil.ignore_patterns('node_modules'))
     _, client = standalone.start_server(env, '--db', env.path('types'))
-    files = {'web/generated.d.ts': api_types.declarations(f'http://127.0.0.1:{client.port}'),
-             'tsconfig.json': json.dumps(TYPES),
-             'eslint.config.mjs': LINT.replace('NAMES', json.dumps(GLOBALS))}
-    for name, text in files.items():
-        with open(env.path(name), 'w', encoding='utf-8') as file:
-            file.write(text)
+    with open(env.path('web/generated.d.ts'), 'w', encoding='utf-8') as file:
+        file.write(api_types.declarations(f'http://127.0.0.1:{client.port}'))
     return [subprocess.Popen(command, cwd=env.directory) for command in (
-        ['node_modules/.bin/tsc', '-p', '.'],
-        ['node_modules/.bin/eslint', 'web', *map(os.path.basename, scripts)])]
+        ['node_modules/.bin/tsc', '-p', 'web'],
+        ['node_modules/.bin/eslint', '--config', 'web/eslint.config.mjs', 'web',
+         *map(os.path.basename, scripts)])]
 
 
 def main():
